@@ -97,14 +97,16 @@ def command(site: VotingSite, *words: str, **changed: str) -> subprocess.Complet
 
 
 @contextmanager
-def voting_site(folder: Path, *, opens_in: int = -60, **settings: str) -> Iterator[VotingSite]:
+def voting_site(
+    folder: Path, *, opens_in: int = -60, logs: Path | None = None, **settings: str
+) -> Iterator[VotingSite]:
     """Make an election with toy keys, and serve the site as an integrator who tries it does."""
     if not folder.exists():
         make_election(folder / "election", "toy-512", opens_in=opens_in)
         (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
     port = free_port()
     environment = {**os.environ, "PORT": str(port), "PROVIDER_PORT": str(free_port()), **settings}
-    said = folder / f"said-{port}.log"
+    said = (logs or folder) / f"said-{port}.log"
     with said.open("wb") as log:
         command = [sys.executable, "-m", "voting_site.demo", str(folder)]
         server = subprocess.Popen(

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from hypothesis import HealthCheck, settings
 
+from hardware import disk  # noqa: F401 - a fixture
 from network import machine  # noqa: F401 - a fixture
 from postgres import Cluster, Servers, private_servers
 

@@ -49,8 +49,8 @@ class _Handler(BaseHTTPRequestHandler):
             return  # the site has not answered: neither does this
         finally:
             behind.close()
-        self.server.brought.append(self.path)
         late = next((late for end, late in self.server.late.items() if self.path.endswith(end)), 0)
+        self.server.brought.append(self.path)
         if late == LOST or self.server.over.wait(late):
             return
         self.send_response_only(answer.status)

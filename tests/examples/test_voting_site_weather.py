@@ -5,11 +5,14 @@ from __future__ import annotations
 
 import os
 import random
+import re
+import shutil
 import signal
+import socket
 import threading
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import pytest
@@ -17,6 +20,8 @@ from playwright.sync_api import Browser, BrowserContext, Error, expect
 
 from browsing import LARGE, PATIENCE, PEOPLE, Person, VotingSite, voting_site
 from evote.box import BallotBox
+from hardware import WallClock, fill
+from senders import providers
 from weather import LOST, Proxy, weather
 
 ON_THE_WAY = "There is no answer yet. Keep this page open"
@@ -129,8 +134,17 @@ def test_two_voters_at_one_computer_keep_their_votes_apart(
 
 def workers(site: VotingSite) -> list[int]:
     """Return the processes that answer."""
-    children = Path(f"/proc/{site.process}/task/{site.process}/children").read_text().split()
-    return [int(one) for one in children if b"spawn_main" in Path(f"/proc/{one}/cmdline").read_bytes()]
+    return spawned_by(site.process)
+
+
+def spawned_by(parent: int) -> list[int]:
+    found = []
+    for process in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError):  # it has ended
+            is_child = f"PPid:\t{parent}\n" in (process / "status").read_text()
+            if is_child and b"spawn_main" in (process / "cmdline").read_bytes():
+                found.append(int(process.name))
+    return found
 
 
 def test_who_votes_while_workers_die_has_an_acknowledgement(
@@ -161,6 +175,142 @@ def test_whose_answer_comes_after_the_closing_reads_that_the_ballot_is_in_the_bo
             box.close_vote()
         proxy.late.clear()
         hugo.reads("Your ballot is in the box: this device has found it there.")
+
+
+def at_the_recap(browser: Browser, site: VotingSite, name: str) -> Person:
+    """Return somebody who has nothing left to do but confirm."""
+    person = somebody(browser.new_context(**LARGE), site, name)
+    person.sign_in()
+    person.click("Vote")
+    person.choose("blank")
+    expect(person.find("Confirm my vote")).to_be_visible()
+    return person
+
+
+def holds(site: VotingSite, ballots: int) -> None:
+    with BallotBox.open(site.folder / "election") as box:
+        assert sum(box.turnout().values()) == ballots
+        assert box.check_integrity().alerts == ()
+
+
+@pytest.mark.slow
+def test_an_answer_that_is_over_a_minute_late_costs_no_receipt(tmp_path: Path, browser: Browser) -> None:
+    with rough_place(tmp_path / "open") as (site, proxy):
+        lina = at_the_recap(browser, site, "lina")
+        proxy.late["/ballot"] = 70
+        lina.click("Confirm my vote")
+        wait_for(lambda: any(path.endswith("/ballot") for path in proxy.brought))
+        proxy.late.clear()
+        acknowledged(lina)
+        assert sum(path.endswith("/ballot") for path in proxy.brought) == 2
+        holds(site, 1)
+
+
+@pytest.mark.slow
+def test_no_voter_notices_killed_helpers_or_a_restart(tmp_path: Path, browser: Browser) -> None:
+    with voting_site(tmp_path / "open", WEB_CONCURRENCY="2") as site:
+        *first, last = [at_the_recap(browser, site, name) for name in PEOPLE]
+        for person in first:  # three voters, two workers: one meets a dead helper
+            person.confirm()
+            for helper in [one for worker in workers(site) for one in spawned_by(worker)]:
+                os.kill(helper, signal.SIGKILL)
+        site.wait_for("(A process that verifies ballots was killed)", 0)
+        before = set(workers(site))
+        os.kill(site.process, signal.SIGHUP)
+        wait_for(lambda: before - set(workers(site)))
+        last.confirm()
+        wait_for(lambda: before.isdisjoint(workers(site)))
+        for person in (*first, last):
+            acknowledged(person)
+        holds(site, 4)
+
+
+@pytest.mark.slow
+def test_a_vote_goes_on_by_itself_once_the_disk_has_room(
+    disk: Path, tmp_path: Path, browser: Browser
+) -> None:
+    with voting_site(disk / "open", logs=tmp_path) as site:
+        anna = at_the_recap(browser, site, "anna")
+        fill(disk / "other", 0)
+        anna.click("Confirm my vote")
+        anna.reads(ON_THE_WAY)
+        site.wait_for("(disk is full|No space left)", 0)
+        (disk / "other").unlink()
+        acknowledged(anna)
+        holds(site, 1)
+
+
+@pytest.mark.slow
+def test_nobody_votes_twice_over_a_backup(tmp_path: Path, browser: Browser) -> None:
+    def copy(source: Path, target: Path) -> None:
+        target.mkdir(exist_ok=True)
+        for store in ("register.db", "box.db"):
+            shutil.copyfile(source / store, target / store)
+
+    with voting_site(tmp_path / "open") as site:
+        private = site.folder / "election" / "private"
+        lina, paul = (at_the_recap(browser, site, name) for name in ("lina", "paul"))
+        again = at_the_recap(browser, site, "lina")
+        copy(private, tmp_path / "old")
+        lina.confirm()
+        copy(private, tmp_path / "newest")
+        copy(tmp_path / "old", private)
+        for person in (again, paul):
+            person.click("Confirm my vote")
+            person.reads(ON_THE_WAY)
+        site.wait_for("(Alert: ballot-lost)", 0)
+        copy(tmp_path / "newest", private)
+        again.reads("A ballot of yours is in the box already.")
+        acknowledged(paul)
+        acknowledged(lina)
+        holds(site, 2)
+
+
+@pytest.mark.slow
+def test_who_is_refused_by_a_wrong_clock_votes_once_it_is_right(tmp_path: Path, browser: Browser) -> None:
+    clock = WallClock(tmp_path)
+    with voting_site(tmp_path / "open", **clock.settings) as site:
+        lina, paul = (at_the_recap(browser, site, name) for name in ("lina", "paul"))
+        clock.set(-86_400)
+        site.wait_for("(clock has leapt by -86400)", 0)
+        paul.confirm()
+        clock.set(86_400)
+        site.wait_for(r"(clock has leapt by \+172800)", 0)
+        lina.click("Confirm my vote")
+        lina.reads("You were signed out, and your ballot is not in the box.")
+        assert status(site, lina) == {"cspm-3": "in progress"}
+        clock.set(0)
+        lina = at_the_recap(browser, site, "lina")
+        lina.confirm()
+        acknowledged(lina)
+        acknowledged(paul)
+
+
+@pytest.mark.slow
+def test_a_voter_gets_past_an_identity_provider_and_a_sender_that_hang(
+    tmp_path: Path, browser: Browser
+) -> None:
+    with (
+        socket.create_server(("127.0.0.1", 0)) as mute,
+        providers() as (texts, mails, settings),
+        voting_site(
+            tmp_path / "open", OPENID=f"http://127.0.0.1:{mute.getsockname()[1]}", **settings
+        ) as site,
+    ):
+        texts.goes_on.clear()
+        lina = somebody(browser.new_context(**LARGE), site, "lina")
+        lina.visit("/sign-in/")
+        lina.click("Continue with your identity")
+        lina.reads("The service that confirms your identity is not answering.")
+        lina.code_sent = lambda _: re.search("[0-9]{8}", mails.next_to(lina.identity["email"]))[0]
+        lina.sign_in()
+        lina.click("Vote")
+        lina.choose("blank")
+        lina.confirm()
+        acknowledged(lina)
+        texts.goes_on.set()
+        site.wait_for("(The identity provider)", 0)
+        site.wait_for("(A message could not be sent)", 0)
 
 
 @pytest.mark.slow
@@ -199,7 +349,7 @@ def vote_in_all(person: Person) -> Iterator[str]:
     """Vote until nothing is left, as somebody who goes on whatever happens; yield each reference."""
     person.page.set_default_timeout(20 * PATIENCE * 1000)
     for contest in person.identity["contests"].split(";"):
-        while True:
+        for _ in range(10):
             try:
                 person.sign_in()
                 person.page.get_by_role("navigation").locator(f"a[href$='/{contest}/']").click()

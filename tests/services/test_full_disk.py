@@ -3,46 +3,12 @@
 
 from __future__ import annotations
 
-import os
-import subprocess
-from collections.abc import Iterator
-from contextlib import suppress
-from pathlib import Path
-
-import pytest
-
 from evote.errors import StorageError
+from hardware import PAGE, fill
 from polling import close, encrypted, entered, name, polling_place, verify_kept, verify_record
 
-PAGE = 4096
-LEFT = tuple(
-    pages * PAGE for pages in (0, 3, 4, 5, 7)
-)  # full at one step of a cast or a publication after another
-
-
-@pytest.fixture
-def disk(tmp_path: Path) -> Iterator[Path]:
-    """A disk of 4 MB."""
-    folder = tmp_path / "disk"
-    folder.mkdir()
-    mounted = subprocess.run(
-        ["mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", str(folder)],
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    if mounted.returncode:
-        pytest.skip(f"no disk of its own here: {mounted.stderr.strip()}")
-    yield folder
-    subprocess.run(["umount", "--lazy", str(folder)], check=True)
-
-
-def fill(file: Path, left: int) -> None:
-    """Leave so many bytes of a disk."""
-    with file.open("wb", buffering=0) as target, suppress(OSError):
-        while target.write(bytes(PAGE)):
-            pass
-    os.truncate(file, file.stat().st_size - left)
+# Full at one step of a cast or a publication after another.
+LEFT = tuple(pages * PAGE for pages in (0, 3, 4, 5, 7))
 
 
 def test_voting_goes_on_once_there_is_room(disk) -> None:
