@@ -8,7 +8,7 @@ import { canonicalBytes } from "./documents.js";
 import { Election } from "./election.js";
 import { Refused, ServiceError, require } from "./errors.js";
 import { verifyModulus } from "./key.js";
-import { findBallot, verifyAmendments } from "./log.js";
+import { findBallot, proveBallot, verifyAmendments } from "./log.js";
 import { readCheckpoint } from "./notes.js";
 import { isRare, verifyPlace } from "./place.js";
 import { readCode, readReference, verifyReceipt } from "./reference.js";
@@ -215,9 +215,10 @@ export class Client {
    * @returns {Promise<Receipt | undefined>} Nothing if the box does not hold this ballot, or gives no receipts any more because
    *   the vote is closed: then `check` it.
    * @throws {ServiceError} There was no answer.
-   * @throws {Refused} The receipt is not that of this ballot.
+   * @throws {Refused} The receipt is not that of this ballot; or ACT or BRD, as of `cast`.
    */
   async receipt(ballot) {
+    if (!this.#compared) await this.#compareAmendments(); // the ballot was sent by an earlier page
     try {
       return await this.#believe(ballot, await this.#service.json("receipt", ballot.bytes));
     } catch (refused) {
@@ -268,7 +269,7 @@ export class Client {
       await this.#amend(this.#opened);
       this.#shown = note;
       const head = await verifyAmendments(this.#opened, note, this.#read, this.#seen?.head);
-      this.#seen = { head, note };
+      if (head) this.#seen = { head, note };
       this.#compared = note;
     }, isBeingWritten);
   }
@@ -320,12 +321,15 @@ export class Client {
     const late = Date.now() / 1000 > publishBy; // before the log is read, which may still grow
     const note = await this.#head();
     require(note || !this.#seen, "BRD-15", "The log that this device has read is gone.");
+    const ask = async () => (text ? this.#service.json("reference", { reference: text }) : { presence: "", index: -1 });
     if (!note) {
-      const { presence } = text ? await this.#service.json("reference", { reference: text }) : { presence: "" };
+      const { presence } = await ask();
       return { ...known, presence: PRESENCES.includes(presence) ? presence : "unread", by: "service", index: -1 };
     }
     this.#shown = note;
-    const { index, head, closed } = await findBallot(election, leafHash, note, this.#read, this.#seen?.head);
+    const seen = this.#seen?.head;
+    const proved = await proveBallot(election, leafHash, note, this.#read, seen, async () => (await ask()).index);
+    const { index, head, closed } = proved ?? (await findBallot(election, leafHash, note, this.#read, seen));
     this.#seen = { head, note };
     const absentAs = !named || named.withdrawn === "stolen" ? "unknown" : closed || late ? "missing" : "pending";
     return { ...known, presence: index >= 0 ? "found" : absentAs, by: "device", index };

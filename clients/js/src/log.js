@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The public log: whether a ballot is in it (BRD). It is read whole, so that nobody learns which ballot was looked for.
+// The public log: whether a ballot is in it (BRD). A short one is read whole, so that nobody learns which ballot was looked for.
 
 import { equal, readText } from "./bytes.js";
-import { require } from "./errors.js";
+import { Refused, ServiceError, require } from "./errors.js";
 import { leafHash, nodeHash, sha256 } from "./hashes.js";
 import { readCheckpoint } from "./notes.js";
 
@@ -10,9 +10,14 @@ const TILE_WIDTH = 256;
 const HASH_BYTES = 32;
 /** Files that are asked for at once. */
 const AT_ONCE = 8;
+/** Entries of the longest log that is read whole to find a ballot: a megabyte of hashes. */
+const SHORT_LOG = 128 * TILE_WIDTH;
+/** Bundles of entries that a cast waits for: half a megabyte. */
+const NEWEST_BUNDLES = 32;
 
 /** @typedef {import("./notes.js").Checkpoint} Checkpoint */
 /** @typedef {(path: string) => Promise<Uint8Array>} ReadFile Reads a file of the record. */
+/** @typedef {(level: number, number: number) => Promise<Uint8Array[]>} ReadTile */
 
 /**
  * Check the proof that an entry is in a log.
@@ -77,17 +82,18 @@ export function tilePath(number, width, level = 0) {
 }
 
 /**
- * Read all files of a level, some at a time.
+ * Read the files of a level, some at a time.
  *
  * @param {number} size Of the log.
  * @param {0 | "entries"} level
  * @param {ReadFile} read
+ * @param {number} [newest] How many; by default all.
  */
-async function filesOf(size, level, read) {
+async function filesOf(size, level, read, newest = Infinity) {
   const tiles = Array.from({ length: Math.ceil(size / TILE_WIDTH) }, (_, number) => {
     const width = Math.min(TILE_WIDTH, size - number * TILE_WIDTH);
     return { width, path: tilePath(number, width, level) };
-  });
+  }).slice(-newest);
   const files = [];
   for (let first = 0; first < tiles.length; first += AT_ONCE) {
     const some = tiles.slice(first, first + AT_ONCE);
@@ -114,24 +120,94 @@ async function filesOf(size, level, read) {
  */
 export async function findBallot(election, leaf, note, read, seen) {
   const head = await readCheckpoint(note, election.logKey);
-  /** @type {Uint8Array[]} */
-  const leaves = [];
-  for (const { width, file } of await filesOf(head.size, 0, read)) {
-    require(file.length === width * HASH_BYTES, "BRD-10", "A file of the log is damaged.");
-    for (let at = 0; at < file.length; at += HASH_BYTES) leaves.push(file.slice(at, at + HASH_BYTES));
-  }
+  const leaves = (await filesOf(head.size, 0, read)).flatMap(({ file, width }) => hashesOf(file, width));
   await verifyLeaves(leaves, head, seen);
   const index = leaves.findIndex((one) => equal(one, leaf));
   if (index >= 0) return { index, head, closed: false };
-  const { lines, hashes } = await entriesOf(head.size, read);
+  const entries = await entriesOf(head.size, read);
+  const hashes = await Promise.all(entries.map(leafHash));
   const right = hashes.length === leaves.length && hashes.every((hash, place) => equal(hash, leaves[place]));
   require(right, "BRD-11", "A file of the log is damaged.");
+  const lines = entries.map(readText);
   compareAmendments(election, lines);
   return { index, head, closed: lines.some((line) => line.startsWith("evote/close/")) };
 }
 
 /**
- * Check that the log names the amendments that are at hand, and no other.
+ * Prove from a few tiles that a ballot is where the service says it is, if the log is long.
+ *
+ * Spec: REF-4, BRD-10, BRD-15
+ *
+ * @param {import("./election.js").Election} election
+ * @param {Uint8Array} leaf Leaf hash, from a reference.
+ * @param {Uint8Array} note The file `checkpoint`.
+ * @param {ReadFile} read
+ * @param {Checkpoint | undefined} seen What this device saw before.
+ * @param {() => Promise<number>} ask Asks the service for the place.
+ * @returns {Promise<{ index: number, head: Checkpoint, closed: boolean } | undefined>} Nothing unless it is proved: only
+ *   `findBallot` says that a ballot is absent, or what is wrong with a log.
+ */
+export async function proveBallot(election, leaf, note, read, seen, ask) {
+  const head = await readCheckpoint(note, election.logKey);
+  if (head.size <= SHORT_LOG || (seen && seen.size > head.size)) return undefined;
+  try {
+    const index = await ask();
+    if (!(Number.isInteger(index) && index >= 0 && index < head.size)) return undefined;
+    const tile = await signedTiles(head, read);
+    const there = (await tile(0, Math.floor(index / TILE_WIDTH)))[index % TILE_WIDTH];
+    const continued = !seen || equal(await rootAt(seen.size, tile), seen.root);
+    return continued && equal(there, leaf) ? { index, head, closed: false } : undefined;
+  } catch (error) {
+    if (error instanceof Refused || error instanceof ServiceError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Return a reader of tiles that a checkpoint vouches for: its root for the partial ones, the tile above for a full one.
+ *
+ * @param {Checkpoint} head
+ * @param {ReadFile} read
+ * @returns {Promise<ReadTile>}
+ */
+async function signedTiles(head, read) {
+  /** Each is read once: a second answer might differ from the one that was checked. @type {Map<string, Uint8Array[]>} */
+  const known = new Map();
+  /** @type {ReadTile} */
+  const tile = async (level, number) => {
+    const width = Math.min(TILE_WIDTH, Math.floor(head.size / TILE_WIDTH ** level) - number * TILE_WIDTH);
+    const path = tilePath(number, width, level);
+    const hashes = known.get(path) ?? hashesOf(await read(path), width);
+    known.set(path, hashes);
+    if (width < TILE_WIDTH) return hashes;
+    const above = await tile(level + 1, Math.floor(number / TILE_WIDTH));
+    require(equal(await rootOf(hashes), above[number % TILE_WIDTH]), "BRD-10", "A file of the log is damaged.");
+    return hashes;
+  };
+  require(equal(await rootAt(head.size, tile), head.root), "BRD-13", "The log is not the one that was signed.");
+  return tile;
+}
+
+/** Return the root over the first entries, from the tiles in which they end. @param {number} size @param {ReadTile} tile */
+async function rootAt(size, tile) {
+  /** @type {Uint8Array[]} */
+  let rest = [];
+  for (let level = 0, count = size; count > 0; level++, count = Math.floor(count / TILE_WIDTH)) {
+    if (count % TILE_WIDTH === 0) continue;
+    const hashes = await tile(level, Math.floor(count / TILE_WIDTH));
+    rest = [await rootOf([...hashes.slice(0, count % TILE_WIDTH), ...rest])];
+  }
+  return rootOf(rest);
+}
+
+/** Return the hashes of a tile. @param {Uint8Array} file @param {number} width */
+function hashesOf(file, width) {
+  require(file.length === width * HASH_BYTES, "BRD-10", "A file of the log is damaged.");
+  return Array.from({ length: width }, (_, i) => file.slice(i * HASH_BYTES, (i + 1) * HASH_BYTES));
+}
+
+/**
+ * Check that the log names the amendments that are at hand, and no other. Of a long log the newest entries are read.
  *
  * Spec: ACT-7, REF-6
  *
@@ -139,15 +215,16 @@ export async function findBallot(election, leaf, note, read, seen) {
  * @param {Uint8Array} note The file `checkpoint`.
  * @param {ReadFile} read
  * @param {Checkpoint} [seen] What this device saw before.
- * @returns {Promise<Checkpoint>}
+ * @returns {Promise<Checkpoint | undefined>} The head, if the whole log was checked against it.
  * @throws {import("./errors.js").Refused} ACT-7: one is kept back. BRD: the log is not what its key has signed.
  */
 export async function verifyAmendments(election, note, read, seen) {
   const head = await readCheckpoint(note, election.logKey);
-  const { lines, hashes } = await entriesOf(head.size, read);
-  await verifyLeaves(hashes, head, seen);
-  compareAmendments(election, lines);
-  return head;
+  const entries = await entriesOf(head.size, read, NEWEST_BUNDLES);
+  const whole = head.size <= NEWEST_BUNDLES * TILE_WIDTH;
+  if (whole) await verifyLeaves(await Promise.all(entries.map(leafHash)), head, seen);
+  compareAmendments(election, entries.map(readText), whole);
+  return whole ? head : undefined;
 }
 
 /**
@@ -168,22 +245,22 @@ async function verifyLeaves(leaves, head, seen) {
 }
 
 /**
- * Read all entries of the log, with their hashes.
+ * Read the entries of the log.
  *
  * @param {number} size
  * @param {ReadFile} read
+ * @param {number} [newest] Of so many bundles; by default of all.
  */
-async function entriesOf(size, read) {
+async function entriesOf(size, read, newest) {
   /** @type {Uint8Array[]} */
   const entries = [];
-  for (const { file } of await filesOf(size, "entries", read))
+  for (const { file } of await filesOf(size, "entries", read, newest))
     for (let at = 0; at < file.length; ) {
       const start = at + 2; // an entry stands after its length
       at = start + file[start - 2] * 256 + file[start - 1];
       entries.push(file.slice(start, at));
     }
-  const hashes = await Promise.all(entries.map(leafHash));
-  return { hashes, lines: entries.map(readText) };
+  return entries;
 }
 
 /**
@@ -192,9 +269,11 @@ async function entriesOf(size, read) {
  * Spec: REF-4, REF-7, ACT-7
  *
  * @param {import("./election.js").Election} election
- * @param {string[]} lines Of the log, checked.
+ * @param {string[]} lines Of the log.
+ * @param {boolean} [whole] Else they are its end.
  */
-function compareAmendments(election, lines) {
-  const named = lines.filter((line) => line.startsWith("evote/amend/"));
-  require(named.join("") === election.inForce.amendments.join(""), "ACT-7", "An amendment is kept back.");
+function compareAmendments(election, lines, whole = true) {
+  const named = lines.filter((line) => line.startsWith("evote/amend/")).join("");
+  const known = election.inForce.amendments.join("");
+  require(whole ? known === named : known.endsWith(named), "ACT-7", "An amendment is kept back.");
 }

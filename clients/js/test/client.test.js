@@ -5,10 +5,13 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { beforeEach, mock, test } from "node:test";
 
-import { base64url, hex, writeNumber } from "../src/bytes.js";
+import { base64url, hex, utf8, writeNumber } from "../src/bytes.js";
 import { Client } from "../src/client.js";
 import { canonicalBytes } from "../src/documents.js";
+import { Election } from "../src/election.js";
 import { ServiceError } from "../src/errors.js";
+import { leafHash } from "../src/hashes.js";
+import { proveBallot } from "../src/log.js";
 import { SEALED, Service, Signer, damaged, refusal } from "./service.js";
 
 const PAST = { publish: -2 };
@@ -241,6 +244,58 @@ test("who keeps an amendment back gets no ballot where the log can be read", asy
   const client = await visit(service);
   await assert.rejects(client.vote("council", "together"), { name: "Refused", check: "ACT-7" });
   assert.equal(service.sent.length, 0);
+});
+
+test("nor is a stolen key's receipt believed after a reload", async () => {
+  const service = await Service.open();
+  const { bytes } = await (await visit(service)).prepare("council", "together");
+  await service.amend({ what: "reference-key", key: (await Signer.make(service.references.name)).text, cause: "stolen" });
+  service.instead("election", () => ({ amendments: 0 }));
+  service.instead("receipt", () => service.take(bytes));
+  const client = await visit(service);
+  await assert.rejects(client.receipt(await client.restore(bytes)), { name: "Refused", check: "ACT-7" });
+});
+
+/** Let others vote until the log has a size. */
+function crowd({ entries }, size) {
+  while (entries.length < size) entries.push(`evote/ballot/v1 ${String(entries.length).padStart(42, "0")}A\n`);
+}
+
+test("neither a cast nor a check reads a long log whole", async () => {
+  const service = await Service.open();
+  const tiles = () => service.asked.splice(0).filter((path) => path.startsWith("record/tile/")).length;
+  crowd(service, 33_000);
+  const client = await visit(service);
+  const { reference } = await client.vote("council", "together");
+  assert.equal(tiles(), 32);
+  for (const [named, read] of [[33_000, 2], [7, 3 + 129]]) {
+    service.instead("reference", () => ({ presence: "missing", index: named }));
+    const { presence, by, index } = await client.check(reference);
+    assert.deepEqual([presence, by, index, tiles()], ["found", "device", 33_000, read]);
+  } // prettier-ignore
+  await service.amend({ what: "reference-key", key: (await Signer.make(service.references.name)).text, cause: "stolen" });
+  service.instead("election", () => ({ amendments: 0 }));
+  await assert.rejects(client.vote("committee", "red"), { name: "Refused", check: "ACT-7" });
+});
+
+test("a place in a long log is proved by signed tiles alone", async () => {
+  const service = await Service.open();
+  const election = await Election.read(service.files);
+  const prove = async (index, seen, altered, named = index) => {
+    const read = async (path) => (path === altered ? damaged : (file) => file)(await service.answer(`record/${path}`));
+    const leaf = await leafHash(utf8(service.entries[index]));
+    return proveBallot(election, leaf, await read("checkpoint"), read, seen, async () => named);
+  };
+  let seen;
+  for (const size of [33_001, 65_536, 66_000]) {
+    crowd(service, size);
+    for (const index of [0, 255, 256, size - 1]) assert.equal((await prove(index, seen)).index, index);
+    assert.equal(await prove(1, { size: 300, root: new Uint8Array(32) }), undefined);
+    seen = (await prove(1)).head;
+  }
+  for (const altered of ["0/000", "1/000", "2/000.p/1", "1/001.p/1", "0/257.p/208"])
+    assert.equal(await prove(1, seen, `tile/${altered}`), undefined);
+  for (const named of [2, -1, 1.5, "1", 66_000, null]) assert.equal(await prove(1, seen, "", named), undefined);
 });
 
 test("a receipt that could not be checked is neither right nor wrong", async () => {

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // An honest voting service for tests, as a `fetch`: it takes ballots, signs receipts and publishes them in a log at once.
 
-import { generateKeyPairSync, sign } from "node:crypto";
+import { createHash, generateKeyPairSync, sign } from "node:crypto";
 import { readFileSync } from "node:fs";
 
 import { namesOf, verifyBallot } from "../src/ballot.js";
 import { base64, base64url, concat, hex, u64be, utf8, writeNumber } from "../src/bytes.js";
 import { canonicalBytes } from "../src/documents.js";
 import { Election } from "../src/election.js";
-import { leafHash, sha256 } from "../src/hashes.js";
-import { rootOf, tilePath } from "../src/log.js";
+import { sha256 } from "../src/hashes.js";
+import { tilePath } from "../src/log.js";
 
 const VECTORS = new URL("../../../tests/vectors/elections.json", import.meta.url);
 const { accepted } = JSON.parse(readFileSync(VECTORS, "utf8"));
@@ -40,8 +40,33 @@ export class Signer {
   }
 }
 
+const hashOf = (...parts) => createHash("sha256").update(Buffer.concat(parts)).digest();
+
+/** Return root and files of a log. */
+function treeOf(lines) {
+  const files = new Map();
+  const write = (level, items) => {
+    for (let first = 0; first < items.length; first += 256) {
+      const some = items.slice(first, first + 256);
+      files.set(tilePath(first / 256, some.length, level), concat(...some));
+    }
+  };
+  write("entries", lines.map((line) => Buffer.concat([Buffer.of(0, line.length), Buffer.from(line)]))); // prettier-ignore
+  let row = lines.map((line) => hashOf(Buffer.of(0), Buffer.from(line)));
+  for (let height = 0; ; height++) {
+    if (height % 8 === 0) write(height / 8, row.slice(0, lines.length >> height));
+    if (row.length === 1) return { root: row[0], files };
+    row = row.flatMap((left, i) => (i % 2 ? [] : [row[i + 1] ? hashOf(Buffer.of(1), left, row[i + 1]) : left]));
+  }
+}
+
 /** What a test changes is one property or one answer of this. */
 export class Service {
+  #written;
+  #tree;
+  /** Paths that were asked for. */
+  asked = [];
+
   /** Ballots come to `publish` hours from now; the election may differ from the one of the test vectors. */
   static async open({ publish = 1, manifest = {}, keys = {} } = {}) {
     const service = new Service();
@@ -95,19 +120,13 @@ export class Service {
     return base64url(concat(...head, u64be(publishBy), signer.sign([...lines, ""].join("\n"))));
   }
 
-  async #record(path) {
-    const entries = this.entries.map(utf8);
-    const leaves = await Promise.all(entries.map(leafHash));
-    if (path === "checkpoint")
-      return this.log.note(`${this.log.name}\n${leaves.length}\n${base64(await rootOf(leaves))}\n`);
+  #record(path) {
     if (path.startsWith("amendments/")) return this.amendments[parseInt(path.slice(11)) - 1];
-    const framed = entries.map((entry) => concat(writeNumber(BigInt(entry.length), 2), entry));
-    for (let first = 0; first < entries.length; first += 256) {
-      const [hashes, bundle] = [leaves, framed].map((items) => items.slice(first, first + 256));
-      if (path === tilePath(first / 256, hashes.length)) return concat(...hashes);
-      if (path === tilePath(first / 256, hashes.length, "entries")) return concat(...bundle);
-    }
-    return undefined;
+    const same = this.#written?.length === this.entries.length && this.#written.every((one, i) => one === this.entries[i]);
+    if (!same) [this.#written, this.#tree] = [this.entries.slice(), treeOf(this.entries)];
+    const { root, files } = this.#tree;
+    if (path !== "checkpoint") return files.get(path);
+    return this.log.note(`${this.log.name}\n${this.entries.length}\n${base64(root)}\n`);
   }
 
   /** Answer a path of the API: bytes of a file, or an object. */
@@ -127,6 +146,7 @@ export class Service {
   /** The service as a `fetch`. */
   fetch = async (address, { body } = {}) => {
     const path = new URL(address).pathname.replace("/v1/", "");
+    this.asked.push(path);
     if (path === "ballot") this.sent.push(body);
     const answer = (await this.answer(path, body)) ?? refusal(404, "NotFound");
     if (answer instanceof Response) return answer;
