@@ -9,14 +9,14 @@ import re
 import sqlite3
 import time
 from collections.abc import Iterator
-from contextlib import closing
+from contextlib import closing, suppress
 from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser
 
 from browsing import LARGE, PATIENCE, PEOPLE, Person, VotingSite, command, keeping, voting_site
-from postgres import Cluster
+from postgres import Cluster, wait_until
 from stranger import Stranger
 
 ANNA, HUGO, LINA, PAUL = (PEOPLE[name] for name in ("anna", "hugo", "lina", "paul"))
@@ -178,11 +178,17 @@ def test_nothing_tells_when_a_voter_was_here(site: VotingSite) -> None:
         database.execute("UPDATE accounts_code SET made = datetime(made, '-2 hours')")
         database.execute("UPDATE accounts_trial SET hour = hour - 2")
         database.commit()
-    command(site, "clearsessions")
+
+    def erased() -> bool:
+        """The site may have the database open just now: then the next time does it."""
+        command(site, "clearsessions")
+        with suppress(FileNotFoundError):
+            data = b"".join(file.read_bytes() for file in site.folder.glob("site.db*"))
+            return not any(one in data for one in sessions)
+        return False
+
+    wait_until(erased, "files without sessions")
     assert rows(site) == before
-    for file in site.folder.glob("site.db*"):
-        data = file.read_bytes()
-        assert not [one for one in sessions if one in data], file
 
 
 def test_a_site_forgets_by_itself(site: VotingSite) -> None:

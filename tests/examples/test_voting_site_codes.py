@@ -11,6 +11,7 @@ import pytest
 from playwright.sync_api import Browser, Route
 
 from browsing import LARGE, PATIENCE, PEOPLE, Person, VotingSite, voting_site
+from postgres import wait_until
 from senders import Provider, providers
 from stranger import Stranger, begin_an_hour
 
@@ -33,25 +34,30 @@ def site(served: tuple[VotingSite, Provider, Provider]) -> VotingSite:
 def texts(served: tuple[VotingSite, Provider, Provider]) -> Iterator[Provider]:
     yield served[1]
     served[1].works = True
-    served[1].goes_on.set()
 
 
 @pytest.fixture
 def mails(served: tuple[VotingSite, Provider, Provider]) -> Iterator[Provider]:
     yield served[2]
     served[2].works = True
-    served[2].goes_on.set()
 
 
-def code_in(message: str) -> str:
-    return re.search(r"(?:[0-9]{4} ){3}[0-9]{4}|[0-9]{8}", message)[0]
+def codes_to(provider: Provider, whom: str, since: int) -> list[str]:
+    """Return the codes among somebody's messages; the notice of an earlier sign-in may come at any time."""
+    messages = "\n".join(text for to, text in provider.delivered[since:] if to == whom)
+    return re.findall(r"(?:[0-9]{4} ){3}[0-9]{4}|[0-9]{8}", messages)
+
+
+def next_code(provider: Provider, whom: str, since: int) -> str:
+    wait_until(lambda: codes_to(provider, whom, since), "a code")
+    return codes_to(provider, whom, since)[0]
 
 
 def asked(stranger: Stranger, voter: dict[str, str], provider: Provider, whom: str) -> str:
     """Ask for a code; return it as it arrives."""
     since = len(provider.delivered)
     stranger.ask(voter["identifier"], voter["number"])
-    return code_in(provider.next_to(whom, since))
+    return next_code(provider, whom, since)
 
 
 def wait_until_told(stranger: Stranger, text: str) -> None:
@@ -102,12 +108,12 @@ def test_two_clicks_ask_once(site: VotingSite, texts: Provider, browser: Browser
     button = anna.find("Send me a code").bounding_box()
     for _ in range(2):
         anna.page.mouse.click(button["x"] + 9, button["y"] + 9)
-        anna.page.wait_for_timeout(200)
+        wait_until(lambda: anna.page.wait_for_timeout(200) or held, "the request")
     for route in held:
         route.continue_()
     anna.heading("One-time code")
     assert len(held) == 1
-    assert code_in(texts.next_to(ANNA["phone"], since))
+    assert next_code(texts, ANNA["phone"], since)
 
 
 def test_a_code_is_mailed_if_text_messages_fail_and_the_page_says_so(
@@ -121,7 +127,7 @@ def test_a_code_is_mailed_if_text_messages_fail_and_the_page_says_so(
     hugo.write("Professional number", HUGO["number"])
     hugo.click("Send me a code")
     hugo.reads("Text messages are not getting through, so your code was mailed")
-    hugo.write("One-time code", code_in(mails.next_to(HUGO["email"], since)))
+    hugo.write("One-time code", next_code(mails, HUGO["email"], since))
     hugo.click("Sign in")
     hugo.heading("Your ballots")
 
@@ -136,7 +142,7 @@ def test_what_was_not_sent_is_said_and_counts_against_nobody(
         before = site.now()
         paul.ask(PAUL["identifier"], PAUL["number"])
         site.wait_for("(could not be sent: SMTP)", before)
-    wait_until_told(paul, "Your code could not be sent.")
+        wait_until_told(paul, "Your code could not be sent.")
     texts.works = mails.works = True
     assert len(asked(paul, PAUL, texts, PAUL["phone"])) == 8
 
@@ -156,11 +162,11 @@ def test_who_asks_in_a_voters_name_again_and_again_keeps_nobody_out(
         Stranger(site).ask("NOBODY22", LINA["number"]).text,
     ]
     assert "one code of 16 digits that works in every browser" in pages[0]
-    hidden = re.compile(r'value="\w{64}"')
+    hidden = re.compile(r'value="\w{64}"|data-now="[^"]+"')
     assert len({hidden.sub("", page) for page in pages}) == 1  # it does not tell who exists
-    messages = [text for to, text in texts.delivered[since:] if to == LINA["phone"]]
-    assert len(messages) <= 21
-    long = code_in(messages[-1])
+    wait_until(lambda: len(codes_to(texts, LINA["phone"], since)) >= 21, "all codes")
+    *short, long = sorted(codes_to(texts, LINA["phone"], since), key=len)
+    assert len(short) == 20
     assert len(long) == 19
     assert not nobody.enters(long)
     assert lina.enters(long)
@@ -168,9 +174,17 @@ def test_who_asks_in_a_voters_name_again_and_again_keeps_nobody_out(
     assert len(asked(Stranger(site), LINA, texts, LINA["phone"])) == 19  # she signs in once more
 
 
+@pytest.fixture
+def apart(site: VotingSite) -> Iterator[tuple[VotingSite, Provider, Provider]]:
+    """Serve by another process, since one remembers that a provider was silent."""
+    with providers() as (texts, mails, settings), voting_site(site.folder, **settings) as other:
+        yield other, texts, mails
+
+
 def test_a_provider_that_hangs_is_passed_over_and_its_late_message_is_good(
-    site: VotingSite, texts: Provider, mails: Provider
+    apart: tuple[VotingSite, Provider, Provider],
 ) -> None:
+    site, texts, mails = apart
     since = len(texts.delivered)
     texts.goes_on.clear()
     anna, paul = Stranger(site), Stranger(site)
@@ -179,6 +193,6 @@ def test_a_provider_that_hangs_is_passed_over_and_its_late_message_is_good(
     later = asked(paul, PAUL, mails, PAUL["email"])
     assert texts.delivered[since:] == []
     texts.goes_on.set()
-    assert code_in(texts.next_to(ANNA["phone"], since)) == code
+    assert next_code(texts, ANNA["phone"], since) == code
     assert anna.enters(code)
     assert paul.enters(later)

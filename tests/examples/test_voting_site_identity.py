@@ -22,10 +22,10 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 
 from browsing import LARGE, PEOPLE, Person, VotingSite, voting_site
-from stranger import Stranger
+from stranger import Stranger, begin_an_hour
 from website import serve
 
-ANNA, HUGO = PEOPLE["anna"], PEOPLE["hugo"]
+ANNA, HUGO, PAUL = (PEOPLE[name] for name in ("anna", "hugo", "paul"))
 
 
 class Crooked(Provider):
@@ -148,14 +148,16 @@ def test_whoever_began_twice_may_go_on_with_either(site: VotingSite, provider: P
 def test_who_is_mistaken_too_often_is_told_so_and_right_ones_do_not_count(
     site: VotingSite, provider: Provider
 ) -> None:
+    """Paul is kept out for the hour, so no other test names him."""
+    begin_an_hour()
     for _ in range(12):
-        hugo = Stranger(site)
-        show_identity(hugo, "hugo")
-        assert hugo.post("/sign-in/openid/number/", number=HUGO["number"]).url.path == "/scrutins/"
-    show_identity(hugo, "hugo")
-    answers = [hugo.post("/sign-in/openid/number/", number=f"{60000 + trial}").text for trial in range(11)]
+        paul = Stranger(site)
+        show_identity(paul, "paul")
+        assert paul.post("/sign-in/openid/number/", number=PAUL["number"]).url.path == "/scrutins/"
+    show_identity(paul, "paul")
+    answers = [paul.post("/sign-in/openid/number/", number=f"{60000 + trial}").text for trial in range(11)]
     assert all("This number does not belong to the identity" in answer for answer in answers[:10])
-    assert "Too many trials." in hugo.post("/sign-in/openid/number/", number=HUGO["number"]).text
+    assert "Too many trials." in paul.post("/sign-in/openid/number/", number=PAUL["number"]).text
 
 
 def test_a_link_elsewhere_signs_nobody_out_and_hides_nobody(

@@ -82,6 +82,7 @@ class Counted:
         early: The proof page as it was saved during the vote.
         nothing: The page of results at that time.
         refused: What `publish_results` said before the count.
+        unpublished: The page of results after the count, before `publish_results`.
     """
 
     site: VotingSite
@@ -90,6 +91,7 @@ class Counted:
     early: bytes
     nothing: str
     refused: str
+    unpublished: str
 
 
 def cells(page: str, heading: str) -> list[str]:
@@ -159,6 +161,7 @@ def test_an_authenticator_is_asked_for_its_code(site: VotingSite) -> None:
             refused = visitor.fill("/office/sign-in/", **form, code=typed)
             assert refused.url.path == "/office/sign-in/"
         time.sleep(2.5)  # the authenticator rests after wrong codes, ever longer
+        code = TOTP(b32decode(secret)).token()
         assert visitor.fill("/office/sign-in/", **form, code=f"{code:06}").url.path == "/office/"
 
 
@@ -261,8 +264,7 @@ def test_letters_are_made_from_a_file_that_nobody_else_reads(site: VotingSite, t
     assert rows["Anna Lemaire"] == "ANNA7K2M"
 
 
-def test_nothing_stays_at_a_kiosk(site: VotingSite, browser: Browser, tmp_path: Path) -> None:
-    office.copy(site.folder, tmp_path / "kiosk")
+def test_nothing_stays_at_a_kiosk(browser: Browser, tmp_path: Path) -> None:
     context = browser.new_context(locale="en-GB")
     with voting_site(tmp_path / "kiosk", KIOSK="1") as kiosk:
         person = Person(context, kiosk, "lina", "en")
@@ -283,9 +285,10 @@ def test_nothing_stays_at_a_kiosk(site: VotingSite, browser: Browser, tmp_path: 
         assert reference not in page.content()
         page.clock.install()
         person.sign_in()
-        page.clock.fast_forward(110_000)
+        page.wait_for_load_state()
+        page.clock.fast_forward(65_000)
         expect(person.find("Sign out")).to_be_visible()
-        page.clock.fast_forward(20_000)
+        page.clock.fast_forward(60_000)
         expect(start).to_be_visible()
         person.visit("/sign-in/")
         person.write("Identifier", "half typed")
@@ -316,7 +319,7 @@ def counted(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Counted]:
             box.close_vote()
         refused = command(site, "publish_results")
         hold_tally(election, Engine())
-        yield Counted(site, kept, lost, early.content, nothing, refused.stderr)
+        yield Counted(site, kept, lost, early.content, nothing, refused.stderr, visitor.get("/results/").text)
 
 
 def test_results_are_shown_after_the_end_of_the_record(counted: Counted) -> None:
@@ -329,7 +332,7 @@ def test_results_are_shown_after_the_end_of_the_record(counted: Counted) -> None
         assert cells(page, "Blank votes") == ["1"]
         votes, seats, elected = cells(page[page.index("CSPM, collège 3") :], "CMH – INPH – SNAM-HP")
         assert (votes, seats, len(elected.split(", "))) == ("1", "5", 5)
-        assert 'record.tar"' not in page
+        assert 'record.tar"' not in counted.unpublished
 
 
 def test_minutes_and_record_can_be_downloaded_and_verified(counted: Counted, tmp_path: Path) -> None:

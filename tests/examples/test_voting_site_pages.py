@@ -26,11 +26,10 @@ from browsing import LARGE, PHONE, Person, VotingSite, keeping, voting_site
 from evote.box import BallotBox
 from evote.manifest import Draft
 from evote.record.reference import Reference
-from office import copy
 
 AXE = "axe-core@4.14.1"
 RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]
-SESSION = 6
+SESSION = 300
 
 
 @pytest.fixture(scope="module")
@@ -41,7 +40,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
 
 @pytest.fixture(scope="module")
 def sealed_site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
-    """Serve an election that opens tomorrow, and sign people out soon."""
+    """Serve an election that opens tomorrow, and sign people out sooner than others."""
     folder = tmp_path_factory.mktemp("site") / "sealed"
     with voting_site(folder, opens_in=86400, SESSION_SECONDS=str(SESSION)) as served:
         yield served
@@ -107,6 +106,7 @@ def test_a_keyboard_is_enough_to_vote(site: VotingSite, browser: Browser) -> Non
     keys = lina.page.keyboard
 
     def go_to(place: Locator) -> None:
+        expect(place).to_be_visible()
         for _ in range(60):
             keys.press("Tab")
             if place.evaluate("one => one === document.activeElement"):
@@ -234,10 +234,7 @@ def test_after_the_hour_only_who_was_connected_votes(late_site: VotingSite, brow
     assert ahead.page.locator("#verdict .bad").count() == 0
 
 
-def test_who_is_signed_in_shortly_before_the_closing_is_connected(
-    site: VotingSite, browser: Browser, tmp_path: Path
-) -> None:
-    copy(site.folder, tmp_path / "site")
+def test_who_is_signed_in_shortly_before_the_closing_is_connected(browser: Browser, tmp_path: Path) -> None:
     with voting_site(tmp_path / "site", SESSION_SECONDS="3600") as served:  # the vote closes within the hour
         anna = Person(browser.new_context(**LARGE), served, "anna", "en")
         anna.sign_in()
@@ -248,6 +245,7 @@ def test_who_is_signed_in_shortly_before_the_closing_is_connected(
 
 def alone(person: Person, seconds: int) -> None:
     """Do nothing for some time."""
+    person.page.wait_for_load_state()  # its programs count from then
     person.page.clock.fast_forward(1000 * seconds)
 
 
@@ -260,6 +258,7 @@ def test_who_leaves_is_signed_out_wherever_the_page_was_scrolled(
     hugo.sign_in()
     hugo.visit("/lists/")
     hugo.page.locator("main li a").first.click()
+    hugo.page.wait_for_url("**/lists/*/*/")
     hugo.page.evaluate("scrollTo(0, 900)")
     alone(hugo, 545)
     hugo.reads("You will be signed out soon.")  # which moves the page
@@ -365,6 +364,9 @@ def test_without_javascript_it_is_explained(sealed_site: VotingSite, browser: Br
     expect(lina.page.locator("noscript p").filter(visible=True)).to_have_text(
         lina.word("Your ballot is encrypted on this device, so")
     )
-    time.sleep(SESSION + 1)
+    with closing(sqlite3.connect(sealed_site.folder / "site.db")) as database, database:
+        database.execute(
+            "UPDATE django_session SET expire_date = datetime(expire_date, ?)", [f"-{SESSION} seconds"]
+        )
     lina.visit("/scrutins/")  # the server forgets by itself
     lina.heading("Sign in")

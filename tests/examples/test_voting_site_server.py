@@ -48,8 +48,19 @@ class Served:
             return False
 
     def workers(self) -> set[int]:
-        """Return the processes that answer."""
-        return {int(found) for found in re.findall(r"Started server process \[(\d+)\]", self.said)}
+        """Return the processes that were started and have not ended."""
+        started = re.findall(r"Started server process \[(\d+)\]", self.said)
+        return {int(one) for one in started if Path("/proc", one).exists()}
+
+    def settle(self, *ended: int) -> None:
+        """Wait until some processes are gone, and two others are ready."""
+
+        def settled() -> bool:
+            workers, said = self.workers(), self.said
+            ready = said.count("Started server process") == said.count("Application startup complete")
+            return ready and len(workers) == 2 and workers.isdisjoint(ended)
+
+        wait_until(settled, "two processes")
 
 
 @contextmanager
@@ -79,7 +90,8 @@ def served(folder: Path, **limits: int) -> Iterator[Served]:
         )
     site = Served(folder, server, f"http://localhost:{port}/", said)
     try:
-        wait_until(lambda: site.answers() and len(site.workers()) == 2, "the site")
+        wait_until(site.answers, "the site")
+        site.settle()
         yield site
     finally:
         server.send_signal(signal.SIGTERM)
@@ -95,7 +107,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Served]:
 def test_a_process_that_is_killed_is_replaced_and_the_log_says_so(site) -> None:
     killed = min(site.workers())
     os.kill(killed, signal.SIGKILL)
-    wait_until(lambda: len(site.workers()) == 3, "another process")
+    site.settle(killed)
     assert f"Child process [{killed}] died" in site.said
     assert site.answers()
 
@@ -117,7 +129,7 @@ def test_a_restart_waits_for_processes_that_start_slowly(site) -> None:
         ):  # a box that opens waits for it
             site.server.send_signal(signal.SIGHUP)
             ended.wait(SECONDS_TO_START)
-        wait_until(lambda: len(site.workers() - before) == 2, "two new processes")
+        site.settle(*before)
     finally:
         ended.set()
         voter.join()
@@ -126,7 +138,7 @@ def test_a_restart_waits_for_processes_that_start_slowly(site) -> None:
 
 
 def test_it_is_said_once_that_files_run_out(site) -> None:
-    workers = sorted(site.workers())[-2:]
+    workers = site.workers()
     for worker in workers:
         assert resource.prlimit(worker, resource.RLIMIT_NOFILE)[0] > 1024
         opened = len(list(Path(f"/proc/{worker}/fd").iterdir()))
