@@ -109,6 +109,13 @@ def test_two_lines_of_one_voter_are_both_named_and_nothing_is_loaded(site: Votin
     assert anna.is_signed_in()
 
 
+@pytest.mark.parametrize("column", ["identifier", "openid"])
+def test_nobody_is_added_with_what_another_account_holds(site: VotingSite, column: str) -> None:
+    new = PAUL | {"voter": "1006", "identifier": "LEAA2B3C", "openid": "lea", column: ANNA[column]}
+    said = load(site, [new], "--add")
+    assert f"Voter 1006 has the same {column} as the account of voter 1001. Nothing was loaded." in said
+
+
 def test_a_table_of_others_is_not_taken_for_the_whole(changing: VotingSite) -> None:
     (anna,) = signed_in(changing, ANNA)
     new = PAUL | {"voter": "1005", "identifier": "ZOEA2B3C", "openid": "zoe"}

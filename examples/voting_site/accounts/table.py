@@ -86,12 +86,14 @@ def hold(table: dict[str, Fields], *, partial: bool, complete: bool) -> tuple[in
         complete: It has everybody, even if it lacks more than half of those who have accounts.
 
     Raises:
-        Refused: An officer is in it, or it looks like another table.
+        Refused: An officer is in it, it looks like another table, or it gives away what another account holds.
     """
     known = {user.username: user for user in User.objects.select_related("account")}
     if officers := [voter for voter in table if voter in known and known[voter].is_staff]:
         raise Refused(f"{officers[0]} is an officer, and needs another name there.")
     old = {voter: user for voter, user in known.items() if _stored(user)["identifier"]}
+    if partial:
+        _refuse_taken(table, {voter: _stored(user) for voter, user in old.items() if voter not in table})
     gone = [] if partial else [old[voter] for voter in old.keys() - table.keys()]
     if len(gone) > len(old) / 2 and not complete:
         raise Refused(
@@ -109,6 +111,14 @@ def hold(table: dict[str, Fields], *, partial: bool, complete: bool) -> tuple[in
             Account.objects.update_or_create(user=user, defaults={name: fields[name] for name in WAYS})
         _make({voter: fields for voter, fields in table.items() if voter not in known})
     return len(changed), len(gone)
+
+
+def _refuse_taken(table: dict[str, Fields], others: dict[str, Fields]) -> None:
+    for column, name in (("identifier", "identifier"), ("openid", "openid_subject")):
+        holders = {fields[name]: voter for voter, fields in others.items() if fields[name]}
+        for voter, fields in table.items():
+            if holder := holders.get(fields[name]):
+                raise Refused(f"Voter {voter} has the same {column} as the account of voter {holder}.")
 
 
 def _stored(user: User) -> Fields:
