@@ -18,15 +18,15 @@ def database_of(service: str) -> dict[str, Any]:
         "CONN_HEALTH_CHECKS": True,  # a standby may have taken over
         "OPTIONS": {
             **SILENCE,
-            **_hosts(service),
+            **_settings_of(service),
             "service": service,
             "pool": {"min_size": 1, "max_size": most_connections(), "timeout": 60},
         },
     }
 
 
-def _hosts(service: str) -> dict[str, str]:
-    """Return hosts and ports of a service: psycopg must know them to go on to the next when one is silent."""
+def _settings_of(service: str) -> dict[str, str]:
+    """Return the timeouts that a service names, and its hosts and ports: psycopg goes on to the next by them."""
     before = os.environ.get("PGSERVICE")
     os.environ["PGSERVICE"] = service
     try:
@@ -35,4 +35,4 @@ def _hosts(service: str) -> dict[str, str]:
         del os.environ["PGSERVICE"]
         if before is not None:
             os.environ["PGSERVICE"] = before
-    return {name: found[name] for name in ("host", "port") if name in found}
+    return {name: found[name] for name in ("host", "port", *SILENCE) if name in found}
