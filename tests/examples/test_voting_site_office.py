@@ -25,6 +25,7 @@ from evote.box import BallotBox
 from evote.cli.demo import hold_tally
 from evote.record.reference import Receipt
 from evote.verify import Engine, audit_record
+from postgres import wait_until
 
 CONTEST = "cspm-1"
 
@@ -264,9 +265,14 @@ def test_letters_are_made_from_a_file_that_nobody_else_reads(site: VotingSite, t
     assert rows["Anna Lemaire"] == "ANNA7K2M"
 
 
-def test_nothing_stays_at_a_kiosk(browser: Browser, tmp_path: Path) -> None:
-    context = browser.new_context(locale="en-GB")
-    with voting_site(tmp_path / "kiosk", KIOSK="1") as kiosk:
+@pytest.fixture(scope="module")
+def kiosk(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
+    with voting_site(tmp_path_factory.mktemp("site") / "kiosk", KIOSK="1") as served:
+        yield served
+
+
+def test_nothing_stays_at_a_kiosk(kiosk: VotingSite, browser: Browser) -> None:
+    with browser.new_context(locale="en-GB") as context:
         person = Person(context, kiosk, "lina", "en")
         page = person.page
         start = page.get_by_role("button", name="Start again")
@@ -294,6 +300,29 @@ def test_nothing_stays_at_a_kiosk(browser: Browser, tmp_path: Path) -> None:
         person.write("Identifier", "half typed")
         page.clock.fast_forward(130_000)
         expect(page).to_have_url(f"{kiosk.url}/")
+
+
+def test_a_late_acknowledgement_stays_its_time_at_a_kiosk(kiosk: VotingSite, browser: Browser) -> None:
+    anna = Person(browser.new_context(locale="en-GB"), kiosk, "anna", "en")
+    page, held = anna.page, []
+    page.clock.install()
+    anna.sign_in()
+    anna.click("Vote")
+    anna.choose("blank")
+    page.context.route("**/v1/ballot", held.append)
+    anna.click("Confirm my vote")
+    wait_until(lambda: page.wait_for_timeout(50) or held, "the ballot")
+    answer = held[0].fetch()
+    with page.expect_response("**/sign-out/"):
+        page.clock.fast_forward(125_000)
+    held[0].fulfill(response=answer)
+    anna.heading("Your ballot is in the box")
+    page.clock.fast_forward(60_000)
+    page.wait_for_timeout(500)  # a page that leaves would be gone
+    anna.heading("Your ballot is in the box")
+    assert anna.identity["name"] not in anna.text("body")
+    page.clock.fast_forward(65_000)
+    expect(page).to_have_url(f"{kiosk.url}/")
 
 
 def test_lists_have_a_profession_de_foi(site: VotingSite) -> None:

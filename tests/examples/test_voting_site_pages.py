@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import base64
+import json
 import os
 import re
 import shutil
@@ -26,6 +27,7 @@ from browsing import LARGE, PHONE, Person, VotingSite, keeping, voting_site
 from evote.box import BallotBox
 from evote.manifest import Draft
 from evote.record.reference import Reference
+from postgres import wait_until
 
 AXE = "axe-core@4.14.1"
 RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]
@@ -304,7 +306,100 @@ def test_what_cannot_be_had_again_stays_without_its_voter(site: VotingSite, brow
     lina.page.context.new_page().goto(f"{site.url}/scrutins/")
     expect(lina.page.context.pages[1].get_by_role("heading", name="Sign in")).to_be_visible()
     lina.page.evaluate("delete document.body.dataset.keep")
-    expect(lina.page).to_have_url(f"{site.url}/?left")
+    alone(lina, 605)
+    expect(lina.page).to_have_url(f"{site.url}/")
+
+
+def at_the_recap(person: Person, contest: str) -> None:
+    person.page.clock.install()
+    person.sign_in()
+    person.page.locator(f"nav a[href$='/{contest}/']").click()
+    person.choose("blank")
+
+
+def signed_out_while_sending(person: Person, *, arrives: bool) -> Route:
+    """Confirm, and wait for the answer until the page signs out; return the request."""
+    held: list[Route] = []
+    person.page.context.route("**/v1/ballot", held.append)
+    person.click("Confirm my vote")
+    wait_until(lambda: person.page.wait_for_timeout(50) or held, "the ballot")
+    assert not arrives or held[0].fetch().ok
+    with person.page.expect_response("**/sign-out/"):
+        alone(person, 605)
+    return held[0]
+
+
+def stays_to_be_read(person: Person, text: str) -> None:
+    person.reads(text)
+    alone(person, 400)
+    person.page.wait_for_timeout(500)  # a page that leaves would be gone
+    person.reads(text)
+    alone(person, 205)
+    expect(person.page).to_have_url(f"{person.site.url}/")
+
+
+def test_a_refusal_after_the_sign_out_stays_to_be_read(site: VotingSite, browser: Browser) -> None:
+    anna = Person(browser.new_context(**LARGE), site, "anna", "en")
+    at_the_recap(anna, "csn")
+    expect(anna.page.locator(".as:visible")).to_have_text("You vote as Anna Lemaire (1001).")
+    expect(anna.page.locator(".rare")).to_be_hidden()
+    signed_out_while_sending(anna, arrives=False).continue_()
+    stays_to_be_read(anna, "You were signed out, and your ballot is not in the box.")
+
+
+def test_an_acknowledgement_outlasts_sign_outs_a_closed_tab_and_a_print_dialog(
+    site: VotingSite, browser: Browser
+) -> None:
+    hugo = Person(browser.new_context(**LARGE), site, "hugo", "en")
+    at_the_recap(hugo, "cd")
+    signed_out_while_sending(hugo, arrives=True)
+    hugo.page.close()
+    hugo = Person(hugo.page.context, site, "hugo", "en")
+    hugo.sign_in()
+    alone(hugo, 605)  # on a page that holds no ballot
+    expect(hugo.page).to_have_url(f"{site.url}/")
+    hugo.sign_in()
+    hugo.page.locator("nav a[href$='/cd/']").click()
+    hugo.heading("Your ballot is in the box")
+    with hugo.page.expect_response("**/sign-out/"):
+        alone(hugo, 605)
+    hugo.page.evaluate("dispatchEvent(new Event('afterprint'))")  # as also when it is cancelled
+    stays_to_be_read(hugo, "Keep the code and the reference now")
+
+
+CLIENT = """{
+  const answers = %s;
+  const { postMessage } = Worker.prototype;
+  Worker.prototype.postMessage = function (asked) {
+    const answer = answers[asked.method]?.shift();
+    if (answer) this.dispatchEvent(new MessageEvent("message", { data: { call: asked.call, ...answer } }));
+    else postMessage.call(this, asked);
+  };
+}"""
+
+
+@pytest.mark.parametrize(
+    ("check", "text"),
+    [
+        ("ACT-7", "What the voting service shows fails a check"),
+        ("WGT-4", "The voting service does not show that this place on the roll is yours."),
+    ],
+)
+def test_the_page_says_what_the_client_found_and_no_more(
+    site: VotingSite, browser: Browser, check: str, text: str
+) -> None:
+    answers = {
+        "place": [{"result": {"voter": "1004", "weight": 64, "rare": True}}],
+        "cast": [{"error": {"name": "Refused", "check": check}}],
+    }
+    paul = Person(browser.new_context(**LARGE), site, "paul", "en")
+    paul.page.add_init_script(CLIENT % json.dumps(answers))
+    at_the_recap(paul, "csn")
+    expect(paul.page.locator(".as:visible")).to_have_text("You vote as Paul Besson (1004), weight 64.")
+    paul.reads("Few voters have your number of votes")
+    paul.click("Confirm my vote")
+    paul.reads(text)
+    assert "was sent" not in paul.text("#alert")
 
 
 def test_a_scanned_reference_is_not_in_the_history_that_the_browser_shows(

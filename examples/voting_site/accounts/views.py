@@ -118,11 +118,15 @@ def sign_out(request: HttpRequest) -> HttpResponse:
 
 
 def _sign_out(request: HttpRequest) -> HttpResponse:
-    """Leave nothing in this browser, nor at the identity provider."""
+    """Leave nothing in this browser, nor at the identity provider.
+
+    A page that signs out by itself leaves the sealed ballots whose acknowledgement the voter has yet to get.
+    """
     leave = request.session.get(LEAVE)
     logout(request)
     response = onward(request, leave) if leave else redirect("home")
-    response["Clear-Site-Data"] = '"cache", "cookies", "storage"' if settings.KIOSK else '"cache", "storage"'
+    erased = '"cache"' if "idle" in request.POST else '"cache", "storage"'
+    response["Clear-Site-Data"] = '"cache", "cookies", "storage"' if settings.KIOSK else erased
     return response
 
 

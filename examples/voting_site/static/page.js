@@ -25,6 +25,11 @@ addEventListener("beforeunload", (event) => {
   event.returnValue = true; // for browsers before 2023
 });
 
+// The event «news» says that there is something new to read: it has as long as a page that was just opened.
+const session = 1000 * body.dataset.session;
+let news = 0;
+addEventListener("news", () => (news = Date.now()));
+
 for (const time of document.querySelectorAll("time[datetime]")) time.append(hereToo(new Date(time.dateTime)));
 
 const sizes = find(".sizes");
@@ -50,7 +55,11 @@ if (until) {
     if (countdown) countdown.textContent = parts.map((part, i) => `${part} ${units[i]}`).join(" ");
     if (left > 0) return;
     clearInterval(timer);
-    const again = () => until.isConnected && !keeps() && location.reload();
+    const again = () => {
+      if (body.classList.contains("left") || !until.isConnected || keeps()) return;
+      if (Date.now() - news < session) setTimeout(again, 1000);
+      else location.reload();
+    };
     setTimeout(again, 5000 + 25000 * Math.random()); // not everybody in the same second
   };
   if (countdown) countdown.hidden = false;
@@ -58,7 +67,6 @@ if (until) {
   tick();
 }
 
-const session = 1000 * body.dataset.session;
 if (session) stayOrLeave();
 
 /** Sign out once nobody has done anything for a while, in any tab. Programs, scrolling and reloading are nobody. */
@@ -68,33 +76,55 @@ function stayOrLeave() {
   const { who } = body.dataset; // of this sign-in; it tells nobody's name
   const active = () => kept.setItem("active", `${who} ${Date.now()}`);
   const last = () => (kept.getItem("active") ?? "").split(" "); // nothing once another tab has signed out
+  const ended = () => last()[0] === who && kept.removeItem("active");
   const reloaded = performance.getEntriesByType("navigation")[0]?.type === "reload";
   if (!reloaded || last()[0] !== who) active();
-  for (const event of ["pointerdown", "click", "keydown", "wheel", "input"])
-    addEventListener(event, ({ isTrusted }) => isTrusted && last()[0] === who && active());
   let told = Date.now(); // the server, which counts requests alone
-  const timer = setInterval(() => {
+  let seen = 0; // what a page shows that has signed out
+  let exit; // where such a page goes in the end
+  const renew = () => {
+    seen = Date.now();
+    if (!exit && last()[0] === who) active();
+  };
+  for (const event of ["pointerdown", "click", "keydown", "wheel", "input"])
+    addEventListener(event, ({ isTrusted }) => isTrusted && renew());
+  addEventListener("news", () => {
+    if (keeps()) look(); // timers may have slept
+    renew();
+  });
+  const timer = setInterval(look, 1000);
+
+  function look() {
     const [latest, since] = last();
     const idle = Date.now() - since;
     const left = latest !== who; // perhaps somebody else has signed in
-    if (idle < 0) return active(); // the clock was set
-    if (notice) notice.hidden = left || idle > session || idle < session - Math.min(60_000, session / 2);
-    if (left || idle > session) {
-      if (keeps()) return forget(left ? undefined : button.form);
-      clearInterval(timer);
-      if (left) location.replace("/?left");
-      else button.click();
-    } else if (idle < session / 4 && Date.now() - told > session / 4) {
+    if (!left && idle < 0) return active(); // the clock was set
+    const over = Boolean(exit) || left || idle > session;
+    if (notice) notice.hidden = over || idle < session - Math.min(60_000, session / 2);
+    if (over) return keeps() ? stay(left) : leave(left);
+    if (idle < session / 4 && Date.now() - told > session / 4) {
       told = Date.now();
       fetch("/");
     }
-  }, 1000);
-}
+  }
 
-/** Sign out, and leave on the page what cannot be had again: not who was there, nor their choice. */
-function forget(form) {
-  if (body.classList.contains("left")) return;
-  body.classList.add("left");
-  if (form) fetch(form.action, { method: "POST", body: new FormData(form) });
-  for (const one of document.querySelectorAll(".tools a[href='/profile/'], nav, .chosen > *")) one.remove();
+  /** Sign out, and leave on the page what cannot be had again: not who was there, nor their choice. */
+  function stay(left) {
+    if (exit) return;
+    exit = left ? "/?left" : "/";
+    body.classList.add("left");
+    const fields = new FormData(button.form);
+    fields.set("idle", "");
+    if (!left) fetch(button.form.action, { method: "POST", body: fields }).then(({ ok }) => ok && ended());
+    for (const one of document.querySelectorAll(".tools a[href='/profile/'], nav, .chosen > *")) one.remove();
+  }
+
+  function leave(left) {
+    if (exit && Math.abs(Date.now() - seen) <= session) return;
+    clearInterval(timer);
+    if (left) return location.replace(exit ?? "/?left");
+    ended();
+    button.name = "idle"; // nobody asked for it: ballots without a receipt stay
+    button.click();
+  }
 }

@@ -161,6 +161,7 @@ function receive(receipt, time) {
     console.error(error); // code and reference are written by then
   }
   show("receipt");
+  announce();
   if (kiosk) taken();
   addEventListener("pagehide", () => kept.forget()); // who leaves was asked
   const state = find("nav [aria-current]")?.parentElement.querySelector(".state");
@@ -169,8 +170,14 @@ function receive(receipt, time) {
   state.textContent = find("#receipt .buttons").dataset.voted;
 }
 
+/** Give the voter time to read, however long they have waited. */
+function announce() {
+  dispatchEvent(new Event("news"));
+}
+
 /** The voter has what they need: the page may be left. */
 function taken() {
+  announce(); // a print may have been cancelled
   delete document.body.dataset.keep;
   kept.forget();
 }
@@ -181,13 +188,15 @@ const tellUnsent = (error) => tell(error.passing ? { kind: "Unsent" } : error);
 /** Say what is so, and what to do. */
 function tell(error) {
   const refused = error instanceof Refused;
-  const kind = refused ? (ballot ? "Receipt" : "Refused") : (error.kind ?? "Other");
+  const doubt = error.check?.startsWith("REF-") ? "Receipt" : "Unverified"; // the latter before sending or after
+  const kind = refused ? (ballot ? doubt : "Refused") : (error.kind ?? "Other");
   const texts = [...find("#texts").content.children];
   const text = [error.check, kind, "Other"].map((name) => texts.find((one) => one.dataset.for === name)).find(Boolean);
   find("#alert").replaceChildren(...text.cloneNode(true).childNodes, refused ? ` (${error.check})` : "");
   find("#alert").hidden = false;
   find("#starting").hidden = true;
   if (error.passing) return;
+  announce();
   find("#sent").hidden = true;
   if (refused) find(".confirm")?.remove();
   if (!refused || !ballot) return delete document.body.dataset.keep;
