@@ -7,6 +7,7 @@ import re
 import unicodedata
 
 _DASHES = re.compile("[\u2010-\u2015\u2212]")
+_NUMBER = re.compile("(?=[0-9]{4,6}[A-Za-z]?$)0*([1-9][0-9]*)[A-Za-z]?")
 _DEPARTMENT = r"(?:[0-9]{2}|2[ABab]|9[78][0-9])"
 
 
@@ -14,18 +15,22 @@ def normal_number(typed: str) -> str:
     """Return a professional number in the one form that is stored.
 
     Of «75/12 345», «75-12345», «12345A», «012345» it is 12345: without the department, the letter at the end, and
-    leading zeros. An RPPS number has eleven digits; some cards print an 8 before them.
+    leading zeros. An RPPS number has eleven digits; some cards print an 8 before them. A space sets a department apart
+    only where the whole is no number: «12 3456» is 123456.
 
     Raises:
         ValueError: It cannot be one.
     """
     text = re.sub(r"[\s.]+", " ", _plain(typed)).strip()
+    whole = text.replace(" ", "").rpartition("/")[2]
+    if found := _NUMBER.fullmatch(whole) or re.fullmatch("([0-9]{11})", whole):
+        return found[1]
     if found := re.fullmatch(r"8?([0-9]{11})", re.sub("[ /-]", "", text)):
         return found[1]
     after_department = re.split(rf"/|^{_DEPARTMENT}(?: ?-| (?=[0-9]{{4}}))", text)[-1]
     for part in (after_department, re.sub(f"^{_DEPARTMENT} ", "", text)):
         number = re.sub("[ -]", "", part)
-        if found := re.fullmatch(r"(?=[0-9]{4,6}[A-Za-z]?$)0*([1-9][0-9]*)[A-Za-z]?", number):
+        if found := _NUMBER.fullmatch(number):
             return found[1]
     raise ValueError(typed)
 
