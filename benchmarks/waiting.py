@@ -30,7 +30,7 @@ from evote.verify import Means, audit_record
 PROCESSES, THREADS, WARM_UP, LEAST, LOOKS = 2, 32, 60, 100, 20
 _OPEN: str = "import sys; from evote.box import BallotBox; BallotBox.open(sys.argv[1]).close()"
 BESIDE = {
-    "nothing else": (),
+    "nothing else": ("-c", ""),
     "a second worker starts": ("-c", _OPEN, "{folder}"),
     "`evote status`": ("-m", "evote", "status", "{folder}"),
     "`evote integrity`": ("-m", "evote", "integrity", "{folder}"),
@@ -97,7 +97,8 @@ def measure_filled(folder: Path, ballots: int, more: int, rate: float, stores: t
         references = [str(one.reference) for one in threads.map(lambda vote: box.cast(*vote), first)]
         voters = Voters(filled, box, threads, rate)
         for what, command in BESIDE.items():
-            found.waits[what] = voters.arrive(_started(command, folder))
+            with _running(command, folder) as runs:
+                found.waits[what] = voters.arrive(runs)
         publication = threads.submit(_publish, box, found)
         found.waits[PUBLICATION] = voters.arrive(lambda: not publication.done())
         publication.result()
@@ -110,13 +111,14 @@ def _publish(box: BallotBox, found: Waiting) -> None:
         box.publish(forced=True)
 
 
-def _started(command: Sequence[str], folder: Path) -> Callable[[], bool]:
-    """Start a command; return what tells whether it still runs."""
-    if not command:
-        return lambda: False
-    arguments = [one.format(folder=folder) for one in command]
-    process = subprocess.Popen([sys.executable, *arguments], stdout=subprocess.DEVNULL)
-    return lambda: process.poll() is None
+@contextmanager
+def _running(command: Sequence[str], folder: Path) -> Iterator[Callable[[], bool]]:
+    """Run a command, which must succeed; yield what tells whether it still runs."""
+    arguments = [sys.executable, *(one.format(folder=folder) for one in command)]
+    with subprocess.Popen(arguments, stdout=subprocess.DEVNULL) as process:
+        yield lambda: process.poll() is None
+    if process.returncode:
+        raise SystemExit(f"{arguments} failed.")
 
 
 def _measure_growth(folder: Path, found: Waiting, references: Sequence[str]) -> None:

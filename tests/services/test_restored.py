@@ -113,6 +113,7 @@ def test_what_changes_in_place_is_counted_now_and_then(tmp_path, postgres, monke
         box.cast(name(0), ballots[0])
         box.cast(name(1), ballots[1])
         monkeypatch.setattr(restored, "_SECONDS", 0.0)
+        monkeypatch.setattr(restored, "_SECONDS_TO_WAIT", 60.0)
         lost = "UPDATE entitlements SET state = 0, voted_at = 0 WHERE voter = %s"
         postgres.sql(lost, [name(0)], database=make_url(urls[0]).database)
         with pytest.raises(StateError) as caught:

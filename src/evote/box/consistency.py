@@ -11,8 +11,10 @@ from dataclasses import dataclass
 
 from evote.board import Kind, LogWriter
 from evote.board import Phase as LogPhase
+from evote.box import locks
 from evote.box.high_water import restored
 from evote.box.premises import Premises, log_phase
+from evote.box.restored import verify_kept
 from evote.box.urn import Urn
 from evote.errors import BoardInconsistency, StateError
 from evote.phrases import Phrase
@@ -37,6 +39,28 @@ def count_stores(premises: Premises) -> Numbers:
     """Count what register and box hold; the caller is alone, and not for long."""
     most = premises.high_water.read()
     return Numbers(premises.register.confirmed(), premises.urn.store.count(), most)
+
+
+def verify_at_start(premises: Premises) -> None:
+    """Settle what a crash has left, and compare the stores before a process takes ballots.
+
+    A publication or an integrity check can take minutes, and this process may be the only one that voters have. It
+    does not wait for them: they compare the log with the box themselves, so it only looks whether ballots are gone.
+
+    Raises:
+        StateError: Something was restored or lost (BOX-4).
+
+    Spec: BOX-4
+    """
+    with locks.sequencing_soon(premises.private) as sequences:
+        if sequences:
+            with premises.alone():
+                numbers = count_stores(premises)
+            verify_stores(premises, numbers)
+        else:
+            with premises.alone():
+                pass  # what a crash left is settled
+            verify_kept(premises, at_once=True)
 
 
 def verify_stores(premises: Premises, numbers: Numbers) -> None:

@@ -25,6 +25,7 @@ _SEQUENCER: Final = "sequencer.lock"
 _BOX: Final = "box.lock"
 _PASSING: Final = "passing.lock"
 _PATIENCE: Final = 4
+_SOON: Final = 2.0  # seconds
 _LOOK: Final = 0.002  # seconds
 
 
@@ -39,6 +40,17 @@ def sequencing(private: Path) -> Iterator[None]:
     """
     with hold_lock(private / _SEQUENCER):
         yield
+
+
+@contextmanager
+def sequencing_soon(private: Path) -> Iterator[bool]:
+    """Do as `sequencing` does, unless somebody else goes on with it for seconds; tell whether it was done.
+
+    Raises:
+        StorageError: The lock file cannot be opened.
+    """
+    with _lock_file(private / _SEQUENCER) as descriptor:
+        yield _lock_within(descriptor, _SOON)
 
 
 @contextmanager
@@ -82,15 +94,20 @@ def let_pass(private: Path, seconds: float) -> None:
         StorageError: The lock file cannot be opened.
     """
     time.sleep(seconds)
-    end = time.monotonic() + _PATIENCE * seconds
     with _lock_file(private / _PASSING) as descriptor:
-        while time.monotonic() < end:
-            try:
-                fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError:
-                time.sleep(_LOOK)
-            else:
-                return
+        _lock_within(descriptor, _PATIENCE * seconds)
+
+
+def _lock_within(descriptor: int, seconds: float) -> bool:
+    end = time.monotonic() + seconds
+    while True:
+        try:
+            fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            return True
+        except BlockingIOError:
+            if time.monotonic() > end:
+                return False
+            time.sleep(_LOOK)
 
 
 @contextmanager

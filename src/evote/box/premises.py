@@ -15,7 +15,6 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import partial
 from pathlib import Path
-from threading import Event
 
 from evote.board import LogWriter, read_bounded, write_durably
 from evote.board import Phase as LogPhase
@@ -32,7 +31,7 @@ from evote.box.high_water import HighWater
 from evote.box.places import Places
 from evote.box.ports import Entitlement, InFlight, RegisterStore
 from evote.box.proving import lasting
-from evote.box.restored import guard_stores, verify_kept
+from evote.box.restored import Recount, guard_stores, verify_kept
 from evote.box.roll import RegisteredVoter, Roll
 from evote.box.service_keys import LOG_KEY, REFERENCE_KEY, load_service_key
 from evote.box.slot_key import SlotKeyFiles, mark_spare
@@ -92,9 +91,7 @@ class Premises:
         proofs: Processes that verify the proofs of ballots; None for the thread that casts.
         alert: Told of what is wrong while it happens.
         cosigned: What came of asking the witnesses the last time, here.
-        counted_at: When marks and ballots were last counted here, on a clock that nobody sets.
-        short: Set while there are fewer than there had been.
-        alerted_at: When a restored backup was last told, likewise.
+        recount: What came of counting marks and ballots, here.
     """
 
     directory: Path
@@ -106,9 +103,7 @@ class Premises:
     _opened: PublicElection | None = field(default=None, init=False, repr=False)
     cosigned: CosignResult | None = field(default=None, init=False, repr=False)
     _asked_at: float = field(default=float("-inf"), init=False, repr=False)
-    counted_at: float = field(default=float("-inf"), init=False, repr=False)
-    short: Event = field(default_factory=Event, init=False, repr=False)
-    alerted_at: float = field(default=float("-inf"), init=False, repr=False)
+    recount: Recount = field(default_factory=Recount, init=False, repr=False)
 
     @classmethod
     def enter(
@@ -153,6 +148,8 @@ class Premises:
 
     def close(self) -> None:
         """Close the two stores."""
+        if self.recount.thread is not None:
+            self.recount.thread.join()  # it would connect again
         self.register.close()
         self.urn.store.close()
 
@@ -273,9 +270,7 @@ class Premises:
             try:
                 self._settle(waiting)
             except StateError as error:
-                if (
-                    error.check != "BOX-15"
-                ):  # a publication has replaced the slot key meanwhile, and settled them
+                if error.check != "BOX-15":  # else a publication has settled them, and replaced the key
                     raise
 
     def _settle(self, waiting: Sequence[InFlight]) -> None:

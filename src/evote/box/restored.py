@@ -9,6 +9,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from contextlib import suppress
+from dataclasses import dataclass
 from functools import partial
 from threading import Thread
 from typing import TYPE_CHECKING, Final, Protocol, runtime_checkable
@@ -24,6 +25,23 @@ _SECONDS: Final = 10.0
 _SECONDS_BETWEEN_ALERTS: Final = 60.0
 _SECONDS_TO_WAIT: Final = 0.03
 Count = Callable[[], int]
+
+
+@dataclass(slots=True)
+class Recount:
+    """What a process remembers of counting marks and ballots.
+
+    Attributes:
+        at: When it last did, on a clock that nobody sets.
+        thread: That last did so beside the casts.
+        short: Whether there were fewer than there had been.
+        alerted_at: When that was last told.
+    """
+
+    at: float = float("-inf")
+    thread: Thread | None = None
+    short: bool = False
+    alerted_at: float = float("-inf")
 
 
 @runtime_checkable
@@ -53,14 +71,15 @@ def verify_kept(premises: Premises, *, at_once: bool = False) -> None:
 
     Spec: BOX-4
     """
-    if at_once or premises.short.is_set():
+    if at_once or premises.recount.short:
         _count(premises)
-    elif time.monotonic() - premises.counted_at > _SECONDS:
-        premises.counted_at = time.monotonic()  # one voter's cast sees to it, and others go on
+    elif time.monotonic() - premises.recount.at > _SECONDS:
+        premises.recount.at = time.monotonic()  # one voter's cast sees to it, and others go on
         counting = Thread(target=_look, args=(premises,), daemon=True)
         counting.start()
+        premises.recount.thread = counting
         counting.join(_SECONDS_TO_WAIT)
-        if premises.short.is_set():
+        if premises.recount.short:
             _count(premises)
 
 
@@ -75,10 +94,10 @@ def _count(premises: Premises) -> None:
         _verify(premises, premises.register.confirmed)
         _verify(premises, premises.urn.store.count)
     except StateError:
-        premises.short.set()
+        premises.recount.short = True
         raise
-    premises.short.clear()
-    premises.counted_at = time.monotonic()
+    premises.recount.short = False
+    premises.recount.at = time.monotonic()
 
 
 def _verify(premises: Premises, count: Count) -> None:
@@ -89,7 +108,7 @@ def _verify(premises: Premises, count: Count) -> None:
     try:
         premises.high_water.verify(count)
     except StateError as error:
-        if time.monotonic() - premises.alerted_at > _SECONDS_BETWEEN_ALERTS:  # every cast meets it
-            premises.alerted_at = time.monotonic()
+        if time.monotonic() - premises.recount.alerted_at > _SECONDS_BETWEEN_ALERTS:  # every cast meets it
+            premises.recount.alerted_at = time.monotonic()
             premises.alert(Alert(AlertKind.BALLOT_LOST, error.subject, error.phrase))
         raise

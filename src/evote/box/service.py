@@ -21,7 +21,7 @@ from evote.box import acts, casting, locks, publication
 from evote.box.alerts import Alert, IntegrityReport, log_alert
 from evote.box.attendance import export_attendance, prove_attendance
 from evote.box.casting import minute
-from evote.box.consistency import count_stores, verify_stores
+from evote.box.consistency import verify_at_start
 from evote.box.counts import turnout, turnout_by_hour
 from evote.box.integrity import check_integrity
 from evote.box.places import Places
@@ -99,10 +99,7 @@ class BallotBox:
         premises.alert = on_alert
         try:
             premises.verify_newest()
-            with premises.sequencing():
-                with premises.alone():
-                    numbers = count_stores(premises)
-                verify_stores(premises, numbers)
+            verify_at_start(premises)
             with suppress(EvoteError):  # who needs them is told what is wrong
                 keep_trees(premises)
         except BaseException:

@@ -10,6 +10,7 @@ Spec: BOX-3, BOX-6
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager
 from itertools import groupby
@@ -18,6 +19,7 @@ from typing import Any, Final
 from sqlalchemy import (
     BigInteger,
     Column,
+    ColumnElement,
     Engine,
     Index,
     LargeBinary,
@@ -29,6 +31,8 @@ from sqlalchemy import (
     func,
     insert,
     select,
+    true,
+    tuple_,
     update,
 )
 from sqlalchemy.engine import Row
@@ -41,6 +45,7 @@ from evote.manifest import Unit
 from evote.record.slot import Slot
 
 _HOUR: Final = 3600
+_STRETCH: Final = 8192  # rights that are counted within a few milliseconds
 _TABLES: Final = MetaData()
 _VOTERS: Final = Table(
     "voters",
@@ -239,11 +244,23 @@ class SqlRegister:
         hour = (_RIGHTS.c.voted_at // _HOUR * _HOUR).label("hour")
         columns = (_RIGHTS.c.contest, _RIGHTS.c.unit, hour)
         counted = select(*columns, func.count().label("voters"), func.sum(_RIGHTS.c.weight).label("weight"))
-        statement = counted.where(_VOTED).group_by(*columns).order_by(*columns)
-        return [
-            MarkCount(row.contest, row.unit, int(row.hour), int(row.voters), int(row.weight))
-            for row in self._database.rows(statement)
-        ]
+        voters, weight = Counter[tuple[str, str, int]](), Counter[tuple[str, str, int]]()
+        for stretch in self._stretches():
+            for row in self._database.rows(counted.where(_VOTED, stretch).group_by(*columns)):
+                key = row.contest, row.unit, int(row.hour)
+                voters[key] += int(row.voters)
+                weight[key] += int(row.weight)
+        return [MarkCount(*key, voters[key], weight[key]) for key in sorted(voters)]
+
+    def _stretches(self) -> Iterator[ColumnElement[bool]]:
+        """Yield conditions that divide the rights among them: nobody writes an SQLite file while it is read."""
+        key = _RIGHTS.primary_key.columns
+        following = select(*key).order_by(*key).offset(_STRETCH).limit(1)
+        rest: ColumnElement[bool] = true()
+        while self._database.engine.name == "sqlite" and (end := self._database.one(following.where(rest))):
+            yield and_(rest, tuple_(*key) < tuple(end))
+            rest = tuple_(*key) >= tuple(end)
+        yield rest
 
     def confirmed(self) -> int:
         """Count the marks without a ticket."""

@@ -68,7 +68,10 @@ class FileMark:
 def private_file(path: Path) -> None:
     """Make a file that nobody else reads, if it is missing.
 
+    One that is there is not opened: closing it would drop the locks that SQLite holds on it in this process.
+
     Raises:
         OSError: It cannot be made.
     """
-    os.close(os.open(path, os.O_RDWR | os.O_CREAT, 0o600))
+    if not path.is_file():
+        os.close(os.open(path, os.O_RDWR | os.O_CREAT, 0o600))

@@ -5,7 +5,10 @@ from __future__ import annotations
 
 import sqlite3
 import stat
+import subprocess
+import sys
 from collections.abc import Iterator
+from contextlib import closing
 from functools import partial
 from pathlib import Path
 
@@ -17,6 +20,7 @@ from evote.box.database import connect, read_url, sqlite_url
 from evote.box.places import Places
 from evote.box.sql_box import SqlBox
 from evote.box.sql_register import SqlRegister
+from evote.box.sqlite import private_file
 from evote.box.stores import open_register, read_places, save_places
 from evote.errors import ParameterError, StorageError
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
@@ -166,3 +170,14 @@ def test_why_a_server_refuses_is_said() -> None:
         SqlRegister(connect(read_url("postgres://role:secret@127.0.0.1:1/d?connect_timeout=2")))
     assert "refused" in str(caught.value)
     assert "secret" not in str(caught.value)
+
+
+def test_opening_a_store_again_drops_no_lock_of_this_process(tmp_path: Path) -> None:
+    """Another process would take the journal of a running transaction for that of a crash."""
+    path = tmp_path / "box.db"
+    reader = "import sqlite3, sys; sqlite3.connect(sys.argv[1], timeout=0).execute('PRAGMA user_version')"
+    with closing(sqlite3.connect(path, isolation_level=None)) as writer:
+        writer.execute("BEGIN EXCLUSIVE")
+        private_file(path)
+        other = subprocess.run([sys.executable, "-c", reader, path], capture_output=True, check=False)
+    assert b"database is locked" in other.stderr

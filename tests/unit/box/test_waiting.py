@@ -5,16 +5,18 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from collections.abc import Set as AbstractSet
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 
-from evote.box import BallotBox, locks
+from evote.box import BallotBox, locks, sql_register
 from evote.box.casting import minute
 from evote.box.slot_key import SlotKey
 from evote.box.sql_box import SqlBox
 from evote.box.urn import Urn
+from evote.errors import StateError
 
 from .conftest import FIRST, World, encrypt
 
@@ -67,6 +69,35 @@ def test_a_worker_that_starts_reads_no_ballot(world: World, full: BallotBox, mon
     watch = Watch(monkeypatch)
     assert world.enter().phase == full.phase
     assert watch.read == 0
+
+
+def test_a_worker_starts_and_takes_ballots_amid_a_long_check(
+    world: World, full: BallotBox, monkeypatch
+) -> None:
+    monkeypatch.setattr(locks, "_SOON", 0.0, raising=False)
+    ballot = encrypt(full, "eve", "council").to_bytes()
+    with ThreadPoolExecutor(1) as worker, locks.sequencing(world.directory / "private"):
+        receipt = worker.submit(lambda: world.enter().cast("eve", ballot)).result(60)
+    assert full.receipt(ballot) == receipt
+
+
+def test_but_not_if_ballots_are_gone(world: World, full: BallotBox, monkeypatch) -> None:
+    monkeypatch.setattr(locks, "_SOON", 0.0)
+    world.premises().high_water.add()
+    with (
+        locks.sequencing(world.directory / "private"),
+        pytest.raises(StateError, match="there were 5 ballots"),
+    ):
+        world.enter()
+
+
+@pytest.mark.parametrize("stretch", [1, 2, 3])
+def test_marks_are_counted_some_at_a_time(world: World, full: BallotBox, monkeypatch, stretch: int) -> None:
+    register = world.premises().register
+    at_once = register.marks()
+    monkeypatch.setattr(sql_register, "_STRETCH", stretch)
+    assert register.marks() == at_once
+    assert full.turnout() == {"council": 2, "board": 2}
 
 
 def test_an_integrity_check_reads_ballots_beside_the_casts(full: BallotBox, monkeypatch) -> None:
