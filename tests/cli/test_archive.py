@@ -447,3 +447,26 @@ def test_no_list_without_a_closing(at) -> None:
     with pytest.raises(StateError) as refused:
         read_purge(at("opened"))
     assert refused.value.check == "ARC-5"
+
+
+def test_archives_in_archives_and_links_are_named_as_not_read(made, tmp_path) -> None:
+    record, election = made["office"] / "record", read_purge(made["office"]).election
+    look, inner = tmp_path / "look", tmp_path / "record.tar.gz"
+    with tarfile.open(inner, "w:gz") as archive:
+        archive.add(record / "ballots")
+    write_durably(look / "record.zst", b"\x28\xb5\x2f\xfd and more")
+    for name, mode in (("backup.tar", "w"), ("backup.tgz", "w:gz")):
+        with tarfile.open(look / name, mode) as archive:
+            archive.add(record / "seal.json")
+            archive.add(inner)
+    with zipfile.ZipFile(look / "backup.zip", "w") as zipped:
+        zipped.write(inner)
+    (look / "twice.gz").write_bytes(gzip.compress(inner.read_bytes()))
+    for name, target in (("www", record), ("latest", inner), ("unplugged", tmp_path / "away")):
+        (look / name).symlink_to(target)
+    unread = dict.fromkeys(look.iterdir(), False)
+    (look / "here").symlink_to(look)
+    with tarfile.open(look / "kept.tgz", "w:gz") as archive:
+        archive.add(record / "seal.json")
+    assert dict(find_ballots([look], election)) == unread
+    assert look / "www" not in dict(find_ballots([look, record], election))
