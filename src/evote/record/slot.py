@@ -13,8 +13,9 @@ from dataclasses import dataclass, field
 class Slot:
     """Where a voter's ballot is counted, and what shows that it is theirs.
 
-    The last four are the voter's alone: their entry on the sealed roll. They are empty in an election that seals no
-    weights, and where somebody makes a slot by hand.
+    The last four are the voter's alone, and `repr` shows none of them: their entry on the sealed roll. They are empty
+    in an election that seals no weights. In one that does, `encrypt_ballot` takes a slot without them only if all
+    voters of the contest have one unit and one weight: pass on all that the service answered, as `Slot(**answer)`.
 
     Attributes:
         contest: Contest id.
@@ -31,7 +32,7 @@ class Slot:
     section: str
     unit: str
     weight: int
-    voter: str = ""
+    voter: str = field(default="", repr=False)
     salt: str = field(default="", repr=False)
-    place: int = 0
+    place: int = field(default=0, repr=False)
     roll_path: tuple[str, ...] = field(default=(), repr=False)

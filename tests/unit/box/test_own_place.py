@@ -60,3 +60,8 @@ def test_a_unit_alone_can_tell_a_voter_apart(tmp_path: Path) -> None:
 def test_damaged_places_are_refused(world: World, change) -> None:
     box = world.enter()
     assert refused(box, dataclasses.replace(box.slot("bea", "council"), **change)) == "WGT-4"
+
+
+def test_a_slot_that_is_logged_names_no_voter() -> None:
+    slot = Slot("one", "all", "one-all", 1, "ada", "salt", 7, ("hash",))
+    assert repr(slot) == "Slot(contest='one', section='all', unit='one-all', weight=1)"
