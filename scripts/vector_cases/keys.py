@@ -414,7 +414,8 @@ def new_codes() -> VectorFile:
     file.reject("KEY-13", "one letter many times", ["code"], "aaaaaaaaaaaaaaaaaaaa")
     file.accept("groups of digits", code="5820 9371 6405 8291", holder=holder)
     file.reject("KEY-13", "one number", ["code"], "5820937164058291")
-    file.accept("random letters in a row", code="qzkfhxwbvtnplms", holder=holder)
+    file.accept("words that begin with capitals", code="ChevalAgrafeBatterieNuage", holder=holder)
+    file.reject("KEY-13", "one run of letters", ["code"], "chevalagrafebatterienuage")
     return file
 
 

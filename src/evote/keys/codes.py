@@ -38,7 +38,7 @@ def verify_new_code(
     """Check that a code which a holder has just chosen is hard to guess.
 
     Parts that anybody would try (names and roles, common words, repeated and consecutive characters, rows of the
-    keyboard) do not count towards its length, and a word counts as four characters.
+    keyboard) do not count towards its length, and a run of letters counts as four characters at most.
 
     Args:
         code: As typed; secret. It stands in no message.
@@ -60,8 +60,7 @@ def verify_new_code(
             check="KEY-13",
         )
     known = {word for one in (*holder, *around, *_COMMON) for word in re.findall(r"\w{3,}", _plain(one))}
-    rest = _without_words(text, known)
-    left = _only_signs(rest)
+    left = _only_signs(_without_words(text, known))
     if left != _only_signs(text) and _is_weak(left):
         raise _easy(Phrase("a name, a role or a common word is most of it"))
     left = without_runs(left)
@@ -69,8 +68,9 @@ def verify_new_code(
         raise _easy(Phrase("repeated or consecutive characters are most of it"))
     if left.isdigit() and len(left) < 2 * _MIN_LEFT:
         raise _easy(Phrase("it is made of digits alone, like a date or a telephone number"))
+    rest = _without_words(_without_accents(code)[:_LONGEST_LOOK], known)
     if not rehearsed and count_beyond_words(rest) < _MIN_COUNTED:
-        raise _easy(Phrase("it reads like one or two words, names or dates"))
+        raise _easy(Phrase("it needs more words or groups of characters, with spaces between them"))
 
 
 def random_code() -> str:
@@ -95,13 +95,17 @@ def _easy(reason: Phrase) -> ParameterError:
 
 def _plain(text: str) -> str:
     """Return a text without case, accents and outer white space."""
-    decomposed = unicodedata.normalize("NFKD", text.strip()).casefold()
+    return _without_accents(text).casefold()
+
+
+def _without_accents(text: str) -> str:
+    decomposed = unicodedata.normalize("NFKD", text.strip())
     return "".join(one for one in decomposed if not unicodedata.combining(one))
 
 
 def _without_words(text: str, words: Iterable[str]) -> str:
     for word in sorted(words, key=len, reverse=True):
-        text = text.replace(word, " ")
+        text = re.sub(re.escape(word), " ", text, flags=re.IGNORECASE)
     return text
 
 

@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """How much of a code is more than words, years and rows of the keyboard.
 
-No list of words is needed: letters follow one another in words as they do not by chance. The pairs below are the 230
-most frequent ones of French and English. By them 98 % of the French words with five letters or more read like words,
-94 % of the English ones, and one in a hundred random strings of twelve letters.
+No list of words is needed: every run of letters is taken for one word, whatever it reads like.
 
 Spec: KEY-13
 """
@@ -11,7 +9,6 @@ Spec: KEY-13
 from __future__ import annotations
 
 import re
-from itertools import pairwise
 from typing import Final
 
 _A_WORD: Final = 4
@@ -20,13 +17,7 @@ _ROWS: Final = (
     "abcdefghijklmnopqrstuvwxyz", "0123456789", "azertyuiop", "qsdfghjklm", "wxcvbn",
     "qwertyuiop", "asdfghjkl", "zxcvbnm", "qwertzuiop", "1234567890",
 )  # fmt: skip
-_FOLLOWERS: Final = {
-    "a": "bcdfgiklmnprstuvy", "b": "aeiloru", "c": "acehiklortu", "d": "aeilorsu", "e": "abcdefgilmnprstuvxz",
-    "f": "aefiloru", "g": "aeghilnorsu", "h": "aeiotu", "i": "abcdefglmnopqrstvz", "k": "eis", "l": "adeilostuy",
-    "m": "abeimopsu", "n": "acdefgiknostu", "o": "abcdgilmnoprstuvw", "p": "aehiloprstu", "q": "u",
-    "r": "acdegilmnorstuy", "s": "acehilmopstu", "t": "aehilorstuy", "u": "abcdegilmnprst", "v": "aeio", "w": "aeio",
-    "z": "e",
-}  # fmt: skip
+_NEXT_WORD: Final = re.compile(r"(?<=[a-z]{2})(?=[A-Z])")
 _SUBSTITUTES: Final = str.maketrans("0134578@$", "oieastbas")
 _YEAR: Final = re.compile(r"(?<!\d)(?:19|20)\d\d(?!\d)")
 _SUBSTITUTED: Final = re.compile(  # within a word, and not between two
@@ -37,26 +28,18 @@ _SUBSTITUTED: Final = re.compile(  # within a word, and not between two
 def count_beyond_words(text: str) -> int:
     """Return how many characters of a code count.
 
-    A word counts as four whatever its length, also with digits in the place of letters; so does a number. A year, white
-    space and what was there before count nothing.
+    A run of letters counts as four at most, also with digits in the place of letters; so does a number. A capital after
+    two small letters begins another run. A year, white space and what was there before count nothing.
 
     Args:
-        text: Without case and accents.
+        text: Without accents.
 
     Spec: KEY-13
     """
+    text = _NEXT_WORD.sub(" ", text).casefold()
     text = _SUBSTITUTED.sub(lambda found: found[0].translate(_SUBSTITUTES), _YEAR.sub(" ", text))
     parts = dict.fromkeys(re.findall(r"\d+|[^\W\d_]+|[^\w\s]|_", text))
-    return sum(_count(without_runs(part)) for part in parts)
-
-
-def _count(part: str) -> int:
-    return min(len(part), _A_WORD) if part.isdigit() or _reads_like_a_word(part) else len(part)
-
-
-def _reads_like_a_word(part: str) -> bool:
-    known = sum(second in _FOLLOWERS.get(first, "") for first, second in pairwise(part))
-    return 4 * known >= 3 * (len(part) - 1)
+    return sum(min(len(without_runs(part)), _A_WORD) for part in parts)
 
 
 def without_runs(text: str) -> str:

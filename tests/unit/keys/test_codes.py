@@ -3,14 +3,10 @@
 
 from __future__ import annotations
 
-import re
-from pathlib import Path
-
 import pytest
 
 from evote.errors import ParameterError
 from evote.keys.codes import MIN_NEW_CODE_LENGTH, random_code, verify_new_code
-from evote.keys.words import _FOLLOWERS
 
 HOLDER = ("lefevre", "Anne Lefèvre", "president")
 GOOD = "dauphin bleu cuivre"
@@ -25,6 +21,8 @@ GOOD = "dauphin bleu cuivre"
         "l'été vient tôt",
         "only-lefevre-knows-blue",
         "Correct4Horse4Battery4Staple",
+        "ChevalAgrafeBatterieNuage",
+        "ÉtangGravierÉcluse",
         "xK9$mPq2vL7nR4tZ",
     ],
 )
@@ -47,6 +45,14 @@ def test_a_code_that_is_hard_to_guess_is_taken(code: str) -> None:
         "Printemps2026!",
         "marseille1993",
         "iloveyou2025",
+        "happybirthday2026",
+        "HappyBirthday2026!",
+        "psychanalyse2026",
+        "aujourd'hui2026!",
+        "hydroxychloroquine",
+        "psychophysiology",
+        "PsYcHoPhYsIoLoGy",
+        "PassWordDauphinCuivre",
         "particulièrement",
         "Printemps-2026-!!",
         "M@rs3ill3 1993 !!",
@@ -76,12 +82,6 @@ def test_codes_that_scripts_of_rehearsals_give_are_taken_as_before() -> None:
         verify_new_code(code, HOLDER, rehearsed=True)
     with pytest.raises(ParameterError):
         verify_new_code("anne LEFEVRE 1975", HOLDER, rehearsed=True)
-
-
-def test_the_specification_has_the_pairs_of_letters_of_words() -> None:
-    page = Path(__file__).parents[3] / "docs" / "spec" / "keys.md"
-    _, _, behind = page.read_text(encoding="utf-8").partition("what often follows it")
-    assert dict(re.findall(r"([a-z]): ([a-z]+)", behind.split("```")[1])) == _FOLLOWERS
 
 
 @pytest.mark.parametrize("code", ["azertyuiop123456", "Anne Lefèvre dauphin", "dauphin"])
