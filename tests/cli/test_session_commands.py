@@ -52,6 +52,7 @@ def test_a_real_election_starts_from_its_rehearsal(at, tmp_path) -> None:
     rehearsal, real = at("ended"), tmp_path / "real"
     said = succeed("new", real, "--from", rehearsal)
     assert "mode REAL" in said
+    assert '"accept_small" is false now' in said
     assert read_draft(real).mode == "REAL"
     assert not (real / "ceremony").exists()
     assert not (real / "record").exists()

@@ -22,8 +22,9 @@ _MAX_PROFESSION_BYTES: Final = 64 << 20
 def create_from_rehearsal(directory: Path, rehearsal: Path) -> Draft:
     """Make the folder of a real election from that of its rehearsal.
 
-    Manifest and professions de foi are copied, in mode REAL, without drawings of lots. The service's keys are new;
-    there is no roll, no key, no drill, no box and no record: nothing of a rehearsal can count.
+    Manifest and professions de foi are copied, in mode REAL, without drawings of lots and without `accept_small`,
+    which a rehearsal has for its few voters. The service's keys are new; there is no roll, no key, no drill, no box and
+    no record: nothing of a rehearsal can count.
 
     Args:
         directory: A folder that holds no election yet.
@@ -48,7 +49,7 @@ def create_from_rehearsal(directory: Path, rehearsal: Path) -> Draft:
     draft = tried.replace(
         mode="REAL",
         parameters=DEFAULT_PARAMETERS if tried.sizes.toy else tried.parameters,
-        contests=tuple(contest.replace(drawing=()) for contest in tried.contests),
+        contests=tuple(contest.replace(drawing=(), accept_small=False) for contest in tried.contests),
     )
     verify_election(draft)
     files = {

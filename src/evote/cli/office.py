@@ -12,6 +12,7 @@ import click
 from evote.board.acts_folder import CLOSE, OPEN, SEAL
 from evote.box import BallotBox, Phase
 from evote.box.checklist import check_set_up
+from evote.box.draft import read_draft
 from evote.box.rehearsal import create_from_rehearsal
 from evote.box.setup import (
     configure_stores,
@@ -58,6 +59,8 @@ def new(directory: Path, template: str, rehearsal: Path | None) -> None:
             directory=directory,
             rehearsal=rehearsal,
         )
+        if any(one.accept_small for one in read_draft(rehearsal).contests):
+            say('"accept_small" is false now: no result of fewer ballots than the minimum is opened.')
         say("Next: evote ceremony {directory}", directory=directory)
         return
     opens = (int(time.time()) // _HOUR + 24) * _HOUR

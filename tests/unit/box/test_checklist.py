@@ -113,7 +113,9 @@ def test_a_real_folder_takes_the_manifest_of_a_rehearsal_and_nothing_else(
     shutil.copytree(drafted, rehearsal)
     draft = create_from_rehearsal(real, rehearsal)
     tried = read_draft(rehearsal)
-    assert read_draft(real) == draft == tried.replace(mode="REAL", parameters="evote-3072")
+    strict = tuple(one.replace(accept_small=False) for one in tried.contests)
+    assert strict != tried.contests
+    assert read_draft(real) == draft == tried.replace(mode="REAL", parameters="evote-3072", contests=strict)
     assert not list((real / "ceremony").glob("*"))
     assert setup.count_roll(real) == 0
     for name in ("log.key", "reference.key", "register.key"):
