@@ -73,8 +73,8 @@ def _note_company(report: Report, manifest: Manifest) -> None:
         report.note("Whether they voted can be seen, and the result may tell how: {few}.", few=few)
     if not manifest.seals_weights and any(one.weight > one.voters for one in manifest.roll):
         report.note(
-            "Voters have several weights, and the seal does not say which: whoever ran the service could tell "
-            "votes apart by weights of their own."
+            "Some or all voters weigh more than 1, and the seal does not say how many have which weight: whoever ran "
+            "the service could tell votes apart by weights of their own."
         )
 
 

@@ -209,3 +209,15 @@ def test_sealed_weights_that_are_not_the_lists_are_found() -> None:
     with pytest.raises(VerificationError) as caught:
         verify_roll(election.manifest.replace(roll=(told, *others)), lines)
     assert caught.value.check == "WGT-5"
+
+
+def test_weights_of_a_closing_that_are_not_those_of_the_marked_lines_are_found() -> None:
+    lines = [replace(one, weight=weight) for one, weight in zip(crowd(4, {0, 1}), (1, 3, 2, 2), strict=True)]
+    election, closing, _ = held(lines)
+    honest, *others = closing.marks
+    told = honest.replace(weights=count_weights(Counter({2: 2})))
+    assert told.adds_up
+    verify_attendance_list(election, closing, lines)
+    with pytest.raises(VerificationError) as caught:
+        verify_attendance_list(election, closing.replace(marks=(told, *others)), lines)
+    assert (caught.value.check, caught.value.subject) == ("WGT-5", "one-all")
