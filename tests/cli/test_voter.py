@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import re
+import textwrap
 from pathlib import Path
 
 import pytest
@@ -97,6 +98,7 @@ def test_a_kept_ballot_gives_its_receipt_again(at, tmp_path) -> None:
 
 def test_a_choice_is_asked_for_and_not_shown(at, tmp_path) -> None:
     voter = Terminal(tmp_path, "vote", at("opened"), "--voter", "cyd", "--contest", "one")
+    voter.see("You vote as cyd, weight 1.")
     voter.see("  a: ")
     for typed in ("aa", "a"):
         voter.answer_hidden("Your choice (it is not shown):", typed)
@@ -126,3 +128,23 @@ def test_a_qr_code_needs_a_host(at, tmp_path) -> None:
     assert result.exit_code == 1
     assert "--host" in result.stderr
     assert contents(folder) == before
+
+
+def test_all_of_standard_input_is_searched(at) -> None:
+    folder = at("opened")
+    code, reference = cast(folder)
+    command = ["check", "--record", str(folder / "record")]
+    saved = f"Élection\n{code}\n{reference}\nhttps://elections-professionnelles.example.org/proof/\n"
+    for given in (saved, saved.encode("cp1252"), textwrap.fill(reference, 72), textwrap.fill(saved, 18)):
+        assert "The signature is valid" in CliRunner().invoke(main, command, input=given).stdout
+    assert "Ballots with this code" in CliRunner().invoke(main, command, input=f"Mine\n{code}\n").stdout
+    assert CliRunner().invoke(main, command, input=saved + " " * (1 << 20)).exit_code == 2
+
+
+def test_a_rare_weight_is_warned_of_and_no_file_gets_the_voters_name(at) -> None:
+    folder = at("opened")
+    for voter, rare in (("dan", True), ("ada", False)):
+        result = run("vote", folder, "--voter", voter, "--contest", "two", "--choice", "a")
+        assert result.exit_code == 0
+        assert ("Few voters have your number of votes" in result.stderr) == rare
+        assert "You vote as" not in result.output

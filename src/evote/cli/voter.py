@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 import sys
 import time
+from collections import Counter
 from contextlib import suppress
 from dataclasses import asdict, replace
 from pathlib import Path
@@ -22,13 +23,17 @@ from evote.cli.console import ask_unseen, folder_argument, json_option, moment, 
 from evote.cli.dialogue import ask
 from evote.cli.disputes import complain, settle
 from evote.errors import AlreadyVoted, InvalidBallot, ParameterError, StateError
+from evote.manifest.company import FEW
 from evote.manifest.model import Contest
 from evote.phrases import Phrase
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
 from evote.record.reference import Receipt, parse_code
+from evote.record.slot import Slot
+from evote.verify.place import verify_place
 
-_OF_A_REFERENCE = re.compile(r"[\w-]{20}|^\s*r[eé]f", re.IGNORECASE)
+_MAX_RECEIPT_BYTES = 1 << 20
+_OF_A_REFERENCE = re.compile(r"[\w-]{20}|^[ \t]*r[eé]f", re.IGNORECASE | re.MULTILINE)
 """What no code has, and a reference has even if it was cut: a long word, or its label."""
 
 
@@ -83,18 +88,18 @@ def vote(
         if ballot_file is not None and ballot_file.exists():
             ballot, receipt = _receipt_again(box, ballot_file, contest)
         else:
-            choice = choice or _ask_choice(election.manifest.contest(contest))
-            election.manifest.contest(contest).option(choice)  # before anything is marked
+            offered, asking = election.manifest.contest(contest), not choice and sys.stdin.isatty()
+            if not asking:
+                choice = choice or sys.stdin.readline().strip()
+                offered.option(choice)  # before anything is marked
             slot = box.slot(voter=voter, contest=contest)
             if box.status(voter)[contest] == "voted":
                 raise AlreadyVoted(
                     "This voter has voted in this contest; a vote is final.", check="BOX-7", subject=contest
                 )
-            if slot.weight > 1 and sys.stdin.isatty():
-                click.echo(
-                    spoken_text("You vote as {voter}, weight {weight}.", voter=voter, weight=slot.weight),
-                    err=True,
-                )  # never beside the reference, which is kept
+            _show_place(election, slot, voter)
+            if asking:
+                choice = _ask_choice(offered)
             ballot = encrypt_ballot(election, slot, Choice(choice))
             _keep(ballot_file, ballot)
             try:
@@ -117,10 +122,30 @@ def vote(
         say("QR code:   {path}", path=qr_file)
 
 
+def _show_place(election: PublicElection, slot: Slot, voter: str) -> None:
+    """Say as whom and with which weight one votes, and warn of a weight that few have.
+
+    The voter is named on a terminal alone: never in a file beside the reference, which is kept.
+
+    Spec: WGT-4
+    """
+    manifest = election.manifest
+    if manifest.seals_weights:
+        verify_place(election, slot)
+    if sys.stderr.isatty():
+        who = slot.voter or voter
+        click.echo(
+            spoken_text("You vote as {voter}, weight {weight}.", voter=who, weight=slot.weight), err=True
+        )
+    weights = next((one.voters_by_weight for one in manifest.roll if one.unit == slot.unit), Counter[int]())
+    if len(weights) > 1 and weights[slot.weight] < max(FEW, manifest.counting.minimum):
+        click.echo(
+            spoken_text("Few voters have your number of votes: the result may reveal yours."), err=True
+        )
+
+
 def _ask_choice(contest: Contest) -> str:
-    """Ask for a choice that nobody sees, until it is one; a script writes it to standard input."""
-    if not sys.stdin.isatty():
-        return sys.stdin.readline().strip()
+    """Ask for a choice that nobody sees, until it is one."""
     for one in contest.lists:
         say("  {id}: {name}", id=one.id, name=one.name)
     say("  blank")
@@ -226,14 +251,13 @@ def check(
 
 
 def _ask_reference() -> str:
-    """Ask for a reference or a code; of a receipt on standard input, take the reference."""
+    """Ask for a reference or a code, or take all of standard input, as if it were the argument."""
     if sys.stdin.isatty():
         return ask("Ballot reference or code:")
-    lines = [line.strip() for line in sys.stdin if line.strip()]
-    labelled = [line for line in lines if _OF_A_REFERENCE.search(line)]
-    if not lines:
+    data = sys.stdin.buffer.read(_MAX_RECEIPT_BYTES + 1)
+    if not data.strip() or len(data) > _MAX_RECEIPT_BYTES:
         raise click.UsageError(spoken_text("Give a reference, a code, or --dispute FILE."))
-    return (labelled or lines)[-1]
+    return data.decode(errors="replace").strip()
 
 
 _Answer = tuple[dict[str, object], list[Phrase], bool]
