@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 import pytest
 
 from evote.board.acts_folder import ActsFolder, amendment_name
@@ -20,7 +22,8 @@ from evote.record.signatures import SignedAct
 from evote.tally.session import finish_tally, start_tally
 from evote.verify import audit_record
 from forgery import refused
-from simulator import CLOSES, LAWFUL, OPENS, World, signed_by, small_world
+from records.honest import sealed
+from simulator import CLOSES, LAWFUL, OPENS, World, contest, signed_by, small_world
 
 NOW, YEAR = OPENS + 7200, 365 * 86_400
 LATER = HoursChange.make(closes=CLOSES + 3600, grace_ends=CLOSES + 4800)
@@ -110,8 +113,10 @@ def test_a_trustee_amends_nothing_once_the_result_is_published(world) -> None:
 
 
 @pytest.mark.parametrize("opened", [False, True])
-def test_a_trustee_replaces_no_seal_of_a_vote_that_was_opened(world, tmp_path, opened) -> None:
-    world = world if opened else World(tmp_path / "sealed", world.election.manifest, LAWFUL)
+def test_a_trustee_replaces_no_seal_of_a_vote_that_was_opened(tmp_path, opened) -> None:
+    world = sealed(tmp_path / "w", {"one-all": Counter({1: 5})}, (contest("one"),))
+    if opened:
+        world.open()
     seal = world.election.seal.replace(supersedes=(world.election.id,), reason="why", signatures=())
     documents = (world.election.manifest, world.election.keys, world.record.read(layout.DRILL, Drill))
     folder = ActsFolder(world.folder)

@@ -13,6 +13,8 @@ import pytest
 
 from evote.board import Entry, Kind, LogWriter
 from evote.board.record_folder import RecordFolder
+from evote.box import sealing
+from evote.box.preparation import build_manifest
 from evote.box.service_keys import load_service_keys
 from evote.manifest import Publication, Timetable
 from evote.record import layout
@@ -347,3 +349,33 @@ def forged(folder: Path) -> Path:
         (record.path / layout.CLOSING_CHECKPOINT).parent.mkdir()
         (record.path / layout.CLOSING_CHECKPOINT).write_bytes(log.signed_checkpoint())
     return folder
+
+
+def test_a_seal_without_weights_is_not_signed_but_proposed_again(at, monkeypatch) -> None:
+    def of_version_1(premises):
+        made = build_manifest(premises)
+        return made.replace(version=1, roll=tuple(one.replace(weights=None) for one in made.roll))
+
+    folder = at("ready")
+    with monkeypatch.context() as patch:
+        patch.setattr(sealing, "build_manifest", of_version_1)
+        refused("ACT-8", "seal", folder, "--signed")
+    share = folder / "shares" / "roux.share"
+    said = refused("ACT-1", "sign", folder, "--share", share, "--code-file", share.with_suffix(".code"))
+    assert "evote seal DIR" in said
+    refused("ACT-8", "seal", folder)
+    for trustee in LAWFUL:
+        sign(folder, trustee)
+    succeed("seal", folder)
+    assert RecordFolder(folder / "record").election().manifest.seals_weights
+
+
+def test_who_signs_a_seal_reads_the_minimum_and_where_it_does_not_hold(tmp_path) -> None:
+    contests = (contest("one", accept_small=False), contest("two", sections=("x", "y")))
+    folder = set_up(tmp_path / "election", draft(contests, minimum=3))
+    write_shares(folder)
+    refused("ACT-8", "seal", folder, "--signed")
+    said = " ".join(sign(folder, "roux").split())
+    assert "Minimum for a result to be opened: 3 ballots." in said
+    assert "(accept_small), so that the result may tell how people voted: two." in said
+    assert "two-y, weight 3 (1 voter)" in said

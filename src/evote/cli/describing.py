@@ -13,7 +13,8 @@ from evote.cli.console import moment, say, say_digest, spoken
 from evote.cli.dialogue import tell
 from evote.cli.hour import hour_everywhere
 from evote.errors import StateError
-from evote.manifest import CandidateList, Contest, Drawing
+from evote.manifest import CandidateList, Contest, Drawing, Manifest
+from evote.manifest.company import name_few
 from evote.phrases import Joined, Phrase
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
@@ -121,11 +122,25 @@ def _describe_seal(act: Seal, election: PublicElection) -> None:
         tell("Their lists, in the order of the ballot:")
         for line in lists:
             tell("  {line}", line=line)
+    _tell_minimum(manifest)
     _tell_lots(manifest.drawings)
     tell("Fingerprint of the public key, for comparison aloud:")
     say_digest(act.keys)
     if software() != manifest.software:
         tell("The software that would be sealed is not the one that runs here; ask why before you sign.")
+
+
+def _tell_minimum(manifest: Manifest) -> None:
+    """Say among how many each vote hides, and where those who sign give that up (WGT)."""
+    least = Phrase("{number} ballot", "{number} ballots", manifest.counting.minimum)
+    tell("Minimum for a result to be opened: {least}.", least=least)
+    if small := [one.id for one in manifest.contests if one.accept_small]:
+        tell(
+            "No minimum (accept_small), so that the result may tell how people voted: {contests}.",
+            contests=", ".join(small),
+        )
+    if few := name_few(manifest.counting.units, manifest.roll):
+        tell("Whether they voted can be seen, and the result may tell how: {few}.", few=few)
 
 
 def by_lists(contests: Iterable[Contest]) -> Iterator[tuple[list[Contest], list[Phrase]]]:

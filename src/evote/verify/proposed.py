@@ -34,11 +34,18 @@ def verify_proposed_seal(election: PublicElection, drill: Drill) -> None:
 
     Raises:
         ParameterError: The manifest breaks a rule (MAN).
-        VerificationError: The seal does not belong to the three, or they are not fit (ACT-1, KEY, MOD, DRL).
+        VerificationError: The seal does not belong to the three, or they are not fit (ACT-1, KEY, MOD, DRL); the
+            manifest is of version 1, for which no rule on weights and small rolls holds (ACT-1).
 
     Spec: ACT-1, ACT-8
     """
     verify_seal(election, signed=False)
+    if not election.manifest.seals_weights:
+        raise VerificationError(
+            "This seal does not fix the voters' weights (manifest of version 1), so the service could tell votes "
+            "apart. The office proposes it again, with this release: evote seal DIR",
+            check="ACT-1",
+        )
     verify_manifest(election.manifest)
     verify_key_record(election.keys, election.manifest)
     if drill.digest() != election.seal.drill:
