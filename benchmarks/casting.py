@@ -161,7 +161,7 @@ def measure_full(sizes: Sequence[int], rate: float, *, postgresql: bool) -> list
     found = []
     for ballots in sizes:
         with tempfile.TemporaryDirectory() as folder, stores(postgresql=postgresql) as urls:
-            found.append(measure_filled(Path(folder) / "e", ballots, ballots // 2 + 1000, rate, urls))
+            found.append(measure_filled(Path(folder) / "e", ballots, ballots // 2 + 4000, rate, urls))
     return found
 
 

@@ -6,13 +6,14 @@ Toy keys. Ballots are made by two processes and written many at a time; only the
 
 from __future__ import annotations
 
+import os
 import random
 import time
 from collections.abc import Iterator
 from pathlib import Path
 
 from benchmarks.synthetic import Machine, _made
-from sqlalchemy import insert, update
+from sqlalchemy import Engine, insert, update
 
 from evote.board.record_folder import RecordFolder
 from evote.box.high_water import HighWater
@@ -87,6 +88,8 @@ class FilledBox:
                 with box._database.transaction() as connection:  # noqa: SLF001 - likewise
                     connection.execute(insert(_SEALED), [_sealed_values(one) for one in sealed])
             HighWater(premises.private).note(register.confirmed())
+            for store in (register, box):
+                _let_rest(store._database.engine)  # noqa: SLF001 - likewise
         finally:
             premises.close()
 
@@ -99,3 +102,11 @@ class FilledBox:
                 square_digest(election, Ballot.from_bytes(one).numbers(election.key)[0]) for one in chunk
             )
             yield [key.seal(one, square, slot) for one, square in zip(chunk, squares, strict=True)]
+
+
+def _let_rest(engine: Engine) -> None:
+    """Do what server and system would have done by themselves in the days that so many ballots take."""
+    if engine.name == "postgresql":
+        with engine.connect().execution_options(isolation_level="AUTOCOMMIT") as connection:
+            connection.exec_driver_sql("VACUUM ANALYZE")
+    os.sync()

@@ -27,10 +27,10 @@ from evote.box import BallotBox
 from evote.cli.engine import local_engine
 from evote.verify import Means, audit_record
 
-PROCESSES, THREADS, WARM_UP, LEAST, LOOKS = 2, 32, 60, 100, 20
+PROCESSES, THREADS, WARM_UP, LEAST, LOOKS = 2, 32, 60, 400, 20
 _OPEN: str = "import sys; from evote.box import BallotBox; BallotBox.open(sys.argv[1]).close()"
 BESIDE = {
-    "nothing else": ("-c", ""),
+    "nothing else": ("-c", "import time; time.sleep(3)"),
     "a second worker starts": ("-c", _OPEN, "{folder}"),
     "`evote status`": ("-m", "evote", "status", "{folder}"),
     "`evote integrity`": ("-m", "evote", "integrity", "{folder}"),
@@ -72,9 +72,9 @@ class Voters:
         self._filled, self._box, self._threads, self._rate = filled, box, threads, rate
 
     def arrive(self, goes_on: Callable[[], bool]) -> list[float]:
-        """Let people vote as long as something goes on, and at least a hundred; return how long each waited."""
+        """Let people vote as long as something goes on; return how long each waited."""
         start, moment, waiting = time.perf_counter(), 0.0, list[Future[float]]()
-        while goes_on() or len(waiting) < LEAST:
+        while goes_on():
             moment += random.expovariate(self._rate)
             vote = self._filled.next_vote()
             time.sleep(max(0.0, start + moment - time.perf_counter()))
@@ -97,8 +97,7 @@ def measure_filled(folder: Path, ballots: int, more: int, rate: float, stores: t
         references = [str(one.reference) for one in threads.map(lambda vote: box.cast(*vote), first)]
         voters = Voters(filled, box, threads, rate)
         for what, command in BESIDE.items():
-            with _running(command, folder) as runs:
-                found.waits[what] = voters.arrive(runs)
+            found.waits[what] = _beside(voters, command, folder)
         publication = threads.submit(_publish, box, found)
         found.waits[PUBLICATION] = voters.arrive(lambda: not publication.done())
         publication.result()
@@ -111,14 +110,15 @@ def _publish(box: BallotBox, found: Waiting) -> None:
         box.publish(forced=True)
 
 
-@contextmanager
-def _running(command: Sequence[str], folder: Path) -> Iterator[Callable[[], bool]]:
-    """Run a command, which must succeed; yield what tells whether it still runs."""
-    arguments = [sys.executable, *(one.format(folder=folder) for one in command)]
-    with subprocess.Popen(arguments, stdout=subprocess.DEVNULL) as process:
-        yield lambda: process.poll() is None
-    if process.returncode:
-        raise SystemExit(f"{arguments} failed.")
+def _beside(voters: Voters, command: Sequence[str], folder: Path) -> list[float]:
+    """Run a command again and again until enough people have voted while it ran; return how long each waited."""
+    arguments, waits = [sys.executable, *(one.format(folder=folder) for one in command)], list[float]()
+    while len(waits) < LEAST:
+        with subprocess.Popen(arguments, stdout=subprocess.DEVNULL) as process:
+            waits += voters.arrive(lambda: process.poll() is None)
+        if process.returncode:
+            raise SystemExit(f"{arguments} failed.")
+    return sorted(waits)
 
 
 def _measure_growth(folder: Path, found: Waiting, references: Sequence[str]) -> None:

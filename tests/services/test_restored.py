@@ -6,7 +6,7 @@ from __future__ import annotations
 import os
 import shutil
 import time
-from contextlib import ExitStack
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 import pytest
@@ -14,6 +14,8 @@ from sqlalchemy.engine import make_url
 
 from evote.box import BallotBox, restored
 from evote.box.alerts import AlertKind
+from evote.box.consistency import Numbers, count_beside_casts
+from evote.box.sql_box import SqlBox
 from evote.errors import StateError
 from office import Clock
 from polling import CONTEST, encrypted, name, polling_place, verify_kept
@@ -119,6 +121,22 @@ def test_what_changes_in_place_is_counted_now_and_then(tmp_path, postgres, monke
         with pytest.raises(StateError) as caught:
             box.cast(name(2), ballots[2])
     assert caught.value.check == "BOX-4"
+
+
+def test_stores_are_compared_as_of_one_moment_while_people_vote(tmp_path, stores, monkeypatch) -> None:
+    folder = polling_place(tmp_path / "e", VOTERS, stores)
+    ballots, snapshot = encrypted(folder, 2), SqlBox.snapshot
+
+    @contextmanager
+    def slow(store: SqlBox):
+        with snapshot(store) as count:
+            yield lambda: box.cast(name(1), ballots[1]) and count()
+
+    with BallotBox.open(folder, clock=Clock(OPENS + 60)) as box:
+        box.cast(name(0), ballots[0])
+        monkeypatch.setattr(SqlBox, "snapshot", slow)
+        assert count_beside_casts(box._premises) == Numbers(marks=1, ballots=1, most=1)
+        assert box.turnout() == {CONTEST: 2}
 
 
 def test_an_old_log_is_not_written_on(tmp_path, stores) -> None:

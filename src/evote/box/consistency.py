@@ -7,12 +7,14 @@ Spec: BOX-4, BOX-15
 from __future__ import annotations
 
 from collections.abc import Set as AbstractSet
+from contextlib import ExitStack
 from dataclasses import dataclass
 
 from evote.board import Kind, LogWriter
 from evote.board import Phase as LogPhase
 from evote.box import locks
 from evote.box.high_water import restored
+from evote.box.ports import CopiedStore, SnapshotStore
 from evote.box.premises import Premises, log_phase
 from evote.box.restored import verify_kept
 from evote.box.urn import Urn
@@ -36,9 +38,21 @@ class Numbers:
 
 
 def count_stores(premises: Premises) -> Numbers:
-    """Count what register and box hold; the caller is alone, and not for long."""
+    """Count what register and box hold; the caller is alone."""
     most = premises.high_water.read()
     return Numbers(premises.register.confirmed(), premises.urn.store.count(), most)
+
+
+def count_beside_casts(premises: Premises) -> Numbers:
+    """Count what register and box hold at one moment; casts wait only until that moment is fixed."""
+    register, box = premises.register, premises.urn.store
+    with ExitStack() as held:
+        with premises.alone():
+            if not (isinstance(register, SnapshotStore) and isinstance(box, SnapshotStore)):
+                return count_stores(premises)
+            most = premises.high_water.read()
+            marks, ballots = held.enter_context(register.snapshot()), held.enter_context(box.snapshot())
+        return Numbers(marks(), ballots(), most)
 
 
 def verify_at_start(premises: Premises) -> None:
@@ -52,11 +66,12 @@ def verify_at_start(premises: Premises) -> None:
 
     Spec: BOX-4
     """
+    for store in (premises.register, premises.urn.store):
+        if isinstance(store, CopiedStore):
+            store.wait_for_copy()  # a server is counted at the first transaction: not while casts wait
     with locks.sequencing_soon(premises.private) as sequences:
         if sequences:
-            with premises.alone():
-                numbers = count_stores(premises)
-            verify_stores(premises, numbers)
+            verify_stores(premises, count_beside_casts(premises))
         else:
             with premises.alone():
                 pass  # what a crash left is settled

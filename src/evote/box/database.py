@@ -55,19 +55,6 @@ _KIND: Final = Table(
     Column("kind", String(20), primary_key=True),
     Column("owner", String(64), nullable=False),
 )
-_SQLITE_SETTINGS: Final = (
-    f"PRAGMA busy_timeout={_WAIT_SECONDS * 1000}",
-    "PRAGMA journal_mode=DELETE",
-    "PRAGMA synchronous=EXTRA",
-    "PRAGMA secure_delete=ON",
-    "PRAGMA temp_store=MEMORY",
-    "PRAGMA trusted_schema=OFF",
-)
-_POSTGRESQL_SETTINGS: Final = (
-    """SELECT set_config('synchronous_commit', 'on', false)
-        WHERE current_setting('synchronous_commit') NOT IN ('on', 'remote_apply')""",
-    f"SET lock_timeout = '{_WAIT_SECONDS}s'",
-)
 CODE_POINTS: Final = Text().with_variant(TEXT(collation="C"), _POSTGRESQL)
 """Text that sorts by code points, whatever the server's locale."""
 
@@ -117,6 +104,7 @@ def connect(url: URL) -> Engine:
             pool_size=_FILE_CONNECTIONS if is_file else postgresql.most_connections(),
             max_overflow=0,
             pool_timeout=_WAIT_SECONDS,
+            pool_use_lifo=is_file,  # the connection that wrote last still has its pages
             pool_pre_ping=not is_file,  # the server may have been replaced by its standby
         )
     except ImportError:
@@ -186,7 +174,7 @@ class Database:
         if isinstance(connection, sqlite3.Connection):
             connection.isolation_level = None  # transactions begin where `transaction` says so
         cursor = connection.cursor()
-        for setting in _POSTGRESQL_SETTINGS if self._is_postgresql else _SQLITE_SETTINGS:
+        for setting in postgresql.SESSION if self._is_postgresql else sqlite.SESSION:
             cursor.execute(setting)
         cursor.close()
         if self._is_postgresql:
@@ -318,6 +306,18 @@ class Database:
         with self._trouble(), self._readers.connect() as connection:
             return int(connection.execute(self._counted).scalar_one())
 
+    @contextmanager
+    def snapshot(self) -> Iterator[Callable[[], int]]:
+        """Yield what tells the number of this moment. A server counts later, while others write; a file at once."""
+        if not self._is_postgresql:
+            number = self.count()
+            yield lambda: number
+            return
+        with self._trouble(), self.engine.connect() as connection:
+            connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY"))
+            connection.execute(select(1))  # the first query fixes the moment
+            yield self._trouble()(lambda: int(connection.execute(self._counted).scalar_one()))
+
     def rows(self, statement: Executable) -> Sequence[Row[Any]]:
         """Return all rows of a query."""
         with self._trouble(), self._readers.connect() as connection:
@@ -383,13 +383,7 @@ class Database:
         if self._is_postgresql:
             with self.transaction() as connection:
                 for table in self._tables.sorted_tables:
-                    name, keys = table.name, ", ".join(column.name for column in table.primary_key)
-                    for statement in (
-                        f"CREATE TEMPORARY TABLE {name}_old ON COMMIT DROP AS SELECT * FROM {name}",  # noqa: S608
-                        f"TRUNCATE {name}",  # new files; names and grants stay
-                        f"INSERT INTO {name} SELECT * FROM {name}_old ORDER BY {keys}",  # noqa: S608
-                    ):
-                        connection.execute(text(statement))
+                    postgresql.rewrite(connection, table)
             return
         with self._trouble(), self._turn(), self.engine.connect() as connection:
             connection.exec_driver_sql(f"PRAGMA temp_store={'FILE' if on_disk else 'MEMORY'}")

@@ -13,7 +13,7 @@ from typing import Final
 from evote.board import Kind
 from evote.box.alerts import Alert, AlertKind, IntegrityReport
 from evote.box.census import Census
-from evote.box.consistency import count_stores
+from evote.box.consistency import count_beside_casts
 from evote.box.counts import Marks, marks_by_unit
 from evote.box.operations import note_operation
 from evote.box.premises import Phase, Premises
@@ -149,8 +149,7 @@ def _compare_counts(premises: Premises, census: Census) -> Iterator[Alert]:
 
 def _fits(premises: Premises, census: Census) -> bool:
     """Tell whether all marks are as many as all ballots, and those of each unit may be."""
-    with premises.alone():
-        numbers = count_stores(premises)
+    numbers = count_beside_casts(premises)
     before = marks_by_unit(premises.manifest, premises.register.marks())
     census.read_sealed()
     after = marks_by_unit(premises.manifest, premises.register.marks())

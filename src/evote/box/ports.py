@@ -9,7 +9,7 @@ Spec: BOX-2, BOX-3, BOX-4
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
 from enum import IntEnum
@@ -294,8 +294,16 @@ class ForgettingBox(Protocol):
 
 
 @runtime_checkable
-class CopiedBox(Protocol):
-    """What a box whose database has a standby may offer besides, so that nobody is held up."""
+class CopiedStore(Protocol):
+    """What a store whose database has a standby may offer besides, so that nobody is held up."""
 
     def wait_for_copy(self) -> None:
         """Wait until the standby has everything that can be read here."""
+
+
+@runtime_checkable
+class SnapshotStore(Protocol):
+    """What a store may offer besides: without it casts wait while its marks or ballots are counted."""
+
+    def snapshot(self) -> AbstractContextManager[Callable[[], int]]:
+        """Yield what tells later, whatever is written meanwhile, what `confirmed` or `count` would return now."""

@@ -12,7 +12,7 @@ import time
 from collections.abc import Iterable
 from typing import Any, Final
 
-from sqlalchemy import Connection, Engine, event, text
+from sqlalchemy import Connection, Engine, Table, event, text
 
 from evote.box.troubles import told_after
 from evote.errors import ParameterError
@@ -23,6 +23,13 @@ _FEWEST: Final = 2  # who is alone holds one for it
 _SLOW_SECONDS: Final = 10
 _PATIENCE: Final = 60  # seconds
 _LOOK: Final = 0.005
+SESSION: Final = (
+    """SELECT set_config('synchronous_commit', 'on', false)
+        WHERE current_setting('synchronous_commit') NOT IN ('on', 'remote_apply')""",
+    f"SET lock_timeout = '{_PATIENCE}s'",
+    "SET max_parallel_workers_per_gather = 0",  # a count leaves the other cores to the casts
+)
+"""What every new connection is told."""
 SILENCE: Final = {  # seconds, but for the last: milliseconds
     "connect_timeout": 5,
     "keepalives": 1,
@@ -132,3 +139,14 @@ def wait_for_writers(connection: Connection, tables: Iterable[str]) -> bool:
 def write_something(connection: Connection) -> None:
     """Write to the log of the server alone, so that the commit waits for the standby with all before it."""
     connection.execute(text("SELECT pg_logical_emit_message(true, 'evote', '')"))
+
+
+def rewrite(connection: Connection, table: Table) -> None:
+    """Write a table anew in key order, into new files; its name and grants stay."""
+    name, keys = table.name, ", ".join(column.name for column in table.primary_key)
+    for statement in (
+        f"CREATE TEMPORARY TABLE {name}_old ON COMMIT DROP AS SELECT * FROM {name}",  # noqa: S608 - names of our own
+        f"TRUNCATE {name}",
+        f"INSERT INTO {name} SELECT * FROM {name}_old ORDER BY {keys}",  # noqa: S608
+    ):
+        connection.execute(text(statement))

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from collections.abc import Set as AbstractSet
+from itertools import islice
 
 from evote.board import Entry, Kind
 from evote.board.checkpoint import Checkpoint
@@ -15,7 +16,7 @@ from evote.board.tiles import TILE_WIDTH
 from evote.box.operations import note_publication, publish_operations
 from evote.box.premises import Phase, Premises
 from evote.box.urn import sharing_python
-from evote.crypto.merkle import leaf_hash
+from evote.crypto.merkle import HASH_BYTES, leaf_hash
 from evote.errors import StateError
 from evote.record.election import PublicElection
 
@@ -139,17 +140,13 @@ def _append(
     with premises.log() as log:
         known = urn.store.state().log_size  # what came after it, an interrupted publication has left
         there = {entry.digest for entry in log.entries(known, log.size) if entry.kind == Kind.BALLOT}
-        entries = sorted(
-            (Entry(Kind.BALLOT, digest) for digest in due if digest not in there),
-            key=lambda entry: leaf_hash(entry.to_bytes()),
-        )
-        start = 0
-        while start < len(entries):
-            chunk = entries[start : start + TILE_WIDTH - log.size % TILE_WIDTH]  # to the end of a tile
+        new = (leaf_hash(Entry(Kind.BALLOT, one).to_bytes()) + one for one in due if one not in there)
+        entries = (Entry(Kind.BALLOT, one[HASH_BYTES:]) for one in urn.in_order(new, pausing=pausing))
+        before = log.size
+        while chunk := list(islice(entries, TILE_WIDTH - log.size % TILE_WIDTH)):  # to the end of a tile
             with urn.breathing(pausing=pausing):
                 ballots = urn.open([due[entry.digest] for entry in chunk])
                 log.append([(entry, ballot.body) for entry, ballot in zip(chunk, ballots, strict=True)])
-            start += len(chunk)
         head = log.checkpoint
     urn.add(due, pausing=pausing)
-    return len(entries), head
+    return head.size - before, head

@@ -73,7 +73,7 @@ def verify_kept(premises: Premises, *, at_once: bool = False) -> None:
     """
     if at_once or premises.recount.short:
         _count(premises)
-    elif time.monotonic() - premises.recount.at > _SECONDS:
+    elif time.monotonic() - premises.recount.at > _SECONDS and not _notice_everything(premises):
         premises.recount.at = time.monotonic()  # one voter's cast sees to it, and others go on
         counting = Thread(target=_look, args=(premises,), daemon=True)
         counting.start()
@@ -81,6 +81,13 @@ def verify_kept(premises: Premises, *, at_once: bool = False) -> None:
         counting.join(_SECONDS_TO_WAIT)
         if premises.recount.short:
             _count(premises)
+
+
+def _notice_everything(premises: Premises) -> bool:
+    """Tell whether both stores are guarded files: any foreign write shows, and a count would hold up their writers."""
+    return all(
+        isinstance(one, GuardedStore) and not one.role() for one in (premises.register, premises.urn.store)
+    )
 
 
 def _look(premises: Premises) -> None:

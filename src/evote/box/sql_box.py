@@ -10,6 +10,7 @@ Spec: BOX-4, BAL-4
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import AbstractContextManager
 from typing import Any, Final
 
 from sqlalchemy import (
@@ -35,8 +36,7 @@ from sqlalchemy.dialects import postgresql, sqlite
 from evote.box.database import Database
 from evote.box.ports import NONCE_BYTES, BoxState, PublishedBallot, PutResult, SealedBallot, SealedHead
 
-_PAGE: Final = 256
-_HEADS: Final = 1024  # short enough for whoever wants to write an SQLite file meanwhile
+_PAGE: Final = 128  # rows: few enough for whoever wants to write an SQLite file meanwhile, on a cold disk too
 _TABLES: Final = MetaData()
 _SEALED: Final = Table(
     "sealed",
@@ -116,6 +116,10 @@ class SqlBox:
         """Have the ballots counted before the next change, whenever others may have written the database."""
         self._database.guard = verify
 
+    def snapshot(self) -> AbstractContextManager[Callable[[], int]]:
+        """Yield what tells later how many ballots there are now."""
+        return self._database.snapshot()
+
     def wait_for_others(self) -> None:
         """Wait until all that others began is durable or undone."""
         self._database.wait_for_others()
@@ -175,7 +179,7 @@ class SqlBox:
         """Yield name, slot and nonce of every sealed ballot, in key order."""
         nonce, last = func.substr(_SEALED.c.sealed, 1, NONCE_BYTES).label("nonce"), b""
         ordered = select(_SEALED.c.key, _SEALED.c.slot, nonce).order_by(_SEALED.c.key)
-        while rows := self._database.rows(ordered.where(_SEALED.c.key > last).limit(_HEADS)):
+        while rows := self._database.rows(ordered.where(_SEALED.c.key > last).limit(_PAGE)):
             yield from (SealedHead(bytes(row.key), row.slot, bytes(row.nonce)) for row in rows)
             last = bytes(rows[-1].key)
 

@@ -86,11 +86,8 @@ _SALTS: Final = Table(
 )
 _ROLL_SALT: Final = "roll"
 _VOTED: Final = _RIGHTS.c.state == Attendance.VOTED.value
-
-
-_CONFIRMED: Final = (
-    select(func.count()).select_from(_RIGHTS).where(_VOTED, func.length(_RIGHTS.c.ticket) == 0)
-)
+_COUNT: Final = select(func.count()).select_from(_RIGHTS).where(_VOTED)
+_CONFIRMED: Final = select(_COUNT.scalar_subquery() - _COUNT.where(_IS_IN_FLIGHT).scalar_subquery())
 
 
 def _entitlement(row: Row[Any]) -> Entitlement:
@@ -137,9 +134,17 @@ class SqlRegister:
         """Have the marks counted before the next change, whenever others may have written the database."""
         self._database.guard = verify
 
+    def snapshot(self) -> AbstractContextManager[Callable[[], int]]:
+        """Yield what tells later how many marks there are now."""
+        return self._database.snapshot()
+
     def wait_for_others(self) -> None:
         """Wait until all that others began is durable or undone."""
         self._database.wait_for_others()
+
+    def wait_for_copy(self) -> None:
+        """Wait until the standby has everything that can be read here."""
+        self._database.wait_for_copy()
 
     # The roll
 

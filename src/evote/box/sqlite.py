@@ -14,6 +14,16 @@ from typing import Any, Final
 from sqlalchemy import Engine, event
 from sqlalchemy.exc import DisconnectionError
 
+SESSION: Final = (
+    "PRAGMA busy_timeout=60000",
+    "PRAGMA cache_size=-16384",  # KiB
+    "PRAGMA journal_mode=DELETE",
+    "PRAGMA synchronous=EXTRA",
+    "PRAGMA secure_delete=ON",
+    "PRAGMA temp_store=MEMORY",
+    "PRAGMA trusted_schema=OFF",
+)
+"""What every new connection is told."""
 _FILE: Final = "evote_file"
 
 

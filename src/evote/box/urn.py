@@ -7,19 +7,21 @@ Spec: BOX-4, BOX-9
 from __future__ import annotations
 
 import hashlib
+import heapq
 import sys
 import time
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
+from itertools import islice
 from typing import Final
 
 from evote.board.checkpoint import Checkpoint
 from evote.box.ports import (
     BoxState,
     BoxStore,
-    CopiedBox,
+    CopiedStore,
     ForgettingBox,
     PublishedBallot,
     PutResult,
@@ -29,6 +31,7 @@ from evote.box.slot_key import SlotKey, SlotKeyFiles
 from evote.errors import StateError
 
 _AT_ONCE: Final = 64  # ballots read or written at once
+_RUN: Final = 4096  # sorted at once
 _TURN: Final = 0.0005  # seconds
 
 
@@ -90,7 +93,7 @@ class Urn:
             return None
         key = self.keys.current()
         found = self.store.sealed([key.name(digest)])
-        if found and isinstance(self.store, CopiedBox):
+        if found and isinstance(self.store, CopiedStore):
             self.store.wait_for_copy()  # it is to be seen, but a standby may not have it yet
         return StoredBallot(found[0].slot, key.open(found[0])[1]) if found else None
 
@@ -199,7 +202,7 @@ class Urn:
 
         Spec: BOX-9
         """
-        for some in self._bites(sorted(due), pausing=pausing):
+        for some in self._bites(self.in_order(due, pausing=pausing), pausing=pausing):
             self.store.add(self.open([due[digest] for digest in some]))
 
     def forget(self, names: Collection[bytes]) -> None:
@@ -211,7 +214,7 @@ class Urn:
         """
         if not isinstance(self.store, ForgettingBox):
             return  # `turn` does it
-        for some in self._bites(sorted(names), pausing=True):
+        for some in self._bites(self.in_order(names), pausing=True):
             self.store.forget(some)
 
     def reseal(self, published: AbstractSet[bytes], done: Resealed | None = None) -> Resealed:
@@ -285,11 +288,18 @@ class Urn:
         self.store.rebuild()
         self.keys.destroy()
 
-    def _bites(self, items: Sequence[bytes], *, pausing: bool = False) -> Iterator[Sequence[bytes]]:
+    def in_order(self, items: Iterable[bytes], *, pausing: bool = True) -> Iterator[bytes]:
+        """Sort in short runs, which are merged as they are read: `sorted` would keep Python's lock from every cast."""
+        return heapq.merge(*map(sorted, self._bites(items, _RUN, pausing=pausing)))
+
+    def _bites(
+        self, items: Iterable[bytes], size: int = _AT_ONCE, *, pausing: bool = False
+    ) -> Iterator[Sequence[bytes]]:
         """Yield some items at a time; with pauses, where casts go on."""
-        for start in range(0, len(items), _AT_ONCE):
+        rest = iter(items)
+        for first in rest:
             with self.breathing(pausing=pausing):
-                yield items[start : start + _AT_ONCE]
+                yield [first, *islice(rest, size - 1)]
 
     @contextmanager
     def breathing(self, *, pausing: bool = True) -> Iterator[None]:

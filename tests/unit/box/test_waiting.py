@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import random
 from collections.abc import Callable, Iterator
 from collections.abc import Set as AbstractSet
 from concurrent.futures import ThreadPoolExecutor
@@ -98,6 +99,11 @@ def test_marks_are_counted_some_at_a_time(world: World, full: BallotBox, monkeyp
     monkeypatch.setattr(sql_register, "_STRETCH", stretch)
     assert register.marks() == at_once
     assert full.turnout() == {"council": 2, "board": 2}
+
+
+def test_runs_that_are_sorted_apart_come_in_one_order(world: World) -> None:
+    items = [random.Random(seed).randbytes(32) for seed in range(10_000)]
+    assert list(world.premises().urn.in_order(iter(items))) == sorted(items)
 
 
 def test_an_integrity_check_reads_ballots_beside_the_casts(full: BallotBox, monkeypatch) -> None:
