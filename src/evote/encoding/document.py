@@ -153,7 +153,12 @@ class Part(BaseModel):
 
         Spec: ENC-1
         """
-        return canonical_json(self.model_dump(mode="json", exclude_none=True))
+        try:
+            return canonical_json(self.model_dump(mode="json", exclude_none=True))
+        except ValueError as error:  # pydantic makes one of whatever happens while it writes a field
+            if isinstance(error.__cause__, KeyboardInterrupt | MemoryError):
+                raise error.__cause__ from None
+            raise
 
     def replace(self, **changes: Any) -> Self:
         """Return a validated copy with some fields changed."""

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import binascii
 import json
 from typing import Literal
 
@@ -167,3 +168,17 @@ def test_a_place_in_a_manifest_is_named_as_people_name_it() -> None:
     assert said.startswith("contest 1, list 2, «id»: small letters")
     assert ";" not in said
     assert "Draft" not in said
+
+
+@pytest.mark.parametrize("trouble", [KeyboardInterrupt, MemoryError])
+def test_an_interrupt_or_a_lack_of_memory_is_not_said_of_the_bytes(monkeypatch, trouble) -> None:
+    data, write = GOOD.to_bytes(), binascii.b2a_base64
+
+    def troubled(value: bytes, **options: bool) -> bytes:
+        if value == GOOD.digests[0]:
+            raise trouble
+        return write(value, **options)
+
+    monkeypatch.setattr(binascii, "b2a_base64", troubled)
+    with pytest.raises(trouble):
+        Sample.from_bytes(data)
