@@ -73,7 +73,9 @@ def test_the_primary_is_killed_under_load(tmp_path, servers) -> None:
         pytest.param(False, 30, marks=pytest.mark.slow),
     ],
 )
-def test_the_machine_of_the_primary_falls_silent(tmp_path, servers, machine, at_work, seconds) -> None:
+def test_the_machine_of_the_primary_falls_silent(
+    tmp_path, servers, machine, at_work, seconds, record_property
+) -> None:
     """Nothing is closed: whoever waits for an answer would wait for a quarter of an hour."""
     primary = servers.new("primary", machine=machine)
     databases = [make_url(url) for url in primary.fresh_urls()]
@@ -100,6 +102,7 @@ def test_the_machine_of_the_primary_falls_silent(tmp_path, servers, machine, at_
         wait_until(lambda: len(caster.answers) > before, "the next receipt")
         waited = time.monotonic() - promoted
         answers = acknowledged | caster.finish()
+    record_property("seconds_after_promotion", round(waited, 1))
     assert waited < seconds
     assert {task: answers[task] for task in acknowledged} == acknowledged
     verify_kept(folder, accepted(answers).values())

@@ -71,16 +71,15 @@ def verify_kept(premises: Premises, *, at_once: bool = False) -> None:
 
     Spec: BOX-4
     """
-    if at_once or premises.recount.short:
-        _count(premises)
-    elif time.monotonic() - premises.recount.at > _SECONDS and not _notice_everything(premises):
-        premises.recount.at = time.monotonic()  # one voter's cast sees to it, and others go on
+    recount = premises.recount
+    if not at_once and time.monotonic() - recount.at > _SECONDS and not _notice_everything(premises):
+        recount.at = time.monotonic()  # one voter's cast sees to it, and others go on
         counting = Thread(target=_look, args=(premises,), daemon=True)
         counting.start()
-        premises.recount.thread = counting
+        recount.thread = counting
         counting.join(_SECONDS_TO_WAIT)
-        if premises.recount.short:
-            _count(premises)
+    if at_once or recount.short:
+        _count(premises)
 
 
 def _notice_everything(premises: Premises) -> bool:

@@ -10,7 +10,8 @@ Spec: PAR-3
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable
+from functools import lru_cache
 
 import gmpy2
 from gmpy2 import fma, gcd, is_power, is_prime, isqrt, jacobi, lcm, mpz
@@ -32,8 +33,8 @@ __all__ = [
     "lcm",
     "mpz",
     "power",
+    "primorial",
     "product",
-    "product_tree",
     "random_below",
     "random_bits",
     "release_interpreter",
@@ -117,12 +118,10 @@ def product(values: Iterable[mpz], modulus: mpz) -> mpz:
     return result
 
 
-def product_tree(values: Sequence[mpz]) -> mpz:
-    """Return the product over the integers, in balanced order so that large operands meet large ones."""
-    level = list(values) or [mpz(1)]
-    while len(level) > 1:
-        level = [a * b for a, b in zip(level[::2], level[1::2], strict=False)] + level[len(level) & ~1 :]
-    return level[0]
+@lru_cache(maxsize=1)
+def primorial(bound: int) -> mpz:
+    """Return the product of all primes up to a bound."""
+    return gmpy2.primorial(bound)
 
 
 def release_interpreter() -> None:

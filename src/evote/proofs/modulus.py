@@ -16,7 +16,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from functools import lru_cache
 from itertools import count, islice
 
 from evote.crypto.group import PublicKey
@@ -28,13 +27,12 @@ from evote.crypto.integers import (
     jacobi,
     mpz,
     power,
-    product_tree,
+    primorial,
     secret_power,
 )
-from evote.crypto.primes import small_primes
 from evote.crypto.transcript import hash_to_unit
 from evote.errors import InvalidProof
-from evote.params import MOD_ROOTS, MOD_SQUARES
+from evote.params import MOD_ROOTS, MOD_SQUARES, MOD_TRIAL_BOUND
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,11 +77,6 @@ def _passes_as_prime(key: PublicKey) -> bool:
     return bool(power(y, key.n // 2, key.n) == key.n - 1)
 
 
-@lru_cache(maxsize=1)
-def _small_primes_product() -> mpz:
-    return product_tree([mpz(prime) for prime in small_primes()])
-
-
 def prove_modulus(key: PublicKey, p: mpz, q: mpz) -> ModulusCertificate:
     """Make the certificate of n = p q.
 
@@ -123,7 +116,7 @@ def verify_modulus(key: PublicKey, certificate: ModulusCertificate) -> None:
         raise InvalidProof("The modulus is a perfect power.", check="MOD-3")
     if _passes_as_prime(key):
         raise InvalidProof("The modulus is prime.", check="MOD-2")
-    if gcd(n, _small_primes_product()) != 1:
+    if gcd(n, primorial(MOD_TRIAL_BOUND)) != 1:
         raise InvalidProof("The modulus has a small prime factor.", check="MOD-4")
     # MOD-5. The number of rounds is the verifier's, never the prover's.
     if len(certificate.roots) != MOD_ROOTS or len(certificate.square_roots) != MOD_SQUARES:

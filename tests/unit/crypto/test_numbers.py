@@ -25,8 +25,8 @@ from evote.crypto.integers import (
     jacobi,
     mpz,
     power,
+    primorial,
     product,
-    product_tree,
     random_below,
     random_bits,
     secret_power,
@@ -261,7 +261,6 @@ def test_products(values) -> None:
     expected = mpz(1)
     for value in values:
         expected *= value
-    assert product_tree(values) == expected
     assert product(values, mpz(10**9 + 7)) == expected % (10**9 + 7)
 
 
@@ -360,3 +359,7 @@ def test_a_service_builds_its_table_once_it_is_worth_it(monkeypatch) -> None:
     assert built == [key]
     assert 10 <= fixed_base._PLAIN_POWERS <= 100
     fixed_base.service_power.cache_clear()
+
+
+def test_a_primorial_has_every_prime_up_to_its_bound() -> None:
+    assert primorial(12) == primorial(11) == 2 * 3 * 5 * 7 * 11
