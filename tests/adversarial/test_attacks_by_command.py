@@ -368,7 +368,7 @@ def test_a16_small_units_are_opened_together_or_not_at_all(tmp_path) -> None:
     for trustee in LAWFUL:
         succeeds(with_share("tally decrypt", world.folder, trustee))
     said = " ".join(succeeds(run("tally", "finish", world.folder)).split())
-    assert "Too few ballots to open, as sealed." in said
+    assert "Too few ballots to open, in all or of one weight, as sealed." in said
     assert world.record.names_in("results") == ["results/one-a.json"]
     assert world.record.read("results/one-a.json", Result).counts == (0, 1, 2, 1)
 

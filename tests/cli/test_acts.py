@@ -379,3 +379,11 @@ def test_who_signs_a_seal_reads_the_minimum_and_where_it_does_not_hold(tmp_path)
     assert "Minimum for a result to be opened: 3 ballots." in said
     assert "(accept_small), so that the result may tell how people voted: two." in said
     assert "two-y, weight 3 (1 voter)" in said
+
+
+def test_who_seals_by_command_reads_that_few_voters_may_leave_no_result(tmp_path) -> None:
+    contests = (contest("one", accept_small=False), contest("two", sections=("x", "y")))
+    folder = set_up(tmp_path / "election", draft(contests, minimum=3))
+    (tmp_path / "roll.csv").write_text(ROLL)
+    assert "--check" in succeed("roll", "import", folder, tmp_path / "roll.csv")
+    assert "PERHAPS NO RESULT, if fewer than 3 of these vote" in succeed("seal", folder)

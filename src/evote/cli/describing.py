@@ -122,7 +122,7 @@ def _describe_seal(act: Seal, election: PublicElection) -> None:
         tell("Their lists, in the order of the ballot:")
         for line in lists:
             tell("  {line}", line=line)
-    _tell_minimum(manifest)
+    tell_minimum(manifest)
     _tell_lots(manifest.drawings)
     tell("Fingerprint of the public key, for comparison aloud:")
     say_digest(act.keys)
@@ -130,7 +130,7 @@ def _describe_seal(act: Seal, election: PublicElection) -> None:
         tell("The software that would be sealed is not the one that runs here; ask why before you sign.")
 
 
-def _tell_minimum(manifest: Manifest) -> None:
+def tell_minimum(manifest: Manifest) -> None:
     """Say among how many each vote hides, and where those who sign give that up (WGT)."""
     least = Phrase("{number} ballot", "{number} ballots", manifest.counting.minimum)
     tell("Minimum for a result to be opened: {least}.", least=least)

@@ -27,11 +27,12 @@ from evote.cli.console import (
     say_digest,
     signed_option,
 )
-from evote.cli.describing import saying_what_waits
+from evote.cli.describing import saying_what_waits, tell_minimum
 from evote.cli.dialogue import confirm
 from evote.cli.sealing_session import say_check_list
 from evote.cli.service import say_cosigned
 from evote.manifest import roll_digest
+from evote.manifest.company import name_unsure
 from evote.manifest.template import cspm_2024, small
 from evote.phrases import Phrase
 
@@ -133,6 +134,10 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
         contests=Phrase("{number} contest", "{number} contests", len(manifest.contests)),
         ballots=Phrase("{number} ballot", "{number} ballots", most),
     )
+    tell_minimum(manifest)
+    minimum = manifest.counting.minimum
+    if unsure := name_unsure(manifest, manifest.roll, 4 * minimum):
+        say("PERHAPS NO RESULT, if fewer than {minimum} of these vote: {few}.", minimum=minimum, few=unsure)
     say("Digest of the roll:")
     say_digest(roll_digest(manifest.roll))
     say("Election id, for comparison aloud:")

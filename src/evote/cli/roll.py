@@ -12,6 +12,7 @@ from evote.box.roll import MAX_ROLL_BYTES
 from evote.box.rolls import roll_commitments
 from evote.box.setup import import_roll
 from evote.cli.console import Commands, actor_option, folder_argument, json_option, say, say_digest, say_json
+from evote.keys.ceremony import is_key_dealt
 from evote.manifest import roll_digest
 from evote.phrases import Phrase
 
@@ -47,6 +48,8 @@ def import_(directory: Path, voters: Path, actor: str) -> None:
             'The sealed roll is not this one any more. Next: evote seal {directory} --reason "why"',
             directory=directory,
         )
+    elif is_key_dealt(directory):
+        say("Next: evote seal {directory} --check", directory=directory)
     else:
         say("Next: evote ceremony deal {directory} --out SHARES, on an offline machine", directory=directory)
 

@@ -104,7 +104,7 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
         say("Next: trustees run: evote tally decrypt {directory} --share FILE", directory=directory)
     elif any(marks.voters for marks in closing.closing.marks):
         say(
-            "Too few voted for any result to be opened, by the sealed counting plan. "
+            "Too few voted, in all or with one weight, for any result to be opened, by the sealed counting plan. "
             "Next: evote tally finish {directory}",
             directory=directory,
         )
