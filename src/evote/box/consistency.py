@@ -44,7 +44,7 @@ def count_stores(premises: Premises) -> Numbers:
 
 
 def count_beside_casts(premises: Premises) -> Numbers:
-    """Count what register and box hold at one moment; casts wait only until that moment is fixed."""
+    """Count what register and box hold at one moment. Casts go on while a server counts; they wait for a file."""
     register, box = premises.register, premises.urn.store
     with ExitStack() as held:
         with premises.alone():
