@@ -124,7 +124,9 @@ def _beside(voters: Voters, command: Sequence[str], folder: Path) -> list[float]
 def _measure_growth(folder: Path, found: Waiting, references: Sequence[str]) -> None:
     """Look ballots up, close the vote, verify the record."""
     with BallotBox.open(folder) as box:
-        with found.timed("first check of a reference in a process"):
+        with found.timed("a new worker reads the log, in the background"):
+            box.follow_log()
+        with found.timed("its first check of a reference"):
             box.check_reference(references[0])
         found.seconds["check of a reference"] = _median(box.check_reference, references)
         with found.timed("closing"):

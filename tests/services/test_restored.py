@@ -139,6 +139,30 @@ def test_stores_are_compared_as_of_one_moment_while_people_vote(tmp_path, stores
         assert box.turnout() == {CONTEST: 2}
 
 
+def test_people_vote_while_a_starting_worker_counts_files(tmp_path, monkeypatch) -> None:
+    folder = polling_place(tmp_path / "e", VOTERS, ("", ""))
+    ballots, count = encrypted(folder, 2), SqlBox.count
+    with BallotBox.open(folder, clock=Clock(OPENS + 60)) as box:
+        box.cast(name(0), ballots[0])
+        monkeypatch.setattr(SqlBox, "count", lambda store: box.cast(name(1), ballots[1]) and count(store))
+        BallotBox.open(folder, clock=Clock(OPENS + 60)).close()
+        assert box.turnout() == {CONTEST: 2}
+
+
+def test_a_cast_does_not_read_all_that_the_first_publication_adds(tmp_path, postgres) -> None:
+    """The server would keep the plan that it made for the empty table."""
+    folder = polling_place(tmp_path / "e", 20, postgres.fresh_urls())
+    with BallotBox.open(folder, clock=Clock(OPENS + 60)) as box:
+        database = box._premises.urn.store._database
+        with database.transaction() as connection:
+            connection.exec_driver_sql("ANALYZE ballots")
+        for number, ballot in enumerate(encrypted(folder, 20)):
+            box.cast(name(number), ballot)
+        with database.transaction() as connection:
+            kept = "SELECT generic_plans FROM pg_prepared_statements WHERE statement ~ '^INSERT INTO sealed'"
+            assert connection.exec_driver_sql(kept).all() == [(0,)]
+
+
 def test_an_old_log_is_not_written_on(tmp_path, stores) -> None:
     """Its key would sign two histories."""
     folder = polling_place(tmp_path / "e", VOTERS, stores)

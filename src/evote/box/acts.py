@@ -14,7 +14,7 @@ from evote.board import Checkpoint, Entry, Kind, LogWriter, write_durably
 from evote.board import Phase as LogPhase
 from evote.board.acts_folder import CLOSE, OPEN
 from evote.box.census import Census
-from evote.box.consistency import count_stores, verify_log_is_held, verify_stores
+from evote.box.consistency import verify_log_is_held, verify_stores
 from evote.box.counts import turnout_cells
 from evote.box.operations import SERVICE, name_election, note_operation, publish_operations
 from evote.box.premises import Premises, log_phase
@@ -284,7 +284,7 @@ def _closing(premises: Premises) -> Closing:
     census.read_published()
     census.read_sealed()
     _verify_counts(premises, trees, census)
-    verify_stores(premises, count_stores(premises))
+    verify_stores(premises)
     verify_log_is_held(premises, census.published | census.sealed)
     if waiting is None:
         publish_rest(premises)

@@ -70,23 +70,36 @@ def verify_at_start(premises: Premises) -> None:
         if isinstance(store, CopiedStore):
             store.wait_for_copy()  # a server is counted at the first transaction: not while casts wait
     with locks.sequencing_soon(premises.private) as sequences:
+        with premises.alone():
+            pass  # what a crash left is settled
         if sequences:
-            verify_stores(premises, count_beside_casts(premises))
+            verify_stores(premises, beside_casts=True)
         else:
-            with premises.alone():
-                pass  # what a crash left is settled
             verify_kept(premises, at_once=True)
 
 
-def verify_stores(premises: Premises, numbers: Numbers) -> None:
+def _keep_pace(premises: Premises) -> bool:
+    """Tell whether files hold as many marks and ballots as were cast, give or take those cast while they are counted.
+
+    An exact count would hold those casts up. A server makes one without.
+    """
+    if premises.register.role() and premises.urn.store.role():
+        return False
+    before = premises.high_water.read()
+    counts = premises.register.confirmed(), premises.urn.store.count()
+    with premises.alone():
+        return before <= min(counts) <= max(counts) <= premises.high_water.read()
+
+
+def verify_stores(premises: Premises, *, beside_casts: bool = False) -> None:
     """Check that log, register and box belong together: a restored one would let people vote twice.
 
-    The caller sequences; casts go on. Ballots are looked at only if the log holds more of them than the box knows, as
+    The caller sequences. Ballots are looked at only if the log holds more of them than the box knows, as
     after a publication that was interrupted. Once the vote is closed, a slot key that survived is erased instead.
 
     Args:
         premises: The service.
-        numbers: Of a moment since the caller sequences.
+        beside_casts: Whether casts go on; else the caller is alone.
 
     Raises:
         StateError: The box lost a ballot or knows a longer log, or marks and ballots differ (BOX-4).
@@ -104,6 +117,9 @@ def verify_stores(premises: Premises, numbers: Numbers) -> None:
         lost, twice = _compare_newest(urn, log)
     if lost:
         raise _lost(lost)
+    if beside_casts and not twice and _keep_pace(premises):
+        return
+    numbers = count_beside_casts(premises) if beside_casts else count_stores(premises)
     ballots = numbers.ballots - twice
     if numbers.marks != ballots:
         raise restored(

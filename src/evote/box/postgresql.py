@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import re
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Final
 
 from sqlalchemy import Connection, Engine, Table, event, text
@@ -23,11 +23,16 @@ _FEWEST: Final = 2  # who is alone holds one for it
 _SLOW_SECONDS: Final = 10
 _PATIENCE: Final = 60  # seconds
 _LOOK: Final = 0.005
+_ROWS_AT_ONCE: Final = 512
 SESSION: Final = (
     """SELECT set_config('synchronous_commit', 'on', false)
         WHERE current_setting('synchronous_commit') NOT IN ('on', 'remote_apply')""",
     f"SET lock_timeout = '{_PATIENCE}s'",
     "SET max_parallel_workers_per_gather = 0",  # a count leaves the other cores to the casts
+    "SET plan_cache_mode = force_custom_plan",  # a plan made for an empty table would read all of a full one
+    "SET jit = off",
+    """SELECT set_config(name, least(32, max_val::int)::text, false) FROM pg_settings
+        WHERE name = 'backend_flush_after'""",  # pages go to the disk as they come, not in a heap before a commit
 )
 """What every new connection is told."""
 SILENCE: Final = {  # seconds, but for the last: milliseconds
@@ -139,6 +144,20 @@ def wait_for_writers(connection: Connection, tables: Iterable[str]) -> bool:
 def write_something(connection: Connection) -> None:
     """Write to the log of the server alone, so that the commit waits for the standby with all before it."""
     connection.execute(text("SELECT pg_logical_emit_message(true, 'evote', '')"))
+
+
+def replace_rows(connection: Connection, table: Table, rows: Sequence[Mapping[str, object]]) -> None:
+    """Replace all rows of a table whose key is bytes, in a time that rows which were deleted before do not add to."""
+    (key,) = table.primary_key
+    for scan in ("seqscan", "bitmapscan"):  # they read the pages of deleted rows; the index knows better
+        connection.execute(text(f"SET LOCAL enable_{scan} = off"))
+    connection.execute(table.delete().where(key >= b""))
+    names = table.columns.keys()
+    arrays = ", ".join(f"%b::{column.type.compile(connection.dialect)}[]" for column in table.columns)
+    statement = f"INSERT INTO {table.name} ({', '.join(names)}) SELECT * FROM unnest({arrays})"  # noqa: S608 - names of our own
+    for first in range(0, len(rows), _ROWS_AT_ONCE):
+        some = rows[first : first + _ROWS_AT_ONCE]
+        connection.exec_driver_sql(statement, [tuple([row[name] for row in some] for name in names)])
 
 
 def rewrite(connection: Connection, table: Table) -> None:

@@ -24,6 +24,7 @@ if TYPE_CHECKING:  # it imports this module
 _SECONDS: Final = 10.0
 _SECONDS_BETWEEN_ALERTS: Final = 60.0
 _SECONDS_TO_WAIT: Final = 0.03
+_COUNTED_MEANWHILE: Final = 10_000  # ballots
 Count = Callable[[], int]
 
 
@@ -77,7 +78,7 @@ def verify_kept(premises: Premises, *, at_once: bool = False) -> None:
         counting = Thread(target=_look, args=(premises,), daemon=True)
         counting.start()
         recount.thread = counting
-        counting.join(_SECONDS_TO_WAIT)
+        counting.join(_SECONDS_TO_WAIT if premises.high_water.read() < _COUNTED_MEANWHILE else 0)
     if at_once or recount.short:
         _count(premises)
 

@@ -29,6 +29,7 @@ from evote.box.ports import Attendance, BoxStore, RegisterStore
 from evote.box.premises import Phase, Premises
 from evote.box.roll_place import keep_trees, shown_slot
 from evote.box.service_keys import REGISTER_KEY
+from evote.box.urn import sharing_python
 from evote.errors import EvoteError, NotEligible, StateError
 from evote.record.acts import Closing, Opening
 from evote.record.attendance import AttendanceProof
@@ -249,6 +250,11 @@ class BallotBox:
         Spec: REF-5
         """
         return find_code_in(self._premises.record, self.public, code, self._known_log)
+
+    def follow_log(self) -> None:
+        """Read what was published since the last time, so that nobody who checks a reference waits for that."""
+        with suppress(EvoteError), sharing_python():  # who checks one is told what is wrong
+            self._known_log.acts(self._premises.record.log(self.public))
 
     # The bureau
 

@@ -35,6 +35,7 @@ from sqlalchemy.dialects import postgresql, sqlite
 
 from evote.box.database import Database
 from evote.box.ports import NONCE_BYTES, BoxState, PublishedBallot, PutResult, SealedBallot, SealedHead
+from evote.box.postgresql import replace_rows
 
 _PAGE: Final = 128  # rows: few enough for whoever wants to write an SQLite file meanwhile, on a cold disk too
 _TABLES: Final = MetaData()
@@ -205,10 +206,13 @@ class SqlBox:
         with self._database.transaction() as connection:
             if not self._replace(connection, old, new):
                 return False
+            rows = [_sealed_values(ballot) for ballot in sorted(rest, key=lambda ballot: ballot.key)]
+            if connection.engine.driver == "psycopg":
+                replace_rows(connection, _SEALED, rows)
+                return True
             connection.execute(delete(_SEALED))
-            if rest:
-                ordered = sorted(rest, key=lambda ballot: ballot.key)
-                connection.execute(insert(_SEALED), [_sealed_values(ballot) for ballot in ordered])
+            if rows:
+                connection.execute(insert(_SEALED), rows)
             return True
 
     # Published ballots

@@ -268,8 +268,9 @@ class SqlRegister:
         yield rest
 
     def confirmed(self) -> int:
-        """Count the marks without a ticket."""
-        return self._database.count()
+        """Count the marks without a ticket; of those that are set meanwhile, any."""
+        counted = _COUNT.where(~_IS_IN_FLIGHT)
+        return sum(self._database.rows(counted.where(stretch))[0][0] for stretch in self._stretches())
 
     def attendance(self, contest: str) -> list[Attendee]:
         """Return a contest's attendance list, for the bureau alone."""

@@ -31,7 +31,7 @@ from evote.box.slot_key import SlotKey, SlotKeyFiles
 from evote.errors import StateError
 
 _AT_ONCE: Final = 64  # ballots read or written at once
-_RUN: Final = 4096  # sorted at once
+_RUN: Final = 512  # sorted at once
 _TURN: Final = 0.0005  # seconds
 
 
@@ -187,7 +187,8 @@ class Urn:
         Raises:
             StateError: One was altered (BOX-4).
         """
-        names = [head.key for head in self.store.sealed_heads() if head.slot <= until]
+        keys = (head.key for head in self.store.sealed_heads() if head.slot <= until)
+        names = [name for some in self._bites(keys, _RUN, pausing=pausing) for name in some]
         return {ballot.digest: name for name, ballot in self._opened(names, pausing=pausing)}
 
     def add(self, due: Mapping[bytes, bytes], *, pausing: bool = True) -> None:
@@ -318,7 +319,8 @@ def sharing_python() -> Iterator[None]:
     try:
         yield
     finally:
-        sys.setswitchinterval(usual)
+        if usual > _TURN:  # else another thread has set it, and sets it back
+            sys.setswitchinterval(usual)
 
 
 def _written_by_another() -> StateError:

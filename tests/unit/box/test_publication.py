@@ -203,6 +203,8 @@ def test_a_log_is_read_once_however_many_references_are_checked(world: World, mo
     assert read == [0]
     size = box._known_log._prefix.size
     box.publish(forced=True)
+    box.follow_log()
+    assert read == [0, size]  # before anybody asks
     for receipt in receipts * 2:
         assert box.check_reference(str(receipt.reference)).presence == "found"
         assert len(box.find(receipt.code)) == 1
