@@ -22,7 +22,7 @@ from django.utils.translation import get_language, override
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_http_methods
 
-from evote.errors import EvoteError, ParameterError
+from evote.errors import REFUSALS, ParameterError
 from evote.languages import say_in
 from voting_site.accounts.forms import NumberForm
 from voting_site.accounts.models import Account, accounts_with, sign_out_everywhere
@@ -64,14 +64,16 @@ def turnout(place: Place) -> Iterator[dict[str, Any]]:
         }
 
 
-def findings(place: Place, actor: str) -> list[str]:
-    """Compare everything with everything else; return what is wrong, one sentence each."""
+def findings(place: Place, actor: str) -> dict[str, object]:
+    """Compare everything with everything else; return what is wrong, one sentence each, or why that is not known."""
     language = "fr" if get_language() == "fr" else "en"
     try:
         report = place.box.check_integrity(actor=actor)
-    except EvoteError as error:
-        return [say_in(language, error)]
-    return [f"{say_in(language, alert.phrase)} ({alert.subject})" for alert in report.alerts]
+    except REFUSALS as error:
+        return {"findings": [say_in(language, error)]}
+    except OSError as error:
+        return {"findings": None, "unchecked": say_in(language, error)}
+    return {"findings": [f"{say_in(language, alert.phrase)} ({alert.subject})" for alert in report.alerts]}
 
 
 @require_http_methods(["GET", "POST"])
@@ -83,7 +85,11 @@ def bureau(request: HttpRequest) -> HttpResponse:
             "place": place,
             "phase": place.box.phase.value,
             "turnout": list(turnout(place)),
-            "findings": findings(place, request.user.get_username()) if request.method == "POST" else None,
+            **(
+                findings(place, request.user.get_username())
+                if request.method == "POST"
+                else {"findings": None}
+            ),
         }
         for place in places()
     ]

@@ -20,7 +20,7 @@ from evote.documents.composition import compose
 from evote.documents.lists import lists_paper
 from evote.documents.paper import render_pdf
 from evote.documents.wording import Wording
-from evote.errors import EvoteError
+from evote.errors import REFUSALS
 from evote.languages import Language, zone_of
 from evote.record.attendance_note import AttendanceNote
 from voting_site.accounts.limits import PROOFS_OF_ATTENDANCE, within_limit
@@ -35,7 +35,7 @@ def printed_lists(request: HttpRequest, place: str, contest: str) -> HttpRespons
     found = place_of(place)
     try:
         pdf = lists_pdf(found, contest, get_language(), len(found.box.public.amendments))
-    except EvoteError as error:
+    except REFUSALS as error:
         raise Http404 from error
     return HttpResponse(pdf, content_type="application/pdf")
 
@@ -72,7 +72,7 @@ def attendance(request: HttpRequest, place: str, contest: str) -> HttpResponse:
     box = place_of(place).box
     try:
         note = box.attendance_proof(request.user.get_username(), contest)
-    except EvoteError as error:
+    except REFUSALS as error:
         raise Http404 from error
     counted = f"proofs of {request.user.get_username()}"
     if not within_limit(counted, PROOFS_OF_ATTENDANCE):

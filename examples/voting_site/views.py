@@ -12,7 +12,7 @@ from django.shortcuts import render
 from django.utils.crypto import salted_hmac
 from django.views.decorators.http import require_GET, require_POST
 
-from evote.errors import EvoteError
+from evote.errors import REFUSALS
 from voting_site.box import Place, places
 from voting_site.context import Scrutin, scrutins
 from voting_site.offline import has_whole_log
@@ -80,7 +80,7 @@ def contest_lists(request: HttpRequest, place: str, contest: str) -> HttpRespons
     found = place_of(place)
     try:
         return render(request, "contest.html", {"place": found, "contest": found.contest(contest)})
-    except EvoteError as error:
+    except REFUSALS as error:
         raise Http404 from error
 
 

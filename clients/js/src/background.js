@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { DeviceError, Refused, ServiceError } from "./errors.js";
+import { CouldNotCheck, DeviceError, Refused, ServiceError } from "./errors.js";
 
 /**
  * @typedef {object} Waiting
@@ -88,7 +88,8 @@ export class BackgroundClient {
     if (copied) return waiting?.copied?.(copied);
     this.#waiting.delete(call);
     if (!error) return waiting?.resolve(result);
-    const { name, message, check, kind, status } = error;
+    const { name, message, check, kind, status, passing } = error;
+    if (passing) return waiting?.reject(new CouldNotCheck(status, kind, check, message));
     if (name === "Refused") return waiting?.reject(new Refused(check, message));
     if (name === "ServiceError") return waiting?.reject(new ServiceError(status, kind, check, message));
     if (name === "DeviceError") return waiting?.reject(new DeviceError(kind, message));

@@ -6,7 +6,7 @@ import { base64url, equal, hex, readHex, readText } from "./bytes.js";
 import { verifyDevice } from "./device.js";
 import { canonicalBytes } from "./documents.js";
 import { Election } from "./election.js";
-import { Refused, ServiceError, require } from "./errors.js";
+import { CouldNotCheck, Refused, ServiceError, require } from "./errors.js";
 import { verifyModulus } from "./key.js";
 import { findBallot, proveBallot, verifyAmendments } from "./log.js";
 import { readCheckpoint } from "./notes.js";
@@ -31,6 +31,7 @@ const MOVED = "The service names another place for this vote than before.";
  *
  * @typedef {object} Verdict
  * @property {"found" | "pending" | "missing" | "unknown" | "unread"} presence Of the ballot; `unread` says nothing.
+ * @property {boolean} overdue Pending, and late by this device's clock alone: it could not be checked.
  * @property {"device" | "service"} by Who looked into the log.
  * @property {string} contest
  * @property {number} publishBy
@@ -268,7 +269,7 @@ export class Client {
       if (!note || (this.#compared && equal(note, this.#compared))) return;
       await this.#amend(this.#opened);
       this.#shown = note;
-      const head = await verifyAmendments(this.#opened, note, this.#read, this.#seen?.head);
+      const head = await verifyAmendments(this.#opened, note, this.#service.ofLog, this.#seen?.head);
       if (head) this.#seen = { head, note };
       this.#compared = note;
     }, isBeingWritten);
@@ -320,34 +321,30 @@ export class Client {
     const known = { contest, publishBy };
     const late = Date.now() / 1000 > publishBy; // before the log is read, which may still grow
     const note = await this.#head();
-    require(note || !this.#seen, "BRD-15", "The log that this device has read is gone.");
     const ask = async () => (text ? this.#service.json("reference", { reference: text }) : { presence: "", index: -1 });
     if (!note) {
-      const { presence } = await ask();
-      return { ...known, presence: PRESENCES.includes(presence) ? presence : "unread", by: "service", index: -1 };
+      const told = (await ask()).presence;
+      const presence = PRESENCES.includes(told) ? told : "unread";
+      return { ...known, presence, overdue: late && presence === "pending", by: "service", index: -1 };
     }
     this.#shown = note;
     const seen = this.#seen?.head;
-    const proved = await proveBallot(election, leafHash, note, this.#read, seen, async () => (await ask()).index);
-    const { index, head, closed } = proved ?? (await findBallot(election, leafHash, note, this.#read, seen));
+    const proved = await proveBallot(election, leafHash, note, this.#service.ofLog, seen, async () => (await ask()).index);
+    const { index, head, closed, dated } = proved ?? (await findBallot(election, leafHash, note, this.#service.ofLog, seen));
     this.#seen = { head, note };
-    const absentAs = !named || named.withdrawn === "stolen" ? "unknown" : closed || late ? "missing" : "pending";
-    return { ...known, presence: index >= 0 ? "found" : absentAs, by: "device", index };
+    const missing = index < 0 && named && (closed || (late && dated && (await dated()) > publishBy));
+    const presence = index >= 0 ? "found" : !named || named.withdrawn === "stolen" ? "unknown" : missing ? "missing" : "pending";
+    return { ...known, presence, overdue: late && presence === "pending", by: "device", index };
   }
-
-  /** Read a file of the log, which must be there. @param {string} path */
-  #read = async (path) => {
-    const file = await this.#service.file(`record/${path}`).catch(absent);
-    require(file, "BRD-14", "A file of the log is missing.");
-    return file;
-  };
 
   /** Read the head of the log; again if it is older than the one seen, for one of several servers may lag behind. */
   async #head() {
     for (let attempt = 1; ; attempt++) {
       const note = await this.#service.file("record/checkpoint").catch(absent);
       const size = note ? (await readCheckpoint(note, this.#opened.logKey)).size : 0;
-      if (attempt === ATTEMPTS || !this.#seen || size >= this.#seen.head.size) return note;
+      if (!this.#seen || size >= this.#seen.head.size) return note;
+      this.#shown = note ?? this.#shown;
+      if (attempt === ATTEMPTS) throw new CouldNotCheck(503, "Unavailable", "BRD-15", "Less of the log is served than before.");
       await pause(attempt);
     }
   }
@@ -388,7 +385,7 @@ export class Client {
 }
 
 /** Tell whether a log seems wrong only because it grew while it was read, perhaps. @param {unknown} error */
-const isBeingWritten = (error) => error instanceof Refused && ["ACT-7", "BRD-14"].includes(error.check);
+const isBeingWritten = (error) => (error instanceof Refused || error instanceof CouldNotCheck) && ["ACT-7", "BRD-14"].includes(error.check);
 
 /**
  * Tell whether two ballots, or places, count the same way and are of one voter.

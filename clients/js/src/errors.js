@@ -14,7 +14,7 @@ export class Refused extends Error {
 }
 
 /** After these the same request can succeed; 0 is no answer. */
-const PASSING = [0, 408, 429, 500, 502, 503, 504];
+export const PASSING = [0, 408, 429, 500, 502, 503, 504];
 
 /** The service answered with a refusal, or not at all. */
 export class ServiceError extends Error {
@@ -33,6 +33,12 @@ export class ServiceError extends Error {
     /** Whether the same request may succeed later: it is not known what became of this one. */
     this.passing = PASSING.includes(status) || kind === "NotUnderstood";
   }
+}
+
+/** The third answer (ANS-1): no answer came, or none of the voting service. It says nothing of ballot, log or election. */
+export class CouldNotCheck extends ServiceError {
+  /** @override */
+  passing = true;
 }
 
 /** This device cannot go on, whatever the service does. */

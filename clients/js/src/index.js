@@ -4,7 +4,7 @@ export { BackgroundClient } from "./background.js";
 export { encryptBallot, verifyBallot } from "./ballot.js";
 export { Client } from "./client.js";
 export { Election } from "./election.js";
-export { DeviceError, Refused, ServiceError } from "./errors.js";
+export { CouldNotCheck, DeviceError, Refused, ServiceError } from "./errors.js";
 export { verifyModulus } from "./key.js";
 export { findBallot, verifyInclusion } from "./log.js";
 export { qrText, readCode, readReference, verifyReceipt } from "./reference.js";

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The public log: whether a ballot is in it (BRD). A short one is read whole, so that nobody learns which ballot was looked for.
 
-import { equal, readText } from "./bytes.js";
+import { base64url, equal, readText } from "./bytes.js";
 import { Refused, ServiceError, require } from "./errors.js";
 import { leafHash, nodeHash, sha256 } from "./hashes.js";
 import { readCheckpoint } from "./notes.js";
@@ -18,6 +18,13 @@ const NEWEST_BUNDLES = 32;
 /** @typedef {import("./notes.js").Checkpoint} Checkpoint */
 /** @typedef {(path: string) => Promise<Uint8Array>} ReadFile Reads a file of the record. */
 /** @typedef {(level: number, number: number) => Promise<Uint8Array[]>} ReadTile */
+/**
+ * @typedef {object} Found
+ * @property {number} index The ballot's place, or -1.
+ * @property {Checkpoint} head
+ * @property {boolean} closed It is absent, and no ballot can come any more.
+ * @property {() => Promise<number>} [dated] Where it is absent: reads the latest time that the log has signed.
+ */
 
 /**
  * Check the proof that an entry is in a log.
@@ -114,8 +121,7 @@ async function filesOf(size, level, read, newest = Infinity) {
  * @param {Uint8Array} note The file `checkpoint`.
  * @param {ReadFile} read
  * @param {Checkpoint} [seen] What this device saw before: the log continues it.
- * @returns {Promise<{ index: number, head: Checkpoint, closed: boolean }>} The ballot's place; or -1, and whether no ballot
- *   can come any more.
+ * @returns {Promise<Found>}
  * @throws {import("./errors.js").Refused} The log is not what its key has signed: nothing can be said of the ballot.
  */
 export async function findBallot(election, leaf, note, read, seen) {
@@ -130,7 +136,16 @@ export async function findBallot(election, leaf, note, read, seen) {
   require(right, "BRD-11", "A file of the log is damaged.");
   const lines = entries.map(readText);
   compareAmendments(election, lines);
-  return { index, head, closed: lines.some((line) => line.startsWith("evote/close/")) };
+  return { index, head, closed: lines.some((line) => line.startsWith("evote/close/")), dated: () => dateOf(lines, read) };
+}
+
+/** Return the time of the log's newest operation; 0 without one. @param {string[]} lines @param {ReadFile} read */
+async function dateOf(lines, read) {
+  const events = lines.filter((line) => line.startsWith("evote/event/"));
+  if (events.length === 0) return 0;
+  const file = await read(`events/${events.length}.json`);
+  require(events.pop() === `evote/event/v1 ${base64url(await sha256(file))}\n`, "REC-3", "A file of the log is damaged.");
+  return Number(JSON.parse(readText(file)).time);
 }
 
 /**
@@ -144,7 +159,7 @@ export async function findBallot(election, leaf, note, read, seen) {
  * @param {ReadFile} read
  * @param {Checkpoint | undefined} seen What this device saw before.
  * @param {() => Promise<number>} ask Asks the service for the place.
- * @returns {Promise<{ index: number, head: Checkpoint, closed: boolean } | undefined>} Nothing unless it is proved: only
+ * @returns {Promise<Found | undefined>} Nothing unless it is proved: only
  *   `findBallot` says that a ballot is absent, or what is wrong with a log.
  */
 export async function proveBallot(election, leaf, note, read, seen, ask) {

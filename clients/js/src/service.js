@@ -2,7 +2,7 @@
 // Asking the web API (WEB), again and again where that can help.
 
 import { concat, readText, utf8 } from "./bytes.js";
-import { Refused, ServiceError } from "./errors.js";
+import { CouldNotCheck, PASSING, Refused, ServiceError } from "./errors.js";
 
 export const ATTEMPTS = 4;
 /** Milliseconds for one answer. */
@@ -11,6 +11,8 @@ const PATIENCE = 60_000;
 const LONGEST_ANSWER = 4 << 20;
 /** What needs to know the voter; all else is asked without cookies. */
 const SIGNED_IN = ["slot", "ballot"];
+/** What no cache may answer. */
+const CHANGING = ["election", "record/checkpoint"];
 
 export class Service {
   #api;
@@ -27,8 +29,19 @@ export class Service {
 
   /** Return the bytes of a file. @param {string} path */
   async file(path) {
-    return (await this.#request(path)).bytes;
+    try {
+      return (await this.#request(path)).bytes;
+    } catch (error) {
+      throw error instanceof ServiceError && error.status === 404 ? new CouldNotCheck(404, error.kind, error.check, error.message) : error;
+    }
   }
+
+  /** Return a file of the log. Nobody signs a «not found»: the log may have grown, or a server lag behind. @param {string} path */
+  ofLog = async (path) => {
+    const file = await this.file(`record/${path}`).catch(absent);
+    if (!file) throw new CouldNotCheck(404, "Unavailable", "BRD-14", "A file of the log cannot be had now.");
+    return file;
+  };
 
   /**
    * Return an answer that is a JSON object.
@@ -41,7 +54,7 @@ export class Service {
   async json(path, body, voter) {
     const { status, bytes } = await this.#request(path, body, voter);
     const told = objectIn(bytes);
-    if (!told) throw new ServiceError(status, "NotUnderstood", "", "This is no answer of a voting service.");
+    if (!told) throw notUnderstood(status);
     return told;
   }
 
@@ -53,12 +66,13 @@ export class Service {
     if (voter !== undefined) headers["Evote-Voter"] = encodeURIComponent(voter);
     /** @type {RequestInit} */
     const options = { credentials: SIGNED_IN.includes(path) ? "same-origin" : "omit", headers };
+    if (CHANGING.includes(path)) options.cache = "no-store";
     if (data) Object.assign(options, { method: "POST", body: data });
     for (let attempt = 1; ; attempt++) {
       const answer = await this.#ask(path, options);
-      if (answer.ok) return answer;
-      const refused = refusal(answer);
-      if (attempt === ATTEMPTS || !refused.passing) throw refused;
+      if (answer.ok && !isWebPage(answer.bytes)) return answer;
+      const refused = answer.ok ? notUnderstood(answer.status) : refusal(answer);
+      if (attempt === ATTEMPTS || !PASSING.includes(answer.status)) throw refused;
       await pause(attempt);
     }
   }
@@ -145,9 +159,17 @@ function objectIn(bytes) {
   }
 }
 
+/** Tell whether a proxy or a hotel's network has answered with a page of its own. @param {Uint8Array} bytes */
+const isWebPage = (bytes) => /^\s*<(!doctype|!-- |\?xml|html|head|body|meta|script|title|h1>)/i.test(new TextDecoder().decode(bytes.slice(0, 256)));
+
+/** @param {number} status */
+const notUnderstood = (status) => new CouldNotCheck(status, "NotUnderstood", "", "This is no answer of a voting service.");
+
 /** @param {{ status: number, bytes: Uint8Array }} answer */
 function refusal({ status, bytes }) {
-  if (!status) return new ServiceError(0, "Unreachable", "", "The voting service cannot be reached.");
-  const { error = "ServiceFailed", check = "", message = "The voting service failed." } = objectIn(bytes) ?? {};
-  return new ServiceError(status, String(error), String(check), String(message));
+  if (!status) return new CouldNotCheck(0, "Unreachable", "", "The voting service cannot be reached.");
+  const told = objectIn(bytes) ?? {};
+  const { error = "ServiceFailed", check = "", message = "The voting service failed." } = told;
+  const unchecked = PASSING.includes(status) || status > 500 || (status === 404 && !told.error);
+  return new (unchecked ? CouldNotCheck : ServiceError)(status, String(error), String(check), String(message));
 }

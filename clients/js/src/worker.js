@@ -16,7 +16,7 @@ self.addEventListener("message", async ({ data: { call, method, given } }) => {
     else if (method === "prepare") tell({ result: await client.prepare(given[0], given[1], progress) });
     else tell({ result: await /** @type {any} */ (client)[method](...given) });
   } catch (error) {
-    const { name, message, check, kind, status } = /** @type {any} */ (error);
-    tell({ error: { name, message, check, kind, status } });
+    const { name, message, check, kind, status, passing } = /** @type {any} */ (error);
+    tell({ error: { name, message, check, kind, status, passing } });
   }
 });

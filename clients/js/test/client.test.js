@@ -39,7 +39,7 @@ test("an honest service: vote, check, dispute file", async () => {
   assert.equal(receipt.code, ballot.code);
   const verdict = await client.check(receipt.reference);
   assert.deepEqual(verdict, {
-    presence: "found", by: "device", index: 1, contest: "council", publishBy: receipt.publishBy,
+    presence: "found", overdue: false, by: "device", index: 1, contest: "council", publishBy: receipt.publishBy,
   }); // prettier-ignore
   const dispute = JSON.parse(new TextDecoder().decode(await client.dispute(ballot, receipt.reference)));
   assert.equal(dispute.checkpoints.length, 1);
@@ -227,9 +227,9 @@ test("a receipt by a stolen key is not believed, whatever the service hides or f
   service.references = await Signer.make(stolen.name);
   await service.amend({ what: "reference-key", key: service.references.text, cause: "stolen" });
   const client = await visit(service);
+  service.instead("record/checkpoint", () => refusal(403, "BureauOnly", "WEB-5"));
   await client.vote("council", "together");
   service.references = stolen;
-  service.instead("record/checkpoint", () => refusal(403, "BureauOnly", "WEB-5"));
   service.instead("election", () => ({ amendments: 0 }));
   await assert.rejects(client.vote("council", "together"), { name: "Refused", check: "REF-6" });
   service.instead("election", () => refusal(503, "Unavailable"));
@@ -328,6 +328,7 @@ test("a ballot that is not in the log is pending, and missing after publish-by o
     assert.equal((await client.check(reference)).presence, "found");
     const without = await visit(service);
     service.entries.splice(1, 1, ...entries);
+    await service.note();
     for (service.phase of ["open", "closed"]) {
       const verdict = await without.check(reference); // the log says whether it is closed, not the service
       assert.deepEqual([verdict.presence, verdict.by], [presence, "device"]);
@@ -357,7 +358,8 @@ for (const [what, [check, change]] of Object.entries(LOGS))
     await client.vote("committee", "red");
     assert.equal((await client.check(reference)).index, 1);
     await change(service);
-    await assert.rejects(client.check(reference), { name: "Refused", check });
+    const unsigned = ["a missing file", "a truncated log", "no log any more"].includes(what); // a cache can do that
+    await assert.rejects(client.check(reference), unsigned ? { passing: true, check } : { name: "Refused", check });
   });
 
 test("a server that lags behind the others is asked again", async () => {
@@ -390,7 +392,7 @@ for (const [what, [check, change]] of Object.entries(AMENDMENTS))
   test(`a ballot is not called missing where ${what}`, async () => {
     const service = await Service.open(PAST);
     await service.amend({ what: "suspend", contests: [] });
-    await (await visit(service)).vote("council", "together");
+    await service.note();
     const client = await visit(service);
     const reference = service.refer(new Uint8Array(32), "council");
     assert.equal((await client.check(reference)).presence, "missing");

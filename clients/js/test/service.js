@@ -66,6 +66,7 @@ export class Service {
   #tree;
   /** Paths that were asked for. */
   asked = [];
+  events = [];
 
   /** Ballots come to `publish` hours from now; the election may differ from the one of the test vectors. */
   static async open({ publish = 1, manifest = {}, keys = {} } = {}) {
@@ -103,6 +104,12 @@ export class Service {
     this.entries.push(`evote/amend/v1 ${base64url(await sha256(act))}\n`);
   }
 
+  /** Publish an operation, which dates the log. */
+  async note(time = Math.floor(Date.now() / 1000)) {
+    this.events.push(canonicalBytes({ type: "evote/event", time }));
+    this.entries.push(`evote/event/v1 ${base64url(await sha256(this.events.at(-1)))}\n`);
+  }
+
   /** Publish a ballot, and return its receipt. */
   async take(bytes) {
     const election = await Election.read(this.files);
@@ -122,6 +129,7 @@ export class Service {
 
   #record(path) {
     if (path.startsWith("amendments/")) return this.amendments[parseInt(path.slice(11)) - 1];
+    if (path.startsWith("events/")) return this.events[parseInt(path.slice(7)) - 1];
     const same = this.#written?.length === this.entries.length && this.#written.every((one, i) => one === this.entries[i]);
     if (!same) [this.#written, this.#tree] = [this.entries.slice(), treeOf(this.entries)];
     const { root, files } = this.#tree;

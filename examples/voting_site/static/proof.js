@@ -26,7 +26,7 @@ async function check(typed) {
     try {
       const found = await client.check(typed);
       say("signed");
-      say(isAhead(found) ? "ahead" : found.presence);
+      say(found.overdue ? doubtOf(found) : found.presence);
       if (found.by === "service" && found.presence !== "unread") say("service");
       const contest = manifest.contests.find((one) => one.id === found.contest);
       const hour = find("time", verdict);
@@ -39,9 +39,8 @@ async function check(typed) {
   say("invalid");
 }
 
-/** Tell whether a ballot is called missing by the clock of this device alone. */
-const isAhead = ({ presence, publishBy }) =>
-  presence === "missing" && Date.now() > 1000 * publishBy && now() <= 1000 * publishBy;
+/** Say why a ballot seems late, though nothing in the log is dated that late. */
+const doubtOf = ({ publishBy }) => (now() <= 1000 * publishBy ? "ahead" : "overdue");
 
 async function checkCode(typed) {
   try {
