@@ -1,14 +1,15 @@
-# Sees to browsers and a proxy for the tests: what is installed, else Debian's packages. Sourced by test.sh.
+# Sees to browsers, a proxy and FAT for the tests: what is installed, else Debian's packages. Sourced by test.sh.
 has() { PATH=$PATH:/usr/sbin command -v "$1" >/dev/null 2>&1; }
 has_browser() { has chromium || has google-chrome; }
 
 wanted=
 has_browser || wanted="$wanted chromium"
+has mcopy || wanted="$wanted mtools"
 has nginx || wanted="$wanted nginx-light"
 has firefox-esr || has firefox || wanted="$wanted firefox-esr"
 { has WebKitWebDriver && has xvfb-run; } || wanted="$wanted webkit2gtk-driver xvfb xauth"
 if [ -n "$wanted" ] && [ "$(id -u)" = 0 ] && has apt-get; then
-    echo "For the tests of the voting site, installing Debian's$wanted." >&2
+    echo "For the tests, installing Debian's$wanted." >&2
     {
         apt-get update -qq
         # RUNLEVEL=1: installed, and not started

@@ -37,6 +37,7 @@ _HEADERS = ("Language", "Plural-Forms", "MIME-Version", "Content-Type", "Content
 _KEYWORD_ONLY = 99
 _SPOKEN = re.compile(r"[^\W\d_]|[:;!?«]")
 """Letters, and the punctuation that has its spaces in French."""
+_FILLING = re.compile("refuse|unanswered|storage_error")
 _OF_CLICK = ("UsageError", "BadParameter", "ClickException", "prompt")
 
 Message = str | tuple[str, str]
@@ -118,7 +119,7 @@ def _taker(function: ast.FunctionDef) -> Taker | None:
     if not texts:
         return None
     plural = texts.pop("plural", None)
-    return Taker(texts, plural, forwards=function.args.kwarg is None or "refuse" in function.name)
+    return Taker(texts, plural, forwards=function.args.kwarg is None or bool(_FILLING.search(function.name)))
 
 
 def _is_text(annotation: ast.expr | None) -> bool:

@@ -541,6 +541,15 @@ def small_world(
     return world
 
 
+def dated(world: World, now: int) -> World:
+    """Let the log say that it is so late."""
+    journal = Journal(world.private)
+    journal.record("integrity-checked", actor="service", now=now)
+    with LogWriter(world.record.path, world.private, world.log_signer) as log:
+        publish_events(world.record, journal, log)
+    return world
+
+
 def audit_ballots(
     election: PublicElection, ballots: Sequence[bytes], **options
 ) -> tuple[BallotAuditor, list[tuple[str, int]]]:

@@ -23,6 +23,7 @@ import json
 import math
 import os
 import re
+import signal
 import stat
 import sys
 import urllib.parse
@@ -41,6 +42,11 @@ README = "fb2e4b94c786d8786249e4d5832965bd813c334218cecf3405dd111d27a5451e"  # R
 STAGES = {"sealed": "seal", "open": "open", "closed": "close", "end": "end"}  # REC-6
 FILES = {"seal": "seal.json", "amend": "amendments/", "event": "events/", "open": "open.json",
          "close": "close.json", "sum": "sums/", "share": "shares/", "result": "results/", "end": "end.json"}
+LEFTOVER = re.compile(  # ANS-3
+    r"(?ia)\.(DS_Store|AppleDouble|Spotlight-V100|fseventsd|TemporaryItems|localized|directory|stfolder)|__MACOSX"
+    r"|\.(_|Trash|nfs|~lock\.|dropbox).*|\..*\.(swp|tmp|icloud)|Icon\r|(eh)?Thumbs\.db|desktop\.ini|\$RECYCLE\.BIN"
+    r"|System Volume Information|lost\+found|@eaDir|.*(~|:Zone\.Identifier)|~\$.*|#.*#|.*\.sync-conflict-\d{8}-.*"
+    r"|.+(\([^()]+\)| (\d+|copy|copie))(\.\w+)*")
 
 
 class Refused(Exception):
@@ -396,7 +402,7 @@ class Record:
     """Files on this machine, or behind `python -m http.server`."""
 
     def __init__(self, root: str) -> None:
-        self.root, self.online = root.rstrip("/") + "/", re.match("https?://", root)
+        self.root, self.online, self.left = root.rstrip("/") + "/", re.match("https?://", root), set()
 
     def open(self, path: str) -> BinaryIO:
         if self.online:
@@ -409,6 +415,8 @@ class Record:
             data = file.read(limit)
             if self.online and file.length and len(data) < limit:
                 raise OSError(f"{path}: {file.length} bytes did not arrive")
+            if self.online and file.headers.get_content_type() == "text/html" and not re.search("(^|/|html?)$", path):
+                raise OSError(f"{path}: the server sent a web page in its place")
         return data
 
     def names(self) -> set[str]:
@@ -419,12 +427,16 @@ class Record:
                 raise OSError(f"{folder}: folders without end")
             if self.online:
                 page = self.read(folder, 2**28).decode()
+                if "Directory listing for" not in page:
+                    raise OSError(f"{self.root}{folder}: the server sent no list of files")
                 links = re.findall('<li><a href="([^"]+)">([^<]*)</a>', page)
                 found = [urllib.parse.unquote(link) + "@" * shown.endswith("@") for link, shown in links]
             else:
                 kinds = {stat.S_IFDIR: "/", stat.S_IFREG: ""}
                 found = [entry.name + kinds.get(stat.S_IFMT(entry.stat(follow_symlinks=False).st_mode), "@")
                          for entry in os.scandir(self.root + folder)]
+            self.left |= {folder + name for name in found if LEFTOVER.fullmatch(re.sub("[/@]$", "", name))}
+            found = [name for name in found if folder + name not in self.left]
             folders += [folder + name for name in found if name[-1] == "/"]
             files |= {folder + name for name in found if name[-1] != "/"}
         return files
@@ -545,7 +557,7 @@ class Verifier:
             except Refused as refusal:
                 self.findings.append((*str(refusal).split(" ", 1), f"Not so: {sentence}"))
                 self.tell(f"NOT SO    {step.__doc__} {refusal}")
-            except Exception as error:
+            except (Exception, KeyboardInterrupt) as error:
                 self.tell(f"left out  {step.__doc__}")
                 if not self.findings:  # else it needs what an earlier step did not establish
                     self.unchecked = f"{type(error).__name__}: {error}"
@@ -553,7 +565,7 @@ class Verifier:
         return not self.findings and not self.unchecked
 
     def data(self, path: str, rule: str = "REC-2", limit: int = 2**26) -> bytes:
-        check(path in self.files, f"{rule} {path} (missing, or no plain file)")
+        check(path in self.files or path in self.record.left, f"{rule} {path} (missing, or no plain file)")
         data = self.record.read(path, limit + 1)
         check(len(data) <= limit, f"{'ENC-6' if path.endswith('.json') else rule} {path} (too large)")
         return data
@@ -572,6 +584,7 @@ class Verifier:
     def seal_and_files(self) -> None:
         """1. Seal, manifest and keys belong together."""
         self.files = self.record.names()
+        self.notes += [f"left alone and not checked: {name}" for name in sorted(self.record.left)]
         seal = self.seal = self.read("seal.json", "seal")
         self.election = seal.sha
         check(self.wanted in (b"", seal.sha), f"ACT-1 seal.json (of election {seal.sha.hex()})")
@@ -810,7 +823,9 @@ class Verifier:
 
     def log(self) -> None:
         """5. The log is whole and signed."""
-        size, root, _ = self.checkpoint("checkpoint", "REC-2")
+        size, root, cosigned = self.checkpoint("checkpoint", "REC-2")
+        if self.witnesses and self.until in ("sealed", "open"):
+            self.notes.append(f"{cosigned} witnesses have cosigned this log, {self.manifest.witness_quorum} are needed")
         entries, leaves, expected, level = [], [], set(), 0
         for start in range(0, size, 256):
             name = tile_name(start // 256, min(256, size - start))
@@ -1177,16 +1192,16 @@ def main() -> int:
     if not re.fullmatch("([0-9a-fA-F]{64})?", election):
         parser.error("an election id has 64 hexadecimal digits")
     try:
-        record.open("").close() if record.online else os.scandir(record.root).close()
-    except OSError as error:
-        parser.error(f"RECORD must be a folder, or the http(s) address of one, that can be read: {error}")
+        record.online or os.scandir(record.root).close()
+    except (FileNotFoundError, NotADirectoryError) as error:
+        parser.error(f"RECORD must be a folder, or the http(s) address of one: {error}")
     sys.stdout.reconfigure(errors="backslashreplace")
 
     def tell(line: str) -> None:
         shown = "".join(c if c.isprintable() else "?" for c in line[:1000])
         print(shown, flush=True) if not options.json else None
 
-    with ProcessPoolExecutor() as pool:
+    with ProcessPoolExecutor(initializer=signal.signal, initargs=(signal.SIGINT, signal.SIG_IGN)) as pool:
         verifier = Verifier(record, options.until, bytes.fromhex(election), pool.map, tell)
         verified = verifier.verify()
     found = verifier.election.hex()
@@ -1196,10 +1211,14 @@ def main() -> int:
     tell("VERIFIED" if verified else unchecked if verifier.unchecked else "NOT VERIFIED")
     if options.json:
         failures = [dict(zip(("check", "subject", "sentence"), finding)) for finding in verifier.findings]
-        print(json.dumps({"verified": verified, "election": found, "notes": verifier.notes, "failures": failures,
-                          "unchecked": verifier.unchecked}))
+        print(json.dumps({"verified": None if verifier.unchecked else verified, "election": found,
+                          "notes": verifier.notes, "failures": failures, "unchecked": verifier.unchecked}))
     return 3 if verifier.unchecked else int(not verified)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    try:
+        sys.exit(main())
+    except (OSError, MemoryError, KeyboardInterrupt) as error:
+        print(f"COULD NOT BE CHECKED, which says nothing of the record: {error!r}", file=sys.stderr)
+        sys.exit(3)

@@ -6,10 +6,10 @@ The public names are loaded on first use, so that a verifier loads nothing that 
 
 from __future__ import annotations
 
-from importlib import import_module
-from typing import TYPE_CHECKING, Any, Final
-
+TYPE_CHECKING = False  # nothing is loaded before the command line has seen to interrupts
 if TYPE_CHECKING:
+    from typing import Any, Final
+
     from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
     from evote.board import Checkpoint, LogReader
     from evote.board.record_folder import RecordFolder
@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from evote.errors import (
         AlreadyVoted,
         BoardInconsistency,
+        CouldNotCheck,
         EncodingError,
         EvoteError,
         FaultyBoard,
@@ -51,6 +52,7 @@ _HOMES: Final = {
     "evote.errors": (
         "AlreadyVoted",
         "BoardInconsistency",
+        "CouldNotCheck",
         "EncodingError",
         "EvoteError",
         "FaultyBoard",
@@ -87,6 +89,7 @@ __all__ = [
     "BoardInconsistency",
     "Checkpoint",
     "Choice",
+    "CouldNotCheck",
     "Deal",
     "Draft",
     "EncodingError",
@@ -127,6 +130,8 @@ __all__ = [
 
 def __getattr__(name: str) -> Any:
     """Load a public name on first use (PEP 562)."""
+    from importlib import import_module
+
     home = _HOME_OF.get(name)
     if home is None:
         raise AttributeError(f"module 'evote' has no attribute {name!r}")

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Every exception that crosses the public interface.
 
-Three questions, three families: is the caller at fault (`ParameterError`, `StateError`, `StorageError`,
-`EncodingError`, the voting errors), is a live counterpart at fault (`ProtocolError`), or does published
-evidence not check (`VerificationError`). `check` is an identifier of the specification, `subject` the
-file, entry or person concerned.
+A refusal says that the caller is at fault (`ParameterError`, `StateError`, `WrongFile`, `EncodingError`, the voting
+errors), that a live counterpart is (`ProtocolError`), or that published evidence does not check (`VerificationError`).
+`CouldNotCheck` says that a machine failed, and nothing of anybody. `check` is an identifier of the specification,
+`subject` the file, entry or person concerned.
 """
 
 from __future__ import annotations
@@ -50,6 +50,7 @@ _SYSTEM: Final = {
     errno.EIO: _GONE,
     errno.EISDIR: Phrase("Is a directory"),
     errno.ELOOP: Phrase("Too many levels of symbolic links"),
+    errno.EMFILE: Phrase("Too many open files"),
     errno.ENAMETOOLONG: Phrase("File name too long"),
     errno.ENOENT: Phrase("No such file or directory"),
     errno.ENODEV: _GONE,
@@ -58,12 +59,16 @@ _SYSTEM: Final = {
     errno.ENOTDIR: Phrase("Not a directory"),
     errno.EPERM: Phrase("Operation not permitted"),
     errno.EROFS: Phrase("Read-only file system"),
+    errno.ESTALE: _GONE,
 }
 """The system's reasons that people meet; others are said in the system's words."""
 
 
 def reason_of(error: OSError) -> Phrase | str:
     """Return why the system refused, for people."""
+    if isinstance(error, EvoteError):
+        reason = error.phrase.values.get("reason")
+        return reason if isinstance(reason, Phrase | str) else error.phrase
     return _SYSTEM.get(error.errno or 0) or error.strerror or str(error)
 
 
@@ -76,7 +81,18 @@ class StateError(EvoteError, RuntimeError):
 
 
 class StorageError(EvoteError, OSError):
-    """A file or database is missing, exists already, or cannot be written."""
+    """A file or database cannot be used. Unless it is a `WrongFile`, this says nothing of what it holds."""
+
+
+class WrongFile(StorageError):
+    """The system has answered: the file is missing, exists already, is too long, or is another kind of thing."""
+
+
+class CouldNotCheck(StorageError):
+    """Neither right nor wrong: a disk, a database, a network or the memory failed. Try again.
+
+    Spec: ANS-1
+    """
 
 
 class EncodingError(EvoteError, ValueError):
@@ -129,3 +145,41 @@ class BoardInconsistency(VerificationError):
 
 class TallyMismatch(VerificationError):
     """Sums, openings, counts or seats are not what the record gives."""
+
+
+REFUSALS: Final = (
+    ParameterError,
+    StateError,
+    WrongFile,
+    EncodingError,
+    NotEligible,
+    AlreadyVoted,
+    InvalidBallot,
+    ProtocolError,
+    VerificationError,
+)
+"""All errors but the third answer: what to catch where something is concluded from an error."""
+_ABOUT_THE_FILE: Final = (
+    errno.ENOENT,
+    errno.ENOTDIR,
+    errno.EISDIR,
+    errno.EEXIST,
+    errno.ELOOP,
+    errno.ENAMETOOLONG,
+)
+
+
+def is_about_the_file(error: OSError) -> bool:
+    """Tell whether the system says what is there under a name; any other error is about the machine.
+
+    Spec: ANS-1
+    """
+    return isinstance(error, WrongFile) or error.errno in _ABOUT_THE_FILE
+
+
+def storage_error(
+    error: OSError, sentence: LiteralString, /, *, check: str = "", subject: str = "", **values: object
+) -> StorageError:
+    """Return this library's error for one of the system; `{reason}` in the sentence stands for the system's."""
+    kind = WrongFile if is_about_the_file(error) else CouldNotCheck
+    return kind(sentence, reason=reason_of(error), check=check, subject=subject, **values)

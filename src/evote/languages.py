@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Final, Literal
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
-from evote.errors import ParameterError
+from evote.errors import ParameterError, is_about_the_file, storage_error
 from evote.phrases import ENGLISH, Phrase
 
 Language = Literal["fr", "en"]
@@ -77,7 +77,9 @@ def zone_of(name: str) -> ZoneInfo:
     """
     try:
         return ZoneInfo(name)
-    except (ZoneInfoNotFoundError, ValueError, OSError):
+    except (ZoneInfoNotFoundError, ValueError, OSError) as error:
+        if isinstance(error, OSError) and not is_about_the_file(error):
+            raise storage_error(error, "{name}: {reason}.", name=name) from None
         raise ParameterError(
             "{name} is no time zone that this machine knows; write one such as Europe/Paris.",
             name=repr(name),

@@ -9,12 +9,16 @@ Spec: LNG-1
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import re
+import shlex
+from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime
 from gettext import NullTranslations
 from typing import Final, LiteralString
 
 ENGLISH: Final = NullTranslations()
+_COMMAND: Final = re.compile(r"\bevote(?: (?:[\w.-]+|\{\w+\}))+")
+_PATH: Final = re.compile(r"\{(directory|folder|path|record|file)\}")
 
 
 class Phrase:
@@ -61,7 +65,8 @@ class Phrase:
             chosen, values = translations.gettext(self.template), self.values
         if not values:
             return chosen
-        return chosen.format(**{name: _rendered(value, translations) for name, value in values.items()})
+        filling = {name: _rendered(value, translations) for name, value in values.items()}
+        return _with_quoted_paths(chosen, filling).format(**filling)
 
     def __str__(self) -> str:
         return self.render()
@@ -71,6 +76,20 @@ class Phrase:
 
     def __repr__(self) -> str:
         return f"Phrase({str(self)!r})"
+
+
+def _with_quoted_paths(template: str, values: Mapping[str, object]) -> str:
+    """Fill in the paths of every `evote` command in a template, so that a shell takes each for one word.
+
+    Spec: ANS-6
+    """
+
+    def quoted(place: re.Match[str]) -> str:
+        path = str(values[place[1]])
+        word = shlex.quote(f"./{path}" if path.startswith("-") else path)
+        return word.replace("{", "{{").replace("}", "}}")
+
+    return _COMMAND.sub(lambda command: _PATH.sub(quoted, command[0]), template)
 
 
 def utc(seconds: float) -> str:

@@ -13,19 +13,21 @@ from evote.cli import main
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.notes import NoteSigner
 from evote.encoding import canonical_json
-from evote.errors import EncodingError, StateError, VerificationError
+from evote.errors import CouldNotCheck, EncodingError, VerificationError
 from evote.record.ballot import Ballot
 from evote.record.dispute import Dispute
 from evote.record.reference import sign_reference
 from evote.verify.dispute import Settlement, settle_dispute
-from simulator import OPENS, World, small_world
+from simulator import OPENS, World, dated, small_world
 
 PUBLISH_BY = OPENS + 4200
 
 
 @pytest.fixture(scope="module")
 def world(tmp_path_factory) -> World:
-    return small_world(tmp_path_factory.mktemp("dispute") / "w", votes={"one-all": ["a", "b"]})
+    return dated(
+        small_world(tmp_path_factory.mktemp("dispute") / "w", votes={"one-all": ["a", "b"]}), PUBLISH_BY + 60
+    )
 
 
 def complaint(world: World, accepted: bytes, signer: NoteSigner | None = None, **changes: object) -> Dispute:
@@ -89,7 +91,7 @@ def test_a_second_history_is_evidence_and_an_old_copy_is_none(world, tmp_path) -
     assert finding(newer, seen) == "unfounded"
     assert finding(fork, seen) == "altered"
     assert "signed another history" in reasons(fork, seen)
-    with pytest.raises(StateError) as caught:
+    with pytest.raises(CouldNotCheck) as caught:
         finding(older, seen)
     assert caught.value.check == "REF-9"
     foreign = complaint(newer, ballot, checkpoints=(b"no checkpoint",))

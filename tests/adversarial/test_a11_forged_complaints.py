@@ -17,14 +17,17 @@ from evote.crypto.merkle import leaf_hash
 from evote.crypto.notes import NoteSigner
 from evote.record.reference import Reference, sign_reference
 from office import encrypt, enter, open_office
-from simulator import CLOSES, OPENS, small_world
+from simulator import CLOSES, OPENS, dated, small_world
 
 PUBLISH_BY = OPENS + 4200
 
 
 @pytest.fixture(scope="module")
 def world(tmp_path_factory):
-    return small_world(tmp_path_factory.mktemp("a11") / "w", votes={"one-all": ["a", "b"], "two-x": ["c"]})
+    return dated(
+        small_world(tmp_path_factory.mktemp("a11") / "w", votes={"one-all": ["a", "b"], "two-x": ["c"]}),
+        PUBLISH_BY + 60,
+    )
 
 
 def published(world) -> bytes:

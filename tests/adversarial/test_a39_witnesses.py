@@ -18,7 +18,7 @@ from evote.board.cosigning import cosign_record
 from evote.board.witness import Witness
 from evote.crypto.cosignatures import WitnessSigner, add_cosignatures
 from evote.crypto.notes import split_note
-from evote.errors import BoardInconsistency, InvalidSignature, StateError, VerificationError
+from evote.errors import CouldNotCheck, InvalidSignature, StateError, VerificationError
 from evote.record import layout
 from evote.tally.memory import ServedElections
 from evote.tally.session import finish_tally, post_decryption_shares, start_tally
@@ -78,7 +78,7 @@ def test_honest_witnesses_cosign_one_of_two_boxes(views) -> None:
     whole, less = views
     for number in (0, 1):
         honest(whole, number)
-        with pytest.raises(BoardInconsistency):
+        with pytest.raises(CouldNotCheck, match="cosigned more"):
             honest(less, number)
     honest(less, 2)  # the third was shown the other one only
     assert refused(less) == {"ACT-6"}
@@ -152,7 +152,7 @@ def test_as_many_liars_as_two_quorums_share(tmp_path) -> None:
     whole, less = make_views(tmp_path / "all", 3)
     liars = [WitnessSigner.load(tmp_path / "all" / f"w{n}" / "witness.key") for n in (1, 2)]
     honest(whole, 0)
-    with pytest.raises(BoardInconsistency):
+    with pytest.raises(CouldNotCheck, match="cosigned more"):
         honest(less, 0)
     for view in (whole, less):
         cosign_blindly(view.record.path, liars)

@@ -26,7 +26,7 @@ from evote.record.signatures import TrusteeSignature
 from evote.record.slot import Slot
 from evote.verify import audit_record
 from forgery import refused
-from simulator import CLOSES, LAWFUL, OPENS, World, contest, draft, sealed_manifest, small_world
+from simulator import CLOSES, LAWFUL, OPENS, World, contest, dated, draft, sealed_manifest, small_world
 
 PUBLISH_BY = OPENS + 4200
 DROPPED = b"d" * 32
@@ -65,7 +65,7 @@ def checks(world: World, until: str = "open") -> list[str]:
 
 @pytest.mark.parametrize(("cause", "dropped"), [("lost", "missing"), ("stolen", "unknown")])
 def test_references_before_and_after_are_told_apart(world, cause, dropped) -> None:
-    old = world.reference_signer
+    old = dated(world, PUBLISH_BY + 60).reference_signer
     assert verdict(world, old, DROPPED) == (True, "missing", False)
     world.amend(world.amendment(cause))
     assert checks(world) == []
@@ -105,6 +105,7 @@ def test_keys_are_changed_again_and_each_keeps_its_cause(world) -> None:
     assert [one.withdrawn for one in election.reference_keys] == ["stolen", "lost", "stolen", ""]
     assert [one.key for one in election.reference_keys] == [one.note_key for one in signers]
     assert current_reference_key(election) == signers[-1].note_key
+    dated(world, PUBLISH_BY + 60)
     found = [verdict(world, signer, DROPPED) for signer in signers]
     assert found == [
         (True, "unknown", True), (True, "missing", True), (True, "unknown", True), (True, "missing", False),

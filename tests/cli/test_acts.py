@@ -30,9 +30,9 @@ LAWFUL = ("garnier", "moreau", "roux")
 ROLL = "voter_id,name,contests\nada,Ada,one\nbea,Bea,one\ncyd,Cyd,one\n"
 
 
-def refused(check: str, *arguments: object) -> str:
+def refused(check: str, *arguments: object, status: int = 1) -> str:
     result = run(*arguments)
-    assert result.exit_code == 1, result.output
+    assert result.exit_code == status, result.output
     assert f"[{check}]" in result.stderr, result.stderr
     assert result.stderr.count("\n") == 1
     return result.output
@@ -220,7 +220,7 @@ def test_a_folder_that_cannot_be_written_is_named_before_a_code_is_asked_for(at,
     refused("ACT-8", "close", folder, "--signed")
     (folder / "inbox").write_text("a file where a folder should be: as good as read-only")
     said = refused(
-        "ACT-8", "sign", folder, "--share", folder / "shares" / "moreau.share"
+        "ACT-8", "sign", folder, "--share", folder / "shares" / "moreau.share", status=3
     )  # no code is asked for
     assert str(folder / "inbox" / "moreau") in said
     assert "--out FOLDER" in said

@@ -276,11 +276,11 @@ def test_a_stick_that_is_pulled_out(drilled, monkeypatch) -> None:
         return real(path, limit)
 
     monkeypatch.setattr(exchange, "read_bounded", failing)
-    found = collect_posts(office, stick)
-    assert 0 < len(found.brought) < 12
-    assert all("Input/output error" in str(error) for _, error in found.refused)
+    with pytest.raises(StorageError, match="Input/output error"):
+        collect_posts(office, stick)
     monkeypatch.undo()
-    assert len(collect_posts(office, stick).brought) == 12 - len(found.brought)
+    found = collect_posts(office, stick)
+    assert 0 < len(found.brought) == 12 - len(found.kept) < 12
 
 
 def test_an_export_that_was_interrupted_is_done_again(at, tmp_path, monkeypatch) -> None:

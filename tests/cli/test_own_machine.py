@@ -140,7 +140,7 @@ def test_where_a_read_only_medium_cannot_do_it_is_said(media, tmp_path) -> None:
         ),
     ):  # fmt: skip
         refused = own.evote(*command)
-        assert refused.returncode == 1
+        assert refused.returncode == (1 if check == "KEY-12" else 3)
         assert refused.stderr.startswith("evote: ")
         assert refused.stderr.count("\n") == 1
         assert "Read-only" in refused.stderr
@@ -197,7 +197,7 @@ def test_a_stick_that_is_pulled_out_while_collecting(media, tmp_path, reads: int
     for trustee in QUORUM:
         succeed("tally", "decrypt", stick, *shared(safe, trustee))
     refused = MachineApart(tmp_path / "own", pulled=stick, reads=reads).evote("collect", office, stick)
-    assert refused.returncode == 1
+    assert refused.returncode == 3
     assert "does not answer" in refused.stdout + refused.stderr
     assert "Traceback" not in refused.stderr
     assert run("collect", office, stick).exit_code == 0

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from evote.board.writer import LogState
+from evote.board.log_state import LogState
 from evote.cli.console import moment
 from evote.crypto.merkle import EMPTY_ROOT
 from evote.record import layout

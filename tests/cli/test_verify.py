@@ -16,7 +16,7 @@ from kills import SLOW, deaths
 
 from .conftest import contents, run, succeed
 
-REPORT = {"verified", "stage", "until", "election", "notes", "steps", "failures"}
+REPORT = {"left_alone", "verified", "stage", "until", "election", "notes", "steps", "failures"}
 STEP = {"number", "title", "checks", "count", "seconds"}
 FAILURE = {"check", "subject", "detail"}
 
@@ -207,9 +207,7 @@ def test_only_what_came_since_is_verified(at, stages) -> None:
     status, answer = verdict(newer, "--since", str(older))
     assert (status, answer["failures"]) == (0, [])
     assert any("verified before" in note for note in answer["notes"])
-    status, answer = verdict(older, "--since", str(newer), "--until", "open")
-    assert status == 1
-    assert [one["check"] for one in answer["failures"]] == ["BRD-15"]
+    assert run("verify", older, "--since", newer, "--until", "open").exit_code == 3
 
 
 def test_verify_alone_relies_on_no_certificate(at) -> None:

@@ -301,8 +301,8 @@ def test_monitor(tmp_path) -> None:
     succeed("close", election)
     succeed("board", "monitor", record, "--saved", saved)
     shrunk = run("board", "monitor", fork / "record", "--saved", saved)
-    assert (shrunk.exit_code, "BRD-15" in shrunk.stderr, shrunk.stderr.count("\n")) == (1, True, 1)
-    assert Path(f"{saved}.conflict").read_bytes() == newest
+    assert (shrunk.exit_code, "WIT-9" in shrunk.stderr, shrunk.stderr.count("\n")) == (2, True, 1)
+    assert next(tmp_path.glob("*.shorter-*")).read_bytes() == newest
     (record / "checkpoint").write_bytes(b"")
     for place in (tmp_path / "nowhere", record, "http://127.0.0.1:1"):
         unseen = run("board", "monitor", place, "--saved", saved)

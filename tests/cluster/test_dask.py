@@ -7,6 +7,7 @@ import json
 import random
 import re
 import signal
+import socket
 import subprocess
 import sys
 import threading
@@ -146,12 +147,45 @@ def test_workers_read_from_another_place(world, expected, cluster, tmp_path) -> 
 
 
 def test_no_cluster_is_one_sentence(world) -> None:
-    process = verify(world, "tcp://127.0.0.1:9")
-    output, errors = process.communicate(timeout=120)
-    assert process.returncode == 1
-    assert errors.startswith("evote: There is no cluster at tcp://127.0.0.1:9")
-    assert output == ""
-    assert errors.count("\n") == 1
+    with socket.create_server(("127.0.0.1", 0)) as silent:  # it accepts, and never answers
+        addresses = (
+            f"tcp://127.0.0.1:{silent.getsockname()[1]}",
+            "tpc://127.0.0.1:9",
+            "tcp://127.0.0.1:port",
+        )
+        for address, process in [(one, verify(world, one)) for one in addresses]:
+            output, errors = process.communicate(timeout=60)
+            assert (process.returncode, errors.count("\n")) == (3, 1), errors
+            assert json.loads(output)["unchecked"].startswith(f"There is no cluster at {address}")
+
+
+@pytest.mark.parametrize("who", [pytest.param("worker", marks=pytest.mark.slow), "scheduler"])
+def test_what_freezes_midway_changes_no_verdict(world, expected, cluster, who) -> None:
+    running = verify(world, cluster.address)
+    wait_until_busy(cluster.address)
+    (cluster.scheduler if who == "scheduler" else cluster.workers[0]).send_signal(signal.SIGSTOP)
+    found, notes = verdict(running)
+    assert found == expected
+    assert any("verified here" in note for note in notes)
+
+
+LENIENT = "from evote.verify import ballots, engine; ballots.find_invalid_selections = lambda _: {}; "
+PAUSED = """import distributed
+for one in distributed.Worker._instances:
+    one.memory_manager.memory_pause_fraction = False
+    one.status = distributed.Status.paused"""
+
+
+def test_workers_of_another_version_and_paused_ones_settle_nothing(world, expected, cluster) -> None:
+    with Client(cluster.address, set_as_default=False) as client:
+        newer, older = client.nthreads()
+        client.run(exec, LENIENT + "engine._own_software = bytes", {}, workers=[newer])
+        client.run(exec, LENIENT + "del engine.verify_as", {}, workers=[older])
+        found, notes = verdict(verify(world, cluster.address))
+        assert found == expected
+        assert any("other software" in note for note in notes)
+        client.run(exec, PAUSED, {})
+    assert verdict(verify(world, cluster.address))[0] == expected
 
 
 def test_a_cluster_agrees_on_a_thousand_mutated_ballots(cluster, tmp_path) -> None:

@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy.engine import make_url
 
 from evote.box import setup
-from evote.box.database import connect, read_url
+from evote.box.engines import connect, read_url
 from evote.box.sql_box import SqlBox
 from evote.box.sql_register import SqlRegister
 from evote.errors import ParameterError, StateError, StorageError

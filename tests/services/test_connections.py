@@ -10,7 +10,7 @@ import psycopg
 import pytest
 
 from evote.box import database
-from evote.box.database import connect, read_url
+from evote.box.engines import connect, read_url
 from evote.box.sql_register import SqlRegister
 from evote.errors import ParameterError, StorageError
 from polling import entered, name, polling_place

@@ -103,7 +103,7 @@ def test_a_standby_takes_over(server, servers) -> None:
 
 
 ADAPTERS = """
-from evote.box.database import connect, sqlite_url
+from evote.box.engines import connect, sqlite_url
 from evote.box.sql_box import SqlBox
 from evote.box.sql_register import SqlRegister
 

@@ -15,12 +15,13 @@ from itertools import count
 from pathlib import Path
 from typing import Final, TypeVar
 
-from evote.board.files import read_bounded, remove_file, write_durably
+from evote.board.files import read_document, remove_file, write_durably
 from evote.board.inbox import INBOX, inbox_folder, post
 from evote.board.journal import read_chain
 from evote.board.record_folder import RecordFolder
+from evote.disk import is_file, is_folder, paths_in
 from evote.encoding import Document
-from evote.errors import EvoteError, ParameterError, StateError
+from evote.errors import REFUSALS, ParameterError, StateError
 from evote.manifest import Manifest
 from evote.phrases import Joined, Phrase
 from evote.record import layout
@@ -133,12 +134,12 @@ class ActsFolder:
 
     def has(self, name: str) -> bool:
         """Tell whether an act is proposed, in force or not."""
-        return self.path(name).is_file()
+        return is_file(self.path(name))
 
     def proposed(self) -> tuple[str, ...]:
         """Return the names of all acts that are proposed and not in force, in the order of an election."""
         folder = self.directory / "acts"
-        names = [path.stem for path in folder.glob("*.json")] if folder.is_dir() else []
+        names = [path.stem for path in paths_in(folder, "*.json")]
         known = [name for name in names if name in _KINDS or amendment_number(name)]
         return tuple(name for name in sorted(known, key=_rank) if not self.is_in_force(name))
 
@@ -159,7 +160,7 @@ class ActsFolder:
             StorageError: It is not there, or cannot be read.
             EncodingError: It is not an act of this kind (ENC).
         """
-        return kind.from_bytes(read_bounded(self.path(name), kind.max_bytes))
+        return read_document(self.path(name), kind)
 
     def read_any(self, name: str) -> SignedAct:
         """Read an act that waits, of whatever kind its name says.
@@ -273,14 +274,14 @@ class ActsFolder:
             try:
                 verify_trustee_signature(keys, message, one)
                 act = act.with_signatures(one)
-            except EvoteError as error:
+            except REFUSALS as error:
                 refused.append(Phrase("{trustee}: {error}", trustee=one.trustee, error=error))
         for trustee in keys.trustees if describe_need(keys, act.signers) else ():
             try:
                 posted = self.posted(name, trustee.id)
                 if posted is not None:
                     act = act.with_signatures(posted.verify(keys, act))
-            except EvoteError as error:
+            except REFUSALS as error:
                 refused.append(Phrase("{trustee}: {error}", trustee=trustee.name, error=error))
         return Collected(act, describe_need(keys, act.signers), refused)
 
@@ -333,9 +334,8 @@ class ActsFolder:
         Raises:
             StorageError: A file cannot be removed.
         """
-        inbox = self.directory / INBOX
-        for path in sorted(inbox.glob(f"*/{signature_file(name)}")) if inbox.is_dir() else ():
-            remove_file(path)
+        for folder in filter(is_folder, paths_in(self.directory / INBOX)):
+            remove_file(folder / signature_file(name))
         remove_file(self.path(name))
         if name == SEAL:
             for file in layout.SET_UP_FILES:
@@ -352,9 +352,9 @@ class ActsFolder:
             StorageError: It cannot be read.
         """
         path = self.signature_path(name, trustee)
-        if not path.is_file():
+        if not is_file(path):
             return None
-        found = ActSignature.from_bytes(read_bounded(path, ActSignature.max_bytes))
+        found = read_document(path, ActSignature)
         if found.trustee != trustee:
             raise ParameterError("The signature is filed under another name.", check="ACT-8", subject=trustee)
         return found

@@ -10,7 +10,7 @@ import re
 import threading
 import time
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from queue import Empty, SimpleQueue
 from typing import Final
 
@@ -81,7 +81,7 @@ def ask_witness(
             body = Submission(old, tuple(prove(old)), note).to_bytes()
             url = witness.url.rstrip("/") + ADD_CHECKPOINT
             answer = ask_server(url, _MAX_ANSWER_BYTES, seconds, body)
-        except EvoteError as error:
+        except EvoteError as error:  # a failure is no verdict
             return Reply(key.name, failure=Phrase("{name}: {reason}", name=key.name, reason=error))
         if answer.status == 200:
             lines = answer.body.decode("utf-8", "replace").split("\n")
@@ -175,6 +175,13 @@ def ask_witnesses(
             found[reply.name] = reply
     except Empty:
         pass
+    if any(reply.ahead for reply in found.values()):  # another process may have published meanwhile
+        size = record.log(election).checkpoint.size
+        found |= {
+            name: replace(one, ahead=0)
+            for name, one in found.items()
+            if log.checkpoint.size < one.ahead <= size
+        }
     names = [witness.witness_key.name for witness in witnesses]
     return [
         found.get(

@@ -15,7 +15,7 @@ from urllib.request import urlopen
 
 from evote.board.files import open_plain
 from evote.board.tiles import BALLOT_LENGTH_BYTES, MAX_BALLOT_BYTES, ballots_path
-from evote.errors import BoardInconsistency, EncodingError, StorageError
+from evote.errors import BoardInconsistency, CouldNotCheck, EncodingError, WrongFile
 
 _SECONDS: Final = 60  # a web server that says nothing for so long is gone
 
@@ -53,7 +53,7 @@ class WebSource:
         try:
             return cast("BinaryIO", urlopen(f"{self._address}/{path}", timeout=_SECONDS))  # noqa: S310 - see open_source
         except (OSError, ValueError, HTTPException) as error:
-            raise StorageError(
+            raise CouldNotCheck(
                 "{address}/{path} cannot be read ({error}).",
                 address=self._address,
                 path=path,
@@ -88,8 +88,8 @@ def read_ballots(
     path = ballots_path(number, width)
     try:
         file = source.open(path)
-    except StorageError:
-        raise _refuse(path, "{path} is missing or not readable.") from None
+    except WrongFile:
+        raise _refuse(path, "{path} is missing or not a plain file.") from None
     with file:
         for _ in range(skip):
             _next_ballot(file, path)
@@ -114,7 +114,9 @@ def _read(file: BinaryIO, count: int, path: str) -> bytes:
     try:
         return file.read(count)
     except (OSError, HTTPException) as error:
-        raise StorageError("{path} cannot be read ({error}).", path=path, error=error, subject=path) from None
+        raise CouldNotCheck(
+            "{path} cannot be read ({error}).", path=path, error=error, subject=path
+        ) from None
 
 
 def _next_ballot(file: BinaryIO, path: str) -> bytes:

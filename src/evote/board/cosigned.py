@@ -16,6 +16,7 @@ from evote.board.record_folder import RecordFolder
 from evote.board.tiles import CHECKPOINT
 from evote.crypto.cosignatures import add_cosignatures, read_cosignatures, select_cosignatures
 from evote.crypto.notes import MAX_NOTE_BYTES, split_note
+from evote.encoding.text import decode_text
 from evote.errors import EncodingError, InvalidSignature, VerificationError
 from evote.manifest import Manifest
 from evote.phrases import Joined, Phrase
@@ -170,7 +171,7 @@ def import_cosignatures(
     Spec: WIT-8
     """
     try:
-        lines = [line for line in data.decode().split("\n") if line.startswith("\u2014 ")]
+        lines = [line for line in decode_text(data).split("\n") if line.startswith("\u2014 ")]
     except UnicodeDecodeError:
         raise EncodingError("This is not a file of cosignatures: it is not text.", check="BRD-4") from None
     changed = merge_cosignatures(record, manifest, private, lines)

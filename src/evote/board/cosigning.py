@@ -13,13 +13,15 @@ from typing import Final
 from evote.board.asking import ask_witnesses
 from evote.board.checkpoint import Checkpoint
 from evote.board.cosigned import Cosigned, checkpoint_files, count_cosignatures, merge_cosignatures
-from evote.board.files import printable, read_bounded
+from evote.board.files import read_bounded
 from evote.board.record_folder import RecordFolder, log_key
 from evote.board.tiles import CHECKPOINT
 from evote.board.witness import Witness
 from evote.board.witness_protocol import Submission, own_signature
 from evote.crypto.notes import MAX_NOTE_BYTES
-from evote.errors import BoardInconsistency, EvoteError, ParameterError, StateError
+from evote.disk import exists, printable
+from evote.encoding.text import text_of
+from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, StateError
 from evote.phrases import Joined, Phrase
 from evote.record.election import PublicElection
 
@@ -80,7 +82,7 @@ def cosign_published(
             if path == CHECKPOINT:
                 others = tuple(reply.name for reply in replies if reply.ahead or reply.conflict)
         cosigned = count_cosignatures(record, manifest, paths[0])
-    except EvoteError as error:
+    except REFUSALS as error:
         failures[""] = error.phrase
     return CosignResult(cosigned, tuple(failures.values()), others)
 
@@ -123,8 +125,9 @@ def cosign_record(witness: Witness, record: RecordFolder, election: PublicElecti
             )
         cosigned[checkpoint.to_text()] = answer.body
     if not cosigned:
-        raise BoardInconsistency(
-            "This witness has cosigned more entries than this record holds.", check="BRD-15"
+        raise CouldNotCheck(
+            "This witness has cosigned more entries than this record holds; get the newest copy.",
+            check="BRD-15",
         )
     return "".join(f"{text}\n{line}" for text, line in cosigned.items()).encode()
 
@@ -171,9 +174,6 @@ def verify_newest(
 
 def _distrusted(private: Path) -> set[str]:
     path = private / DISTRUSTED_FILE
-    if not path.exists():
+    if not exists(path):
         return set()
-    try:
-        return set(read_bounded(path, 1 << 16).decode().split("\n"))
-    except UnicodeDecodeError:
-        raise ParameterError("{path} is not UTF-8 text.", path=printable(path), check="BRD-18") from None
+    return set(text_of(read_bounded(path, 1 << 16), printable(path), "BRD-18").split())

@@ -70,7 +70,7 @@ class Entry:
         head, _, digest = data.partition(b" ")
         try:
             entry = cls(_KINDS[head], decode_base64url(digest.removesuffix(b"\n").decode("ascii")))
-        except (EvoteError, KeyError, ValueError):
+        except (KeyError, ValueError):
             raise EncodingError("This is not an entry of the log.", check="BRD-8") from None
         if len(data) != len(head) + _REST_BYTES:
             raise EncodingError("This entry of the log is not canonical.", check="BRD-8")

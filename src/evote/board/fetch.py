@@ -14,8 +14,8 @@ from email.message import Message
 from http.client import HTTPException
 from typing import IO, Any, Final
 
-from evote.board.files import printable
-from evote.errors import EvoteError, ParameterError, StorageError
+from evote.disk import printable
+from evote.errors import CouldNotCheck, EvoteError, ParameterError, WrongFile
 from evote.phrases import Phrase
 
 _CHUNK: Final = 1 << 16
@@ -64,10 +64,12 @@ def ask_server(url: str, limit: int, seconds: float, body: bytes | None = None) 
     Spec: WIT-7
     """
     if not url.startswith(("http://", "https://")):
-        raise StorageError(
-            "{url} is not an http or https address.", url=printable(url), subject=printable(url)
-        )
-    headers = {"User-Agent": "evote", "Content-Type": "text/plain; charset=utf-8"}
+        raise WrongFile("{url} is not an http or https address.", url=printable(url), subject=printable(url))
+    headers = {
+        "User-Agent": "evote",
+        "Content-Type": "text/plain; charset=utf-8",
+        "Cache-Control": "no-cache",
+    }
     try:
         request = urllib.request.Request(url, data=body, headers=headers)  # noqa: S310 - checked above
         try:
@@ -77,7 +79,7 @@ def ask_server(url: str, limit: int, seconds: float, body: bytes | None = None) 
             with error:
                 return WebAnswer(error.code, _kind(error.headers), _read(error, limit, seconds))
     except (OSError, ValueError, HTTPException) as error:
-        raise StorageError(
+        raise CouldNotCheck(
             "{url} does not answer ({reason}).",
             url=printable(url),
             reason=_reason(error),

@@ -7,32 +7,34 @@ Spec: BRD-16
 from __future__ import annotations
 
 import os
+import re
 import secrets
+import shutil
 import stat
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from errno import EINVAL, ENOTSUP
+from errno import EINVAL, ENOTSUP, ENXIO
 from pathlib import Path
-from typing import BinaryIO, Final, LiteralString
+from typing import BinaryIO, Final, LiteralString, TypeVar
 
-from evote.errors import StorageError, reason_of
+from evote.disk import entries_of, is_folder, is_leftover, mode_of, printable
+from evote.encoding import Document
+from evote.errors import EncodingError, StorageError, WrongFile, storage_error
+from evote.owner import create_owned, make_owned_folder, open_owned
 
 _TEMPORARY_SUFFIX: Final = ".tmp"
+_TEMPORARY: Final = re.compile(r"\.(?!_).*\.tmp")
+AnyDocument = TypeVar("AnyDocument", bound=Document)
 
 
 def _refuse(path: Path, sentence: LiteralString, /, **values: object) -> StorageError:
-    return StorageError(sentence, path=printable(path), check="", subject=printable(path), **values)
+    return WrongFile(sentence, path=printable(path), check="", subject=printable(path), **values)
 
 
-def printable(path: Path | str) -> str:
-    """Return a path as text that any terminal can show, whatever bytes the name holds."""
-    name = os.fspath(path)
-    try:
-        data = name.encode("utf-8", "surrogateescape")  # whatever the locale is
-    except UnicodeEncodeError:
-        data = name.encode("utf-8", "surrogatepass")
-    text = data.decode("utf-8", "backslashreplace")
-    return "".join(character if character.isprintable() else f"\\x{ord(character):02x}" for character in text)
+def _failed(path: Path, error: OSError | ValueError, sentence: LiteralString, /) -> StorageError:
+    if isinstance(error, OSError):
+        return storage_error(error, sentence, path=printable(path), subject=printable(path))
+    return _refuse(path, sentence, reason="bad name")
 
 
 def sync_folder(folder: Path) -> None:
@@ -60,11 +62,15 @@ def make_folder(folder: Path, *, mode: int = 0o755) -> None:
         OSError: It cannot be made.
     """
     missing = []
-    while not folder.is_dir():
+    while not is_folder(folder):
         missing.append(folder)
         folder = folder.parent
     for step in reversed(missing):
-        step.mkdir(mode=mode, exist_ok=True)
+        try:
+            make_owned_folder(step, mode)
+        except FileExistsError:
+            if not is_folder(step):
+                raise
         sync_folder(step.parent)
 
 
@@ -90,13 +96,12 @@ def write_durably(path: Path, data: bytes, *, mode: int = 0o644) -> None:
         try:
             create_file(temporary, data, mode=mode)
             temporary.replace(path)
-        except OSError:
+        except BaseException:
             temporary.unlink(missing_ok=True)
             raise
         sync_folder(path.parent)
     except (OSError, ValueError) as error:
-        reason = reason_of(error) if isinstance(error, OSError) else None
-        raise _refuse(path, "{path}: cannot be written ({reason}).", reason=reason or "bad name") from None
+        raise _failed(path, error, "{path}: cannot be written ({reason}).") from None
 
 
 @contextmanager
@@ -108,7 +113,8 @@ def hold_lock(path: Path) -> Iterator[None]:
     Raises:
         StorageError: The lock file cannot be opened.
     """
-    with _locked(path, wait=True):
+    with lock_file(path) as take:
+        take()
         yield
 
 
@@ -121,7 +127,7 @@ def checkpoint_lock(private: Path) -> Iterator[None]:
 
     Spec: WIT-8
     """
-    if not private.is_dir():
+    if not is_folder(private):
         yield
         return
     with hold_lock(private / "checkpoint.lock"):
@@ -135,25 +141,36 @@ def try_lock(path: Path) -> Iterator[bool]:
     Raises:
         StorageError: The lock file cannot be opened.
     """
-    with _locked(path, wait=False) as alone:
-        yield alone
+    with lock_file(path) as take:
+        yield take(wait=False)
 
 
 @contextmanager
-def _locked(path: Path, *, wait: bool) -> Iterator[bool]:
+def lock_file(path: Path) -> Iterator[Callable[..., bool]]:
+    """Yield what takes the lock of a file, `shared` or not, with or without `wait`, and tells whether it has it.
+
+    Raises:
+        StorageError: The file cannot be opened or locked.
+    """
     import fcntl  # POSIX only; readers of a record do without
 
-    try:
-        descriptor = os.open(path, os.O_RDWR | os.O_CREAT, 0o600)
-    except OSError as error:
-        raise _refuse(path, "{path}: cannot be opened ({reason}).", reason=reason_of(error)) from None
-    try:
+    def take(*, shared: bool = False, wait: bool = True) -> bool:
         try:
-            fcntl.flock(descriptor, fcntl.LOCK_EX | (0 if wait else fcntl.LOCK_NB))
-            alone = True
+            fcntl.flock(
+                descriptor, (fcntl.LOCK_SH if shared else fcntl.LOCK_EX) | (0 if wait else fcntl.LOCK_NB)
+            )
         except BlockingIOError:
-            alone = False
-        yield alone
+            return False
+        except OSError as error:
+            raise _failed(path, error, "{path}: {reason}.") from None
+        return True
+
+    try:
+        descriptor = open_owned(path)
+    except OSError as error:
+        raise _failed(path, error, "{path}: cannot be opened ({reason}).") from None
+    try:
+        yield take
     finally:
         fcntl.flock(descriptor, fcntl.LOCK_UN)  # also for a child that was forked meanwhile
         os.close(descriptor)
@@ -165,25 +182,31 @@ def create_file(path: Path, data: bytes, *, mode: int) -> None:
     Raises:
         OSError: It exists, or cannot be written.
     """
-    descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | getattr(os, "O_BINARY", 0), mode)
-    with os.fdopen(descriptor, "wb") as file:
-        file.write(data)
-        file.flush()
-        os.fsync(file.fileno())
+    descriptor = create_owned(path, mode)
+    try:
+        with os.fdopen(descriptor, "wb") as file:
+            file.write(data)
+            file.flush()
+            os.fsync(file.fileno())
+    except BaseException:
+        path.unlink(missing_ok=True)  # half a file would be in the way of the next attempt
+        raise
 
 
 def open_plain(path: Path) -> BinaryIO:
     """Open a plain file for reading; never waits on a pipe or a device.
 
     Raises:
-        StorageError: Missing, not a plain file, or not readable.
+        WrongFile: Missing, or not a plain file.
+        CouldNotCheck: It cannot be opened.
     """
     flags = os.O_RDONLY | getattr(os, "O_NONBLOCK", 0) | getattr(os, "O_BINARY", 0)
     try:
         descriptor = os.open(path, flags)
     except (OSError, ValueError) as error:
-        reason = reason_of(error) if isinstance(error, OSError) else None
-        raise _refuse(path, "{path}: cannot be read ({reason}).", reason=reason or "bad name") from None
+        if getattr(error, "errno", 0) in (ENXIO, ENOTSUP) and stat.S_ISSOCK(mode_of(path)):
+            raise _refuse(path, "{path}: is not a plain file.") from None
+        raise _failed(path, error, "{path}: cannot be read ({reason}).") from None
     if not stat.S_ISREG(os.fstat(descriptor).st_mode):
         os.close(descriptor)
         raise _refuse(path, "{path}: is not a plain file.")
@@ -198,37 +221,42 @@ def read_bounded(path: Path, limit: int) -> bytes:
         limit: Greatest size in bytes; no more than this is ever held in memory.
 
     Raises:
-        StorageError: Missing, not a plain file, longer than `limit`, or not readable.
+        WrongFile: Missing, not a plain file, or longer than `limit`.
+        CouldNotCheck: It cannot be read.
     """
     with open_plain(path) as file:
         try:
-            data = file.read(limit + 1)
+            expected = min(os.fstat(file.fileno()).st_size, limit)  # to ask for more would reserve the memory
+            data = file.read(expected + 1)
+            if len(data) > expected:
+                data += file.read(limit - expected)
         except OSError as error:
-            raise _refuse(path, "{path}: cannot be read ({reason}).", reason=reason_of(error)) from None
+            raise _failed(path, error, "{path}: cannot be read ({reason}).") from None
     if len(data) > limit:
         raise _refuse(path, "{path}: is longer than the {limit} bytes allowed.", limit=limit)
     return data
 
 
-def walk_files(folder: Path) -> Iterator[os.DirEntry[str]]:
-    """Yield everything under a folder that is not a folder itself; symbolic links are not followed.
+def read_document(path: Path, kind: type[AnyDocument]) -> AnyDocument:
+    """Read the document in a file.
 
     Raises:
-        StorageError: A folder cannot be read.
+        StorageError: See `read_bounded`.
+        EncodingError: Not the canonical bytes of this kind (ENC); `subject` is the file.
     """
-    waiting = [folder]
-    while waiting:
-        current = waiting.pop()
-        try:
-            with os.scandir(current) as found:
-                entries = list(found)
-        except OSError as error:
-            raise _refuse(current, "{path}: cannot be read ({reason}).", reason=reason_of(error)) from None
-        for entry in entries:
-            if entry.is_dir(follow_symlinks=False):
-                waiting.append(Path(entry.path))
-            else:
-                yield entry
+    try:
+        return kind.from_bytes(read_bounded(path, kind.max_bytes))
+    except EncodingError as error:
+        error.subject = printable(path)
+        raise
+
+
+def holds(path: Path, data: bytes) -> bool:
+    """Tell whether a file is there with just these bytes."""
+    try:
+        return read_bounded(path, len(data)) == data
+    except WrongFile:
+        return False
 
 
 def remove_temporary_files(folder: Path) -> None:
@@ -239,9 +267,26 @@ def remove_temporary_files(folder: Path) -> None:
     Raises:
         StorageError: A file cannot be removed.
     """
-    for entry in walk_files(folder) if folder.is_dir() else ():
-        if entry.name.startswith(".") and entry.name.endswith(_TEMPORARY_SUFFIX):
-            remove_file(Path(entry.path))
+    waiting = [folder]
+    while waiting:
+        for entry in entries_of(waiting.pop(), leftovers=True):
+            if entry.is_dir(follow_symlinks=False):
+                waiting += [] if is_leftover(entry.name) else [Path(entry.path)]
+            elif _TEMPORARY.fullmatch(entry.name):
+                remove_file(Path(entry.path))
+
+
+def remove_tree(folder: Path) -> None:
+    """Remove a folder with all that it holds; one that is gone already is no error, and a link is left.
+
+    Raises:
+        StorageError: It cannot be removed.
+    """
+    try:
+        if stat.S_ISDIR(mode_of(folder, follow=False)):
+            shutil.rmtree(folder)
+    except OSError as error:
+        raise _failed(folder, error, "{path}: cannot be removed ({reason}).") from None
 
 
 def remove_file(path: Path) -> None:
@@ -253,4 +298,4 @@ def remove_file(path: Path) -> None:
     try:
         path.unlink(missing_ok=True)
     except OSError as error:
-        raise _refuse(path, "{path}: cannot be removed ({reason}).", reason=reason_of(error)) from None
+        raise _failed(path, error, "{path}: cannot be removed ({reason}).") from None

@@ -9,9 +9,10 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import printable, write_durably
+from evote.board.files import write_durably
+from evote.disk import is_link, printable
 from evote.encoding import Document
-from evote.errors import StorageError
+from evote.errors import WrongFile
 
 INBOX: Final = "inbox"
 DRILL_CONTRIBUTION: Final = "drill-contribution.json"
@@ -49,8 +50,8 @@ def post(directory: Path, trustee: str, name: str, document: Document) -> Path:
     """
     folder = inbox_folder(directory, trustee)
     path = folder / name
-    if folder.is_symlink() or folder.parent.is_symlink():
-        raise StorageError(
+    if is_link(folder) or is_link(folder.parent):
+        raise WrongFile(
             "{path} is behind a symbolic link; use another medium.", path=printable(path), check="EXC-1"
         )
     write_durably(path, document.to_bytes())

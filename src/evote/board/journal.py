@@ -10,16 +10,16 @@ Spec: EVT
 from __future__ import annotations
 
 import hashlib
-import os
 import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from evote.board.entries import Entry, Kind, Phase
-from evote.board.files import hold_lock, read_bounded, remove_temporary_files, write_durably
+from evote.board.files import hold_lock, read_bounded, read_document, remove_temporary_files, write_durably
 from evote.board.record_folder import RecordFolder
-from evote.errors import EvoteError, StateError, VerificationError
+from evote.disk import entries_of
+from evote.errors import REFUSALS, EvoteError, StateError, VerificationError
 from evote.record import layout
 from evote.record.events import MINUTE, ChainEnd, Event, Operation
 
@@ -59,7 +59,7 @@ def read_chain(folder: Path) -> Iterator[tuple[Event, bytes]]:
         data = read_bounded(folder / f"{number}.json", Event.max_bytes)
         try:
             event = Event.from_bytes(data)
-        except EvoteError as error:
+        except REFUSALS as error:
             error.subject = layout.event_path(number)
             raise
         end = end.after(event)
@@ -72,7 +72,7 @@ def _count(folder: Path) -> int:
     Raises:
         VerificationError: Some are missing (EVT-1).
     """
-    names = os.listdir(folder) if folder.is_dir() else []  # noqa: PTH208 - names alone
+    names = (entry.name for entry in entries_of(folder))
     numbers = {int(found[1]) for name in names if (found := _NAME.fullmatch(name))}
     if missing := next((place for place in range(1, len(numbers) + 1) if place not in numbers), 0):
         name = layout.event_path(missing)
@@ -112,7 +112,7 @@ class Journal:
         """
         try:
             yield from read_chain(self.folder)
-        except EvoteError as error:
+        except REFUSALS as error:
             raise _broken(error) from None
 
     def record(
@@ -175,13 +175,13 @@ class Journal:
             number = _count(self.folder)
             if number == 0:
                 return ChainEnd()
-            last = Event.from_bytes(read_bounded(self.folder / f"{number}.json", Event.max_bytes))
+            last = read_document(self.folder / f"{number}.json", Event)
             before = ChainEnd()
             if number > 1:
                 data = read_bounded(self.folder / f"{number - 1}.json", Event.max_bytes)
                 before = ChainEnd(number - 1, hashlib.sha256(data).digest())
             return before.after(last)
-        except EvoteError as error:
+        except REFUSALS as error:
             raise _broken(error) from None
 
 

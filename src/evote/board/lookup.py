@@ -35,10 +35,12 @@ from evote.board.tiles import (
     unpack_entries,
 )
 from evote.crypto.merkle import leaf_hash
-from evote.errors import BoardInconsistency, EncodingError, StorageError, VerificationError
+from evote.errors import BoardInconsistency, EncodingError, VerificationError, WrongFile
 from evote.phrases import Phrase
+from evote.record import layout
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
+from evote.record.events import Event
 from evote.record.reference import (
     Reference,
     SignedReference,
@@ -63,6 +65,10 @@ _PRESENCE: Final = {
 }
 _DAMAGED: Final = (EncodingError, BoardInconsistency)
 """What a log raises that does not verify as a whole; single entries may still be proven: ballots can be withdrawn."""
+_OVERDUE: Final = Phrase(
+    "It could not be checked whether the ballot is late: by this machine's clock its time has passed, but nothing in "
+    "this log is dated that late. Compare your clock and get the newest record; if it stays so, report it."
+)
 _STOLEN: Final = Phrase(
     "The ballot was not found, and this reference is no evidence that it was accepted: its key was stolen, and the "
     "bureau has withdrawn it. Whoever keeps the ballot asks for its receipt again while the vote is open."
@@ -84,6 +90,7 @@ class ReferenceVerdict:
         publish_by: POSIX seconds by which the ballot is in the log.
         index: Place in the log, once it is published.
         withdrawn: Whether the key that signed was withdrawn since, as lost or stolen.
+        overdue: Pending, and late by the clock alone: the third answer (ANS-1).
 
     Spec: REF-4, REF-7
     """
@@ -102,6 +109,7 @@ class ReferenceVerdict:
     publish_by: int = -1
     index: int = -1
     withdrawn: bool = False
+    overdue: bool = False
 
     @property
     def signature_phrase(self) -> Phrase:
@@ -127,7 +135,7 @@ class ReferenceVerdict:
         """The second verdict, for people."""
         if self.signature and self.presence == "unknown":
             return _STOLEN
-        return _PRESENCE[self.presence]
+        return _OVERDUE if self.overdue else _PRESENCE[self.presence]
 
     def to_dict(self) -> dict[str, object]:
         """Return the verdict for JSON."""
@@ -210,8 +218,10 @@ def check_reference_in(
     if index >= 0:
         section = _ballot_at(log, election, index, reference.leaf_hash).section
     else:  # nobody is accused on unverified tiles, and nothing is pending once the vote is closed
-        closed = Kind.CLOSE in _verify_amended(log, election, known)
-        presence = "missing" if closed or now > reference.publish_by else "pending"
+        acts = _verify_amended(log, election, known)
+        closed = any(entry.kind == Kind.CLOSE for entry in acts)
+        late = closed or (now > reference.publish_by and _date_of(folder, acts) > reference.publish_by)
+        presence = "missing" if late else "pending"
         if found.key.withdrawn == "stolen":  # whoever has the key makes such references
             presence = "unknown"
     return ReferenceVerdict(
@@ -225,7 +235,20 @@ def check_reference_in(
         publish_by=reference.publish_by,
         index=index,
         withdrawn=bool(found.key.withdrawn),
+        overdue=presence == "pending" and now > reference.publish_by,
     )
+
+
+def _date_of(folder: RecordFolder, acts: list[Entry]) -> int:
+    """Return the time of the log's newest operation: the service has signed that it was so late."""
+    events = [entry.digest for entry in acts if entry.kind == Kind.EVENT]
+    if not events:
+        return 0
+    name = layout.event_path(len(events))
+    newest = folder.read(name, Event)
+    if newest.digest() != events[-1]:
+        raise BoardInconsistency("No single entry of the log names this file.", check="REC-3", subject=name)
+    return newest.time
 
 
 def _find_signed(
@@ -242,7 +265,7 @@ def _find_signed(
         return None
 
 
-def _verify_amended(log: LogReader, election: PublicElection, known: KnownLog | None) -> set[Kind]:
+def _verify_amended(log: LogReader, election: PublicElection, known: KnownLog | None) -> list[Entry]:
     """Verify the whole log, compare its amendments with those at hand, and return which acts it holds.
 
     Raises:
@@ -254,7 +277,7 @@ def _verify_amended(log: LogReader, election: PublicElection, known: KnownLog | 
         raise BoardInconsistency(
             "The log names other amendments than the record has; get a complete copy.", check="ACT-7"
         )
-    return {entry.kind for entry in acts}
+    return acts
 
 
 def find_code_in(
@@ -332,7 +355,7 @@ def _ballot_at(log: LogReader, election: PublicElection, index: int, leaf: bytes
     path = ballots_path(number, width)
     try:
         bundle = read_bounded(log.folder / path, MAX_BALLOT_BUNDLE_BYTES)
-    except StorageError:  # ballots are withdrawn when the archive period ends; the entry stays
+    except WrongFile:  # ballots are withdrawn when the archive period ends; the entry stays
         return FoundBallot(index, "", "", "", "")
     data = _nth_ballot(bundle, place)
     if entry.kind != Kind.BALLOT or hashlib.sha256(data).digest() != entry.digest:

@@ -6,23 +6,28 @@ Spec: WIT-9, BRD-15
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cache
+from glob import escape
+from itertools import count
 from pathlib import Path
 
 from evote.board.checkpoint import Checkpoint
 from evote.board.fetch import ask_server
-from evote.board.files import printable, read_bounded, write_durably
+from evote.board.files import holds, read_bounded, remove_file, write_durably
 from evote.board.tiles import CHECKPOINT, TILE_BYTES, tile_nodes
 from evote.crypto.merkle import tree_consistency, tree_root, verify_consistency
 from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
-from evote.errors import BoardInconsistency, EncodingError, InvalidSignature, StorageError
+from evote.disk import exists, paths_in, printable
+from evote.errors import BoardInconsistency, CouldNotCheck, EncodingError, InvalidSignature
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Seal
 
 SECONDS = 10.0
+_SHORTER = ".shorter-"
 Fetch = Callable[[str, int], bytes]
 """(path in the record, greatest size) -> bytes; raises StorageError."""
 
@@ -48,12 +53,14 @@ def open_place(place: str) -> Fetch:
     """
     if not place.startswith(("http://", "https://")):
         return lambda path, limit: read_bounded(Path(place) / path, limit)
-    base = place.rstrip("/")
+    base, asked = place.rstrip("/"), set[str]()
 
     def fetch(path: str, limit: int) -> bytes:
-        answer = ask_server(f"{base}/{path}", limit, SECONDS)
+        past_caches = f"?{secrets.token_hex(8)}" if path == CHECKPOINT and path in asked else ""
+        asked.add(path)
+        answer = ask_server(f"{base}/{path}{past_caches}", limit, SECONDS)
         if answer.status != 200:
-            raise StorageError(
+            raise CouldNotCheck(
                 "{base}/{path}: status {status}.",
                 base=printable(base),
                 path=path,
@@ -78,7 +85,8 @@ def sealed_log_key(fetch: Fetch) -> NoteKey:
 def watch_log(fetch: Fetch, key: NoteKey, saved_file: Path) -> Watch:
     """Verify that the published log continues the checkpoint that was saved, then save the published one.
 
-    If it does not, the saved file stays as it is and the published note is kept beside it, as `<file>.conflict`.
+    If it does not, the saved file stays as it is and the published note is kept beside it, as `<file>.conflict`,
+    then `.conflict-2` and so on. A shorter one may be a stale copy: it is kept until a longer log shows what it is.
 
     Args:
         fetch: From `open_place`.
@@ -86,32 +94,60 @@ def watch_log(fetch: Fetch, key: NoteKey, saved_file: Path) -> Watch:
         saved_file: Holds the checkpoint note of the last run; made at the first one.
 
     Raises:
-        StorageError: A file cannot be read or written, or the place does not answer.
+        CouldNotCheck: A file cannot be read or written; the place does not answer, or shows a shorter log.
         EncodingError: Not a checkpoint (BRD-4, BRD-7).
         InvalidSignature: The log's key did not sign it, or not the saved one (BRD-6).
-        BoardInconsistency: Another history, or fewer entries (BRD-15): both notes are kept. Tiles that do not give
+        BoardInconsistency: Another history (BRD-15): both notes are kept. Tiles that do not give
             the published root (BRD-3, BRD-10): nothing can be said.
 
     Spec: WIT-9
     """
-    note = fetch(CHECKPOINT, MAX_NOTE_BYTES)
-    current = Checkpoint.from_note(note, key)
-    saved = _read_saved(saved_file, key) if saved_file.exists() else None
-    if saved is not None and (reason := _difference(saved, current, fetch)):
-        conflict = saved_file.with_name(saved_file.name + ".conflict")
-        if not conflict.exists():  # the first one found is evidence enough
-            write_durably(conflict, note)
-        raise BoardInconsistency(
-            "{reason} The log's key has signed both checkpoints: keep {path} and "
-            "{conflict}, they are the evidence.",
-            reason=reason,
-            path=printable(saved_file),
-            conflict=printable(conflict),
-            check="BRD-15",
-            subject=CHECKPOINT,
+    saved = _read_saved(saved_file, key) if exists(saved_file) else None
+    for _ in range(2):
+        note = fetch(CHECKPOINT, MAX_NOTE_BYTES)
+        current = Checkpoint.from_note(note, key)
+        if saved is None or current.size >= saved.size:
+            break
+        kept = saved_file.with_name(f"{saved_file.name}{_SHORTER}{current.size}-{current.root.hex()[:32]}")
+        write_durably(kept, note)
+    else:
+        raise CouldNotCheck(
+            "The place shows {now} entries, fewer than before; it may be a stale copy. Ask again later, and report it "
+            "if it stays so; its checkpoint is kept in {path}.",
+            now=current.size,
+            path=printable(kept),
+            check="WIT-9",
         )
+    if saved is not None and not _continues(saved, current, fetch):
+        raise _conflict(saved_file, saved.size, read_bounded(saved_file, MAX_NOTE_BYTES), note)
     write_durably(saved_file, note)
+    for path in paths_in(saved_file.parent, f"{escape(saved_file.name)}{_SHORTER}*[0-9a-f]", leftovers=True):
+        if (shorter := _read_saved(path, key)).size > current.size:
+            continue
+        if not _continues(shorter, current, fetch):
+            raise _conflict(saved_file, shorter.size, note, read_bounded(path, MAX_NOTE_BYTES))
+        remove_file(path)  # it was a stale copy
     return Watch(saved, current)
+
+
+def _conflict(saved_file: Path, size: int, known: bytes, other: bytes) -> BoardInconsistency:
+    """Keep the notes of two histories under names that no other conflict has."""
+    names = (f"{saved_file.name}.conflict" + (f"-{number}" if number > 1 else "") for number in count(1))
+    path = next(one for one in map(saved_file.with_name, names) if not exists(one) or holds(one, other))
+    beside = path.with_name(f"{path.name}.saved")
+    if not exists(path) or not exists(beside):
+        write_durably(beside, known)
+        write_durably(path, other)
+    return BoardInconsistency(
+        "{reason} The log's key has signed both checkpoints: keep {path} and {conflict}, they are the evidence.",
+        reason=Phrase(
+            "The published log is of another history: its first {before} entries are others.", before=size
+        ),
+        path=printable(beside),
+        conflict=printable(path),
+        check="BRD-15",
+        subject=CHECKPOINT,
+    )
 
 
 def _read_saved(path: Path, key: NoteKey) -> Checkpoint:
@@ -131,22 +167,12 @@ def _read_saved(path: Path, key: NoteKey) -> Checkpoint:
         ) from None
 
 
-def _difference(saved: Checkpoint, current: Checkpoint, fetch: Fetch) -> Phrase | None:
-    """Return how the log does not continue the saved checkpoint, or None."""
-    if current.size < saved.size:
-        return Phrase(
-            "The published log has lost entries: {before} before, {now} now.",
-            before=saved.size,
-            now=current.size,
-        )
+def _continues(saved: Checkpoint, current: Checkpoint, fetch: Fetch) -> bool:
+    """Tell whether the log continues a checkpoint that is not longer."""
     root = current.root
     if current.size > saved.size:
         nodes = tile_nodes(current.size, cache(lambda path: fetch(path, TILE_BYTES)))
         root = tree_root(saved.size, nodes)
         proof = tree_consistency(saved.size, current.size, nodes)
         verify_consistency(saved.size, root, current.size, current.root, proof)
-    if root == saved.root:
-        return None
-    return Phrase(
-        "The published log is of another history: its first {before} entries are others.", before=saved.size
-    )
+    return root == saved.root

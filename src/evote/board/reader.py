@@ -15,7 +15,7 @@ from typing import LiteralString
 from evote.board.bundles import FolderSource, read_ballots
 from evote.board.checkpoint import Checkpoint
 from evote.board.entries import Entry, Kind, Phase, phase_after
-from evote.board.files import printable, read_bounded, walk_files
+from evote.board.files import read_bounded
 from evote.board.tiles import (
     CHECKPOINT,
     LOG_FOLDERS,
@@ -43,7 +43,8 @@ from evote.crypto.merkle import (
     verify_inclusion,
 )
 from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
-from evote.errors import BoardInconsistency, ParameterError, StorageError
+from evote.disk import exists, is_file, is_folder, is_link, printable, walk_files
+from evote.errors import BoardInconsistency, ParameterError, WrongFile
 from evote.record.acts import BallotsHead
 
 
@@ -100,8 +101,8 @@ def _refuse(check: str, file: str, sentence: LiteralString, /, **values: object)
 def _read_file(folder: Path, path: str, limit: int, check: str) -> bytes:
     try:
         return read_bounded(folder / path, limit)
-    except StorageError:
-        raise _refuse(check, path, "{file} is missing, too long or not readable.") from None
+    except WrongFile:
+        raise _refuse(check, path, "{file} is missing, too long or not a plain file.") from None
 
 
 def read_checkpoint(path: Path, key: NoteKey) -> Checkpoint:
@@ -258,15 +259,15 @@ class LogReader:
                 )
             count += 1
         if count != count_paths(self.checkpoint.size):
-            missing = next(path for path in self.paths() if not (self.folder / path).is_file())
+            missing = next(path for path in self.paths() if not is_file(self.folder / path))
             raise _refuse("BRD-14", missing, "{file} is missing.")
 
     def _found_files(self) -> Iterator[os.DirEntry[str]]:
         for name in LOG_FOLDERS:
             folder = self.folder / name
-            if folder.is_symlink() or (folder.exists() and not folder.is_dir()):
+            if is_link(folder) or (exists(folder) and not is_folder(folder)):
                 raise _refuse("BRD-14", name, "{file} is not a folder.")
-            if folder.is_dir():
+            if is_folder(folder):
                 yield from walk_files(folder)
 
     def _nodes(self) -> NodeSource:

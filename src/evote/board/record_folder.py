@@ -6,17 +6,18 @@ Spec: REC
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator
 from pathlib import Path
 from typing import TypeVar
 
 from evote.board.checkpoint import Checkpoint
-from evote.board.files import printable, read_bounded, walk_files, write_durably
+from evote.board.files import read_bounded, write_durably
 from evote.board.reader import LogReader, read_checkpoint
-from evote.crypto.notes import NoteKey
+from evote.board.tiles import CHECKPOINT
+from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
+from evote.disk import exists, is_file, is_folder, is_link, printable, walk_files
 from evote.encoding import Document
-from evote.errors import EncodingError, StateError, StorageError, VerificationError
+from evote.errors import EncodingError, StateError, VerificationError, WrongFile
 from evote.manifest import Manifest
 from evote.phrases import Phrase
 from evote.record import layout
@@ -41,19 +42,20 @@ class RecordFolder:
 
     def has(self, name: str) -> bool:
         """Tell whether a file is there."""
-        return os.path.isfile(self.path / name)  # noqa: PTH113 - False, not an error, where it cannot be looked at
+        return is_file(self.path / name)
 
     def bytes_of(self, name: str, limit: int = MAX_FILE_BYTES) -> bytes:
         """Read a file.
 
         Raises:
-            VerificationError: It is missing, not a plain file, too long or not readable (REC-2).
+            VerificationError: It is missing, not a plain file or too long (REC-2).
+            CouldNotCheck: It cannot be read.
         """
         try:
             return read_bounded(self.path / name, limit)
-        except StorageError:
+        except WrongFile:
             raise VerificationError(
-                "{name} is missing, too long or not readable.",
+                "{name} is missing, too long or not a plain file.",
                 name=printable(name),
                 check="REC-2",
                 subject=name,
@@ -78,6 +80,13 @@ class RecordFolder:
         write_durably(self.path / name, data)
         return data
 
+    def head(self) -> bytes:
+        """Return the text of the checkpoint as it lies here now, unverified; nothing if there is none."""
+        try:
+            return self.bytes_of(CHECKPOINT, MAX_NOTE_BYTES).partition(b"\n\n")[0]
+        except VerificationError:
+            return b""
+
     def files(self) -> Iterator[str]:
         """Yield the relative path of everything that is not a folder.
 
@@ -89,7 +98,8 @@ class RecordFolder:
 
     def names_in(self, folder: str) -> list[str]:
         """Return the relative paths of all files under a subfolder, sorted."""
-        return sorted(name for name in self.files() if name.startswith(folder + "/"))
+        found = () if is_link(self.path / folder) else walk_files(self.path / folder)
+        return sorted(Path(entry.path).relative_to(self.path).as_posix() for entry in found)
 
     def election(self) -> PublicElection:
         """Read seal, manifest, keys and amendments.
@@ -110,17 +120,21 @@ class RecordFolder:
 
     def _why_not_sealed(self) -> Phrase:
         where = printable(self.path)
-        if (self.path / "record" / layout.SEAL).is_file():
+        if is_file(self.path):
+            return Phrase(
+                "{path} is a file; a record is a folder. If it is packed, unpack it first.", path=where
+            )
+        if is_file(self.path / "record" / layout.SEAL):
             record = printable(self.path / "record")
             return Phrase(
                 "{folder} is an election folder; its record is {record}.", folder=where, record=record
             )
-        if (self.path.parent / "private").is_dir():
+        if is_folder(self.path.parent / "private"):
             parent = printable(self.path.parent)
             return Phrase(
                 "The election is not sealed yet; evote status {folder} says what comes next.", folder=parent
             )
-        if self.path.exists():
+        if exists(self.path):
             return Phrase(
                 "{folder} holds no sealed election: there is no {file}.", folder=where, file=layout.SEAL
             )

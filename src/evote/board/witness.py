@@ -20,20 +20,27 @@ from evote.board.checkpoint import Checkpoint
 from evote.board.files import (
     hold_lock,
     make_folder,
-    printable,
-    read_bounded,
+    read_document,
     remove_temporary_files,
     write_durably,
 )
 from evote.board.witness_protocol import Answer, Submission, judge_growth, own_signature
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner
 from evote.crypto.notes import NoteKey, open_note, split_note
+from evote.disk import exists, paths_in, printable
 from evote.encoding import Bytes, Document, Field, Part, Text
-from evote.errors import EncodingError, InvalidSignature, StateError, StorageError, reason_of
+from evote.errors import (
+    EncodingError,
+    InvalidSignature,
+    StateError,
+    WrongFile,
+    storage_error,
+)
 
 KEY_FILE: Final = "witness.key"
 STATE_FILE: Final = "witness.json"
 CONFLICTS: Final = "conflicts"
+UNPROVEN: Final = "unproven"
 _LOCK_FILE: Final = "witness.lock"
 _MAX_CONFLICTS: Final = 100
 
@@ -125,14 +132,11 @@ class Witness:
         try:
             make_folder(folder, mode=0o700)
         except OSError as error:
-            raise StorageError(
-                "{folder}: {reason}.",
-                folder=printable(folder),
-                reason=reason_of(error),
-                subject=printable(folder),
+            raise storage_error(
+                error, "{folder}: {reason}.", folder=printable(folder), subject=printable(folder)
             ) from None
         with hold_lock(folder / _LOCK_FILE):
-            if not (folder / KEY_FILE).exists():  # a new key has cosigned nothing
+            if not exists(folder / KEY_FILE):  # a new key has cosigned nothing
                 write_durably(folder / STATE_FILE, WitnessState.make(logs=()).to_bytes(), mode=0o600)
             signer.save(folder / KEY_FILE)
         return signer.witness_key
@@ -178,8 +182,12 @@ class Witness:
             last = state.of_origin(origin)
             known = last.checkpoint if last else None
             if refusal := judge_growth(submission, checkpoint, known):
-                if last and known and checkpoint.size == known.size and checkpoint != known:
-                    self._keep_conflict(last.note, own_signature(submission.note, key))
+                if last and known and checkpoint != known:
+                    notes = last.note, own_signature(submission.note, key)
+                    if checkpoint.size == known.size:
+                        self._keep(CONFLICTS, notes)
+                    elif refusal.status == 422:  # another history, or a wrong proof: the log's tiles tell
+                        self._keep(UNPROVEN, notes)
                 return refusal
             if checkpoint != known:
                 log = WitnessedLog.make(key=key.to_text(), note=own_signature(submission.note, key))
@@ -191,8 +199,8 @@ class Witness:
 
     def _read_state(self) -> WitnessState:
         try:
-            return WitnessState.from_bytes(read_bounded(self._folder / STATE_FILE, WitnessState.max_bytes))
-        except StorageError:
+            return read_document(self._folder / STATE_FILE, WitnessState)
+        except WrongFile:
             raise StateError(
                 "The state of this witness is gone; without it the witness could cosign two histories. Retire its "
                 "key and make a new witness.",
@@ -200,10 +208,10 @@ class Witness:
                 subject=STATE_FILE,
             ) from None
 
-    def _keep_conflict(self, *notes: bytes) -> None:
+    def _keep(self, kind: str, notes: Sequence[bytes]) -> None:
         """Keep two histories of one log, each signed by it: the evidence against the holder of its key."""
-        folder = self._folder / CONFLICTS
-        if folder.is_dir() and sum(1 for _ in folder.iterdir()) >= _MAX_CONFLICTS:
+        folder = self._folder / kind
+        if len(paths_in(folder)) >= _MAX_CONFLICTS:
             return
         for note in notes:
             write_durably(folder / hashlib.sha256(note).hexdigest()[:16], note)

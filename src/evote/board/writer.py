@@ -17,25 +17,24 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 from types import TracebackType
-from typing import Final, Literal, Self
+from typing import Self
 
 from evote.board.checkpoint import Checkpoint
+from evote.board.damage import sound_bundles
 from evote.board.entries import BALLOT_LINE, Entry, Kind, Phase, phase_after
 from evote.board.files import (
     checkpoint_lock,
-    make_folder,
-    printable,
     read_bounded,
+    read_document,
     remove_file,
     remove_temporary_files,
-    walk_files,
     write_durably,
 )
+from evote.board.log_state import STATE_FILE, LogState, take_lock
 from evote.board.reader import read_checkpoint
 from evote.board.tiles import (
     CHECKPOINT,
     LOG_FOLDERS,
-    MAX_BALLOT_BUNDLE_BYTES,
     MAX_BALLOT_BYTES,
     MAX_ENTRY_BUNDLE_BYTES,
     TILE_BYTES,
@@ -53,25 +52,12 @@ from evote.board.tiles import (
 )
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.notes import NoteSigner
-from evote.encoding import Count, Digest, Document, Text
-from evote.errors import BoardInconsistency, ParameterError, StateError, StorageError, reason_of
+from evote.disk import exists, walk_files
+from evote.errors import BoardInconsistency, ParameterError, StateError, WrongFile
 from evote.phrases import Phrase
 
-STATE_FILE: Final = "log.json"
-LOCK_FILE: Final = "log.lock"
 LogLine = tuple[Entry, bytes]
 """An entry and, for a ballot, its bytes; b"" for every other entry."""
-
-
-class LogState(Document):
-    """`log.json`, outside the record: the last (size, root) that may be signed."""
-
-    type: Literal["evote/log-state"] = "evote/log-state"
-    version: Literal[1] = 1
-    origin: Text
-    size: Count
-    root: Digest
-    phase: Literal["empty", "sealed", "voting", "closed", "ended"]
 
 
 def _restored(reason: Phrase) -> StateError:
@@ -110,7 +96,7 @@ class LogWriter:
         self.signer = signer
         self._state_path = private / STATE_FILE
         self._tidy_at: int | None = None  # the size at which the folders held the log's files and no other
-        self._lock = _take_lock(private)
+        self._lock = take_lock(private)
         try:
             self._state = self._read_state()
             self._published = self._verify_published(witnessed_size)
@@ -129,14 +115,14 @@ class LogWriter:
             StateError: There is a log already (BRD-18), or another process has the lock (BRD-17).
             StorageError: A file cannot be written.
         """
-        lock = _take_lock(private)
+        lock = take_lock(private)
         try:
             state = LogState.make(origin=signer.name, size=0, root=EMPTY_ROOT, phase=Phase.EMPTY.value)
             path = private / STATE_FILE
-            if path.exists():
-                if LogState.from_bytes(read_bounded(path, LogState.max_bytes)) != state:
+            if exists(path):
+                if read_document(path, LogState) != state:
                     raise StateError("There is a log here already.", check="BRD-18")
-            elif (folder / CHECKPOINT).exists():
+            elif exists(folder / CHECKPOINT):
                 raise StateError("There is a published log here, but not its state.", check="BRD-18")
             else:
                 write_durably(path, state.to_bytes(), mode=0o600)
@@ -195,7 +181,7 @@ class LogWriter:
         Raises:
             ParameterError: A ballot is not what its entry names, or too long (BRD-12).
             StateError: An entry cannot follow (BRD-9), other entries are at this place (BRD-16), or the
-                state was changed by somebody else (BRD-17).
+                state was changed by somebody else (BRD-17); the last bundles are damaged (ANS-4).
             StorageError: A file cannot be written; open the log again.
 
         Spec: BRD-16
@@ -262,8 +248,7 @@ class LogWriter:
         """Write all tiles and bundles of the log with the lines appended; return its edge."""
         edge = self._edge.fork()
         number, width = divmod(edge.size, TILE_WIDTH)
-        entries = self._read(entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES) if width else b""
-        ballots = self._read(ballots_path(number, width), MAX_BALLOT_BUNDLE_BYTES) if width else b""
+        entries, ballots = sound_bundles(self.folder, number, edge.levels[0]) if width else (b"", b"")
         while lines:
             chunk, lines = lines[: TILE_WIDTH - width], lines[TILE_WIDTH - width :]
             written = [entry.to_bytes() for entry, _ in chunk]
@@ -310,7 +295,7 @@ class LogWriter:
             )
             return
         for folder in (self.folder / name for name in LOG_FOLDERS):
-            for found in walk_files(folder) if folder.is_dir() else ():
+            for found in walk_files(folder):
                 path = Path(found.path)
                 if not is_log_path(path.relative_to(self.folder).as_posix(), self.size):
                     yield path
@@ -323,7 +308,7 @@ class LogWriter:
                     "witnesses know {known} entries, the state {size}", known=witnessed_size, size=self.size
                 )
             )
-        if not (self.folder / CHECKPOINT).exists():
+        if not exists(self.folder / CHECKPOINT):
             return None
         published = read_checkpoint(self.folder / CHECKPOINT, self.signer.note_key)
         if published.size > self.size:
@@ -336,7 +321,7 @@ class LogWriter:
             )
         try:
             root = tree_root(published.size, tile_nodes(self.size, self._read_tile))
-        except (BoardInconsistency, StorageError):
+        except (BoardInconsistency, WrongFile):
             raise _restored(Phrase("tiles of the published log are missing")) from None
         if published.root != root:
             raise _restored(Phrase("the published checkpoint is of another history"))
@@ -345,7 +330,7 @@ class LogWriter:
     def _load_edge(self) -> TileEdge:
         try:
             edge = TileEdge.load(self.size, self._read_tile)
-        except (BoardInconsistency, StorageError):
+        except (BoardInconsistency, WrongFile):
             raise _restored(Phrase("tiles at the end of the log are missing")) from None
         if edge.root() != self._state.root:
             raise _restored(Phrase("the tiles do not belong to the state"))
@@ -353,8 +338,8 @@ class LogWriter:
 
     def _read_state(self) -> LogState:
         try:
-            state = LogState.from_bytes(read_bounded(self._state_path, LogState.max_bytes))
-        except StorageError:
+            state = read_document(self._state_path, LogState)
+        except WrongFile:
             raise StateError(
                 "There is no state of a log here; begin the log first.", check="BRD-18"
             ) from None
@@ -379,21 +364,3 @@ def _verify_line(line: LogLine) -> None:
             raise ParameterError("An entry {kind} has no ballot.", kind=entry.kind, check="BRD-12")
     elif not 0 < len(ballot) <= MAX_BALLOT_BYTES or hashlib.sha256(ballot).digest() != entry.digest:
         raise ParameterError("A ballot is not the one that its entry names.", check="BRD-12")
-
-
-def _take_lock(private: Path) -> int:
-    """Return the descriptor that holds the lock until it is closed; the system closes it after a crash."""
-    path = private / LOCK_FILE
-    try:
-        make_folder(private, mode=0o700)
-        descriptor = os.open(path, os.O_RDWR | os.O_CREAT, 0o600)
-    except OSError as error:
-        raise StorageError(
-            "{path}: {reason}.", path=printable(path), reason=reason_of(error), subject=printable(path)
-        ) from None
-    try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except OSError:
-        os.close(descriptor)
-        raise StateError("Another process is writing this log; try again.", check="BRD-17") from None
-    return descriptor

@@ -16,13 +16,14 @@ from evote.board.acts_folder import CLOSE, OPEN
 from evote.box.census import Census
 from evote.box.consistency import verify_log_is_held, verify_stores
 from evote.box.counts import turnout_cells
+from evote.box.mending import mend_all
 from evote.box.operations import SERVICE, name_election, note_operation, publish_operations
 from evote.box.premises import Premises, log_phase
 from evote.box.publication import publish_rest
 from evote.box.roll_place import keep_trees, sealed_trees
 from evote.box.sealing import verify_as_sealed
 from evote.box.service_keys import REGISTER_KEY
-from evote.errors import EvoteError, NotOpen, StateError, StorageError
+from evote.errors import REFUSALS, NotOpen, StateError, StorageError
 from evote.manifest.commitment import total_weight
 from evote.record import layout
 from evote.record.acts import Closing, Opening, UnitMarks
@@ -124,7 +125,7 @@ def _opening(premises: Premises) -> Opening:
             subject="timetable",
         )
     if premises.acts.has(OPEN):
-        with suppress(EvoteError):
+        with suppress(*REFUSALS):
             waiting = premises.acts.read(OPEN, Opening)
             verify_opening_act(election, waiting, signed=False)
             return waiting
@@ -272,6 +273,8 @@ def _let_wait(premises: Premises, act: Closing) -> None:
 def _verify_closable(premises: Premises) -> None:
     if log_phase(premises.private) in (LogPhase.EMPTY, LogPhase.SEALED):
         raise NotOpen("The vote was not opened.", check="ACT-3")
+    with premises.log() as log:
+        mend_all(log, premises.urn)
     publish_operations(premises)  # a damaged journal refuses here, before anything is written
 
 

@@ -34,6 +34,7 @@ class AlertKind(StrEnum):
     SERVICE_KEY_MISSING = "service-key-missing"
     CHECK_NOT_NOTED = "check-not-noted"
     STORES_SHARE_A_ROLE = "stores-share-a-role"
+    SECRETS_EXPOSED = "secrets-exposed"
 
 
 @dataclass(frozen=True, slots=True)

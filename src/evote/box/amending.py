@@ -17,14 +17,15 @@ from typing import Final
 from evote.board import Entry, Kind, LogWriter
 from evote.board import Phase as LogPhase
 from evote.board.acts_folder import CLOSE, ActsFolder, amendment_name
-from evote.board.files import printable, sync_folder
+from evote.board.files import sync_folder
 from evote.board.journal import Journal, publish_events
 from evote.board.record_folder import RecordFolder
 from evote.box import locks
 from evote.box.premises import log_phase
 from evote.box.service_keys import LOG_KEY, REFERENCE_KEY
 from evote.crypto.notes import NoteSigner
-from evote.errors import EncodingError, StateError, StorageError, VerificationError, reason_of
+from evote.disk import exists, printable
+from evote.errors import EncodingError, StateError, VerificationError, storage_error
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.amendments import Amendment
@@ -173,7 +174,7 @@ def _verify_amendable(private: Path) -> None:
 def _new_key(private: Path, election: PublicElection) -> str:
     """Return the text of the key that waits for its act; made if there is none."""
     path = private / NEW_KEY_FILE
-    if not path.exists():
+    if not exists(path):
         NoteSigner.generate(f"{election.manifest.origin}/reference").save(path)
     return NoteSigner.load(path).note_key.to_text()
 
@@ -303,7 +304,7 @@ def _verify_key_is_here(private: Path, amended: PublicElection) -> None:
     """Check that the service can sign with the key that the amendments lead to."""
     wanted = current_reference_key(amended)
     for name in (NEW_KEY_FILE, REFERENCE_KEY):
-        if (private / name).exists() and NoteSigner.load(private / name).note_key == wanted:
+        if exists(private / name) and NoteSigner.load(private / name).note_key == wanted:
             return
     raise StateError(
         "The new key is not in private/{file}; propose the amendment again.", file=NEW_KEY_FILE, check="ACT-7"
@@ -324,12 +325,12 @@ def place_reference_key(private: Path, election: PublicElection) -> None:
     Spec: BOX-14
     """
     waiting = private / NEW_KEY_FILE
-    if not waiting.exists() or NoteSigner.load(waiting).note_key != current_reference_key(election):
+    if not exists(waiting) or NoteSigner.load(waiting).note_key != current_reference_key(election):
         return
     try:
         waiting.replace(private / REFERENCE_KEY)
         sync_folder(private)
     except OSError as error:
-        raise StorageError(
-            "{path}: {reason}.", path=printable(waiting), reason=reason_of(error), subject=printable(waiting)
+        raise storage_error(
+            error, "{path}: {reason}.", path=printable(waiting), subject=printable(waiting)
         ) from None

@@ -9,7 +9,6 @@ from __future__ import annotations
 import hashlib
 import io
 import secrets
-import shutil
 import tarfile
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
@@ -17,15 +16,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import (
-    make_folder,
-    printable,
-    read_bounded,
-    remove_file,
-    sync_folder,
-    walk_files,
-    write_durably,
-)
+from evote.board.files import make_folder, read_bounded, remove_file, remove_tree, sync_folder, write_durably
 from evote.board.inbox import CHECKED, DESTROYED
 from evote.board.record_folder import MAX_FILE_BYTES, RecordFolder
 from evote.box.attendance import export_attendance
@@ -36,7 +27,15 @@ from evote.box.premises import Phase, Premises
 from evote.box.service_keys import LOG_KEY, REGISTER_KEY, load_service_key
 from evote.crypto.notes import NoteSigner
 from evote.crypto.sealing import SealingCost, seal, seal_under
-from evote.errors import EvoteError, ParameterError, StateError, StorageError, reason_of
+from evote.disk import exists, is_file, is_folder, paths_in, printable, walk_files
+from evote.errors import (
+    REFUSALS,
+    ParameterError,
+    StateError,
+    StorageError,
+    WrongFile,
+    storage_error,
+)
 from evote.keys.ceremony import CEREMONY_FILES
 from evote.record import layout
 from evote.record.acts import Closing
@@ -127,8 +126,8 @@ def make_archive(directory: Path, out: Path, order: ArchiveOrder, *, places: Pla
 
     Spec: ARC-1 to ARC-4
     """
-    if out.exists():
-        raise StorageError("{path} is there already; name another one.", path=printable(out), check="ARC-4")
+    if exists(out):
+        raise WrongFile("{path} is there already; name another one.", path=printable(out), check="ARC-4")
     if not order.locks:
         raise ParameterError("Say who can open the sealed roll.", check="ARC-2")
     try:
@@ -206,12 +205,12 @@ def _clear_files(premises: Premises, order: ArchiveOrder) -> dict[str, Path | by
     """Return everything that is kept in clear: path in the bundle -> file, or its bytes."""
     directory, found = premises.directory, dict[str, Path | bytes]()
     tops = {"record": "record", "private/events": "operations"}
-    tops |= {path.name: f"superseded/{path.name}" for path in directory.glob("record-????????")}
+    tops |= {path.name: f"superseded/{path.name}" for path in paths_in(directory, "record-????????")}
     for top, name in tops.items():
-        if (directory / top).is_dir():
+        if is_folder(directory / top):
             found |= {f"{name}/{below}": path for below, path in _plain_files(directory / top)}
     for name in (DRAFT_FILE, *(f"ceremony/{name}" for name in CEREMONY_FILES)):
-        if (directory / name).is_file():
+        if is_file(directory / name):
             found[f"election/{name}"] = directory / name
     measure = Measure.of(directory)
     for trustee in premises.election.keys.trustees:
@@ -230,7 +229,7 @@ def _signer(premises: Premises) -> tuple[str, NoteSigner | None]:
     for name, file in (("register", REGISTER_KEY), ("log", LOG_KEY)):
         try:
             return name, load_service_key(premises.private, file, origin)
-        except EvoteError:
+        except REFUSALS:
             continue  # lost with the server; the list is as good without
     return "nobody", None
 
@@ -240,7 +239,7 @@ class _FolderSink:
 
     def __init__(self, out: Path) -> None:
         self._out, self._part = out, out.with_name(f".{out.name}.part")
-        shutil.rmtree(self._part, ignore_errors=True)
+        remove_tree(self._part)
 
     def add(self, name: str, data: bytes) -> None:
         write_durably(self._part / name, data)
@@ -250,7 +249,7 @@ class _FolderSink:
         sync_folder(self._out.parent)
 
     def abort(self) -> None:
-        shutil.rmtree(self._part, ignore_errors=True)
+        remove_tree(self._part)
 
 
 class _TarSink:
@@ -321,8 +320,6 @@ def _whole_or_nothing(sink: _FolderSink | _TarSink) -> Iterator[None]:
 
 
 def _cannot_write(error: OSError) -> StorageError:
-    return StorageError(
-        "The bundle cannot be written ({reason}); nothing is left of it.",
-        reason=reason_of(error),
-        check="ARC-4",
+    return storage_error(
+        error, "The bundle cannot be written ({reason}); nothing is left of it.", check="ARC-4"
     )

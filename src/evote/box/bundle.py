@@ -13,11 +13,13 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import IO, Final, Protocol
 
-from evote.board.files import open_plain, printable, walk_files
+from evote.board.files import open_plain
 from evote.crypto.notes import NoteKey
 from evote.crypto.sealing import SealedBox, open_under, unseal
 from evote.crypto.signing import verify_signature
-from evote.errors import EvoteError, StateError, StorageError, VerificationError
+from evote.disk import is_folder, is_leftover, printable, unreadable, walk_files
+from evote.errors import REFUSALS, EvoteError, StateError, StorageError, VerificationError, WrongFile
+from evote.notices import leave_alone
 from evote.record import layout
 from evote.record.acts import Seal
 from evote.record.archive import CONTENTS, ROLL_DATA, ROLL_HEADER, Archive, ArchivedFile, SealedRoll
@@ -56,9 +58,9 @@ class _FolderBundle:
 
     def names(self) -> set[str]:
         found = set()
-        for entry in walk_files(self._path):
+        for entry in walk_files(self._path, leftovers=True):
             name = Path(entry.path).relative_to(self._path).as_posix()
-            if not entry.is_file(follow_symlinks=False):
+            if not entry.is_file(follow_symlinks=False) and not is_leftover(name):
                 raise _wrong("{name} is not a plain file.", name)
             if name != PURGE_FILE:
                 found.add(name)
@@ -94,7 +96,7 @@ class _TarBundle:
     def open(self, name: str) -> IO[bytes]:
         found = self._tar.extractfile(self._members[name]) if name in self._members else None
         if found is None:
-            raise StorageError("{name} is not in the bundle.", name=printable(name), check="ARC-1")
+            raise WrongFile("{name} is not in the bundle.", name=printable(name), check="ARC-1")
         return found
 
 
@@ -113,14 +115,16 @@ def open_bundle(path: Path) -> Iterator[Bundle]:
         StorageError: It is not there, or is no tar file.
         VerificationError: A tar file holds what is no plain file, or one twice (ARC-1).
     """
-    if path.is_dir():
+    if is_folder(path):
         yield _FolderBundle(path)
         return
     with open_plain(path) as file:
         try:
             bundle = _TarBundle(tarfile.open(fileobj=file, mode="r:", tarinfo=_Member))  # noqa: SIM115 - it opens nothing
-        except EvoteError:
+        except (EvoteError, MemoryError):
             raise
+        except OSError as error:
+            raise unreadable(path, error) from None
         except Exception:  # noqa: BLE001 - Python's reader has many for sizes and headers that cannot be
             raise _damaged(path) from None
         try:
@@ -130,7 +134,7 @@ def open_bundle(path: Path) -> Iterator[Bundle]:
 
 
 def _damaged(path: Path) -> StorageError:
-    return StorageError("{path} is no archive bundle, or is damaged.", path=printable(path), check="ARC-1")
+    return WrongFile("{path} is no archive bundle, or is damaged.", path=printable(path), check="ARC-1")
 
 
 def read_bundle_file(bundle: Bundle, name: str, limit: int) -> bytes:
@@ -142,7 +146,7 @@ def read_bundle_file(bundle: Bundle, name: str, limit: int) -> bytes:
     with bundle.open(name) as file:
         data = file.read(limit + 1)
     if len(data) > limit:
-        raise StorageError(
+        raise WrongFile(
             "{name} is longer than the {limit} bytes allowed.", name=name, limit=limit, check="ARC-1"
         )
     return data
@@ -177,6 +181,9 @@ def audit_bundle(bundle: Bundle) -> tuple[Archive, list[EvoteError]]:
     wrong: list[EvoteError] = []
     listed = {one.path: one for one in archive.files}
     names = bundle.names() - {CONTENTS}
+    left = set(filter(is_leftover, names - set(listed)))
+    leave_alone(map(printable, left))
+    names -= left
     wrong += [_wrong("{name} is not in the contents list.", name) for name in sorted(names - set(listed))]
     wrong += [_wrong("{name} is missing.", name) for name in sorted(set(listed) - names)]
     if len(listed) != len(archive.files):
@@ -186,7 +193,7 @@ def audit_bundle(bundle: Bundle) -> tuple[Archive, list[EvoteError]]:
             wrong.append(_wrong("{name} is not the file that was archived.", name))
     try:
         _verify_origin(bundle, archive)
-    except EvoteError as error:
+    except REFUSALS as error:
         wrong.append(error)
     return archive, wrong
 

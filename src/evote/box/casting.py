@@ -20,14 +20,15 @@ from evote.box.restored import verify_kept
 from evote.box.service_keys import REFERENCE_KEY
 from evote.crypto.merkle import leaf_hash
 from evote.errors import (
+    REFUSALS,
     AlreadyVoted,
+    CouldNotCheck,
     EncodingError,
     EvoteError,
     InvalidBallot,
     NotOpen,
     ParameterError,
     StateError,
-    StorageError,
     VerificationError,
 )
 from evote.phrases import Phrase
@@ -65,7 +66,7 @@ def cast_ballot(premises: Premises, voter: str, data: bytes) -> Receipt:
         raise ParameterError("Give the bytes of the ballot: ballot.to_bytes().", check="BOX-6")
     try:
         ballot = Ballot.from_bytes(data)
-    except EvoteError as error:
+    except REFUSALS as error:
         raise _invalid(error) from None
     # 2. Eligibility. 3. One ballot each: who sends theirs again has its receipt, whatever the hour.
     right = _settled_right(premises, voter, ballot.contest)
@@ -82,7 +83,7 @@ def cast_ballot(premises: Premises, voter: str, data: bytes) -> Receipt:
             return sign_receipt(premises, ballot.contest, data, slot)
         if _settle(premises, voter, ballot.contest).state == Attendance.VOTED:
             return _receipt_again(premises, data)
-    raise StorageError("The box is busy; cast the same ballot again.", check="BOX-6")
+    raise CouldNotCheck("The box is busy; cast the same ballot again.", check="BOX-6")
 
 
 def _settled_right(premises: Premises, voter: str, contest: str) -> Entitlement:

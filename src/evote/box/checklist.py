@@ -24,7 +24,7 @@ from evote.box.preparation import (
     verify_hours,
     verify_two_roles,
 )
-from evote.errors import EvoteError, StateError
+from evote.errors import REFUSALS, EvoteError, StateError
 from evote.keys.ceremony import DRILL_FILE, KEYS_FILE
 from evote.manifest import Draft, Manifest, roll_digest, verify_drawn
 from evote.manifest.company import FEW, name_few, name_unsure
@@ -78,7 +78,7 @@ def check_set_up(directory: Path, places: Places | None = None) -> tuple[CheckIt
         draft = read_draft(directory)
     except StateError:
         raise
-    except EvoteError as error:
+    except REFUSALS as error:
         return (CheckItem(Phrase("Manifest"), failure=error),)
     premises = Premises.enter(directory, places)
     try:
@@ -91,7 +91,7 @@ def check_set_up(directory: Path, places: Places | None = None) -> tuple[CheckIt
 def _item(name: Phrase, look: Finding) -> CheckItem:
     try:
         return CheckItem(name, look())
-    except EvoteError as error:
+    except REFUSALS as error:
         return CheckItem(name, failure=error)
 
 

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import sqlite3
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from pathlib import Path
 from typing import Any, Final, LiteralString
 
@@ -25,28 +25,23 @@ from sqlalchemy import (
     String,
     Table,
     Text,
-    create_engine,
     event,
     insert,
     inspect,
-    make_url,
     select,
     text,
 )
 from sqlalchemy.dialects.postgresql import TEXT
-from sqlalchemy.engine import URL, Row
+from sqlalchemy.engine import Row
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.exc import TimeoutError as PoolTimeout
 
-from evote.board.files import hold_lock, make_folder, printable
+from evote.board.files import hold_lock, make_folder
 from evote.box import postgresql, sqlite
-from evote.errors import ParameterError, StorageError, reason_of
+from evote.disk import is_file, printable
+from evote.errors import CouldNotCheck, StorageError, WrongFile, storage_error
 
-_SQLITE: Final = "sqlite"
 _POSTGRESQL: Final = "postgresql"
-_DRIVERS: Final = {_SQLITE: "pysqlite", _POSTGRESQL: "psycopg"}
-_WAIT_SECONDS: Final = 60
-_FILE_CONNECTIONS: Final = 40  # an SQLite file has no limit of its own
 _LOCK: Final = 0x65766F7465  # "evote"
 _KNOWN: Final = "evote_known"
 _KIND: Final = Table(
@@ -57,60 +52,6 @@ _KIND: Final = Table(
 )
 CODE_POINTS: Final = Text().with_variant(TEXT(collation="C"), _POSTGRESQL)
 """Text that sorts by code points, whatever the server's locale."""
-
-
-def read_url(url: str) -> URL:
-    """Read a database URL.
-
-    Args:
-        url: `sqlite:///relative.db` (to the working folder), `sqlite:////absolute.db` or
-            `postgresql+psycopg://role@host/database`; secret if it holds a password.
-
-    Raises:
-        ParameterError: Another kind of database, or no database is named (BOX-2).
-    """
-    try:
-        found = make_url(
-            url.replace("postgres://", "postgresql://", 1) if url.startswith("postgres://") else url
-        )
-        backend, name = found.get_backend_name(), found.drivername
-    except (SQLAlchemyError, ValueError):
-        found, backend, name = URL.create("none"), "", ""
-    driver = f"{backend}+{_DRIVERS.get(backend, '')}"
-    if backend not in _DRIVERS or name not in (backend, driver) or not found.database:
-        raise ParameterError(
-            "Give a database as sqlite:///path or postgresql+psycopg://role@host/database.", check="BOX-2"
-        )
-    return found.set(drivername=driver)
-
-
-def sqlite_url(path: Path) -> URL:
-    """Return the URL of an SQLite file."""
-    return URL.create(f"{_SQLITE}+{_DRIVERS[_SQLITE]}", database=str(path))
-
-
-def connect(url: URL) -> Engine:
-    """Make the engine of a database.
-
-    Raises:
-        ParameterError: `EVOTE_CONNECTIONS` is no number (BOX-2).
-        StorageError: The driver is not installed (BOX-2).
-    """
-    is_file = url.get_backend_name() == _SQLITE
-    try:
-        return create_engine(
-            url,
-            hide_parameters=True,
-            pool_size=_FILE_CONNECTIONS if is_file else postgresql.most_connections(),
-            max_overflow=0,
-            pool_timeout=_WAIT_SECONDS,
-            pool_use_lifo=is_file,  # the connection that wrote last still has its pages
-            pool_pre_ping=not is_file,  # the server may have been replaced by its standby
-        )
-    except ImportError:
-        raise StorageError(
-            "PostgreSQL needs the extra; in a clone of evote: pip install '.[postgresql]'", check="BOX-2"
-        ) from None
 
 
 class Database:
@@ -204,16 +145,22 @@ class Database:
             self._tables.create_all(connection)
 
     def _make_file(self, path: Path, *, create: bool) -> None:
-        if not create and not path.is_file():
+        if not create and not is_file(path):
             raise self._refuse("{name}: is missing; the election is sealed and has one: bring it back.")
         try:
             make_folder(path.parent, mode=0o700)
             sqlite.private_file(path)
         except OSError as error:
-            raise self._refuse("{name}: {reason}.", reason=reason_of(error)) from None
+            raise self._of_system(error) from None
 
     def _refuse(self, sentence: LiteralString, /, **values: object) -> StorageError:
-        return StorageError(sentence, name=self.name, check="BOX-2", subject=self.name, **values)
+        return WrongFile(sentence, name=self.name, check="BOX-2", subject=self.name, **values)
+
+    def _unanswered(self, sentence: LiteralString, /, **values: object) -> StorageError:
+        return CouldNotCheck(sentence, name=self.name, check="BOX-2", subject=self.name, **values)
+
+    def _of_system(self, error: OSError) -> StorageError:
+        return storage_error(error, "{name}: {reason}.", name=self.name, check="BOX-2", subject=self.name)
 
     @contextmanager
     def _trouble(self) -> Iterator[None]:
@@ -222,29 +169,33 @@ class Database:
             yield
         except SQLAlchemyError as error:
             raise self._failed(error) from None
-        except FileNotFoundError as error:
-            raise self._refuse("{name}: {reason}.", reason=reason_of(error)) from None
+        except StorageError:
+            raise
+        except OSError as error:
+            raise self._of_system(error) from None
 
     def _failed(self, error: SQLAlchemyError) -> StorageError:
         cause = getattr(error, "orig", None)
         if isinstance(cause, sqlite3.Error):
-            return self._refuse("{name}: {reason}.", reason=str(cause))
+            return self._unanswered("{name}: {reason}.", reason=str(cause))
         if isinstance(error, PoolTimeout):
-            return self._refuse(
+            return self._unanswered(
                 "{name}: all connections of this process are busy. A commit that waits for its standby keeps one; "
                 "{setting} is how many there are.",
                 setting=postgresql.SETTING,
             )
         if cause is not None and getattr(error, "statement", None) is None:  # while connecting
             if postgresql.is_full(str(cause)):
-                return self._refuse(
+                return self._unanswered(
                     "{name}: the server takes no more connections. Lower {setting}, which counts for each process and "
                     "database, or raise the server's max_connections.",
                     setting=postgresql.SETTING,
                 )
-            return self._refuse("{name}: {reason}.", reason=str(cause).strip().partition("\n")[0].rstrip("."))
+            return self._unanswered(
+                "{name}: {reason}.", reason=str(cause).strip().partition("\n")[0].rstrip(".")
+            )
         state = getattr(cause, "sqlstate", None) or type(cause or error).__name__
-        return self._refuse("{name}: the database failed ({state}); try again.", state=state)
+        return self._unanswered("{name}: the database failed ({state}); try again.", state=state)
 
     @property
     def role(self) -> str:
@@ -288,7 +239,7 @@ class Database:
         if not self._is_postgresql:
             connection.commit()
         elif not postgresql.commit(connection, self.name):
-            raise self._refuse(
+            raise self._unanswered(
                 "{name}: it is not known whether the standby has what was written: somebody cancelled the wait for "
                 "it; try again."
             )
@@ -345,9 +296,7 @@ class Database:
                 connection.execute(text(f"SELECT pg_advisory_lock({_LOCK})"))
             yield
         finally:
-            with suppress(SQLAlchemyError):
-                connection.invalidate()  # a lost connection cannot unlock, a closed one has unlocked
-            connection.close()
+            postgresql.give_back(connection, _LOCK)
 
     def wait_for_others(self) -> None:
         """Wait until every transaction that has written one of the tables is committed or undone.
@@ -361,7 +310,7 @@ class Database:
         if self._is_postgresql:
             with self.transaction() as connection:
                 if not postgresql.wait_for_writers(connection, self._tables.tables):
-                    raise self._refuse(
+                    raise self._unanswered(
                         "{name}: another transaction has been under way for a minute; try again."
                     )
                 postgresql.write_something(connection)

@@ -11,7 +11,9 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any, Final
 
-from evote.board.files import printable, read_bounded, write_durably
+from evote.board.files import read_bounded, write_durably
+from evote.disk import is_file, printable
+from evote.encoding.text import text_of
 from evote.errors import EncodingError, StateError
 from evote.languages import own_zone
 from evote.manifest import Draft, Manifest, verify_election
@@ -52,15 +54,16 @@ def read_draft(directory: Path) -> Draft:
     Spec: BOX-12, MAN
     """
     path = directory / DRAFT_FILE
-    if not path.is_file():
+    if not is_file(path):
         raise StateError(
             "{directory} is not an election folder; make one first.",
             directory=printable(directory),
             check="BOX-12",
             subject=DRAFT_FILE,
         )
+    text = text_of(read_bounded(path, Draft.max_bytes), printable(path), "ENC-5")
     try:
-        draft = Draft.from_edited_text(read_bounded(path, Draft.max_bytes))
+        draft = Draft.from_edited_text(text.encode())
     except EncodingError as error:
         raise EncodingError(
             "{path}: {error}", path=printable(path), error=error, check=error.check, subject=DRAFT_FILE

@@ -12,25 +12,26 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from itertools import islice
-from os import DirEntry, scandir
+from os import DirEntry
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import printable, read_bounded, remove_file, walk_files, write_durably
+from evote.board.damage import damaged
+from evote.board.files import holds, read_bounded, remove_file, write_durably
 from evote.board.inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder
 from evote.board.record_folder import MAX_FILE_BYTES, RecordFolder
 from evote.box import locks
 from evote.box.draft import DRAFT_FILE, read_draft
 from evote.box.posted import KEYS_FILE, Measure
+from evote.disk import entries_of, exists, is_file, is_folder, is_link, printable, walk_files
 from evote.encoding import Document
-from evote.errors import EvoteError, StateError, StorageError, reason_of
+from evote.errors import REFUSALS, EvoteError, StateError, WrongFile
 from evote.keys.ceremony import (
     CEREMONY_FILES,
     SERVICE,
+    dealing,
     keep_deal,
     superseded_keys,
-    verify_dealable,
 )
 from evote.record import layout
 from evote.record.acts import Seal
@@ -89,8 +90,8 @@ def collect_posts(directory: Path, folder: Path, *, new_key: bool = False, actor
     _verify_holds_something(folder)
     key = _look_for_key(directory, folder, found, new_key=new_key)
     if key is not None:
-        verify_dealable(directory, again=True)
-        keep_deal(directory, key, actor=actor)
+        with dealing(directory, again=True):
+            keep_deal(directory, key, actor=actor)
         found.brought.append(("", KEYS_FILE))
     for path, document in _look(directory, folder, found):
         write_durably(path, document.to_bytes())
@@ -113,6 +114,9 @@ def export_election(directory: Path, folder: Path) -> Exported:
     with _quiet(directory):
         names = list(_exported_names(directory))
         _verify_target(directory, folder)
+        for path in (directory / name for name in names if name.startswith("record/")):
+            if holds(path, b""):  # the medium may have the last good copy
+                raise damaged(path)
         written = sum(_copy(directory / name, folder / name) for name in names)
         wanted = set(names)
         for top in _MIRRORED:
@@ -128,7 +132,7 @@ def export_election(directory: Path, folder: Path) -> Exported:
 @contextmanager
 def _quiet(directory: Path) -> Iterator[None]:
     """Copy between two publications and not during one, where this is the office's folder."""
-    if (directory / "private").is_dir():
+    if is_folder(directory / "private"):
         with locks.sequencing(directory / "private"):
             yield
     else:
@@ -136,19 +140,18 @@ def _quiet(directory: Path) -> Iterator[None]:
 
 
 def _names_below(folder: Path, top: str) -> Iterator[str]:
-    if (folder / top).is_dir():
-        for entry in walk_files(folder / top):
-            yield Path(entry.path).relative_to(folder).as_posix()
+    for entry in walk_files(folder / top):
+        yield Path(entry.path).relative_to(folder).as_posix()
 
 
 def _verify_is_election(directory: Path) -> None:
-    if not (directory / DRAFT_FILE).is_file() and not (directory / "record" / layout.SEAL).is_file():
+    if not is_file(directory / DRAFT_FILE) and not is_file(directory / "record" / layout.SEAL):
         read_draft(directory)  # says that this is no election folder
 
 
 def _exported_names(directory: Path) -> Iterator[str]:
     _verify_is_election(directory)
-    if (directory / DRAFT_FILE).is_file():
+    if is_file(directory / DRAFT_FILE):
         yield DRAFT_FILE
     measure = Measure.of(directory)
     for top in _MIRRORED:
@@ -166,7 +169,7 @@ def _exported_names(directory: Path) -> Iterator[str]:
 def _verify_target(directory: Path, folder: Path) -> None:
     """Refuse a folder in which an export would destroy something, or be led elsewhere."""
     where, home = folder.resolve(), directory.resolve()
-    if where == home or home in where.parents or (folder / "private").exists():
+    if where == home or home in where.parents or exists(folder / "private"):
         raise StateError(
             "{folder} is an office's own folder; name a folder on the medium that is carried.",
             folder=printable(folder),
@@ -174,20 +177,20 @@ def _verify_target(directory: Path, folder: Path) -> None:
         )
     for top in (DRAFT_FILE, *_MIRRORED, *_ADDED):
         path = folder / top
-        links = [entry.path for entry in walk_files(path) if entry.is_symlink()] if path.is_dir() else []
-        if path.is_symlink() or links:
-            raise StorageError(
+        links = [entry.path for entry in walk_files(path) if is_link(Path(entry.path))]
+        if is_link(path) or links:
+            raise WrongFile(
                 "{path} is a symbolic link; use another medium.",
                 path=printable(links[0] if links else path),
                 check="EXC-4",
             )
-    if (folder / "record" / layout.SEAL).is_file() and not _is_of(directory, folder):
+    if is_file(folder / "record" / layout.SEAL) and not _is_of(directory, folder):
         raise StateError(
             "{folder} holds another election; name an empty folder.", folder=printable(folder), check="EXC-4"
         )
     waiting = Collected()
-    key = _look_for_key(directory, folder, waiting, new_key=False) if folder.is_dir() else None
-    posts = list(_look(directory, folder, waiting)) if folder.is_dir() else []
+    key = _look_for_key(directory, folder, waiting, new_key=False) if is_folder(folder) else None
+    posts = list(_look(directory, folder, waiting)) if is_folder(folder) else []
     if key is not None or posts or any(error.check == "EXC-5" for _, error in waiting.refused):
         raise StateError(
             "{folder} holds what is not collected yet; first run: evote collect {directory} {folder}",
@@ -201,29 +204,25 @@ def _is_of(directory: Path, folder: Path) -> bool:
     """Tell whether a medium holds this election, or one that it superseded."""
     try:
         there = RecordFolder(folder / "record").read(layout.SEAL, Seal).digest()
-    except EvoteError:  # half of a copy: not to be told from another election
+    except REFUSALS:  # half of a copy: not to be told from another election
         return False
     record = RecordFolder(directory / "record")
     here = record.has(layout.SEAL) and record.read(layout.SEAL, Seal).digest() == there
-    return here or (directory / f"record-{there.hex()[:8]}").is_dir()
+    return here or is_folder(directory / f"record-{there.hex()[:8]}")
 
 
 def _copy(source: Path, target: Path) -> bool:
     """Copy a file durably; tell whether the target was another one or none."""
     data = read_bounded(source, MAX_FILE_BYTES)
-    if _holds(target, data):
+    if holds(target, data):
         return False
     write_durably(target, data)
     return True
 
 
-def _holds(path: Path, data: bytes) -> bool:
-    return path.is_file() and path.stat().st_size == len(data) and path.read_bytes() == data
-
-
 def _verify_holds_something(folder: Path) -> None:
-    if not (folder / INBOX).is_dir() and not (folder / KEYS_FILE).is_file():
-        raise StorageError(
+    if not is_folder(folder / INBOX) and not is_file(folder / KEYS_FILE):
+        raise WrongFile(
             "{folder} holds nothing that trustees posted; is it the right folder, and is the medium plugged in?",
             folder=printable(folder),
             check="EXC-2",
@@ -233,24 +232,24 @@ def _verify_holds_something(folder: Path) -> None:
 def _look_for_key(directory: Path, folder: Path, found: Collected, *, new_key: bool) -> KeyRecord | None:
     """Return a key to be taken in; note one that is not."""
     source, here = folder / KEYS_FILE, directory / KEYS_FILE
-    if not source.is_file() and not source.is_symlink():
+    if not is_file(source) and not is_link(source):
         return None
     try:
-        if source.is_symlink() or source.parent.is_symlink():
-            raise StorageError("It is a symbolic link.", check="EXC-2")
+        if is_link(source) or is_link(source.parent):
+            raise WrongFile("It is a symbolic link.", check="EXC-2")
         data = read_bounded(source, KeyRecord.max_bytes)
-        if _holds(here, data):
+        if holds(here, data):
             return None
         keys, draft = KeyRecord.from_bytes(data), read_draft(directory)
         if not new_key and keys.digest().hex() in superseded_keys(directory):
             return None  # it went out with an earlier export
         verify_key_record(keys, draft)
-        if here.is_file() and not new_key:
+        if is_file(here) and not new_key:
             raise StateError(
                 "Another key is here already; if this one was dealt in its place, add --new-key.",
                 check="EXC-5",
             )
-    except EvoteError as error:
+    except REFUSALS as error:
         found.refused.append((KEYS_FILE, error))
         return None
     return keys
@@ -274,11 +273,11 @@ def _look(directory: Path, folder: Path, found: Collected) -> Iterator[tuple[Pat
             if kind is None:
                 raise StateError("Nothing that is posted has this name.", check="EXC-2")
             data = read_bounded(folder / shown, kind.max_bytes)
-            if _holds(path, data):
+            if holds(path, data):
                 found.kept.append((measure.trustees[trustee], name))
                 continue
             new = measure.judge(trustee, name, data)
-        except EvoteError as error:
+        except REFUSALS as error:
             found.refused.append((shown, error))
             continue
         old = measure.posted(directory, trustee, name)
@@ -313,16 +312,5 @@ def _posts(measure: Measure, folder: Path, found: Collected) -> list[tuple[str, 
 
 def _entries(folder: Path) -> list[DirEntry[str]]:
     """Return what a folder of the medium holds, within reason."""
-    if folder.is_symlink() or not folder.is_dir():
-        return []
-    try:
-        with scandir(folder) as entries:
-            found = list(islice(entries, _MOST_NAMES))
-    except OSError as error:
-        raise StorageError(
-            "{folder} cannot be read ({reason}).",
-            folder=printable(folder),
-            reason=reason_of(error),
-            check="EXC-2",
-        ) from None
-    return sorted((one for one in found if not one.name.startswith(".")), key=lambda one: one.name)
+    found = [] if is_link(folder) else entries_of(folder, most=_MOST_NAMES)
+    return [one for one in found if not one.name.startswith(".")]

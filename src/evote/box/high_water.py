@@ -16,7 +16,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Final
 
-from evote.errors import StateError, StorageError, reason_of
+from evote.errors import StateError, StorageError, WrongFile, storage_error
+from evote.owner import open_owned
 from evote.phrases import Phrase
 
 FILE: Final = "ballots.most"
@@ -39,7 +40,7 @@ class HighWater:
         Raises:
             StorageError: The file is damaged, or cannot be read (BOX-4).
         """
-        with self._held(os.O_RDONLY) as file:
+        with self._held(writing=False) as file:
             return self._number(file)
 
     def add(self) -> None:
@@ -75,27 +76,22 @@ class HighWater:
             raise restored(Phrase("there were {most} ballots, and there are {now}", most=most, now=now))
 
     def _change(self, change: Callable[[int], int]) -> None:
-        with self._held(os.O_RDWR | os.O_CREAT) as file:
+        with self._held(writing=True) as file:
             if file is None:
-                raise StorageError("{path}: the folder is missing.", path=self._path, subject=FILE)
+                raise WrongFile("{path}: the folder is missing.", path=self._path, subject=FILE)
             os.pwrite(file, f"{change(self._number(file)):0{_DIGITS}}".encode(), 0)
-            owner = self._path.parent.stat()
-            if (
-                os.geteuid() == 0 and os.fstat(file).st_uid != owner.st_uid
-            ):  # the service must go on writing it
-                os.fchown(file, owner.st_uid, owner.st_gid)
 
     def _number(self, file: int | None) -> int:
         text = b"" if file is None else os.pread(file, _DIGITS + 1, 0)
         if text and (not text.isdigit() or len(text) > _DIGITS):
-            raise StorageError("{path} is damaged; remove it.", path=self._path, check="BOX-4", subject=FILE)
+            raise WrongFile("{path} is damaged; remove it.", path=self._path, check="BOX-4", subject=FILE)
         return int(text or b"0")
 
     @contextmanager
-    def _held(self, flags: int) -> Iterator[int | None]:
+    def _held(self, *, writing: bool) -> Iterator[int | None]:
         """Open the file, for one at a time; None if it is missing."""
         try:
-            file = os.open(self._path, flags, 0o600)
+            file = open_owned(self._path) if writing else os.open(self._path, os.O_RDONLY)
         except FileNotFoundError:
             yield None
             return
@@ -112,7 +108,7 @@ class HighWater:
             os.close(file)
 
     def _failed(self, error: OSError) -> StorageError:
-        return StorageError("{path}: {reason}.", path=self._path, reason=reason_of(error), subject=FILE)
+        return storage_error(error, "{path}: {reason}.", path=self._path, subject=FILE)
 
 
 def restored(reason: Phrase) -> StateError:

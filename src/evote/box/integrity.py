@@ -7,21 +7,26 @@ Spec: BOX-13
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
 from datetime import UTC, datetime
 from typing import Final
 
 from evote.board import Kind
+from evote.board.acts_folder import amendment_name
 from evote.box.alerts import Alert, AlertKind, IntegrityReport
 from evote.box.census import Census
 from evote.box.consistency import count_beside_casts
 from evote.box.counts import Marks, marks_by_unit
-from evote.box.operations import note_operation
+from evote.box.mending import mend_all
+from evote.box.operations import note_operation, publish_operations
 from evote.box.premises import Phase, Premises
 from evote.box.publication import last_slot
 from evote.box.service_keys import KEY_FILES
-from evote.errors import EvoteError, StateError
+from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest.commitment import total_weight
+from evote.owner import is_exposed, protect
 from evote.phrases import Phrase
+from evote.record import layout
 from evote.verify import audit_record
 from evote.verify.report import Stage
 from evote.verify.software import software
@@ -43,7 +48,7 @@ def check_integrity(premises: Premises, *, actor: str, reason: str) -> Integrity
 
     Raises:
         StateError: The election is not sealed (ACT-1).
-        StorageError: A store cannot be reached.
+        CouldNotCheck: A store or a file cannot be read; nothing is noted.
 
     Spec: BOX-13
     """
@@ -66,6 +71,11 @@ def _note(premises: Premises, alerts: list[Alert], actor: str, reason: str) -> N
 
 
 def _look(premises: Premises) -> Iterator[Alert]:
+    with suppress(*REFUSALS):  # what stays wrong is found below
+        with premises.log() as log:
+            mend_all(log, premises.urn)
+        publish_operations(premises)
+        _verify_no_act_is_half_done(premises)
     yield from _look_at_stores(premises)
     yield from _look_at_record(premises)
     yield from _look_at_witnesses(premises)
@@ -92,11 +102,39 @@ def _look(premises: Premises) -> Iterator[Alert]:
         )
 
 
+def _verify_no_act_is_half_done(premises: Premises) -> None:
+    """Say nothing of a record in which an act has its file, and the rest is still to come.
+
+    Spec: ANS-1
+    """
+    record, amendments = premises.record, len(premises.election.amendments)
+    with premises.log() as log:
+        logged = [entry.kind for entry in log.acts()]
+    half_done = {
+        "open": record.has(layout.OPEN) and Kind.OPEN not in logged,
+        "amend apply": amendments > logged.count(Kind.AMEND)
+        and premises.acts.has(amendment_name(amendments)),
+        "close": record.has(layout.CLOSE) and not record.has(layout.CLOSING_CHECKPOINT),
+    }
+    if command := next(filter(half_done.get, half_done), ""):
+        raise CouldNotCheck(
+            "An act is only half in the record. If its command was interrupted, run it again: evote {command} {folder}",
+            command=command,
+            folder=premises.directory,
+            check="ANS-1",
+        )
+
+
 def _look_at_keys(premises: Premises) -> Iterator[Alert]:
+    protect(premises.private)
+    if is_exposed(premises.private):
+        yield Alert(
+            AlertKind.SECRETS_EXPOSED, "private", Phrase("Others on this machine can read the secrets.")
+        )
     for file in KEY_FILES:
         try:
             premises.signer(file)
-        except EvoteError as error:
+        except REFUSALS as error:
             yield Alert(AlertKind.SERVICE_KEY_MISSING, file, Phrase("{error} Bring it back.", error=error))
 
 

@@ -16,7 +16,7 @@ from itertools import accumulate
 from pathlib import Path
 from typing import Final, Self
 
-from evote.board.files import make_folder, printable, remove_file, write_durably
+from evote.board.files import make_folder, remove_file, write_durably
 from evote.board.tiles import split_hashes
 from evote.crypto.merkle import (
     HASH_BYTES,
@@ -26,7 +26,8 @@ from evote.crypto.merkle import (
     tree_root,
     verify_inclusion,
 )
-from evote.errors import BoardInconsistency, StorageError, reason_of
+from evote.disk import entries_of, printable
+from evote.errors import BoardInconsistency, StorageError, storage_error
 
 FOLDER: Final = "trees"
 
@@ -151,12 +152,7 @@ def keep_only(private: Path, roots: Collection[bytes]) -> set[bytes]:
         StorageError: The folder cannot be read, or a file not removed.
     """
     folder = private / FOLDER
-    try:
-        names = set(os.listdir(folder))  # noqa: PTH208 - names are what is compared
-    except FileNotFoundError:
-        return set(roots)
-    except OSError as error:
-        raise _trouble(folder, error) from None
+    names = {one.name for one in entries_of(folder, leftovers=True) if one.is_file(follow_symlinks=False)}
     for name in names - {root.hex() for root in roots}:
         remove_file(folder / name)
     return {root for root in roots if root.hex() not in names}
@@ -180,4 +176,4 @@ def _missing() -> BoardInconsistency:
 
 def _trouble(path: Path, error: OSError) -> StorageError:
     name = printable(path)
-    return StorageError("{path}: {reason}.", path=name, reason=reason_of(error), subject=name)
+    return storage_error(error, "{path}: {reason}.", path=name, subject=name)

@@ -14,6 +14,7 @@ from typing import Final
 
 from evote.board.files import read_bounded, write_durably
 from evote.box.draft import read_draft, write_draft
+from evote.disk import is_file
 from evote.errors import ParameterError, StateError
 from evote.manifest import CandidateList, Contest, Draft, Drawing, DrawingSubject, Profession, verify_election
 from evote.record import layout
@@ -28,7 +29,7 @@ def verify_lists_open(directory: Path) -> None:
     Raises:
         StateError: The vote was opened (BOX-3).
     """
-    if (directory / "record" / layout.OPEN).is_file():
+    if is_file(directory / "record" / layout.OPEN):
         raise StateError("The vote was opened; its lists stay as they are.", check="BOX-3", subject="lists")
 
 

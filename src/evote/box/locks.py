@@ -9,16 +9,13 @@ Spec: BOX-6
 
 from __future__ import annotations
 
-import fcntl
-import os
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import hold_lock, printable
-from evote.errors import StorageError, reason_of
+from evote.board.files import hold_lock, lock_file
 
 _GATE: Final = "gate.lock"
 _SEQUENCER: Final = "sequencer.lock"
@@ -49,8 +46,8 @@ def sequencing_soon(private: Path) -> Iterator[bool]:
     Raises:
         StorageError: The lock file cannot be opened.
     """
-    with _lock_file(private / _SEQUENCER) as descriptor:
-        yield _lock_within(descriptor, _SOON)
+    with lock_file(private / _SEQUENCER) as take:
+        yield _lock_within(take, _SOON)
 
 
 @contextmanager
@@ -60,7 +57,7 @@ def beside_others(private: Path) -> Iterator[None]:
     Raises:
         StorageError: A lock file cannot be opened.
     """
-    with _holding(private, fcntl.LOCK_SH):
+    with _holding(private, shared=True):
         yield
 
 
@@ -71,7 +68,7 @@ def alone(private: Path) -> Iterator[None]:
     Raises:
         StorageError: A lock file cannot be opened.
     """
-    with _holding(private, fcntl.LOCK_EX):
+    with _holding(private, shared=False):
         yield
 
 
@@ -82,8 +79,8 @@ def passing(private: Path) -> Iterator[None]:
     Raises:
         StorageError: The lock file cannot be opened.
     """
-    with _lock_file(private / _PASSING) as descriptor:
-        fcntl.flock(descriptor, fcntl.LOCK_SH)
+    with lock_file(private / _PASSING) as take:
+        take(shared=True)
         yield
 
 
@@ -94,39 +91,22 @@ def let_pass(private: Path, seconds: float) -> None:
         StorageError: The lock file cannot be opened.
     """
     time.sleep(seconds)
-    with _lock_file(private / _PASSING) as descriptor:
-        _lock_within(descriptor, _PATIENCE * seconds)
+    with lock_file(private / _PASSING) as take:
+        _lock_within(take, _PATIENCE * seconds)
 
 
-def _lock_within(descriptor: int, seconds: float) -> bool:
+def _lock_within(take: Callable[..., bool], seconds: float) -> bool:
     end = time.monotonic() + seconds
-    while True:
-        try:
-            fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            return True
-        except BlockingIOError:
-            if time.monotonic() > end:
-                return False
-            time.sleep(_LOOK)
+    while not take(wait=False):
+        if time.monotonic() > end:
+            return False
+        time.sleep(_LOOK)
+    return True
 
 
 @contextmanager
-def _holding(private: Path, kind: int) -> Iterator[None]:
-    with _lock_file(private / _BOX) as descriptor:
+def _holding(private: Path, *, shared: bool) -> Iterator[None]:
+    with lock_file(private / _BOX) as take:
         with hold_lock(private / _GATE):
-            fcntl.flock(descriptor, kind)
+            take(shared=shared)
         yield
-
-
-@contextmanager
-def _lock_file(path: Path) -> Iterator[int]:
-    try:
-        descriptor = os.open(path, os.O_RDWR | os.O_CREAT, 0o600)
-    except OSError as error:
-        name = printable(path)
-        raise StorageError("{name}: {reason}.", name=name, reason=reason_of(error), subject=name) from None
-    try:
-        yield descriptor
-    finally:
-        fcntl.flock(descriptor, fcntl.LOCK_UN)  # also for a child that was forked meanwhile
-        os.close(descriptor)

@@ -69,7 +69,9 @@ def publish_operations(premises: Premises) -> None:
             publish_events(premises.record, Journal(premises.private), log)
 
 
-def note_publication(premises: Premises, slot: int, ballots: int, *, forced: bool = False) -> None:
+def note_publication(
+    premises: Premises, slot: int, ballots: int, *, forced: bool = False, again: bool = False
+) -> None:
     """Record that ballots are published; a publication that a crash interrupted is noted once.
 
     Args:
@@ -77,6 +79,7 @@ def note_publication(premises: Premises, slot: int, ballots: int, *, forced: boo
         slot: The sealed time that has come.
         ballots: How many are published.
         forced: Published before their time (mode TEST).
+        again: Whether this finishes one that was forced, and interrupted.
 
     Spec: EVT-2
     """
@@ -84,4 +87,4 @@ def note_publication(premises: Premises, slot: int, ballots: int, *, forced: boo
         detail = f"{ballots} ballots, before the sealed time (mode TEST)."
     else:
         detail = f"{ballots} ballots, due {datetime.fromtimestamp(slot, tz=UTC):%Y-%m-%dT%H:%M:%SZ}."
-    note_operation(premises, "published", detail=detail, once=not forced)
+    note_operation(premises, "published", detail=detail, once=again or not forced)

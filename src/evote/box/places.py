@@ -6,17 +6,23 @@ Spec: BOX-2
 
 from __future__ import annotations
 
+import secrets
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final, Literal
 
+from evote.board.files import read_bounded, write_durably
 from evote.box.ports import BoxStore, RegisterStore
+from evote.disk import exists, is_file, is_folder, printable
 from evote.encoding import Document, Field
+from evote.errors import StateError
+from evote.owner import protect
 
 if TYPE_CHECKING:  # a command that opens no database starts without it
     from sqlalchemy import Engine
 
 PLACES_FILE: Final = "stores.json"
+_PLACE_FILE: Final = "place"
 _MAX_URL: Final = 2000
 
 
@@ -47,4 +53,38 @@ class Places:
 
 def places_configured(private: Path) -> bool:
     """Tell whether an election has stores of its own choice."""
-    return (private / PLACES_FILE).is_file()
+    return is_file(private / PLACES_FILE)
+
+
+def private_folder(directory: Path) -> Path:
+    """Return the private folder of an office, closed to others.
+
+    Raises:
+        StateError: There is none: this is a record, a trustee's copy, or a mistyped name (BOX-12).
+
+    Spec: ANS-5
+    """
+    private = directory / "private"
+    if not is_folder(private):
+        raise StateError(
+            "{directory} is not an election folder of an office: it has no private/. Nothing was written.",
+            directory=printable(directory),
+            check="BOX-12",
+        )
+    protect(private)
+    return private
+
+
+def owner_mark(private: Path, *, create: bool) -> str:
+    """Return what tells this election's databases from another's; made with them."""
+    path = private / _PLACE_FILE
+    if not exists(path):
+        if not create:
+            raise StateError(
+                "private/{file} is missing; bring it back.",
+                file=_PLACE_FILE,
+                check="BOX-2",
+                subject=_PLACE_FILE,
+            )
+        write_durably(path, secrets.token_hex(16).encode(), mode=0o600)
+    return read_bounded(path, 64).decode("ascii", "replace")

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.acts_folder import SEAL, ActsFolder, act_of_signature
-from evote.board.files import read_bounded
+from evote.board.files import read_bounded, read_document
 from evote.board.inbox import (
     CHECKED,
     DESTROYED,
@@ -23,8 +23,9 @@ from evote.board.inbox import (
 )
 from evote.board.record_folder import RecordFolder
 from evote.crypto.signing import verify_signature
+from evote.disk import is_file
 from evote.encoding import Document
-from evote.errors import EvoteError, StateError, VerificationError
+from evote.errors import REFUSALS, StateError, VerificationError
 from evote.record import layout
 from evote.record.election import PublicElection
 from evote.record.keys import DrillContribution, DrillShares, KeyRecord
@@ -68,7 +69,7 @@ class Measure:
             EvoteError: A file of it is damaged.
         """
         path, record = directory / KEYS_FILE, RecordFolder(directory / "record")
-        keys = KeyRecord.from_bytes(read_bounded(path, KeyRecord.max_bytes)) if path.is_file() else None
+        keys = read_document(path, KeyRecord) if is_file(path) else None
         election = record.election() if record.has(layout.SEAL) else None
         sums = {}
         for unit in election.manifest.counting.units if election else ():
@@ -136,11 +137,11 @@ class Measure:
     def posted(self, directory: Path, trustee: str, name: str) -> Document | None:
         """Return what a trustee has posted in an election folder; None if nothing, or nothing that is right."""
         kind, path = self.kind(name), inbox_folder(directory, trustee) / name
-        if kind is None or not path.is_file():
+        if kind is None or not is_file(path):
             return None
         try:
             return self.judge(trustee, name, read_bounded(path, kind.max_bytes))
-        except EvoteError:
+        except REFUSALS:
             return None
 
     def sealed(self) -> PublicElection:
@@ -201,7 +202,7 @@ class Measure:
             by_place = {(one.group, one.member): one for one in contributions.values()}
             try:
                 seed = drill_seed(self.keys, [by_place[place] for place in sorted(by_place)])
-            except EvoteError:
+            except REFUSALS:
                 return False
             return new.seed == seed != old.seed
         return False

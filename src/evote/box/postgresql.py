@@ -10,9 +10,11 @@ import os
 import re
 import time
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from typing import Any, Final
 
 from sqlalchemy import Connection, Engine, Table, event, text
+from sqlalchemy.exc import SQLAlchemyError
 
 from evote.box.troubles import told_after
 from evote.errors import ParameterError
@@ -114,6 +116,18 @@ def commit(connection: Connection, name: str) -> bool:
     with told_after(_SLOW_SECONDS, slow):
         connection.commit()
     return "WARNING" not in warnings
+
+
+def give_back(connection: Connection, lock: int) -> None:
+    """Give an advisory lock back with its connection, which is kept if it can be: casts would wait for a new one."""
+    is_free = False
+    try:
+        with suppress(SQLAlchemyError):
+            is_free = bool(connection.execute(text(f"SELECT pg_advisory_unlock({lock})")).scalar_one())
+    finally:
+        if not is_free:
+            connection.invalidate()  # a closed one has unlocked
+        connection.close()
 
 
 def identity(connection: Connection) -> str:

@@ -6,7 +6,6 @@ Spec: BOX-6, BOX-8
 
 from __future__ import annotations
 
-import secrets
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
@@ -16,19 +15,21 @@ from enum import StrEnum
 from functools import partial
 from pathlib import Path
 
-from evote.board import LogWriter, read_bounded, write_durably
+from evote.board import LogWriter
 from evote.board import Phase as LogPhase
 from evote.board.acts_folder import CLOSE, ActsFolder
 from evote.board.cosigned import count_cosignatures
 from evote.board.cosigning import CosignResult, cosign_published, verify_newest
+from evote.board.files import read_document
 from evote.board.journal import Journal
+from evote.board.log_state import STATE_FILE, LogState
 from evote.board.record_folder import RecordFolder
 from evote.board.tiles import CHECKPOINT
-from evote.board.writer import STATE_FILE, LogState
 from evote.box import locks
 from evote.box.alerts import Alert, log_alert
 from evote.box.high_water import HighWater
-from evote.box.places import Places
+from evote.box.mending import mend_end
+from evote.box.places import Places, owner_mark, private_folder
 from evote.box.ports import Entitlement, InFlight, RegisterStore
 from evote.box.proving import lasting
 from evote.box.restored import Recount, guard_stores, verify_kept
@@ -37,7 +38,8 @@ from evote.box.service_keys import LOG_KEY, REFERENCE_KEY, load_service_key
 from evote.box.slot_key import SlotKeyFiles, mark_spare
 from evote.box.urn import Urn
 from evote.crypto.notes import NoteSigner
-from evote.errors import NotEligible, ParameterError, StateError, StorageError
+from evote.disk import exists
+from evote.errors import REFUSALS, NotEligible, ParameterError, StateError, StorageError
 from evote.manifest import Election, Manifest
 from evote.record import layout
 from evote.record.attendance import units_by_section
@@ -46,7 +48,6 @@ from evote.record.reference import current_reference_key
 
 _SECONDS_AT_START = 2.0
 _SECONDS_BETWEEN_QUESTIONS = 60.0
-_PLACE_FILE = "place"
 
 
 class Phase(StrEnum):
@@ -69,9 +70,9 @@ class Phase(StrEnum):
 def log_phase(private: Path) -> LogPhase:
     """Return what the log has come to; EMPTY where none was begun."""
     path = private / STATE_FILE
-    if not path.exists():
+    if not exists(path):
         return LogPhase.EMPTY
-    return LogPhase(LogState.from_bytes(read_bounded(path, LogState.max_bytes)).phase)
+    return LogPhase(read_document(path, LogState).phase)
 
 
 def _is_hostile(voter: str) -> bool:
@@ -128,13 +129,13 @@ class Premises:
         """
         from evote.box.stores import open_box, open_register, read_places
 
-        private = directory / "private"
+        private = private_folder(directory)
         known = read_places(private, places or Places())
         create = log_phase(private) == LogPhase.EMPTY
         if known.spare and create:
             mark_spare(Path(known.spare))
         with ExitStack() as opened:
-            owner = _place(private, create=create)
+            owner = owner_mark(private, create=create)
             register = open_register(known.register, owner, create=create)
             opened.callback(register.close)
             box = open_box(known.box, owner, create=create)
@@ -328,7 +329,7 @@ class Premises:
             verify_newest(self.record, self.election, self.private, seconds=_SECONDS_AT_START)
 
     def log(self) -> LogWriter:
-        """Open the log for writing, if it is not an old copy.
+        """Open the log for writing, if it is not an old copy; a damaged end is mended.
 
         Raises:
             StateError: It is (BOX-4, BRD-18).
@@ -336,7 +337,12 @@ class Premises:
         from evote.box.consistency import verify_head
 
         verify_head(self)
-        return LogWriter(self.record.path, self.private, self.signer(LOG_KEY))
+        with ExitStack() as opened:
+            log = opened.enter_context(LogWriter(self.record.path, self.private, self.signer(LOG_KEY)))
+            with suppress(*REFUSALS):  # whoever builds on it is refused
+                mend_end(log, self.urn)
+            opened.pop_all()
+        return log
 
     def rights(self, voter: str) -> dict[str, Entitlement]:
         """Return all rights of a voter, by contest; none for somebody on no roll."""
@@ -357,21 +363,6 @@ class Premises:
                 subject=contest,
             )
         return found
-
-
-def _place(private: Path, *, create: bool) -> str:
-    """Return what tells this election's databases from another's; made with them."""
-    path = private / _PLACE_FILE
-    if not path.exists():
-        if not create:
-            raise StateError(
-                "private/{file} is missing; bring it back.",
-                file=_PLACE_FILE,
-                check="BOX-2",
-                subject=_PLACE_FILE,
-            )
-        write_durably(path, secrets.token_hex(16).encode(), mode=0o600)
-    return read_bounded(path, 64).decode("ascii", "replace")
 
 
 def _placed(voter: RegisteredVoter, units: Mapping[tuple[str, str], str]) -> RegisteredVoter:

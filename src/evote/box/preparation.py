@@ -12,8 +12,10 @@ from pathlib import Path
 from typing import Final, TypeVar
 
 from evote.board import read_bounded
+from evote.board.files import read_document
 from evote.box.draft import read_draft
 from evote.box.premises import Premises
+from evote.disk import is_file
 from evote.encoding import Document, encode_base64url
 from evote.errors import StateError
 from evote.keys.ceremony import ceremony_folder
@@ -65,14 +67,14 @@ def read_ceremony(directory: Path, name: str, kind: type[AnyDocument]) -> AnyDoc
     Spec: ACT-1
     """
     path = ceremony_folder(directory) / name
-    if not path.is_file():
+    if not is_file(path):
         raise StateError(
             "There is no ceremony/{name}; hold the key ceremony first.",
             name=name,
             check="ACT-1",
             subject=name,
         )
-    return kind.from_bytes(read_bounded(path, kind.max_bytes))
+    return read_document(path, kind)
 
 
 def read_professions(directory: Path, manifest: Election) -> dict[str, bytes]:

@@ -6,12 +6,12 @@ Spec: ACT-8
 
 from __future__ import annotations
 
-import shutil
 import time
 from pathlib import Path
 from typing import Final
 
 from evote.board.acts_folder import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, amendment_number
+from evote.board.files import remove_tree
 from evote.board.journal import Journal
 from evote.box import locks
 from evote.box.acts import is_closing_right
@@ -61,7 +61,17 @@ def withdraw_act(
                 check="ACT-8",
                 subject=name,
             )
-        if name == MINUTES and (destroyed := read_destructions(directory, folder.record.election())[0]):
+        destroyed, unread = (
+            read_destructions(directory, folder.record.election()) if name == MINUTES else ([], [])
+        )
+        if unread:
+            raise StateError(
+                "A share may have been destroyed, so the minutes stay until this statement is explained: {sentence}",
+                sentence=unread[0],
+                check="ACT-8",
+                subject=name,
+            )
+        if destroyed:
             raise StateError(
                 "{trustee} has destroyed the share after signing the minutes and could not sign others; they stay.",
                 trustee=destroyed[0].trustee,
@@ -78,7 +88,7 @@ def withdraw_act(
         )
         folder.clear(name)
         if name == SEAL:
-            shutil.rmtree(private / PROPOSED_KEYS, ignore_errors=True)
+            remove_tree(private / PROPOSED_KEYS)
 
 
 def _can_be_put_into_force(directory: Path, name: str, now: float) -> bool:

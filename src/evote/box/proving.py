@@ -14,7 +14,13 @@ from typing import Final
 from evote.board.record_folder import RecordFolder
 from evote.box.troubles import tell_operator
 from evote.crypto.fixed_base import service_power
-from evote.errors import EncodingError, InvalidProof, ParameterError, StorageError, VerificationError
+from evote.errors import (
+    CouldNotCheck,
+    EncodingError,
+    InvalidProof,
+    ParameterError,
+    VerificationError,
+)
 from evote.phrases import Phrase
 from evote.proofs.selection import verify_selections
 from evote.record.ballot import Ballot
@@ -88,13 +94,13 @@ def verify_proof(
     try:
         found = _ask(processes, str(record.path), election.id, data)
     except (BrokenExecutor, OSError, RuntimeError):
-        raise StorageError(
+        raise CouldNotCheck(
             "No process could verify the ballot; cast the same one again, or start the service again."
         ) from None
     if found.check:
         raise InvalidProof(found.reason, check=found.check)
     if not found.square:
-        raise StorageError(
+        raise CouldNotCheck(
             "The ballot could not be verified ({reason}); cast the same one again.", reason=found.reason
         )
     return found.square
@@ -122,7 +128,7 @@ def _election(path: str, identifier: bytes) -> PublicElection:
     """Read an election once in a process."""
     found = RecordFolder(path).election()
     if found.id != identifier:
-        raise StorageError("The record is of another election.", check="BAL-2")
+        raise CouldNotCheck("The record is of another election.", check="BAL-2")
     return found
 
 

@@ -83,8 +83,8 @@ def publish_due(premises: Premises, *, forced: bool = False) -> int:
         if due and not forced:
             note_publication(premises, done, len(due))
         count, head = _append(premises, due)
-        if count and forced:
-            note_publication(premises, done, count, forced=True)
+        if due and forced:
+            note_publication(premises, done, len(due), forced=True, again=not count)
         _forget(premises, frozenset(due.values()), done, head)
     premises.ask_witnesses()
     return count

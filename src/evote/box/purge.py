@@ -14,11 +14,12 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import printable, read_bounded, remove_file, walk_files, write_durably
+from evote.board.files import read_document, remove_file, write_durably
 from evote.board.record_folder import RecordFolder
 from evote.box.bundle import PURGE_FILE, open_bundle, read_contents
 from evote.box.draft import DRAFT_FILE
-from evote.errors import ParameterError, StateError, StorageError, reason_of
+from evote.disk import entries_of, is_file, is_folder, paths_in, printable, walk_files
+from evote.errors import ParameterError, StateError, storage_error
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Closing, Seal
@@ -140,9 +141,9 @@ def read_purge(folder: Path) -> Purge:
     Spec: ARC-5
     """
     path = folder / PURGE_FILE
-    if path.is_file():
-        return Purge.from_bytes(read_bounded(path, Purge.max_bytes))
-    if folder.is_file() or (folder / CONTENTS).is_file():
+    if is_file(path):
+        return read_document(path, Purge)
+    if is_file(folder) or is_file(folder / CONTENTS):
         with open_bundle(folder) as bundle:
             archive = read_contents(bundle)
         election, closed = archive.election, archive.closed
@@ -178,7 +179,7 @@ def unknown_files(folder: Path, purge: Purge) -> list[str]:
     Spec: ARC-5
     """
     known = {path for item in _HERE for path in _files(folder, item, purge)}
-    found = (Path(entry.path) for entry in (walk_files(folder) if folder.is_dir() else ()))
+    found = (Path(entry.path) for entry in walk_files(folder, leftovers=True))
     names = (path.relative_to(folder).as_posix() for path in found if path not in known)
     return sorted(name for name in names if not name.startswith(_KEPT))
 
@@ -247,7 +248,7 @@ def delete_due(folder: Path, *, by: str, now: float) -> Purge:
 
     Spec: ARC-5
     """
-    purge = verify_due(folder, now)
+    purge = _save(folder, verify_due(folder, now))  # its dates outlast the closing
     for item in _HERE:
         if not any(True for _ in _files(folder, item, purge)):
             continue
@@ -258,7 +259,7 @@ def delete_due(folder: Path, *, by: str, now: float) -> Purge:
 
 
 def _changeable(folder: Path) -> Purge:
-    if folder.is_file():
+    if is_file(folder):
         raise StateError(
             "A tar file is destroyed as a whole; to keep minutes and lists, unpack it first.", check="ARC-5"
         )
@@ -274,31 +275,35 @@ def _tops(folder: Path, item: PurgeItem, purge: Purge) -> list[Path]:
     """Return the folders of an item that are there."""
     tops = [folder / top for top in item.folders]
     if item.id == "superseded":
-        tops += folder.glob("record-????????")
-    if item.id == _CERTIFICATES and folder.is_dir():  # with a tar file nothing is deleted
+        tops += paths_in(folder, "record-????????")
+    if item.id == _CERTIFICATES and is_folder(folder):  # with a tar file nothing is deleted
         tops.append(certificates_folder(purge.election))
-    return [top for top in tops if top.is_dir()]
+    return [top for top in tops if is_folder(top)]
 
 
 def _files(folder: Path, item: PurgeItem, purge: Purge) -> Iterator[Path]:
     """Yield the files of an item that are there and not kept."""
     for top in _tops(folder, item, purge):
-        for entry in walk_files(top):
+        for entry in walk_files(top, leftovers=True):
             path = Path(entry.path)
             if not path.is_relative_to(folder) or not path.relative_to(folder).as_posix().startswith(_KEPT):
                 yield path
 
 
 def _delete(folder: Path, item: PurgeItem, purge: Purge) -> None:
-    """Remove the files of an item, then the folders that are empty by that; the closing last, which dates all."""
+    """Remove the files of an item, then the folders that are empty by that."""
     try:
-        for path in sorted(_files(folder, item, purge), key=lambda one: one.name == layout.CLOSE):
+        for path in list(_files(folder, item, purge)):
             remove_file(path)
         for top in _tops(folder, item, purge):
-            for path in (*sorted(top.rglob("*"), reverse=True), top):
-                if path.is_dir() and not any(path.iterdir()):
-                    path.rmdir()
+            _remove_empty(top)
     except OSError as error:
-        raise StorageError(
-            "Not everything could be removed: {reason}.", reason=reason_of(error), check="ARC-5"
-        ) from None
+        raise storage_error(error, "Not everything could be removed: {reason}.", check="ARC-5") from None
+
+
+def _remove_empty(folder: Path) -> None:
+    for entry in entries_of(folder, leftovers=True):
+        if entry.is_dir(follow_symlinks=False):
+            _remove_empty(Path(entry.path))
+    if not entries_of(folder, leftovers=True):
+        folder.rmdir()

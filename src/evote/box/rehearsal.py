@@ -9,9 +9,10 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import make_folder, printable, read_bounded, write_durably
+from evote.board.files import read_bounded
 from evote.box.draft import read_draft
 from evote.box.setup import create_election_folder
+from evote.disk import printable
 from evote.errors import StateError
 from evote.manifest import Draft, verify_election
 from evote.params import DEFAULT_PARAMETERS
@@ -58,8 +59,5 @@ def create_from_rehearsal(directory: Path, rehearsal: Path) -> Draft:
         for item in contest.lists
         for one in item.professions
     }
-    create_election_folder(directory, draft)
-    make_folder(directory / "professions")
-    for name, data in files.items():
-        write_durably(directory / "professions" / name, data)
+    create_election_folder(directory, draft, files)
     return draft

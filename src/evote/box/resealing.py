@@ -10,15 +10,15 @@ from pathlib import Path
 from typing import Final, Literal
 
 from evote.board import Phase as LogPhase
-from evote.board import read_bounded
-from evote.board.files import make_folder, remove_file, sync_folder
+from evote.board.files import make_folder, read_document, remove_file, sync_folder
+from evote.board.log_state import STATE_FILE
 from evote.board.record_folder import RecordFolder
-from evote.board.writer import STATE_FILE
 from evote.box.amending import NEW_KEY_FILE
 from evote.box.premises import log_phase
 from evote.box.service_keys import KEY_FILES
+from evote.disk import exists, is_folder
 from evote.encoding import Digest, Document, Text
-from evote.errors import StorageError, reason_of
+from evote.errors import storage_error
 from evote.record import layout
 from evote.record.acts import Seal
 
@@ -38,9 +38,9 @@ class Resealing(Document):
 def pending_resealing(private: Path, record: RecordFolder) -> Resealing | None:
     """Return the re-sealing that was interrupted; forget one that reached its log."""
     path = private / RESEALING_FILE
-    if not path.exists():
+    if not exists(path):
         return None
-    found = Resealing.from_bytes(read_bounded(path, Resealing.max_bytes))
+    found = read_document(path, Resealing)
     if log_phase(private) != LogPhase.SEALED or not record.has(layout.SEAL):
         return found
     if record.read(layout.SEAL, Seal).supersedes != (found.election,):
@@ -62,14 +62,12 @@ def set_aside(directory: Path, election: bytes) -> None:
     try:
         make_folder(kept, mode=0o700)
         for source, target in moves:
-            if source.exists() and not target.exists():
+            if exists(source) and not exists(target):
                 source.rename(target)
                 sync_folder(source.parent)
                 sync_folder(target.parent)
     except OSError as error:
-        raise StorageError(
-            "The old record cannot be set aside: {reason}.", reason=reason_of(error), check="BOX-12"
-        ) from None
+        raise storage_error(error, "The old record cannot be set aside: {reason}.", check="BOX-12") from None
 
 
 def place_proposed_keys(private: Path) -> None:
@@ -80,12 +78,12 @@ def place_proposed_keys(private: Path) -> None:
     proposed = private / PROPOSED_KEYS
     try:
         for name in KEY_FILES:
-            if (proposed / name).exists():
+            if exists(proposed / name):
                 (proposed / name).rename(private / name)
-        if proposed.is_dir():
+        if is_folder(proposed):
             proposed.rmdir()
         sync_folder(private)
     except OSError as error:
-        raise StorageError(
-            "The new service keys cannot be put in place: {reason}.", reason=reason_of(error), check="BOX-12"
+        raise storage_error(
+            error, "The new service keys cannot be put in place: {reason}.", check="BOX-12"
         ) from None

@@ -17,7 +17,13 @@ from evote.box.kept_trees import FOLDER, KeptTree, keep_only, keep_tree
 from evote.box.premises import Phase, Premises
 from evote.box.roll import voter_salt
 from evote.encoding import encode_base64url
-from evote.errors import BoardInconsistency, EvoteError, StateError, StorageError, VerificationError
+from evote.errors import (
+    BoardInconsistency,
+    CouldNotCheck,
+    EvoteError,
+    StateError,
+    VerificationError,
+)
 from evote.manifest import RollCommitment
 from evote.record import layout
 from evote.record.acts import Closing
@@ -180,7 +186,7 @@ def _read(
                         raise refusal from None
                     tree.remove()
         keep_trees(premises)
-    raise StorageError("The trees in private/{folder} do not stay as they were written.", folder=FOLDER)
+    raise CouldNotCheck("The trees in private/{folder} do not stay as they were written.", folder=FOLDER)
 
 
 def _marks(premises: Premises) -> dict[str, bytes]:

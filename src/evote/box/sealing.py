@@ -40,6 +40,7 @@ from evote.box.resealing import (
 )
 from evote.box.roll_place import keep_trees
 from evote.box.service_keys import ServiceKeys, create_service_keys
+from evote.disk import is_file, is_folder
 from evote.errors import StateError, StorageError
 from evote.keys.ceremony import is_dealt_anew
 from evote.manifest import Manifest
@@ -148,7 +149,7 @@ def _seal(premises: Premises, reason: str, actor: str, *, signed: bool) -> Publi
         present = record.election()
         if _same_seal(present.seal, prepared):
             publish_operations(premises)
-            if folder.has(SEAL) and folder.is_in_force(SEAL):
+            if not folder.has(SEAL) or folder.is_in_force(SEAL):
                 folder.clear(SEAL)
             return present
         resealing = _resealing(present, folder, reason)
@@ -228,7 +229,7 @@ def verify_as_sealed(directory: Path, sealed: PublicElection) -> None:
             check="ACT-2",
             subject="software",
         )
-    if (directory / DRAFT_FILE).is_file():
+    if is_file(directory / DRAFT_FILE):
         draft = read_draft(directory)
         names = set(type(draft).model_fields) - {"type", "version", "counting"}
         same = all(getattr(draft, name) == getattr(sealed.manifest, name) for name in names)
@@ -244,7 +245,7 @@ def verify_as_sealed(directory: Path, sealed: PublicElection) -> None:
 
 def _clear_professions(record: RecordFolder, professions: dict[str, bytes]) -> None:
     """Remove what a sealing that was interrupted before a change left behind."""
-    if (record.path / "professions").is_dir():
+    if is_folder(record.path / "professions"):
         for name in record.names_in("professions"):
             if name not in professions:
                 remove_file(record.path / name)

@@ -92,10 +92,6 @@ class BallotBox:
             StorageError: A file cannot be opened.
         """
         directory = Path(folder)
-        if not (directory / "private").is_dir():
-            raise StateError(
-                "{directory} is not an election folder; make one first.", directory=directory, check="BOX-12"
-            )
         premises = Premises.enter(directory, Places(register, box, str(spare)), clock, proofs)
         premises.alert = on_alert
         try:
@@ -290,7 +286,7 @@ class BallotBox:
 
         Raises:
             StateError: Not sealed (ACT-1).
-            StorageError: A store cannot be reached.
+            CouldNotCheck: A store or a file cannot be read; nothing is noted.
 
         Spec: BOX-13
         """

@@ -10,9 +10,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import make_folder, printable, remove_file
+from evote.board.files import make_folder, remove_file
 from evote.crypto.notes import NoteSigner
-from evote.errors import StateError, StorageError, reason_of
+from evote.disk import exists, printable
+from evote.errors import StateError, storage_error
 
 LOG_KEY: Final = "log.key"
 REFERENCE_KEY: Final = "reference.key"
@@ -50,15 +51,12 @@ def create_service_keys(private: Path, origin: str) -> ServiceKeys:
     try:
         make_folder(private, mode=0o700)
     except OSError as error:
-        raise StorageError(
-            "{folder}: {reason}.",
-            folder=printable(private),
-            reason=reason_of(error),
-            subject=printable(private),
+        raise storage_error(
+            error, "{folder}: {reason}.", folder=printable(private), subject=printable(private)
         ) from None
     for file, suffix in KEY_FILES.items():
         path, name = private / file, origin + suffix
-        if not path.exists():
+        if not exists(path):
             NoteSigner.generate(name).save(path)
         elif (found := NoteSigner.load(path)).name != name:
             _rename_key(path, NoteSigner(name, found.key))
@@ -73,8 +71,8 @@ def _rename_key(path: Path, signer: NoteSigner) -> None:
     try:
         fresh.replace(path)
     except OSError as error:
-        raise StorageError(
-            "{path}: {reason}.", path=printable(path), reason=reason_of(error), subject=printable(path)
+        raise storage_error(
+            error, "{path}: {reason}.", path=printable(path), subject=printable(path)
         ) from None
 
 

@@ -7,11 +7,12 @@ Spec: BOX-12
 from __future__ import annotations
 
 import secrets
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Final
 
 from evote.board import Phase as LogPhase
-from evote.board.files import make_folder, printable
+from evote.board.files import make_folder, write_durably
 from evote.box import locks
 from evote.box.draft import DRAFT_FILE, read_draft, write_draft
 from evote.box.operations import SERVICE, note_operation
@@ -23,7 +24,8 @@ from evote.box.preparation import (
 from evote.box.roll import Roll, parse_roll
 from evote.box.sealing import seal_election, verify_not_opened
 from evote.box.service_keys import create_service_keys
-from evote.errors import StateError, StorageError, reason_of
+from evote.disk import exists, is_file, printable
+from evote.errors import StateError, storage_error
 from evote.keys.ceremony import ceremony_folder
 from evote.manifest import Draft
 
@@ -39,12 +41,15 @@ __all__ = [
 _SALT_BYTES: Final = 32
 
 
-def create_election_folder(directory: Path, draft: Draft) -> None:
+def create_election_folder(
+    directory: Path, draft: Draft, professions: Mapping[str, bytes] | None = None
+) -> None:
     """Make an election folder: the manifest to edit, the service's keys, empty folders to fill.
 
     Args:
         directory: A folder that holds no election yet.
         draft: What to start from.
+        professions: Files of professions de foi, by name.
 
     Raises:
         StateError: There is an election here (BOX-12).
@@ -52,7 +57,7 @@ def create_election_folder(directory: Path, draft: Draft) -> None:
 
     Spec: BOX-12
     """
-    if (directory / DRAFT_FILE).exists():
+    if exists(directory / DRAFT_FILE):
         raise StateError(
             "{directory} holds an election already.",
             directory=printable(directory),
@@ -63,14 +68,13 @@ def create_election_folder(directory: Path, draft: Draft) -> None:
         make_folder(directory / "professions")
         make_folder(directory / "private", mode=0o700)
     except OSError as error:
-        raise StorageError(
-            "{directory}: {reason}.",
-            directory=printable(directory),
-            reason=reason_of(error),
-            subject=printable(directory),
+        raise storage_error(
+            error, "{directory}: {reason}.", directory=printable(directory), subject=printable(directory)
         ) from None
     create_service_keys(directory / "private", draft.origin)
-    write_draft(directory, draft)
+    for name, data in (professions or {}).items():
+        write_durably(directory / "professions" / name, data)
+    write_draft(directory, draft)  # last: with it the folder holds an election
 
 
 def configure_stores(directory: Path, register: str, box: str, spare: str) -> None:
@@ -137,7 +141,7 @@ def import_roll(directory: Path, data: bytes, *, places: Places | None = None, a
 
 def count_roll(directory: Path) -> int:
     """Return the number of voters on the roll; 0 before any was imported."""
-    if not (directory / "private" / "register.db").is_file() and not places_configured(directory / "private"):
+    if not is_file(directory / "private" / "register.db") and not places_configured(directory / "private"):
         return 0
     premises = Premises.enter(directory)
     try:

@@ -16,6 +16,7 @@ from difflib import get_close_matches
 from operator import itemgetter
 from typing import Final, LiteralString
 
+from evote.encoding.text import decode_text
 from evote.errors import ParameterError
 from evote.manifest import Contest, Section
 from evote.phrases import Joined, Phrase
@@ -24,7 +25,6 @@ _NAMED_LINES: Final = 10
 _MOST_LINES: Final = 1000
 _INVISIBLE: Final = ("Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp")
 _SEPARATORS: Final = (",", ";", "\t")
-_UTF_16: Final = (b"\xff\xfe", b"\xfe\xff")
 
 
 class BadLine(Exception):
@@ -146,10 +146,8 @@ def read_rows(
 
 
 def _text(data: bytes, faults: Faults) -> str:
-    if data.startswith(_UTF_16):
-        raise faults.error(Phrase("it is UTF-16; in the spreadsheet, save it as «CSV UTF-8»"))
     try:
-        return data.decode("utf-8-sig")
+        return decode_text(data)
     except UnicodeDecodeError as error:
         line = data.count(b"\n", 0, error.start) + 1
         raise faults.error(

@@ -15,14 +15,16 @@ import hmac
 import os
 import secrets
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, Self
 
-from evote.board.files import printable, read_bounded, remove_file, write_durably
+from evote.board.files import read_bounded, remove_file, write_durably
 from evote.box.ports import SealedBallot, SealedHead
 from evote.crypto.sealing import open_under, seal_under
-from evote.errors import StateError, StorageError, reason_of
+from evote.disk import exists, is_file, is_folder, paths_in, printable
+from evote.errors import CouldNotCheck, StateError, WrongFile, storage_error
 
 FILE: Final = "slot.key"
 _NEXT: Final = "slot.key.next"
@@ -118,12 +120,15 @@ class SlotKeyFiles:
 
     @property
     def _folders(self) -> tuple[Path, ...]:
-        return (self._private,) if self._spare is None or self.spare_is_away else (self._private, self._spare)
+        with suppress(CouldNotCheck):  # people vote without the spare disk; the integrity check says so
+            if self._spare is not None and not self.spare_is_away:
+                return self._private, self._spare
+        return (self._private,)
 
     @property
     def spare_is_away(self) -> bool:
         """Whether a spare folder is named and cannot be seen: an old key may lie there."""
-        return self._spare is not None and not os.path.isfile(self._spare / SPARE_MARK)  # noqa: PTH113 - no error
+        return self._spare is not None and not is_file(self._spare / SPARE_MARK)
 
     def current(self) -> SlotKey:
         """Return the key in `slot.key`; whether it is the box's own, the box's state says.
@@ -181,7 +186,7 @@ def _paths(folders: Sequence[Path], *names: str) -> Iterator[Path]:
 def _erase_unfinished(folders: Sequence[Path]) -> None:
     """Erase what a crash left of writing a key."""
     for folder in folders:
-        for path in folder.glob(f".{FILE}*.tmp"):
+        for path in paths_in(folder, f".{FILE}*.tmp", leftovers=True):
             _remove(path)
 
 
@@ -205,8 +210,8 @@ def mark_spare(folder: Path) -> None:
     Raises:
         StorageError: It does not exist, or cannot be written (BOX-15).
     """
-    if not folder.is_dir():
-        raise StorageError("{folder} is no folder; make it first.", folder=printable(folder), check="BOX-15")
+    if not is_folder(folder):
+        raise WrongFile("{folder} is no folder; make it first.", folder=printable(folder), check="BOX-15")
     write_durably(folder / SPARE_MARK, b"Spare copies of the slot key; in no backup.\n", mode=0o600)
 
 
@@ -215,7 +220,7 @@ def _write(path: Path, key: SlotKey) -> None:
 
 
 def _read(path: Path) -> SlotKey | None:
-    if not os.path.isfile(path):  # noqa: PTH113 - False, not an error, where it cannot be looked at
+    if not is_file(path):
         return None
     data = read_bounded(path, _KEY_BYTES)
     return SlotKey(data) if len(data) == _KEY_BYTES and any(data) else None
@@ -224,11 +229,11 @@ def _read(path: Path) -> SlotKey | None:
 def _erase(path: Path) -> None:
     """Overwrite a key where it lies, as far as the file system does that."""
     try:
-        if path.exists():
+        if exists(path):
             with path.open("r+b") as file:
                 file.write(bytes(_KEY_BYTES))
                 file.flush()
                 os.fsync(file.fileno())
     except OSError as error:
         name = printable(path)
-        raise StorageError("{name}: {reason}.", name=name, reason=reason_of(error), subject=name) from None
+        raise storage_error(error, "{name}: {reason}.", name=name, subject=name) from None

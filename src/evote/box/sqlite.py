@@ -14,6 +14,9 @@ from typing import Any, Final
 from sqlalchemy import Engine, event
 from sqlalchemy.exc import DisconnectionError
 
+from evote.disk import is_file
+from evote.owner import open_owned
+
 SESSION: Final = (
     "PRAGMA busy_timeout=60000",
     "PRAGMA cache_size=-16384",  # KiB
@@ -71,7 +74,7 @@ class FileMark:
 
     def renew(self) -> None:
         """Keep what it is like now; without room on the disk it counts as written by others."""
-        with suppress(OSError):
+        with suppress(OSError):  # the next writer counts
             self._lock.write_bytes(self._now())
 
 
@@ -83,5 +86,5 @@ def private_file(path: Path) -> None:
     Raises:
         OSError: It cannot be made.
     """
-    if not path.is_file():
-        os.close(os.open(path, os.O_RDWR | os.O_CREAT, 0o600))
+    if not is_file(path):
+        os.close(open_owned(path))

@@ -14,14 +14,15 @@ from typing import Final
 from evote.board import Kind
 from evote.board.acts_folder import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, act_name, amendment_number
 from evote.board.cosigned import count_cosignatures
-from evote.board.files import read_bounded
+from evote.board.files import read_document
 from evote.board.inbox import inbox_folder, share_name
 from evote.board.record_folder import RecordFolder, counted_beside
 from evote.box.draft import read_draft
 from evote.box.premises import Phase
 from evote.box.sealing import verify_as_sealed
 from evote.box.setup import count_roll
-from evote.errors import EvoteError
+from evote.disk import is_folder, paths_in
+from evote.errors import REFUSALS
 from evote.keys.ceremony import is_drilled, is_key_dealt, read_keys, read_verified_keys
 from evote.keys.drill_progress import Place, read_drill_progress
 from evote.manifest.rules import undrawn
@@ -87,7 +88,7 @@ def standing_of_set_up(directory: Path) -> Standing:
     """
     draft = read_draft(directory)
     session = Phrase("evote ceremony {directory}", directory=directory)
-    if (directory / "private").is_dir() and not count_roll(directory):
+    if is_folder(directory / "private") and not count_roll(directory):
         wait = Wait("roll", Phrase("the electoral roll"))
         return Standing((wait,), session, Phrase("evote roll import {directory} FILE", directory=directory))
     if not is_key_dealt(directory):
@@ -150,7 +151,7 @@ def _standing_before_the_opening(directory: Path, election: PublicElection) -> S
     """Say that the vote can be opened, or why it must be sealed again before."""
     try:
         verify_as_sealed(directory, election)
-    except EvoteError as error:
+    except REFUSALS as error:
         wait = Wait("sealing", Phrase("a new sealing. {reason}", reason=error))
     else:
         return Standing(
@@ -222,10 +223,10 @@ def standing_of_count(
             directory=directory,
         )
         return Standing((Wait("witnesses", text),), session, close)
-    names = record.names_in("sums") if (record.path / "sums").is_dir() else []
+    names = record.names_in("sums") if is_folder(record.path / "sums") else []
     if not names and logged:
         return Standing((), session, Phrase("evote tally start {directory}", directory=directory))
-    if not (record.path / "shares").is_dir():
+    if not is_folder(record.path / "shares"):
         wanted = [one for one in (record.read(name, Sum) for name in names) if needs_opening(one)]
         given = [one.id for one in election.keys.trustees if _has_posted(directory, one.id, wanted)]
         if (wanted or not names) and (need := describe_need(election.keys, given)):
@@ -272,22 +273,22 @@ def _has_posted(directory: Path, trustee: str, wanted: Iterable[Sum]) -> bool:
     """Tell whether a trustee has posted a share of every sum, of this trustee and sum as far as one can see."""
     sums, folder = list(wanted), inbox_folder(directory, trustee)
     if not sums:  # not made yet: a share of any
-        return any(map(_is_share, folder.glob("[!.]*.json")))
+        return any(map(_is_share, paths_in(folder, "[!.]*.json")))
     return all(_is_posted(folder / share_name(one.unit), trustee, one) for one in sums)
 
 
 def _is_share(path: Path) -> bool:
     try:
-        DecryptionShare.from_bytes(read_bounded(path, DecryptionShare.max_bytes))
-    except EvoteError:
+        read_document(path, DecryptionShare)
+    except REFUSALS:
         return False
     return True
 
 
 def _is_posted(path: Path, trustee: str, total: Sum) -> bool:
     try:
-        found = DecryptionShare.from_bytes(read_bounded(path, DecryptionShare.max_bytes))
-    except EvoteError:
+        found = read_document(path, DecryptionShare)
+    except REFUSALS:
         return False
     return (found.trustee, found.unit, found.election) == (trustee, total.unit, total.election)
 
@@ -335,6 +336,6 @@ def _has_signed(folder: ActsFolder, name: str, trustee: str, act: SignedAct) -> 
     """Tell whether a trustee has posted a signature of this very act, as far as one can see."""
     try:
         found = folder.posted(name, trustee)
-    except EvoteError:
+    except REFUSALS:
         return False
     return found is not None and found.act == act.signed_bytes()

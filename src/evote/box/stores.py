@@ -11,12 +11,13 @@ from pathlib import Path
 
 from sqlalchemy import Engine
 
-from evote.board.files import read_bounded, write_durably
-from evote.box.database import connect, read_url, sqlite_url
+from evote.board.files import read_document, write_durably
+from evote.box.engines import connect, read_url, sqlite_url
 from evote.box.places import PLACES_FILE, Places, StoresFile
 from evote.box.ports import BoxStore, RegisterStore
 from evote.box.sql_box import SqlBox
 from evote.box.sql_register import SqlRegister
+from evote.disk import is_file
 from evote.errors import ParameterError
 
 
@@ -43,8 +44,8 @@ def read_places(private: Path, given: Places) -> Places:
         EncodingError: `stores.json` is damaged (ENC-5).
     """
     path = private / PLACES_FILE
-    if path.is_file():
-        found = StoresFile.from_bytes(read_bounded(path, StoresFile.max_bytes))
+    if is_file(path):
+        found = read_document(path, StoresFile)
         given = replace(
             given,
             register=given.register or found.register_url,

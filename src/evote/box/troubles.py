@@ -17,6 +17,7 @@ from typing import Final
 
 log = logging.getLogger("evote.box")
 _SECONDS: Final = 60.0
+_LOOK: Final = 0.25
 _LOCK: Final = threading.Lock()
 _LEAP: Final = 30.0  # seconds: more than what keeps a clock right changes at once
 _told: dict[str, float] = {}
@@ -34,17 +35,42 @@ def tell_operator(trouble: object) -> None:
     log.error("%s", sentence)
 
 
+class _Deadlines:
+    """Blocks that should end soon. One thread looks at all: to start one for each commit would slow every cast."""
+
+    def __init__(self) -> None:
+        self.waiting: dict[object, tuple[float, object]] = {}
+        self._thread: threading.Thread | None = None
+
+    def add(self, block: object, seconds: float, trouble: object) -> None:
+        with _LOCK, suppress(RuntimeError):  # no thread is left: the block matters more
+            self.waiting[block] = time.monotonic() + seconds, trouble
+            if self._thread is None or not self._thread.is_alive():
+                self._thread = threading.Thread(target=self._watch, daemon=True)
+                self._thread.start()
+
+    def _watch(self) -> None:
+        while not threading.Event().wait(_LOOK):
+            for block, (end, trouble) in self.waiting.copy().items():
+                if end < time.monotonic() and self.waiting.pop(block, None):
+                    tell_operator(trouble)
+            with _LOCK:
+                if not self.waiting:
+                    self._thread = None
+                    return
+
+
+_deadlines: Final = _Deadlines()
+
+
 @contextmanager
 def told_after(seconds: float, trouble: object) -> Iterator[None]:
     """Log a trouble if this block takes longer."""
-    timer = threading.Timer(seconds, tell_operator, [trouble])
-    timer.daemon = True
-    with suppress(RuntimeError):  # no thread is left: the block matters more
-        timer.start()
+    _deadlines.add(block := object(), seconds, trouble)
     try:
         yield
     finally:
-        timer.cancel()
+        _deadlines.waiting.pop(block, None)
 
 
 class ClockWatch:

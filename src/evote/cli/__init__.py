@@ -15,6 +15,7 @@ from typing import Any, Final
 import click
 
 from evote.cli.console import Commands, say, spoken
+from evote.cli.ending import answering, in_one_sentence
 from evote.cli.speech import localised, speaking
 
 _HOMES: Final = {
@@ -73,6 +74,16 @@ class LateCommands(Commands):
         module, _, name = home.partition(":")
         command = getattr(import_module(f"evote.cli.{module}"), name or cmd_name)
         return localised(command) if isinstance(command, click.Command) else None
+
+    def invoke(self, ctx: click.Context) -> Any:
+        """Run a command."""
+        with answering(ctx):
+            return super().invoke(ctx)
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        """Read the options before the command; help and version are printed here."""
+        with in_one_sentence():
+            return super().parse_args(ctx, args)
 
     def main(self, args: Sequence[str] | None = None, *rest: Any, **options: Any) -> Any:
         """Run the command line in the reader's language."""

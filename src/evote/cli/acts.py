@@ -25,7 +25,8 @@ from evote.cli.console import (
 )
 from evote.cli.describing import describe_act
 from evote.cli.engine import local_engine, trusting_means, workers_option
-from evote.errors import StateError, StorageError
+from evote.disk import is_folder
+from evote.errors import CouldNotCheck, StateError
 from evote.keys.acts import sign_act, verify_waiting
 from evote.keys.share_file import open_key_share
 from evote.phrases import Phrase
@@ -98,7 +99,7 @@ def _sign(
     say("Signed by {name} ({role}): {path}", name=trustee.name, role=role_name(trustee.role), path=path)
     others = folder.look(name, election.keys).act.signers
     need = describe_need(election.keys, {*others, trustee.id})
-    if not (target.directory / "private").is_dir():  # a copy, on the trustee's own machine
+    if not is_folder(target.directory / "private"):  # a copy, on the trustee's own machine
         say("Give {inbox} to the bureau.", inbox=target.directory / "inbox")
     if need:
         say("Still needed: {need}.", need=need)
@@ -114,9 +115,9 @@ def _verify_writable(folder: Path) -> None:
         make_folder(folder)
         if os.access(folder, os.W_OK):
             return
-    except OSError as error:
+    except OSError as error:  # raised below
         reason = error.strerror
-    raise StorageError(
+    raise CouldNotCheck(
         "The signature would be written to {folder}, which cannot be written ({reason}); name another folder: "
         "--out FOLDER",
         folder=folder,

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import click
 
-from evote.board.files import create_file, printable
+from evote.board.files import create_file
 from evote.board.record_folder import RecordFolder
 from evote.box.archive import ArchiveOrder, Lock, make_archive
 from evote.box.bundle import audit_bundle, open_bundle, open_sealed_roll
@@ -46,6 +46,7 @@ from evote.cli.engine import workers_option
 from evote.cli.guide import SessionCommands
 from evote.cli.new_codes import ask_new_code
 from evote.crypto.sealing import STANDARD_COST, TOY_COST
+from evote.disk import is_file, is_folder, printable
 from evote.errors import ParameterError
 from evote.keys.codes import verify_new_code
 from evote.manifest import Mode
@@ -169,7 +170,7 @@ def verify(bundle: Path) -> None:
     )
     if found.signer == "nobody":
         say("Nobody signed the contents list: compare its SHA-256 with the one that was kept apart.")
-    if bundle.is_dir():
+    if is_folder(bundle):
         say("Next: evote verify {record}", record=bundle / "record")
     else:
         say("To verify the record as well: unpack the bundle, then evote verify FOLDER/record")
@@ -290,7 +291,7 @@ def _say_list(folder: Path, found: Purge) -> None:
             say("    {name}", name=printable(name))
         if len(others) > _MOST_NAMED:
             say("    … and {number} more", number=len(others) - _MOST_NAMED)
-    if folder.is_file():
+    if is_file(folder):
         say(
             "A tar file is destroyed as a whole; unpack it first to keep the minutes and the lists of candidates."
         )

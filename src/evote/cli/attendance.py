@@ -10,12 +10,13 @@ from pathlib import Path
 
 import click
 
-from evote.board.files import printable, read_bounded, write_durably
+from evote.board.files import read_bounded, write_durably
 from evote.board.record_folder import RecordFolder
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.premises import Premises
 from evote.box.roll import MAX_ROLL_BYTES, parse_roll
 from evote.cli.console import Commands, actor_option, folder_argument, json_option, moment, say, say_digest
+from evote.disk import is_folder, printable
 from evote.errors import StateError, VerificationError
 from evote.manifest import verify_manifest
 from evote.phrases import Phrase
@@ -34,7 +35,7 @@ _record_option = click.option(
 
 @contextmanager
 def _premises(directory: Path) -> Iterator[Premises]:
-    if not (directory / "private").is_dir():
+    if not is_folder(directory / "private"):
         raise StateError(
             "{directory} is not an election folder; make one first.", directory=directory, check="BOX-12"
         )

@@ -19,8 +19,9 @@ from evote.cli.console import (
     say_digest,
     verify_is_no_record,
 )
+from evote.cli.ending import in_one_sentence
 from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
-from evote.errors import EvoteError, StateError
+from evote.errors import StateError
 from evote.phrases import Joined, Phrase
 from evote.record import layout
 
@@ -79,12 +80,13 @@ def monitor(place: str, saved: Path, pinned: str) -> None:
     """
     fetch = open_place(place)
     try:
-        key = NoteKey.from_text(pinned) if pinned else sealed_log_key(fetch)
-        found = watch_log(fetch, key, saved)
-    except EvoteError as error:
-        if error.check == "BRD-15":
+        with in_one_sentence():
+            key = NoteKey.from_text(pinned) if pinned else sealed_log_key(fetch)
+            found = watch_log(fetch, key, saved)
+    except Refusal as answer:
+        if getattr(answer.__cause__, "check", "") == "BRD-15":
             raise
-        raise Unseen(error) from error
+        raise Unseen("{reason}", reason=answer.message) from answer
     head = found.current
     if found.saved is None:
         say(

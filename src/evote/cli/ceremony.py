@@ -8,7 +8,7 @@ from pathlib import Path
 
 import click
 
-from evote.board.files import create_file, make_folder
+from evote.board.files import create_file, make_folder, remove_file
 from evote.board.record_folder import RecordFolder
 from evote.box.draft import read_draft
 from evote.cli.console import (
@@ -28,15 +28,19 @@ from evote.cli.guide import SessionCommands
 from evote.cli.new_codes import ask_new_code
 from evote.cli.people import named
 from evote.cli.share import check_sealed_share, out_option
-from evote.errors import ParameterError, StorageError
+from evote.disk import exists
+from evote.errors import ParameterError, WrongFile
 from evote.keys.ceremony import (
+    SealedDeal,
     deal_sealed,
+    dealing,
     hold_drill,
+    is_key_dealt,
     keep_deal,
+    read_keys,
     read_verified_keys,
     take_part_in_drill,
     verify_code_of,
-    verify_dealable,
 )
 from evote.keys.codes import random_code
 from evote.keys.drill_progress import read_drill_progress
@@ -88,27 +92,40 @@ def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again
     Example: evote ceremony deal election --out /media/usb/shares
     """
     draft = read_draft(directory)
-    verify_dealable(directory, again=again)
-    _verify_free(draft, shares)
-    chosen = _choose_codes(draft, codes)
-    with waiting(
-        Phrase("Searching two safe primes of {bits} bits", bits=draft.sizes.modulus_bits // 2)
-    ) as progress:
-        dealt = deal_sealed(draft, chosen, progress)
-    make_folder(shares)
-    for trustee, file in dealt.files.items():
-        create_file(shares / f"{trustee}.share", file.to_bytes(), mode=0o600)
+    with dealing(directory, again=again):
+        _verify_free(draft, shares)
+        chosen = _choose_codes(draft, codes)
+        title = Phrase("Searching two safe primes of {bits} bits", bits=draft.sizes.modulus_bits // 2)
+        with waiting(title) as progress:
+            dealt = deal_sealed(draft, chosen, progress)
+        _hand_out(directory, dealt, shares, actor)
+    for trustee in dealt.files:
         say("Wrote {path}.share", path=shares / trustee)
-    keep_deal(directory, dealt.record, actor=actor)  # only now: the new shares are all there
     say_fingerprint(dealt.record)
     say("Next: each trustee runs, twice: evote ceremony check {directory} --share FILE", directory=directory)
+
+
+def _hand_out(directory: Path, dealt: SealedDeal, shares: Path, actor: str) -> None:
+    """Write all share files, then keep the deal; of one that is not kept, no file stays."""
+    make_folder(shares)
+    written = []
+    try:
+        for trustee, file in dealt.files.items():
+            create_file(shares / f"{trustee}.share", file.to_bytes(), mode=0o600)
+            written.append(shares / f"{trustee}.share")
+        keep_deal(directory, dealt.record, actor=actor)
+    except BaseException:
+        if not is_key_dealt(directory) or read_keys(directory) != dealt.record:
+            for path in written:
+                remove_file(path)
+        raise
 
 
 def _verify_free(draft: Draft, shares: Path) -> None:
     """Refuse a folder that holds share files: those of another key would be lost."""
     for _, member in draft.policy.members:
-        if (path := shares / f"{member.id}.share").exists():
-            raise StorageError(
+        if exists(path := shares / f"{member.id}.share"):
+            raise WrongFile(
                 "{path} exists and may be needed; name an empty folder.", path=path, check="KEY-9"
             )
 

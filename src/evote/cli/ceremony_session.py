@@ -24,6 +24,7 @@ from evote.cli.guide import LATER, Leave, Step, attempt, require_terminal, run_s
 from evote.cli.people import Visitors, everybody, named, quorum_in_words
 from evote.cli.sealing_session import Sealing, say_end_of_ceremony
 from evote.cli.trustee_session import hold_trustee_session
+from evote.disk import is_folder
 from evote.errors import FaultyTrustee, ProtocolError
 from evote.keys.ceremony import (
     forget_drill_shares,
@@ -56,7 +57,7 @@ def hold_ceremony(directory: Path, actor: str) -> None:
         Refusal: There is no terminal.
     """
     read_draft(directory)
-    if not (directory / "private").is_dir():
+    if not is_folder(directory / "private"):
         hold_trustee_session(directory, Phrase("evote ceremony {directory}", directory=directory))
         return
     require_terminal(

@@ -18,16 +18,34 @@ import click
 from rich.console import Console
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeRemainingColumn
 
-from evote.board.files import printable, read_bounded
-from evote.errors import EncodingError, EvoteError, ParameterError, reason_of
+from evote.board.files import read_bounded, read_document
+from evote.disk import is_file, printable
+from evote.encoding.text import text_of
+from evote.errors import EncodingError, EvoteError, ParameterError
 from evote.languages import Language, language_of_locale, own_zone, say_in
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.keys import KeyShareFile
 
-console = Console(highlight=False, soft_wrap=True, emoji=False)
+WANTS_JSON = "evote.json"
+
+
+class _Console(Console):
+    def on_broken_pipe(self) -> None:
+        """Leave the exit status to us."""
+        raise BrokenPipeError
+
+
+def _note_json(context: click.Context, _option: click.Parameter, wanted: bool) -> bool:
+    context.meta[WANTS_JSON] = wanted
+    return wanted
+
+
+console = _Console(highlight=False, soft_wrap=True, emoji=False)
 folder_argument = click.argument("directory", metavar="DIR", type=click.Path(file_okay=False, path_type=Path))
-json_option = click.option("--json", "as_json", is_flag=True, help="Print one JSON object.")
+json_option = click.option(
+    "--json", "as_json", is_flag=True, callback=_note_json, help="Print one JSON object."
+)
 share_option = click.option(
     "--share",
     "share_file",
@@ -70,7 +88,7 @@ def _user() -> str:
     """Return the name under which whoever runs this is signed in on this machine."""
     try:
         return printable(getuser()) or "unknown"
-    except (OSError, KeyError):
+    except (OSError, KeyError):  # a user without a name
         return "unknown"
 
 
@@ -100,27 +118,30 @@ class Refusal(click.ClickException):
         click.echo(f"evote: {visible(self.message)}", file=file or sys.stderr)
 
 
+class Unchecked(Refusal):
+    """The third answer: one sentence on standard error, exit status 3.
+
+    Attributes:
+        reason: In English, for programs.
+
+    Spec: ANS-2
+    """
+
+    exit_code = 3
+
+    def __init__(self, text: LiteralString | Phrase | EvoteError, **values: object) -> None:
+        super().__init__(
+            Phrase("Could not be checked or finished: {reason}", reason=Refusal(text, **values).message)
+        )
+        self.reason = str(Phrase(text, **values) if isinstance(text, str) else text)
+
+
 class Commands(click.Group):
-    """A group of commands, listed in the order of an election, whose errors are one sentence."""
+    """A group of commands, listed in the order of an election."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:  # noqa: ARG002 - click passes it
         """Return the commands in the order in which they were added."""
         return list(self.commands)
-
-    def invoke(self, ctx: click.Context) -> Any:
-        """Run a command."""
-        try:
-            return super().invoke(ctx)
-        except EvoteError as error:
-            raise Refusal(error) from error
-        except BrokenPipeError:
-            raise
-        except OSError as error:
-            raise Refusal(
-                "{path}: {reason}.", path=printable(str(error.filename or "output")), reason=reason_of(error)
-            ) from error
-        except (KeyboardInterrupt, click.Abort):
-            raise Refusal("Interrupted; run the command again, it goes on from where it was.") from None
 
 
 def sentence_of(error: EvoteError) -> str:
@@ -194,9 +215,10 @@ def say_digest(digest: bytes) -> None:
 
 def moment(seconds: int) -> str:
     """Write POSIX seconds in the zone of the minutes: «18 June 2024 17:00 CEST»; what no calendar has, as it is."""
+    zone = own_zone()
     try:
-        time = datetime.fromtimestamp(seconds, own_zone())
-    except (ValueError, OverflowError, OSError):
+        time = datetime.fromtimestamp(seconds, zone)
+    except (ValueError, OverflowError, OSError):  # no calendar has it
         return str(seconds)
     return spoken_text(
         "{day} {month} {year} {hour}:{minute} {zone}",
@@ -215,7 +237,7 @@ def verify_is_no_record(directory: Path) -> None:
     Raises:
         ParameterError: It is.
     """
-    if (directory / layout.SEAL).is_file():
+    if is_file(directory / layout.SEAL):
         raise ParameterError(
             "{directory} is a record; give the folder that contains it.", directory=printable(directory)
         )
@@ -276,7 +298,7 @@ def read_share_file(path: Path) -> KeyShareFile:
         ParameterError: It is none, or damaged (KEY-9).
     """
     try:
-        return KeyShareFile.from_bytes(read_bounded(path, KeyShareFile.max_bytes))
+        return read_document(path, KeyShareFile)
     except EncodingError:
         raise ParameterError(
             "{path} is not a share file, or it is damaged; use the file that the ceremony wrote.",
@@ -312,10 +334,7 @@ def read_text(path: Path) -> str:
     Raises:
         ParameterError: It is not UTF-8.
     """
-    try:
-        return read_bounded(path, _MAX_TEXT_FILE).decode("utf-8-sig")  # as editors of Windows write it
-    except UnicodeDecodeError:
-        raise ParameterError("{path} is not UTF-8 text.", path=path, check="KEY-9") from None
+    return text_of(read_bounded(path, _MAX_TEXT_FILE), printable(path), "KEY-9")
 
 
 @contextmanager

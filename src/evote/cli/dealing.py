@@ -8,21 +8,22 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import create_file, make_folder, printable, remove_file
+from evote.board.files import create_file, make_folder, remove_file
 from evote.cli.console import read_share_file, waiting
 from evote.cli.dialogue import ask_folder, choose, confirm, press_enter, read_aloud, tell
 from evote.cli.guide import Leave, attempt
 from evote.cli.new_codes import ask_new_code
 from evote.cli.people import Visitors, named, share_files
-from evote.errors import EvoteError, StorageError, reason_of
+from evote.disk import exists, printable
+from evote.errors import EvoteError, StorageError, storage_error
 from evote.keys.ceremony import (
     SealedDeal,
     deal_sealed,
+    dealing,
     is_key_dealt,
     keep_deal,
     read_keys,
     verify_code_of,
-    verify_dealable,
 )
 from evote.manifest import Draft, Member
 from evote.phrases import Phrase
@@ -45,10 +46,10 @@ def deal_guided(directory: Path, draft: Draft, visitors: Visitors, actor: str) -
         StateError: The vote was opened (KEY-8).
         Leave: The bureau goes on later; it says what becomes of the deal.
     """
-    verify_dealable(directory, again=True)
     before = _key_here(directory)
     try:
-        _deal(directory, draft, visitors, actor)
+        with dealing(directory, again=True):
+            _deal(directory, draft, visitors, actor)
     except (Leave, KeyboardInterrupt, EOFError):
         if _key_here(directory) != before:
             raise
@@ -87,7 +88,7 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
 def _remove_shares(void: SealedDeal, visitors: Visitors) -> None:
     """Remove the share files of a void deal that are still to be found; no other file."""
     for trustee, path in list(visitors.places.items()):
-        with suppress(EvoteError, OSError):
+        with suppress(EvoteError, OSError):  # its stick may have gone
             if read_share_file(path) == void.files[trustee]:
                 remove_file(path)
                 del visitors.places[trustee]
@@ -119,11 +120,8 @@ def _hand_out(dealt: SealedDeal, member: Member, common: Path | None, visitors: 
         except OSError as error:
             if isinstance(error, StorageError):
                 raise
-            raise StorageError(
-                "{path} cannot be written ({reason}).",
-                path=printable(path),
-                reason=reason_of(error),
-                check="KEY-9",
+            raise storage_error(
+                error, "{path} cannot be written ({reason}).", path=printable(path), check="KEY-9"
             ) from None
         visitors.folder, visitors.places[member.id] = folder, path
         tell("Written for {who}: {path}", who=named(member), path=printable(path))
@@ -155,7 +153,7 @@ def _ask_folder_of(member: Member) -> Path:
 def _free_path(folder: Path, trustee: str, keys: KeyRecord) -> Path:
     """Return where a share file goes; one of another deal is left where it is."""
     path = folder / f"{trustee}.share"
-    return path if not path.exists() else folder / f"{trustee}-{keys.digest().hex()[:8]}.share"
+    return path if not exists(path) else folder / f"{trustee}-{keys.digest().hex()[:8]}.share"
 
 
 def say_fingerprint(keys: KeyRecord) -> None:

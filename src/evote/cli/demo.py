@@ -26,6 +26,7 @@ from evote.cli.findings import print_report
 from evote.cli.replay import MADE_UP, REPLAYS, plan_2024, print_replay
 from evote.cli.results import say_results
 from evote.crypto.sealing import STANDARD_COST, TOY_COST
+from evote.disk import exists
 from evote.errors import StateError, TallyMismatch
 from evote.keys.dealer import deal_keys
 from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
@@ -109,7 +110,7 @@ def demo(
     """
     if replay and lists:
         raise click.UsageError(spoken_text("A replay has the lists of its election: leave --lists out."))
-    if directory is not None and (directory / "manifest.json").exists():
+    if directory is not None and exists(directory / "manifest.json"):
         raise StateError("{directory} holds an election already; name a new folder.", directory=directory)
     opens = int(time.time()) - 60
     source = random.Random(seed)  # noqa: S311 - synthetic choices, never keys or nonces

@@ -15,10 +15,10 @@ from typing import Final, LiteralString
 
 from rich.text import Text
 
-from evote.board.files import printable
 from evote.cli.console import console, say, say_digest, sentence_of, spoken_text
 from evote.cli.keyboard import keyboard
-from evote.errors import EvoteError, reason_of
+from evote.disk import exists, printable
+from evote.errors import REFUSALS, EvoteError, reason_of
 from evote.manifest import Mode
 from evote.phrases import Phrase
 
@@ -160,7 +160,7 @@ def ask_folder(question: LiteralString | Phrase) -> Path:
             "There is no folder {folder}. If the stick is not plugged in, it would be made on this computer. Make it?",
             folder=printable(folder),
         )
-        if folder.exists() or confirm(missing):
+        if exists(folder) or confirm(missing):
             return folder
 
 
@@ -206,7 +206,7 @@ def ask_new_secret(question: LiteralString | Phrase, verify: Callable[[str], Non
         first = ask_hidden(question)
         try:
             verify(first)
-        except EvoteError as error:
+        except REFUSALS as error:
             tell(error.phrase)
             continue
         if ask_hidden(Phrase("The same once more:")) == first:

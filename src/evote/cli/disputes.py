@@ -8,7 +8,7 @@ from pathlib import Path
 
 import click
 
-from evote.board.files import read_bounded, write_durably
+from evote.board.files import read_document, write_durably
 from evote.board.record_folder import RecordFolder
 from evote.board.tiles import CHECKPOINT
 from evote.cli.console import say, say_json, spoken_text
@@ -41,7 +41,7 @@ def complain(
     dispute = Dispute.make(
         election=election.id,
         reference=str(Reference.parse(text)),
-        ballot=Ballot.from_bytes(read_bounded(ballot_file, Ballot.max_bytes)),
+        ballot=read_document(ballot_file, Ballot),
         checkpoints=tuple(
             folder.bytes_of(name) for name in (CHECKPOINT, layout.CLOSING_CHECKPOINT) if folder.has(name)
         ),
@@ -64,7 +64,7 @@ def settle(folder: RecordFolder, election: PublicElection, path: Path, *, as_jso
 
     Spec: REF-9
     """
-    dispute = Dispute.from_bytes(read_bounded(path, Dispute.max_bytes))
+    dispute = read_document(path, Dispute)
     found = settle_dispute(folder, election, dispute, time.time())
     if as_json:
         say_json({"finding": found.finding, "reasons": found.reasons, "reference": found.reference.to_dict()})

@@ -11,10 +11,11 @@ from zoneinfo import ZoneInfo
 
 import click
 
-from evote.board.files import printable, write_durably
+from evote.board.files import write_durably
 from evote.board.record_folder import RecordFolder
 from evote.cli.console import language_chosen, progress_bar, say, spoken_text
 from evote.cli.engine import local_engine, workers_option
+from evote.disk import is_file, printable
 from evote.documents.blocks import Paper
 from evote.documents.composition import Plain, compose
 from evote.documents.lists import lists_paper
@@ -61,7 +62,7 @@ def _record_in(folder: Path) -> Path:
         StateError: Neither (ACT-1).
     """
     for place in (folder, folder / "record"):
-        if (place / layout.SEAL).is_file():
+        if is_file(place / layout.SEAL):
             return place
     raise StateError("{folder} holds no sealed election.", folder=printable(folder), check="ACT-1")
 

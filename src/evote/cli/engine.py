@@ -3,16 +3,12 @@
 
 from __future__ import annotations
 
-import logging
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any, cast
 
 import click
 
-from evote.board.files import printable
-from evote.cli.console import Refusal
 from evote.verify import Certificates, Engine, Means
 from evote.verify.processes import Processes
 
@@ -23,7 +19,6 @@ workers_option = click.option(
     metavar="N",
     help="Processes that verify ballots; by default one for each free core.",
 )
-_SECONDS_TO_CONNECT = 10
 _WORTH_WORKERS = 1000  # entries; fewer are verified before a worker has started
 
 
@@ -53,33 +48,3 @@ def local_engine(workers: int | None) -> Iterator[Engine]:
         yield Engine(pool, count, least=_WORTH_WORKERS)
     finally:
         pool.shutdown(cancel_futures=True)
-
-
-@contextmanager
-def cluster_engine(address: str, source: str) -> Iterator[Engine]:
-    """Connect to a dask.distributed cluster."""
-    try:
-        from distributed import Client
-    except ImportError:
-        raise Refusal("A cluster needs the extra; in a clone of evote: pip install '.[cluster]'") from None
-    logging.disable()  # a lost worker is told in the report; the cluster's own words are for its own logs
-    try:
-        client: Any = cast("Any", Client)(address, timeout=_SECONDS_TO_CONNECT, set_as_default=False)
-    except (OSError, ValueError) as error:
-        raise Refusal(
-            "There is no cluster at {address} ({kind}).",
-            address=printable(address),
-            kind=type(error).__name__,
-        ) from None
-    with client:
-        threads = sum(client.nthreads().values())
-        if not threads:
-            raise Refusal("The cluster at {address} has no workers; start some.", address=printable(address))
-
-        def alive() -> bool:
-            try:
-                return bool(client.nthreads())
-            except Exception:  # noqa: BLE001 - the scheduler is gone, however that shows
-                return False
-
-        yield Engine(client.get_executor(), threads, source, alive=alive)

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import click
 
-from evote.board.files import printable
 from evote.board.journal import Journal, read_chain
 from evote.cli.console import console, json_option, moment, say_json, spoken_text
+from evote.disk import is_file, is_folder, printable
 from evote.errors import StateError
 from evote.phrases import Phrase
 from evote.record import layout
@@ -20,10 +20,10 @@ from evote.record.events import Event
 
 def _events_in(folder: Path) -> Iterator[Event]:
     """Yield the events of an election folder, or of a record."""
-    if (folder / "private").is_dir():
+    if is_folder(folder / "private"):
         yield from Journal(folder / "private").events()
         return
-    if not (folder / layout.SEAL).is_file():
+    if not is_file(folder / layout.SEAL):
         raise StateError(
             "{folder} is neither an election folder nor a record.", folder=printable(folder), check="ACT-1"
         )

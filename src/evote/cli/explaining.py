@@ -8,7 +8,7 @@ from pathlib import Path
 from evote.cli.console import console, progress_bar, say, say_json, spoken_text, visible
 from evote.cli.engine import local_engine
 from evote.cli.findings import tell_finding
-from evote.errors import EvoteError
+from evote.errors import REFUSALS
 from evote.phrases import Phrase
 from evote.verify import Means
 from evote.verify.audit import examine
@@ -38,7 +38,7 @@ def explain(rule: str, record: Path | None, until: Stage, workers: int | None, *
             report, state = examine(record, until, Means(engine), progress)
         try:
             values = list(values_seen(rule, report, state)) if state is not None else []
-        except EvoteError:  # the example is what is wrong; the finding says how
+        except REFUSALS:  # the example is what is wrong; the finding says how
             values = []
     wrong = [one for one in report.failures if rule in (one.check, one.check.partition("-")[0])]
     if as_json:

@@ -63,6 +63,7 @@ def report_data(report: Report) -> dict[str, object]:
         "stage": report.stage,
         "until": report.until,
         "election": report.election,
+        "left_alone": report.left_alone,
         "notes": report.notes,
         "steps": [
             {

@@ -199,7 +199,7 @@ def attempt(
         except Back:
             if other is not None:
                 return False
-        except (EvoteError, OSError) as error:
+        except (EvoteError, OSError) as error:  # said, and tried again
             say_failure(error)
             if instead is not None:
                 tell(instead)

@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 from evote.cli.console import console
 from evote.cli.dialogue import ask_hidden, press_enter, tell
-from evote.errors import EvoteError
+from evote.errors import REFUSALS
 from evote.keys.codes import random_code
 from evote.phrases import Phrase
 
@@ -39,7 +39,7 @@ def ask_new_code(
             _show_once(name, code)
         try:
             verify(code)
-        except EvoteError as error:
+        except REFUSALS as error:
             tell(error.phrase)
             continue
         if ask(Phrase("The same once more:")) == code:

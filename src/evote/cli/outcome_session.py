@@ -23,6 +23,7 @@ from evote.cli.people import Visitors, all_named, everybody, named
 from evote.cli.results import say_results
 from evote.cli.share import destroy_opened_share
 from evote.cli.signing import HELP_SHARES, OTHER, Change, sign_in_turn
+from evote.disk import is_file
 from evote.errors import StateError
 from evote.phrases import Phrase
 from evote.record import layout
@@ -164,9 +165,7 @@ class Counted:
     def _destroy(self) -> Step:
         def destroy() -> None:
             trustees = self.election.keys.trustees
-            left = [
-                one for one in trustees if not (inbox_folder(self.directory, one.id) / DESTROYED).is_file()
-            ]
+            left = [one for one in trustees if not is_file(inbox_folder(self.directory, one.id) / DESTROYED)]
             enough = Phrase("No other share is destroyed now; later ones are entered in the archive")
             ways = [*(Phrase("{who}, at this machine", who=named(one)) for one in left), STICK, enough, LATER]
             chosen = ways[choose("Whose share is destroyed?", ways)]

@@ -8,10 +8,10 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from evote.board.files import printable
 from evote.cli.console import read_share_file
 from evote.cli.dialogue import Back, ask_hidden, ask_path, say_failure, tell
-from evote.errors import EvoteError, ParameterError, StateError
+from evote.disk import is_folder, paths_in, printable
+from evote.errors import REFUSALS, ParameterError, StateError
 from evote.keys.share_file import open_key_share
 from evote.manifest import Group, KeyPolicy, Member
 from evote.phrases import Joined, Phrase
@@ -48,8 +48,8 @@ def _group_in_words(group: Group) -> Phrase:
 
 def share_files(folder: Path) -> Iterator[tuple[Path, KeyShareFile]]:
     """Read the share files that lie in a folder; what is none is passed over."""
-    for path in sorted(folder.glob("*.share")):
-        with suppress(EvoteError, OSError):
+    for path in paths_in(folder, "*.share", leftovers=True):
+        with suppress(*REFUSALS):
             yield path, read_share_file(path)
 
 
@@ -97,7 +97,7 @@ class Visitors:
 
         known = self.places.get(trustee.id) or (find(self.folder) if self.folder else None)
         path = ask_path(Phrase("Share file of {name}:", name=trustee.name), known)
-        return find(path) or path / f"{trustee.id}.share" if path.is_dir() else path
+        return find(path) or path / f"{trustee.id}.share" if is_folder(path) else path
 
     def open_share(self, keys: KeyRecord, trustee: Trustee) -> KeyShare:
         """Ask a trustee for share file and code, open the share, and check it against the commitments.

@@ -12,6 +12,7 @@ from evote.box.roll import MAX_ROLL_BYTES
 from evote.box.rolls import roll_commitments
 from evote.box.setup import import_roll
 from evote.cli.console import Commands, actor_option, folder_argument, json_option, say, say_digest, say_json
+from evote.disk import is_file
 from evote.keys.ceremony import is_key_dealt
 from evote.manifest import roll_digest
 from evote.phrases import Phrase
@@ -34,7 +35,7 @@ def import_(directory: Path, voters: Path, actor: str) -> None:
 
     Example: evote roll import election voters.csv
     """
-    sealed = (directory / "record" / "seal.json").is_file()
+    sealed = is_file(directory / "record" / "seal.json")
     counted = import_roll(directory, read_bounded(voters, MAX_ROLL_BYTES), actor=actor)
     say(
         "{voters} imported, {ballots} to cast.",

@@ -18,10 +18,11 @@ from typing import Final
 
 import click
 
-from evote.board.files import printable, read_bounded
+from evote.board.files import read_bounded
 from evote.cli.console import Refusal, json_option, say, say_json
 from evote.cli.specimens import SENTENCES
-from evote.errors import StorageError, reason_of
+from evote.disk import printable
+from evote.errors import CouldNotCheck, reason_of
 from evote.phrases import Phrase
 from evote.verify import audit_record
 from evote.verify.report import Stage
@@ -87,7 +88,7 @@ def unpack(folder: Path, source: Path = ARCHIVE) -> list[Specimen]:
     try:
         data = lzma.decompress(read_bounded(source, _MAX_ARCHIVE_BYTES), lzma.FORMAT_XZ)
     except lzma.LZMAError:
-        raise StorageError("The records of this installation are damaged; install evote again.") from None
+        raise CouldNotCheck("The records of this installation are damaged; install evote again.") from None
     with tarfile.open(fileobj=io.BytesIO(data), mode="r:") as archive:
         for member in archive:
             path, content = folder / member.name, archive.extractfile(member)
@@ -122,7 +123,7 @@ def ask_another(command: Sequence[str], folder: Path, one: Specimen) -> Answer:
         )
     except subprocess.TimeoutExpired:
         return Answer(None)
-    except OSError as error:
+    except OSError as error:  # no record was judged
         raise Refusal(
             "{command} cannot be run: {reason}.", command=printable(command[0]), reason=reason_of(error)
         ) from error

@@ -68,7 +68,7 @@ def _publish_again(box: BallotBox, *, failed: bool) -> bool:
     """Publish what is due, and return whether it worked; a database that is away for a while stops nothing."""
     try:
         count = box.publish()
-    except StorageError as error:
+    except StorageError as error:  # said, and tried again
         _say_unpublished(error)
         return False
     if failed:

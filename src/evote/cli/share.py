@@ -32,14 +32,17 @@ from evote.cli.dialogue import tell
 from evote.cli.engine import local_engine, trusting_means, workers_option
 from evote.cli.new_codes import ask_new_code
 from evote.crypto.sealing import TOY_COST
+from evote.disk import is_file
 from evote.keys.ceremony import is_dealt_anew
 from evote.keys.codes import verify_new_code
 from evote.keys.share_file import open_key_share
 from evote.keys.share_medium import (
+    begin_destruction,
     destroy_share_file,
+    finish_destruction,
     is_half_destroyed,
+    kept_statement,
     recode_share_file,
-    verify_can_destroy,
 )
 from evote.keys.statements import state_destruction, state_share_opens, verify_not_needed
 from evote.phrases import Phrase
@@ -168,6 +171,11 @@ def destroy(
     """
     if is_half_destroyed(share_file):
         destroy_share_file(share_file)
+        if is_file(kept_statement(share_file)):
+            RecordFolder(
+                directory / "record"
+            ).election()  # the only statement is not posted into a mistyped folder
+            finish_destruction(share_file, out or directory)
         say("{file}: the destruction that was interrupted is finished.", file=share_file)
         return
     election, opened = _open(directory, share_file, code_file)
@@ -195,15 +203,14 @@ def destroy_opened_share(
     """
     with local_engine(workers) as engine, progress_bar("Verifying the record first") as progress:
         verify_not_needed(directory, election, opened, progress, trusting_means(engine))
-    if not by_hand:
-        verify_can_destroy(share_file)
     how: Literal["overwritten", "by-hand"] = "by-hand" if by_hand else "overwritten"
     statement = state_destruction(election, opened, time.time(), how)
-    path = post(out or directory, opened.trustee.id, DESTROYED, statement)
     if by_hand:
+        path = post(out or directory, opened.trustee.id, DESTROYED, statement)
         tell("Destroy the medium now, before the bureau: the statement says that it is destroyed.")
     else:
-        destroy_share_file(share_file)
+        begin_destruction(share_file, statement)
+        path = finish_destruction(share_file, out or directory)
         tell("The share of {name} is overwritten and removed.", name=opened.trustee.name)
     tell("The statement is in {path}; from a machine of your own, evote collect brings it.", path=path)
     tell(

@@ -106,6 +106,8 @@ def _translated(text: str | None) -> str | None:
 
 def _localised_parameter(parameter: click.Parameter) -> click.Parameter:
     spoken: Any = copy.copy(parameter)
+    if isinstance(parameter.type, click.Path):
+        parameter.type.readable = False  # what cannot be read is no mistake of usage
     if isinstance(parameter, click.Option):
         spoken.help = _translated(parameter.help)
         valued = not (parameter.is_flag or parameter.count or isinstance(parameter.type, click.Choice))

@@ -11,9 +11,11 @@ from typing import Any
 import click
 
 from evote.board.cosigned import count_cosignatures
+from evote.board.journal import Journal, publish_events
+from evote.board.log_state import STATE_FILE
 from evote.board.record_folder import RecordFolder
 from evote.board.tiles import CHECKPOINT
-from evote.board.writer import STATE_FILE, LogWriter
+from evote.board.writer import LogWriter
 from evote.box import BallotBox, Phase, locks
 from evote.box.draft import read_draft
 from evote.box.posted import read_statements
@@ -30,7 +32,8 @@ from evote.box.standing import (
 from evote.cli.console import folder_argument, json_option, moment, say, say_json, spoken_text
 from evote.cli.dialogue import say_mode, show_command, tell
 from evote.crypto.notes import NoteSigner
-from evote.errors import EvoteError, ParameterError, StateError
+from evote.disk import is_file, is_folder
+from evote.errors import REFUSALS, ParameterError, StateError
 from evote.keys.ceremony import is_dealt_anew, is_drilled, is_key_dealt, read_keys
 from evote.phrases import Phrase
 from evote.record import layout
@@ -75,7 +78,7 @@ def _set_up_state(directory: Path) -> tuple[dict[str, Any], Standing]:
         "phase": Phase.DRAFT.value,
         "mode": draft.mode,
         "contests": f"{len(draft.contests)}",
-        **({"voters on the roll": f"{count_roll(directory)}"} if (directory / "private").is_dir() else {}),
+        **({"voters on the roll": f"{count_roll(directory)}"} if is_folder(directory / "private") else {}),
         "key": Phrase("dealt") if key else Phrase("not dealt"),
         "drill": Phrase("passed") if drill else Phrase("not held"),
     }
@@ -158,7 +161,7 @@ def status(directory: Path, *, as_json: bool) -> None:
 
     Example: evote status election
     """
-    if not (directory / "manifest.json").is_file():
+    if not is_file(directory / "manifest.json"):
         raise ParameterError(
             "{directory} is not an election folder; make one with: evote new {directory}", directory=directory
         )
@@ -174,9 +177,9 @@ def status(directory: Path, *, as_json: bool) -> None:
 
 def _state(directory: Path) -> tuple[dict[str, Any], Standing]:
     begun = RecordFolder(directory / "record").has(CHECKPOINT)
-    if begun and not (directory / "private" / STATE_FILE).is_file():
+    if begun and not is_file(directory / "private" / STATE_FILE):
         return _state_without_service(directory)
-    if not (directory / "private").is_dir():
+    if not is_folder(directory / "private"):
         return _set_up_state(directory)
     _settle(directory / "private", RecordFolder(directory / "record"))
     try:
@@ -192,10 +195,10 @@ def _state(directory: Path) -> tuple[dict[str, Any], Standing]:
 
 def _settle(private: Path, record: RecordFolder) -> None:
     """Let the log remove what a crash left beside it: the record is copied and verified next."""
-    with suppress(EvoteError):
+    with suppress(*REFUSALS):
         signer = NoteSigner.load(private / LOG_KEY)
-        with locks.sequencing(private), LogWriter(record.path, private, signer):
-            pass
+        with locks.sequencing(private), LogWriter(record.path, private, signer) as log:
+            publish_events(record, Journal(private), log)
 
 
 def _say_state(state: dict[str, Any]) -> None:

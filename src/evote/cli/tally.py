@@ -31,6 +31,7 @@ from evote.cli.engine import local_engine, trusting_means, workers_option
 from evote.cli.findings import print_report
 from evote.cli.guide import SessionCommands
 from evote.cli.results import say_results
+from evote.disk import is_file, is_folder
 from evote.errors import StateError
 from evote.keys.share_file import open_key_share
 from evote.phrases import Phrase
@@ -98,7 +99,7 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
     with local_engine(workers) as engine, progress_bar("Verifying the record") as progress:
         closing = start_tally(directory, progress, trusting_means(engine), actor=actor)
     _describe(closing)
-    if (directory / "record" / layout.END).is_file():
+    if is_file(directory / "record" / layout.END):
         say("The tally is finished. Next: evote verify {record}", record=directory / "record")
     elif any(map(needs_opening, closing.sums.values())):
         say("Next: trustees run: evote tally decrypt {directory} --share FILE", directory=directory)
@@ -138,7 +139,7 @@ def decrypt(
     """
     file = read_share_file(share_file)
     verify_is_no_record(directory)
-    if (directory / "record" / layout.END).is_file():
+    if is_file(directory / "record" / layout.END):
         raise StateError(
             "The tally is finished; verify it: evote verify {record}",
             record=directory / "record",
@@ -168,7 +169,7 @@ def decrypt(
     )
     if need:
         say("Still needed: {need}.", need=need)
-    elif (directory / "private").is_dir():
+    elif is_folder(directory / "private"):
         say("A quorum is reached. Next: evote tally finish {directory}", directory=directory)
     else:  # a copy, on the trustee's own machine
         say("A quorum is reached. Bring {folder} back to the bureau.", folder=out or directory)

@@ -25,6 +25,7 @@ from evote.cli.outcome_session import Counted
 from evote.cli.people import Visitors, everybody, named
 from evote.cli.signing import HELP_SHARES, OTHER, with_signatures
 from evote.cli.trustee_session import hold_trustee_session
+from evote.disk import is_folder
 from evote.errors import StateError
 from evote.phrases import Phrase
 from evote.record import layout
@@ -56,7 +57,7 @@ def hold_tally(directory: Path, actor: str) -> None:
         Phrase("evote tally finish {directory}", directory=directory),
         Phrase("evote sign {directory} --share FILE --code-file FILE", directory=directory),
     )
-    if not (directory / "private").is_dir():
+    if not is_folder(directory / "private"):
         hold_trustee_session(directory, Phrase("evote tally {directory}", directory=directory))
         return
     election = RecordFolder(directory / "record").election()
@@ -201,7 +202,7 @@ class TallySession:
     def _decrypt(self) -> Step:
         given: tuple[str, ...] = ()
         need: Phrase | str = ""
-        counted = self.record.has(layout.END) or (self.record.path / "shares").is_dir()
+        counted = self.record.has(layout.END) or is_folder(self.record.path / "shares")
         if self.closing is not None and not counted:
             given, refused = trustees_with_right_shares(self.directory, self.closing)
             for sentence in refused:

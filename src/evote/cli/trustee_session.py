@@ -25,6 +25,7 @@ from evote.cli.guide import Leave, attempt, leaving_cleanly, require_terminal
 from evote.cli.people import named, open_with_code, share_files
 from evote.cli.share import destroy_opened_share
 from evote.cli.signing import HELP_SHARES
+from evote.disk import is_file, is_folder
 from evote.errors import StateError
 from evote.keys.acts import sign_act, verify_waiting
 from evote.keys.ceremony import is_key_dealt, read_verified_keys, take_part_in_drill
@@ -113,7 +114,7 @@ def _ask_share_file(directory: Path, known: Path | None) -> Path:
     """Ask for a share file; in a folder it is the only one of this election's key."""
     path = ask_path("Your share file:", known)
     right = []
-    for one, file in share_files(path) if path.is_dir() else ():
+    for one, file in share_files(path) if is_folder(path) else ():
         with suppress(StateError):
             _keys(directory, file)
             right.append(one)
@@ -151,7 +152,7 @@ def _duties(directory: Path, keys: KeyRecord, trustee: Trustee, path: Path) -> I
     for name in folder.proposed():
         if not _has_signed(folder, name, trustee) and folder.collect(name, keys).need:
             yield Duty(Phrase("to sign the act {name}", name=name), lambda name=name: _sign(folder, name))  # type: ignore[misc]
-    if record.has(layout.CLOSING_CHECKPOINT) and not (record.path / "shares").is_dir():
+    if record.has(layout.CLOSING_CHECKPOINT) and not is_folder(record.path / "shares"):
         yield from _decryption_duties(directory, keys, trustee, path)
     adopted = folder.has(MINUTES) and (
         not folder.collect(MINUTES, keys).need or _has_signed(folder, MINUTES, trustee)
@@ -218,7 +219,7 @@ def _decryption_duties(directory: Path, keys: KeyRecord, trustee: Trustee, path:
         read_aloud("Closing root", closing.point.root, "It must be the one that the bureau has read aloud.")
         posted = inbox_folder(directory, trustee.id)
         wanted = [unit for unit, total in closing.sums.items() if needs_opening(total)]
-        if all((posted / share_name(unit)).is_file() for unit in wanted):
+        if all(is_file(posted / share_name(unit)) for unit in wanted):
             tell("Your part was posted already; it is made again.")
 
         def decrypt(share: KeyShare) -> None:

@@ -8,8 +8,9 @@ from typing import cast
 
 import click
 
+from evote.cli.cluster import cluster_engine
 from evote.cli.console import json_option, progress_bar, say_json, spoken_text
-from evote.cli.engine import cluster_engine, local_engine, workers_option
+from evote.cli.engine import local_engine, workers_option
 from evote.cli.explaining import explain
 from evote.cli.findings import print_report, report_data
 from evote.verify import Certificates, Means, audit_record, audit_since
@@ -62,7 +63,7 @@ def verify(
     *,
     as_json: bool,
 ) -> None:
-    """Verify a record from its files alone. Exit status 0 only if everything is right.
+    """Verify a record from its files alone. Exit status 0: right; 1: wrong; 3: could not be checked.
 
     A run that was interrupted goes on from where it was. Only --since relies on earlier verifications, and only
     on your own: an older record that you have not verified on this machine is verified first.

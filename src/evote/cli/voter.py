@@ -15,13 +15,23 @@ import click
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.ballot.qr import draw_qr, verify_drawable
-from evote.board.files import read_bounded, write_durably
+from evote.board.files import read_document, write_durably
 from evote.board.lookup import FoundBallot, check_reference_in, find_code_in
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase
-from evote.cli.console import ask_unseen, folder_argument, json_option, moment, say, say_json, spoken_text
+from evote.cli.console import (
+    Unchecked,
+    ask_unseen,
+    folder_argument,
+    json_option,
+    moment,
+    say,
+    say_json,
+    spoken_text,
+)
 from evote.cli.dialogue import ask
 from evote.cli.disputes import complain, settle
+from evote.disk import exists
 from evote.errors import AlreadyVoted, InvalidBallot, ParameterError, StateError
 from evote.manifest.company import FEW
 from evote.manifest.model import Contest
@@ -85,8 +95,8 @@ def vote(
     with BallotBox.open(directory) as box:
         box.publish()  # what is due
         election = box.public
-        if ballot_file is not None and ballot_file.exists():
-            ballot, receipt = _receipt_again(box, ballot_file, contest)
+        if ballot_file and exists(ballot_file) and (cast := _receipt_again(box, ballot_file, contest)):
+            ballot, receipt = cast
         else:
             offered, asking = election.manifest.contest(contest), not choice and sys.stdin.isatty()
             if not asking:
@@ -161,13 +171,20 @@ def _ask_choice(contest: Contest) -> str:
 
 
 def _keep(ballot_file: Path | None, ballot: EncryptedBallot) -> None:
-    if ballot_file is not None:
-        write_durably(ballot_file, ballot.to_bytes(), mode=0o600)
+    """Write a ballot into its file; one that lay there may be evidence, and is kept beside it."""
+    if ballot_file is None:
+        return
+    if exists(ballot_file):
+        earlier = read_document(ballot_file, Ballot)
+        beside = ballot_file.with_name(f"{ballot_file.name}.{earlier.digest().hex()[:8]}.earlier")
+        write_durably(beside, earlier.to_bytes(), mode=0o600)
+        say("The ballot of an earlier attempt is kept as {path}.", path=beside)
+    write_durably(ballot_file, ballot.to_bytes(), mode=0o600)
 
 
-def _receipt_again(box: BallotBox, ballot_file: Path, contest: str) -> tuple[EncryptedBallot, Receipt]:
+def _receipt_again(box: BallotBox, ballot_file: Path, contest: str) -> tuple[EncryptedBallot, Receipt] | None:
     """Return the receipt of a kept ballot that is in the box; a kept ballot is never cast: its choice is unseen."""
-    ballot = EncryptedBallot(box.public, Ballot.from_bytes(read_bounded(ballot_file, Ballot.max_bytes)))
+    ballot = EncryptedBallot(box.public, read_document(ballot_file, Ballot))
     if ballot.ballot.contest != contest:
         raise StateError(
             "{path} holds a ballot of {contest}; name another file.",
@@ -180,11 +197,7 @@ def _receipt_again(box: BallotBox, ballot_file: Path, contest: str) -> tuple[Enc
     except StateError as error:
         if error.check != "BOX-6" or box.phase in (Phase.CLOSED, Phase.TALLIED):
             raise
-        raise StateError(
-            "{path} holds a ballot that is not in the box; remove it, then vote again.",
-            path=ballot_file,
-            check="BOX-6",
-        ) from None
+        return None
     say("{path} holds a ballot that was cast before; this is its receipt, not a new vote.", path=ballot_file)
     return ballot, receipt
 
@@ -238,7 +251,7 @@ def check(
     text = text or _ask_reference()
     if out is not None:
         complain(folder, election, text, ballot_file, out)
-    answer, lines, good = (_check_reference if _OF_A_REFERENCE.search(text) else _look_up)(
+    answer, lines, status = (_check_reference if _OF_A_REFERENCE.search(text) else _look_up)(
         folder, election, text
     )
     if as_json:
@@ -246,8 +259,7 @@ def check(
     else:
         for line in lines:
             say(line)
-    if not good:
-        raise SystemExit(1)
+    raise SystemExit(status)
 
 
 def _ask_reference() -> str:
@@ -260,8 +272,8 @@ def _ask_reference() -> str:
     return data.decode(errors="replace").strip()
 
 
-_Answer = tuple[dict[str, object], list[Phrase], bool]
-"""For JSON; for people; whether the exit status is 0."""
+_Answer = tuple[dict[str, object], list[Phrase], int]
+"""For JSON; for people; the exit status."""
 
 
 def _look_up(folder: RecordFolder, election: PublicElection, text: str) -> _Answer:
@@ -277,13 +289,14 @@ def _look_up(folder: RecordFolder, election: PublicElection, text: str) -> _Answ
         "entries": [one.index for one in matches],
         "ballots": [asdict(one) for one in matches],
     }
-    return answer, lines, bool(matches)
+    return answer, lines, int(not matches)
 
 
 def _describe(election: PublicElection, found: FoundBallot) -> Phrase:
     if not found.contest:
         return Phrase(
-            "  Place {place}; the ballot itself was withdrawn after the archive period.", place=found.index
+            "  Place {place}; this copy lacks the ballot itself, as after the archive period.",
+            place=found.index,
         )
     title = election.manifest.contest(found.contest).title
     section = Phrase(", section {section}", section=found.section) if found.section else ""
@@ -300,7 +313,15 @@ def _describe(election: PublicElection, found: FoundBallot) -> Phrase:
 def _check_reference(folder: RecordFolder, election: PublicElection, text: str) -> _Answer:
     verdict = check_reference_in(folder, election, text, time.time())
     lines = [verdict.signature_phrase, verdict.presence_phrase]
-    if verdict.presence == "pending":
+    if verdict.overdue:
+        lines.append(
+            Phrase(
+                "It was promised by {time}; here it is {now}.",
+                time=moment(verdict.publish_by),
+                now=moment(int(time.time())),
+            )
+        )
+    elif verdict.presence == "pending":
         lines.append(Phrase("It will be published by {time}.", time=moment(verdict.publish_by)))
     known = (
         Phrase("Event: {value}", value=verdict.event),
@@ -310,4 +331,6 @@ def _check_reference(folder: RecordFolder, election: PublicElection, text: str) 
         Phrase("Code: {value}", value=verdict.code),
     )
     lines += [one for one in known if one.values["value"]]
-    return verdict.to_dict(), lines, verdict.presence in ("found", "pending")
+    if verdict.overdue:
+        return {**verdict.to_dict(), "unchecked": verdict.presence_sentence}, lines, Unchecked.exit_code
+    return verdict.to_dict(), lines, int(verdict.presence not in ("found", "pending"))

@@ -9,12 +9,13 @@ from pathlib import Path
 import click
 
 from evote.board.cosigning import cosign_record
-from evote.board.files import printable, write_durably
+from evote.board.files import write_durably
 from evote.board.record_folder import RecordFolder, log_key
 from evote.board.witness import KEY_FILE, Witness
 from evote.cli.console import Commands, Refusal, say, say_digest
 from evote.crypto.notes import NoteKey
-from evote.errors import EncodingError, ParameterError, StorageError, reason_of
+from evote.disk import is_file, is_folder, printable
+from evote.errors import EncodingError, ParameterError, WrongFile, reason_of
 
 _MOST_REQUESTS = 64
 folder_of_witness = click.argument("folder", type=click.Path(file_okay=False, path_type=Path))
@@ -75,8 +76,8 @@ def serve(folder: Path, logs: tuple[str, ...], listen: str) -> None:
 
 
 def _verify_made(folder: Path) -> None:
-    if not (folder / KEY_FILE).is_file():
-        raise StorageError(
+    if not is_file(folder / KEY_FILE):
+        raise WrongFile(
             "{folder} holds no witness; make one with: evote witness new {folder} --name NAME",
             folder=printable(folder),
             check="BRD-5",
@@ -85,7 +86,7 @@ def _verify_made(folder: Path) -> None:
 
 def _log_key(text: str) -> NoteKey:
     """Return a log's key: as text, or as a record's seal names it."""
-    if not Path(text).is_dir():
+    if not is_folder(Path(text)):
         try:
             return NoteKey.from_text(text)
         except EncodingError as error:
@@ -112,7 +113,7 @@ def _open_door(listen: str) -> socket.socket:
     try:
         family = socket.AF_INET6 if ":" in host else socket.AF_INET
         return socket.create_server((host, int(port)), family=family)
-    except OSError as error:
+    except OSError as error:  # another address is needed
         raise Refusal("{address}: {reason}.", address=printable(listen), reason=reason_of(error)) from None
 
 

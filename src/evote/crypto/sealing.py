@@ -15,7 +15,7 @@ from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 from cryptography.hazmat.primitives.kdf.argon2 import Argon2id
 
-from evote.errors import ParameterError, StateError
+from evote.errors import CouldNotCheck, ParameterError, StateError
 
 MIN_CODE_LENGTH: Final = 8
 _MAX_CODE_LENGTH: Final = 1024
@@ -119,7 +119,7 @@ def seal(secret: bytes, code: str, associated: bytes, *, cost: SealingCost = STA
     try:
         key = _derive_key(password, salt, cost)
     except MemoryError:
-        raise StateError("There is not enough memory to seal this secret.", check="KEY-9") from None
+        raise CouldNotCheck("There is not enough memory to seal this secret.", check="KEY-9") from None
     ciphertext = ChaCha20Poly1305(key).encrypt(nonce, secret, associated)
     return SealedBox(salt, cost.memory_kib, cost.passes, cost.lanes, nonce, ciphertext)
 
@@ -155,7 +155,7 @@ def unseal(box: SealedBox, code: str, associated: bytes) -> bytes:
         key = _derive_key(_code_bytes(code), box.salt, box.cost)
         return ChaCha20Poly1305(key).decrypt(box.nonce, box.ciphertext, associated)
     except MemoryError:
-        raise StateError("There is not enough memory to open this secret.", check="KEY-9") from None
+        raise CouldNotCheck("There is not enough memory to open this secret.", check="KEY-9") from None
     except (InvalidTag, ValueError):
         raise StateError(
             "The code is wrong, or the file was altered. Mind capital letters (caps lock) and the keyboard's language.",

@@ -18,7 +18,14 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey,
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from evote.encoding.characters import is_one_word
-from evote.errors import EncodingError, InvalidSignature, ParameterError, StorageError, reason_of
+from evote.errors import (
+    EncodingError,
+    InvalidSignature,
+    ParameterError,
+    WrongFile,
+    storage_error,
+)
+from evote.owner import create_owned
 from evote.phrases import Phrase
 
 KEY_BYTES: Final = 32
@@ -171,20 +178,22 @@ def save_signing_key(path: Path, name: str, key: SigningKey, kind: bytes = ED255
     secret = encode_base64(kind + key.seed_bytes())
     line = f"{_FILE_PREFIX}+{name}+{key_id(name, key.public, kind).hex()}+{secret}\n"
     try:
-        descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
-        with os.fdopen(descriptor, "wb") as file:
-            file.write(line.encode())
-            file.flush()
-            os.fsync(file.fileno())
+        descriptor = create_owned(path, 0o600)
+        try:
+            with os.fdopen(descriptor, "wb") as file:
+                file.write(line.encode())
+                file.flush()
+                os.fsync(file.fileno())
+        except BaseException:
+            path.unlink()  # half a key would never be overwritten
+            raise
         _sync_folder(path.parent)
     except FileExistsError:
-        raise StorageError(
+        raise WrongFile(
             "{path} exists; a key is never overwritten.", path=path, check="BRD-5", subject=str(path)
         ) from None
     except OSError as error:
-        raise StorageError(
-            "{path}: {reason}.", path=path, reason=reason_of(error), check="BRD-5", subject=str(path)
-        ) from None
+        raise storage_error(error, "{path}: {reason}.", path=path, check="BRD-5", subject=str(path)) from None
 
 
 def _sync_folder(folder: Path) -> None:
@@ -208,9 +217,7 @@ def load_signing_key(path: Path, kind: bytes = ED25519) -> tuple[str, SigningKey
         with path.open("rb") as file:
             data = file.read(_MAX_FILE + 1)
     except OSError as error:
-        raise StorageError(
-            "{path}: {reason}.", path=path, reason=reason_of(error), check="BRD-5", subject=str(path)
-        ) from None
+        raise storage_error(error, "{path}: {reason}.", path=path, check="BRD-5", subject=str(path)) from None
     try:
         return _parse_key_file(data, kind)
     except (EncodingError, ValueError):

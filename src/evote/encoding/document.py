@@ -154,11 +154,17 @@ class Part(BaseModel):
         Spec: ENC-1
         """
         try:
-            return canonical_json(self.model_dump(mode="json", exclude_none=True))
-        except ValueError as error:  # pydantic makes one of whatever happens while it writes a field
-            if isinstance(error.__cause__, KeyboardInterrupt | MemoryError):
-                raise error.__cause__ from None
+            return self._written()
+        except (
+            ValueError
+        ) as error:  # pydantic makes one of whatever happens meanwhile, and may keep only its name
+            for kind in (KeyboardInterrupt, MemoryError):
+                if not isinstance(error, UnicodeError) and kind.__name__ in str(error):
+                    raise kind from None
             raise
+
+    def _written(self) -> bytes:
+        return canonical_json(self.model_dump(mode="json", exclude_none=True))
 
     def replace(self, **changes: Any) -> Self:
         """Return a validated copy with some fields changed."""
@@ -201,6 +207,8 @@ class Document(Part):
         Raises:
             EncodingError: Too long (ENC-6), not this object (ENC-5), or not its canonical bytes (ENC-1).
         """
+        if not data:
+            raise EncodingError("{kind}: it is empty; get a complete copy.", kind=cls.__name__, check="ENC-5")
         if len(data) > cls.max_bytes:
             raise EncodingError(
                 "{kind}: {length} bytes are more than the {limit} allowed.",
@@ -212,12 +220,11 @@ class Document(Part):
         try:
             document = cls._from_json(data, cls.__name__)
             _verify_version(document)
-            again = document.to_bytes()
         except EvoteError:
             raise
         except (ValueError, RecursionError):
             raise EncodingError("{kind}: not a valid object.", kind=cls.__name__, check="ENC-5") from None
-        if again != data:
+        if document.to_bytes() != data:  # what was read can be written: an error here is the machine's
             raise EncodingError("{kind}: not in canonical form.", kind=cls.__name__, check="ENC-1")
         return document
 

@@ -6,17 +6,26 @@ Spec: KEY, DRL
 
 from __future__ import annotations
 
-import shutil
 import time
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import read_bounded, remove_file, write_durably
+from evote.board.files import (
+    make_folder,
+    read_bounded,
+    read_document,
+    remove_file,
+    remove_tree,
+    try_lock,
+    write_durably,
+)
 from evote.board.inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder, post
 from evote.board.journal import Journal
 from evote.crypto.sealing import STANDARD_COST, TOY_COST
+from evote.disk import exists, is_file, is_folder
 from evote.errors import (
     EncodingError,
     ParameterError,
@@ -59,16 +68,16 @@ def read_keys(directory: Path) -> KeyRecord:
         EncodingError: The file is damaged.
     """
     path = ceremony_folder(directory) / KEYS_FILE
-    if not path.is_file():
+    if not is_file(path):
         raise StateError(
             "No key was dealt yet; run: evote ceremony {folder}", folder=directory, check="KEY-8"
         )
-    return KeyRecord.from_bytes(read_bounded(path, KeyRecord.max_bytes))
+    return read_document(path, KeyRecord)
 
 
 def is_key_dealt(directory: Path) -> bool:
     """Tell whether the folder holds a key record."""
-    return (ceremony_folder(directory) / KEYS_FILE).is_file()
+    return is_file(ceremony_folder(directory) / KEYS_FILE)
 
 
 def is_dealt_anew(directory: Path, sealed: KeyRecord) -> bool:
@@ -135,10 +144,28 @@ def verify_dealable(directory: Path, *, again: bool) -> None:
 
     Spec: KEY-8
     """
-    if (directory / "record" / layout.OPEN).exists():
+    if exists(directory / "record" / layout.OPEN):
         raise StateError("The vote was opened with its key; another could never count it.", check="KEY-8")
-    if (ceremony_folder(directory) / KEYS_FILE).exists() and not again:
+    if exists(ceremony_folder(directory) / KEYS_FILE) and not again:
         raise StateError("The key is dealt already; to deal anew, add --again.", check="KEY-8")
+
+
+@contextmanager
+def dealing(directory: Path, *, again: bool) -> Iterator[None]:
+    """Be the only one who deals a key for this folder.
+
+    Raises:
+        StateError: Somebody else is at it, or no key may be dealt now (KEY-8).
+    """
+    verify_dealable(directory, again=again)  # before anything is written
+    make_folder(ceremony_folder(directory))
+    with try_lock(ceremony_folder(directory) / "deal.lock") as alone:
+        if not alone:
+            raise StateError(
+                "A key is being dealt for this election in another window; go on there.", check="KEY-8"
+            )
+        verify_dealable(directory, again=again)
+        yield
 
 
 @dataclass(frozen=True, slots=True)
@@ -208,13 +235,13 @@ def keep_deal(
         write_durably(folder / SUPERSEDED, "\n".join(sorted(known)).encode())
     write_durably(folder / KEYS_FILE, record.to_bytes())
     remove_file(folder / DRILL_FILE)
-    shutil.rmtree(directory / INBOX, ignore_errors=True)  # what is posted there is of the earlier key
+    remove_tree(directory / INBOX)  # what is posted there is of the earlier key
 
 
 def superseded_keys(directory: Path) -> frozenset[str]:
     """Return the digests, in hexadecimal, of keys that were here and that another one has replaced."""
     path = ceremony_folder(directory) / SUPERSEDED
-    return frozenset(read_bounded(path, _MAX_SUPERSEDED).decode().split()) if path.is_file() else frozenset()
+    return frozenset(read_bounded(path, _MAX_SUPERSEDED).decode().split()) if is_file(path) else frozenset()
 
 
 def take_part_in_drill(
@@ -298,7 +325,7 @@ def _note(
     Spec: EVT-2
     """
     private = directory / "private"
-    if private.is_dir():
+    if is_folder(private):
         detail = f"Key {keys.digest().hex()[:16]}."
         Journal(private).record(operation, actor=actor, now=clock(), detail=detail, once=True)
 
@@ -322,10 +349,10 @@ def forget_drill_shares(directory: Path, keys: KeyRecord, position: str) -> None
 def is_drilled(directory: Path, keys: KeyRecord) -> bool:
     """Tell whether the folder holds the transcript of a drill of this key that verifies."""
     path = ceremony_folder(directory) / DRILL_FILE
-    if not path.is_file():
+    if not is_file(path):
         return False
     try:
-        drill = Drill.from_bytes(read_bounded(path, Drill.max_bytes))
+        drill = read_document(path, Drill)
         verify_drill(keys, drill)
     except (EncodingError, VerificationError):
         return False

@@ -12,9 +12,10 @@ from itertools import product
 from pathlib import Path
 from typing import TypeVar
 
-from evote.board.files import read_bounded
+from evote.board.files import read_document
 from evote.board.inbox import DRILL_CONTRIBUTION, DRILL_SHARES, inbox_folder
-from evote.errors import EncodingError, EvoteError, StorageError
+from evote.disk import is_file
+from evote.errors import REFUSALS, EncodingError, WrongFile
 from evote.record.keys import DrillContribution, DrillShares, KeyRecord
 from evote.verify.drill import drill_contexts, drill_seed, verify_drill_shares
 
@@ -84,7 +85,7 @@ def is_right(keys: KeyRecord, shares: DrillShares) -> bool:
     """Tell whether shares of the drill are proved."""
     try:
         verify_drill_shares(keys, shares.seed, drill_contexts(keys, shares.seed), [shares])
-    except EvoteError:
+    except REFUSALS:
         return False
     return True
 
@@ -98,11 +99,11 @@ def _posted(
         position, _ = keys.trustee(trustee.id)
         place = (position.group, position.member)
         path = inbox_folder(folder, trustee.id) / name
-        if not path.is_file():
+        if not is_file(path):
             continue
         try:
-            posted = kind.from_bytes(read_bounded(path, kind.max_bytes))
-        except (EncodingError, StorageError):
+            posted = read_document(path, kind)
+        except (EncodingError, WrongFile):
             continue  # damaged on its way: its trustee posts it again
         if (posted.keys, (posted.group, posted.member)) == (keys.digest(), place):
             found.setdefault(place, []).append(posted)

@@ -7,16 +7,26 @@ Spec: KEY-11, KEY-12
 from __future__ import annotations
 
 import errno
+import hashlib
 import os
 import secrets
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import create_file, printable, read_bounded, remove_file, sync_folder
+from evote.board.files import (
+    create_file,
+    read_document,
+    remove_file,
+    sync_folder,
+    write_durably,
+)
+from evote.board.inbox import DESTROYED, post
 from evote.crypto.sealing import SealedBox, seal, unseal
-from evote.errors import StorageError, reason_of
+from evote.disk import exists, is_file, is_link, paths_in, printable
+from evote.errors import CouldNotCheck, StorageError, WrongFile, reason_of, storage_error
 from evote.record.keys import KeyShareFile, SealedSecret
+from evote.record.statements import ShareDestruction
 
 _DESTROYED: Final = ".destroyed"
 _TEMPORARY: Final = ".tmp"
@@ -60,7 +70,7 @@ def recode_share_file(path: Path, file: KeyShareFile, old: str, new: str) -> Non
     try:
         try:
             create_file(fresh, file.replace(sealed=sealed).to_bytes(), mode=0o600)
-            written = KeyShareFile.from_bytes(read_bounded(fresh, KeyShareFile.max_bytes))
+            written = read_document(fresh, KeyShareFile)
             unseal(_box(written), new, header)
             fresh.replace(path)
         finally:
@@ -82,13 +92,19 @@ def verify_can_destroy(path: Path) -> None:
         if not os.access(path.parent, os.W_OK):
             raise PermissionError(errno.EACCES, os.strerror(errno.EACCES))
     except OSError as error:
-        raise StorageError(
+        if error.errno != errno.EROFS and (not isinstance(error, PermissionError) or _is_writable(path)):
+            raise _cannot_write(path, error) from None
+        raise WrongFile(
             "{path} cannot be overwritten ({reason}). Put in a medium that can be written, or destroy this one by "
             "hand before the bureau and state it with --by-hand.",
-            path=printable(path),
             reason=reason_of(error),
+            path=printable(path),
             check="KEY-12",
         ) from None
+
+
+def _is_writable(path: Path) -> bool:
+    return os.access(path, os.W_OK) and os.access(path.parent, os.W_OK)
 
 
 def destroy_share_file(path: Path) -> int:
@@ -117,7 +133,7 @@ def destroy_share_file(path: Path) -> int:
                 one.replace(doomed)
                 sync_folder(path.parent)
             _overwrite(doomed)
-            nameless = doomed.with_name(f".{secrets.token_hex(8)}{_DESTROYED}")
+            nameless = _nameless(path)
             doomed.replace(nameless)
             remove_file(nameless)
             sync_folder(path.parent)
@@ -127,27 +143,77 @@ def destroy_share_file(path: Path) -> int:
     return destroyed
 
 
+def begin_destruction(path: Path, statement: ShareDestruction) -> None:
+    """Put a signed statement beside a share file that is there; `finish_destruction` does the rest.
+
+    Raises:
+        CouldNotCheck: The medium has gone, or cannot be written.
+
+    Spec: KEY-12
+    """
+    if is_file(path):
+        verify_can_destroy(path)
+        write_durably(kept_statement(path), statement.to_bytes())
+    if not is_file(path):  # the folder of a medium that was pulled out may still be there
+        remove_file(kept_statement(path))
+        raise _gone(path)
+
+
+def finish_destruction(path: Path, directory: Path) -> Path:
+    """Destroy a share file, and only then post the statement that lies beside it; return where that is.
+
+    Raises:
+        CouldNotCheck: The medium has gone, or cannot be written.
+
+    Spec: KEY-12
+    """
+    destroy_share_file(path)
+    if not is_file(kept_statement(path)) or exists(path):
+        raise _gone(path)
+    statement = read_document(kept_statement(path), ShareDestruction)
+    posted = post(directory, statement.trustee, DESTROYED, statement)
+    remove_file(kept_statement(path))
+    return posted
+
+
+def _gone(path: Path) -> CouldNotCheck:
+    return CouldNotCheck(
+        "The medium of {path} has gone, and nothing is stated; put it back and run the command again.",
+        path=printable(path),
+        check="KEY-12",
+    )
+
+
+def _nameless(path: Path) -> Path:
+    return path.with_name(f".{hashlib.sha256(os.fsencode(path.name)).hexdigest()[:16]}{_DESTROYED}")
+
+
 def _copies_of(path: Path) -> Sequence[Path]:
     """Return the share file, its memory, and what interrupted commands left beside it."""
-    if not path.parent.is_dir():
-        return ()
-    beside = sorted(path.parent.iterdir())
+    beside = paths_in(path.parent, leftovers=True)
     return [
         one
         for one in beside
-        if not one.is_symlink()
-        and one.is_file()
+        if not is_link(one)
+        and is_file(one)
         and (
-            one == path
+            one in (path, _nameless(path))
             or (one.name.startswith(f"{path.name}.") and one.name.endswith((".served", ".served.lock")))
             or (one.name.startswith(f".{path.name}.") and one.name.endswith((_TEMPORARY, _DESTROYED)))
         )
     ]
 
 
+def kept_statement(path: Path) -> Path:
+    """Return where the statement of a destruction waits until it is true: on the medium, so it goes where that goes."""
+    return path.with_name(f".{path.name}.statement")
+
+
 def is_half_destroyed(path: Path) -> bool:
     """Tell whether a destruction of this file was interrupted after it had begun."""
-    return not path.exists() and any(one.name.endswith(_DESTROYED) for one in _copies_of(path))
+    if exists(path):
+        return False
+    return is_file(kept_statement(path)) or any(one.name.endswith(_DESTROYED) for one in _copies_of(path))
 
 
 def _overwrite(path: Path) -> None:
@@ -162,9 +228,9 @@ def _overwrite(path: Path) -> None:
 
 
 def _cannot_write(path: Path, error: OSError) -> StorageError:
-    return StorageError(
+    return storage_error(
+        error,
         "{path} cannot be written ({reason}); put in a medium that can be written, and run the command again.",
         path=printable(path),
-        reason=reason_of(error),
         check="KEY-11",
     )

@@ -13,7 +13,7 @@ from typing import Literal
 
 from evote.board.acts_folder import MINUTES, ActsFolder
 from evote.board.record_folder import RecordFolder
-from evote.errors import EvoteError, StateError
+from evote.errors import REFUSALS, StateError
 from evote.record import layout
 from evote.record.acts import MinutesAct
 from evote.record.election import PublicElection
@@ -96,11 +96,11 @@ def _has_adopted_minutes(folder: ActsFolder, election: PublicElection, share: Ke
             continue
         message, signed = act.signed_bytes(), set[str]()
         for one in act.signatures:
-            with suppress(EvoteError):
+            with suppress(*REFUSALS):
                 verify_trustee_signature(election.keys, message, one)
                 signed.add(one.trustee)
         for trustee in election.keys.trustees:
-            with suppress(EvoteError):
+            with suppress(*REFUSALS):
                 posted = folder.posted(MINUTES, trustee.id)
                 if posted is not None:
                     signed.add(posted.verify(election.keys, act).trustee)
@@ -111,10 +111,10 @@ def _has_adopted_minutes(folder: ActsFolder, election: PublicElection, share: Ke
 
 def _minutes_acts(folder: ActsFolder) -> Iterator[MinutesAct]:
     """Yield the act that adopts the minutes as it is in the record, and as it waits."""
-    with suppress(EvoteError):
+    with suppress(*REFUSALS):
         if folder.record.has(layout.MINUTES):
             yield folder.record.read(layout.MINUTES, MinutesAct)
-    with suppress(EvoteError):
+    with suppress(*REFUSALS):
         if folder.has(MINUTES):
             yield folder.read(MINUTES, MinutesAct)
 

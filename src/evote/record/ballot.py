@@ -54,7 +54,7 @@ class Ballot(Document):
             raise EncodingError("{kind}: not a valid object.", kind=cls.__name__, check="ENC-5")
         return super().from_bytes(data)
 
-    def to_bytes(self) -> bytes:
+    def _written(self) -> bytes:
         """Return the canonical bytes; a verifier does nothing else so often, and this writer needs no sorting.
 
         Spec: ENC-1

@@ -77,6 +77,7 @@ _READINGS: Final[dict[str, Reading]] = {
     "service-key-missing": lambda *_: Phrase("a key of the service is missing"),
     "check-not-noted": lambda *_: Phrase("the check could not be noted"),
     "stores-share-a-role": lambda *_: Phrase("register and box are reached as one database user"),
+    "secrets-exposed": lambda *_: Phrase("other users of the machine can read the secrets of the service"),
 }
 """What the software writes -> the same as a text."""
 

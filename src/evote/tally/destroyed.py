@@ -8,9 +8,10 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote.board.files import read_bounded
+from evote.board.files import read_document
 from evote.board.inbox import DESTROYED, inbox_folder
-from evote.errors import EvoteError, StateError
+from evote.disk import is_file
+from evote.errors import REFUSALS, StateError
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
 from evote.record.statements import ShareDestruction, verify_statement
@@ -31,15 +32,15 @@ def read_destructions(
     refused: list[Phrase] = []
     for trustee in election.keys.trustees:
         path = inbox_folder(directory, trustee.id) / DESTROYED
-        if not path.is_file():
+        if not is_file(path):
             continue
         try:
-            statement = ShareDestruction.from_bytes(read_bounded(path, ShareDestruction.max_bytes))
+            statement = read_document(path, ShareDestruction)
             verify_statement(election.keys, election.id, statement, check="KEY-12")
             if statement.trustee != trustee.id:
                 raise StateError("it is filed under another name", check="KEY-12")
             right.append(statement)
-        except EvoteError as error:
+        except REFUSALS as error:
             refused.append(
                 Phrase("{name}, {file}: {error} (KEY-12)", name=trustee.name, file=DESTROYED, error=error)
             )

@@ -7,17 +7,20 @@ Spec: LOT-6, LOT-7
 from __future__ import annotations
 
 import hashlib
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Annotated, Final, Literal, TypeVar
 
-from evote.board.files import hold_lock, make_folder, printable, read_bounded, write_durably
+from evote.board.files import hold_lock, make_folder, read_document, write_durably
+from evote.disk import is_file, is_folder, paths_in, printable
 from evote.encoding import Count, Digest, Document, Field, Text
-from evote.errors import EncodingError, ParameterError, StateError, StorageError
+from evote.errors import EncodingError, ParameterError, StateError, storage_error
 from evote.manifest import Drawing, DrawingSubject
 from evote.manifest.drawing import MAX_ATTEMPTS, MAX_PARTICIPANTS, Attempt, DrawingSecret, Participant
+from evote.notices import leave_alone
 
 FOLDER: Final = "draws"
 _ANNOUNCED: Final = "announced.json"
@@ -117,7 +120,7 @@ class DrawingFiles:
     def __init__(self, directory: Path, subject: DrawingSubject, own: Path | None = None) -> None:
         name = f"{subject.purpose}-{subject.contest}-{hashlib.sha256(subject.to_bytes()).hexdigest()[:8]}"
         self._folder = directory / FOLDER / name
-        self.at_office = (directory / "private").is_dir()
+        self.at_office = is_folder(directory / "private")
         self.own = own
         self._kept = (own or directory / "private" / FOLDER) / name
 
@@ -131,10 +134,8 @@ class DrawingFiles:
         try:
             make_folder(self._folder)
         except OSError as error:
-            raise StorageError(
-                "{folder} cannot be made: {reason}.",
-                folder=printable(self._folder),
-                reason=error.strerror or "",
+            raise storage_error(
+                error, "{folder} cannot be made: {reason}.", folder=printable(self._folder)
             ) from None
         with hold_lock(self._folder / "lock"):
             yield
@@ -142,7 +143,7 @@ class DrawingFiles:
     def attempt(self) -> int:
         """Return the number of the present attempt: those before it are void."""
         numbers = range(1, MAX_ATTEMPTS + 1)
-        return 1 + sum((self._folder / str(number) / _VOID).is_file() for number in numbers)
+        return 1 + sum(is_file(self._folder / str(number) / _VOID) for number in numbers)
 
     def void_attempts(self) -> Iterator[Attempt]:
         """Yield the attempts that are void, in order."""
@@ -236,8 +237,10 @@ class DrawingFiles:
         return self._kept / str(number) / _file_of("salt", name)
 
     def _all(self, number: int, prefix: str, kind: type[AnyDocument]) -> list[AnyDocument]:
-        paths = sorted((self._folder / str(number)).glob(f"{prefix}-*.json"))
-        found = [one for path in paths if (one := _read(path, kind)) is not None]
+        paths = paths_in(self._folder / str(number), f"{prefix}-*.json")
+        others = {path for path in paths if not re.fullmatch(rf"{prefix}-[0-9a-f]{{16}}\.json", path.name)}
+        leave_alone(map(printable, others))
+        found = [one for path in paths if path not in others and (one := _read(path, kind)) is not None]
         return sorted(found, key=lambda one: str(getattr(one, "name", "")))
 
 
@@ -280,10 +283,4 @@ def _file_of(kind: str, name: str) -> str:
 
 
 def _read(path: Path, kind: type[AnyDocument]) -> AnyDocument | None:
-    if not path.is_file():
-        return None
-    try:
-        return kind.from_bytes(read_bounded(path, kind.max_bytes))
-    except EncodingError as error:
-        error.subject = printable(path)  # whoever holds the drawing must know which file is damaged
-        raise
+    return read_document(path, kind) if is_file(path) else None

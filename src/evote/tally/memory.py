@@ -6,15 +6,15 @@ Spec: SHR-5
 
 from __future__ import annotations
 
-import os
 from collections.abc import Sequence
 from contextlib import ExitStack, suppress
 from pathlib import Path
 from typing import Literal
 
-from evote.board.files import hold_lock, read_bounded, write_durably
+from evote.board.files import hold_lock, read_document, write_durably
+from evote.disk import exists
 from evote.encoding import Digest, Document
-from evote.errors import EncodingError, StateError, StorageError
+from evote.errors import CouldNotCheck, EncodingError, StateError, WrongFile
 from evote.verify.certificate import state_folder
 
 
@@ -57,7 +57,7 @@ class ServedElections:
         wanted = Served.make(keys=keys, election=election, closing_root=closing_root)
         with ExitStack() as locks:
             for place in self._places:  # two runs at once must not serve two boxes
-                with suppress(OSError):
+                with suppress(OSError):  # one of the places may be read-only
                     place.parent.mkdir(parents=True, exist_ok=True)
                     locks.enter_context(hold_lock(place.with_name(f"{place.name}.lock")))
             self._bind(wanted)
@@ -74,7 +74,7 @@ class ServedElections:
                 )
         self._verify_remembered()
         if not [place for place in self._places if _remember(place, wanted.to_bytes())]:
-            raise StorageError(
+            raise CouldNotCheck(
                 "Neither the state folder nor the share's folder can be written, so the share cannot be bound; "
                 "nothing was computed. Make one of them writable.",
                 check="SHR-5",
@@ -82,7 +82,7 @@ class ServedElections:
 
     def _verify_remembered(self) -> None:
         """Check that a damaged place is not the only one that remembers anything."""
-        there = [place for place in self._places if os.path.lexists(place)]
+        there = [place for place in self._places if exists(place)]
         if there and not any(map(_recall, there)):
             raise StateError(
                 "What this share has served before cannot be read: {place} is damaged. Compare the closing root aloud "
@@ -95,14 +95,14 @@ class ServedElections:
 def _recall(place: Path) -> Served | None:
     """Return what a place remembers; nothing if it is damaged."""
     try:
-        return Served.from_bytes(read_bounded(place, Served.max_bytes))
-    except (StorageError, EncodingError):
+        return read_document(place, Served)
+    except (WrongFile, EncodingError):
         return None
 
 
 def _remember(place: Path, data: bytes) -> bool:
     try:
         write_durably(place, data)
-    except OSError:
+    except OSError:  # the other place may take it
         return False
     return True

@@ -6,12 +6,16 @@ Spec: SHR-1 to SHR-4
 
 from __future__ import annotations
 
+from contextlib import suppress
 from pathlib import Path
 
-from evote.board import read_bounded
-from evote.board.inbox import inbox_folder
-from evote.errors import EvoteError, StateError
+from evote.board.damage import damaged
+from evote.board.files import read_document
+from evote.board.inbox import inbox_folder, share_name
+from evote.disk import exists, is_file
+from evote.errors import REFUSALS, EvoteError, StateError
 from evote.phrases import Phrase
+from evote.record import layout
 from evote.record.tally import DecryptionShare
 from evote.verify.audit import VerifiedClosing
 from evote.verify.sums import find_invalid_shares, needs_opening
@@ -23,7 +27,7 @@ def posted_trustees(directory: Path, closing: VerifiedClosing) -> list[str]:
     return [
         trustee.id
         for trustee in closing.election.keys.trustees
-        if all((inbox_folder(directory, trustee.id) / f"{unit}.json").is_file() for unit in wanted)
+        if all(is_file(inbox_folder(directory, trustee.id) / f"{unit}.json") for unit in wanted)
     ]
 
 
@@ -56,14 +60,14 @@ def read_posted_shares(
     for trustee in closing.election.keys.trustees:
         for unit, total in closing.sums.items():
             path = inbox_folder(directory, trustee.id) / f"{unit}.json"
-            if not needs_opening(total) or not path.is_file():
+            if not needs_opening(total) or not is_file(path):
                 continue
             try:
-                share = DecryptionShare.from_bytes(read_bounded(path, DecryptionShare.max_bytes))
+                share = read_document(path, DecryptionShare)
                 if (share.unit, share.trustee) != (unit, trustee.id):
                     raise StateError("it is filed under another name", check="SHR-1")
                 shares[unit, trustee.id] = share
-            except EvoteError as error:
+            except REFUSALS as error:
                 refused.append(_refusal(trustee.name, unit, error))
     invalid = find_invalid_shares(closing.election, closing.sums, shares.values())
     for name, failure in invalid.items():
@@ -74,3 +78,29 @@ def read_posted_shares(
 
 def _refusal(name: str, unit: str, error: EvoteError) -> Phrase:
     return Phrase("{name}, {unit}: {error} ({rule})", name=name, unit=unit, error=error, rule=error.check)
+
+
+def logged_shares(directory: Path, closing: VerifiedClosing, digests: set[bytes]) -> list[DecryptionShare]:
+    """Return the shares that the log names: from the record, or from the inbox where a file is damaged.
+
+    Raises:
+        StateError: One is in neither (ANS-4).
+
+    Spec: ANS-4
+    """
+    found, spoilt = list[DecryptionShare](), directory / "record" / "shares"
+    for unit in sorted(closing.sums):
+        for trustee in sorted(one.id for one in closing.election.keys.trustees):
+            published = directory / "record" / layout.share_path(unit, trustee)
+            for path in (published, inbox_folder(directory, trustee) / share_name(unit)):
+                with suppress(*REFUSALS):
+                    if (
+                        share := read_document(path, DecryptionShare)
+                    ).digest() in digests and share not in found:
+                        found.append(share)
+                        break
+            else:
+                spoilt = published if exists(published) else spoilt
+    if len(found) < len(digests):
+        raise damaged(spoilt)
+    return found

@@ -9,7 +9,6 @@ Spec: SUM-3, SHR, RES, SEA, MIN, END
 
 from __future__ import annotations
 
-import shutil
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -18,13 +17,15 @@ from pathlib import Path
 from evote.board import Entry, Kind, LogWriter, write_durably
 from evote.board.acts_folder import MINUTES, ActsFolder
 from evote.board.cosigning import cosign_published
-from evote.board.files import checkpoint_lock
+from evote.board.damage import write_again
+from evote.board.files import checkpoint_lock, holds, remove_tree
 from evote.board.inbox import post, share_name
 from evote.board.journal import Journal, publish_events
 from evote.board.record_folder import RecordFolder
 from evote.crypto.notes import NoteSigner
 from evote.encoding import Document
-from evote.errors import EvoteError, StateError
+from evote.errors import REFUSALS, EvoteError, StateError
+from evote.owner import protect
 from evote.phrases import Joined, Phrase
 from evote.record import layout
 from evote.record.acts import End
@@ -36,7 +37,7 @@ from evote.tally.adopting import adopt_minutes
 from evote.tally.destroyed import read_destructions
 from evote.tally.memory import ServedElections
 from evote.tally.opening import open_sum
-from evote.tally.posted_shares import read_posted_shares
+from evote.tally.posted_shares import logged_shares, read_posted_shares
 from evote.tally.shares import decrypt_sums, machine_in_use
 from evote.tally.ties import drawings_of_ties
 from evote.verify.audit import VerifiedClosing, verify_closing
@@ -82,18 +83,25 @@ class _Stages:
         self._signer = NoteSigner.load(self._private / _LOG_KEY)
         self._start = closing.point.size
 
-    def done(self, kind: Kind) -> int:
-        """Return how many entries of a kind the log holds."""
+    def done(self, kind: Kind) -> set[bytes]:
+        """Return the digests of the log's entries of a kind."""
         with LogWriter(self.record.path, self._private, self._signer) as log:
-            return sum(entry.kind == kind for entry in log.entries(self._start, log.size))
+            return {entry.digest for entry in log.entries(self._start, log.size) if entry.kind == kind}
 
     def publish(self, kind: Kind, documents: Mapping[str, Document]) -> None:
-        """Write the files of a stage, then append their entries at once; nothing if the log has them."""
+        """Write the files of a stage, then append their entries at once; if the log has them, mend their files.
+
+        Spec: ANS-4
+        """
         with LogWriter(self.record.path, self._private, self._signer) as log:
-            if any(entry.kind == kind for entry in log.entries(self._start, log.size)):
+            if logged := {entry.digest for entry in log.entries(self._start, log.size) if entry.kind == kind}:
+                for name, document in documents.items():
+                    path = self.record.path / name
+                    if document.digest() in logged and not holds(path, document.to_bytes()):
+                        write_again(path, document.to_bytes())
                 return
             for folder in {name.split("/")[0] for name in documents if "/" in name}:
-                shutil.rmtree(self.record.path / folder, ignore_errors=True)
+                remove_tree(self.record.path / folder)
             files = [self.record.write(name, document) for name, document in documents.items()]
             log.append([(Entry.of(kind, data), b"") for data in files])
 
@@ -117,10 +125,11 @@ def _settle(directory: Path) -> EvoteError | None:
     Spec: RES-5
     """
     private, record = directory / "private", RecordFolder(directory / "record")
+    protect(private)
     try:
         with LogWriter(record.path, private, NoteSigner.load(private / _LOG_KEY)) as log:
             publish_events(record, Journal(private), log)
-    except EvoteError as error:
+    except REFUSALS as error:
         if error.check == "BRD-17":
             raise
         return error
@@ -132,9 +141,8 @@ def _settle(directory: Path) -> EvoteError | None:
 
 
 def _publish_sums(stages: _Stages, closing: VerifiedClosing, actor: str) -> None:
-    if stages.done(Kind.SUM):
-        return
-    stages.note("tally-started", actor, f"Election {closing.election.id.hex()[:16]}.")
+    if not stages.done(Kind.SUM):
+        stages.note("tally-started", actor, f"Election {closing.election.id.hex()[:16]}.")
     stages.publish(Kind.SUM, {layout.sum_path(unit): total for unit, total in closing.sums.items()})
 
 
@@ -256,9 +264,8 @@ def finish_tally(
         ActsFolder(directory).clear(MINUTES)
         return _read_outcome(stages.record, closing)
     _publish_sums(stages, closing, actor)
-    if stages.done(Kind.SHARE):
-        names = stages.record.names_in("shares")
-        shares = [stages.record.read(name, DecryptionShare) for name in names]
+    if logged := stages.done(Kind.SHARE):
+        shares = logged_shares(directory, closing, logged)
         refused: list[Phrase] = []
     else:
         shares, refused = read_posted_shares(directory, closing)

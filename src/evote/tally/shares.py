@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from evote.disk import is_folder
 from evote.errors import StateError
 from evote.phrases import utc
 from evote.record.key_share import KeyShare, prove_share
@@ -89,7 +90,7 @@ def machine_in_use(directory: Path, mode: str, *, common: bool) -> Machine:
 
     Spec: SHR-7
     """
-    at_office = (directory / "private").is_dir()
+    at_office = is_folder(directory / "private")
     if at_office and mode == "REAL" and not common:
         raise StateError(
             "This is the office's machine. Each trustee decrypts on a machine of their own, with what evote export "

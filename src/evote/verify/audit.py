@@ -18,8 +18,14 @@ from evote.board.checkpoint import Checkpoint
 from evote.board.entries import Kind
 from evote.board.reader import LogReader
 from evote.board.record_folder import RecordFolder
-from evote.errors import BoardInconsistency, EvoteError, StorageError, VerificationError, reason_of
+from evote.errors import (
+    CouldNotCheck,
+    EvoteError,
+    VerificationError,
+    reason_of,
+)
 from evote.manifest import verify_manifest
+from evote.notices import gathered
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening
 from evote.record.election import PublicElection
@@ -51,7 +57,7 @@ from evote.verify.published import (
     audit_sums,
     verify_minutes_act,
 )
-from evote.verify.report import STAGES, Report, Stage, Step, silent
+from evote.verify.report import STAGES, Report, Stage, Step, raise_first, silent
 from evote.verify.state import AuditState, Means
 from evote.verify.sums import ClosingPoint, expected_sums
 
@@ -96,6 +102,9 @@ def audit_record(
     Returns:
         The report; `verified` only if the stage was reached and nothing is wrong.
 
+    Raises:
+        CouldNotCheck: The machine failed; this says nothing of the record.
+
     Spec: the catalogue of checks in record.md
     """
     report = examine(path, until, means or Means(), progress)[0]
@@ -115,6 +124,7 @@ def verify_record(
 
     Raises:
         VerificationError: The first finding, or the record has not reached the stage (END-1).
+        CouldNotCheck: As in `audit_record`.
     """
     raise_first(audit_record(path, until=until, election=election, progress=progress))
 
@@ -144,30 +154,6 @@ def verify_closing(
     return VerifiedClosing(state.election, state.point, state.opening, state.closing, sums)
 
 
-def raise_first(report: Report) -> None:
-    """Raise what a report found first; return silently if the record is verified.
-
-    Raises:
-        VerificationError: The first finding, or the record has not reached the stage (END-1).
-    """
-    if report.failures:
-        first = report.failures[0]
-        raise VerificationError(
-            "{place}: {detail}",
-            place=first.subject,
-            detail=first.phrase,
-            check=first.check,
-            subject=first.subject,
-        )
-    if not report.verified:
-        raise VerificationError(
-            "The record has reached «{stage}» and not «{until}».",
-            stage=report.stage,
-            until=report.until,
-            check="END-1",
-        )
-
-
 def examine(
     path: Path | str, until: Stage, means: Means, progress: Progress
 ) -> tuple[Report, AuditState | None]:
@@ -178,42 +164,57 @@ def examine(
         until: As in `audit_record`.
         means: As there.
         progress: As there.
+
+    Spec: ANS-1
     """
-    report = Report(until)
-    folder = RecordFolder(path)
+    report, folder = Report(until), RecordFolder(path)
+    head = folder.head()
+    try:
+        with gathered() as noticed:
+            state = _examine(report, folder, means, progress)
+    except EvoteError:
+        raise
+    except OSError as error:  # of the temporary folder, for one
+        raise CouldNotCheck("The system refuses: {reason}.", reason=reason_of(error), check="ANS-1") from None
+    if report.failures and folder.head() != head:
+        raise CouldNotCheck(
+            "The record changed, or its medium went away, while it was read; verify a copy that lies still.",
+            check="ANS-1",
+        )
+    report.left_alone = sorted(noticed.left_alone)
+    return report, state
+
+
+def _examine(report: Report, folder: RecordFolder, means: Means, progress: Progress) -> AuditState | None:
     with report.step("Seal, manifest and keys belong together", "ACT-1 ENC") as step:
         election = _read_election(folder, step)
     if election is None:
-        return report, None
+        return None
     report.election = election.id.hex()
     state = AuditState(folder, replace(election, amendments=()), election, means)
     state.certificate = _certificate(state)
-    try:
-        if not _audit_manifest(report, election):  # nothing that follows can be read without its rules
-            return report, None
-        if not _audit_keys(report, state):  # no share can be read with a key that is not the policy's
-            return report, None
-        log_is_whole = _audit_log(report, state, progress)
-        _audit_acts(report, state)
-        if log_is_whole:
-            _audit_files(report, state, until)
-            audit_events(report, state)
-        if until == "end" and state.ballots is not None and Kind.END in state.kinds():
-            audit_count(report, state)
-            _audit_end(report, state)
-        _audit_stage(report)
-    except OSError as error:  # the disk, or names that no disk should have
-        failure = StorageError("The record cannot be read: {reason}.", reason=reason_of(error), check="REC-2")
-        report.steps[-1].fail(failure, "record")
+    if not _audit_manifest(report, election):  # nothing that follows can be read without its rules
+        return None
+    if not _audit_keys(report, state):  # no share can be read with a key that is not the policy's
+        return None
+    log_is_whole = _audit_log(report, state, progress)
+    _audit_acts(report, state)
+    if log_is_whole:
+        _audit_files(report, state, report.until)
+        audit_events(report, state)
+    if report.until == "end" and state.ballots is not None and Kind.END in state.kinds():
+        audit_count(report, state)
+        _audit_end(report, state)
+    _audit_stage(report)
     add_notes(report, state)
-    return report, state
+    return state
 
 
 def _certificate(state: AuditState) -> Certificate | None:
     """Return what this user has verified of this log before, where that counts."""
     means = state.means
     if means.trusting and means.certificates is not None:
-        with suppress(EvoteError, OSError):  # a log that cannot be read is reported where it is read
+        with suppress(EvoteError, OSError):  # then everything is verified
             return means.certificates.latest(state.election.id, state.folder.log(state.election))
     return None
 
@@ -274,7 +275,7 @@ def _audit_log(report: Report, state: AuditState, progress: Progress) -> bool:
             log.run(log_step, ballot_step)
         state.tallies = log.tallies
         state.entries = [(one.kind, one.digest) for one in log.files]
-        audit_cosignatures(state.folder, election, log_step)
+        audit_cosignatures(state.folder, election, report, log_step)
         with log_step.finding("checkpoint"):  # under a certificate, older bundles are first read here
             if log.closing_size:
                 before = state.kinds_before(Kind.CLOSE)
@@ -288,15 +289,11 @@ def _audit_log(report: Report, state: AuditState, progress: Progress) -> bool:
     return not log_step.failures
 
 
-def _audit_growth(report: Report, reader: LogReader, earlier: Checkpoint | EvoteError) -> None:
+def _audit_growth(report: Report, reader: LogReader, earlier: Checkpoint) -> None:
     """Compare the very log that was verified with an older copy's checkpoint."""
     with report.step("The log only grew since the older copy", "BRD-15") as step:
         step.count = reader.checkpoint.size - 1
         with step.finding("checkpoint"):
-            if isinstance(earlier, EvoteError):
-                raise BoardInconsistency(
-                    "The older copy cannot be compared: {earlier}", earlier=earlier, check="BRD-15"
-                )
             reader.verify_extends(earlier)
 
 

@@ -14,7 +14,7 @@ from tempfile import SpooledTemporaryFile
 from typing import Final, Self
 
 from evote.crypto.integers import mpz, power
-from evote.errors import EvoteError
+from evote.errors import REFUSALS, EvoteError
 from evote.manifest.commitment import total_weight
 from evote.phrases import Phrase
 from evote.proofs.selection import SelectionItem, SelectionStatement, find_invalid_selections
@@ -123,7 +123,7 @@ class BallotAuditor:
         try:
             ballot = Ballot.from_bytes(data)
             item = self._election.selection_item(ballot)
-        except EvoteError as error:
+        except REFUSALS as error:
             self._refuse(index, error)
             return
         self.squares += index.to_bytes(_INDEX_BYTES, "big") + square_digest(

@@ -11,6 +11,8 @@ Spec: REC-7
 from __future__ import annotations
 
 import hmac
+import json
+import os
 import secrets
 from collections import Counter
 from collections.abc import Iterable, Iterator
@@ -18,15 +20,24 @@ from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from os import environ
 from pathlib import Path
-from typing import Annotated, ClassVar, Final, Literal, TypeVar
+from typing import Annotated, ClassVar, Final, Literal, NamedTuple, TypeVar
 
 from evote.board.entries import Kind, Phase
 from evote.board.files import create_file, make_folder, read_bounded, remove_file, try_lock, write_durably
 from evote.board.reader import LogPrefix, LogReader
 from evote.crypto.integers import encode_number, mpz
+from evote.disk import exists, paths_in
 from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier
 from evote.encoding import Part as Piece
-from evote.errors import BoardInconsistency, EncodingError, EvoteError, StorageError, reason_of
+from evote.encoding.base64url import decode_base64url, encode_base64url
+from evote.errors import (
+    REFUSALS,
+    BoardInconsistency,
+    CouldNotCheck,
+    EncodingError,
+    WrongFile,
+    storage_error,
+)
 from evote.manifest.commitment import Weights, count_weights, weight_counter
 from evote.verify.ballots import Tallies, UnitTally
 from evote.verify.parts import Part, PartResult
@@ -46,7 +57,10 @@ def state_folder() -> Path:
     if own:
         return Path(own)
     base = environ.get("XDG_STATE_HOME")
-    return (Path(base) if base else Path.home() / ".local" / "state") / "evote"
+    try:
+        return (Path(base) if base else Path.home() / ".local" / "state") / "evote"
+    except RuntimeError:  # a user without a home: a place that holds nothing, and takes nothing
+        return Path(os.devnull, "evote")
 
 
 def certificates_folder(election: bytes) -> Path:
@@ -112,6 +126,13 @@ class Certificate(Document):
         return LogPrefix(self.size, self.root, self.phase)
 
 
+class History(NamedTuple):
+    """Size and root of a log that was verified, by whatever software."""
+
+    size: int
+    root: bytes
+
+
 def unit_sums(tallies: Tallies, width: int) -> tuple[UnitSum, ...]:
     """Return tallies as they are kept; `width` is |n|/4."""
     return tuple(
@@ -154,24 +175,25 @@ class Certificates:
     def latest(self, election: bytes, reader: LogReader) -> Certificate | None:
         """Return the certificate of the longest beginning of this very log, if there is one."""
         home = self.home(election)
-        for path in sorted(home.glob("*.json"), reverse=True) if home.is_dir() else ():
+        for path in sorted(paths_in(home, "*.json"), reverse=True):
             found = self.read(path, Certificate)
             if found is None or found.election != election or found.size > reader.checkpoint.size:
                 continue
-            if _continues(reader, found) and self._can_go_on(found):
+            if _root_at(reader, found.size) == found.root and self._can_go_on(found):
                 return found
         return None
 
-    def fork(self, election: bytes, reader: LogReader) -> Certificate | None:
-        """Return a certificate of this election whose log this one does not continue: a second history."""
-        home = self.home(election)
-        for path in sorted(home.glob("*.json")) if home.is_dir() else ():
-            found = self.read(path, Certificate)
-            if found is None or found.election != election or found.size > reader.checkpoint.size:
-                continue
-            if not _continues(reader, found):
-                return found
-        return None
+    def histories(self, election: bytes) -> Iterator[tuple[Path, History]]:
+        """Yield what this user's certificates say of a log; an upgrade of the software takes nothing from that."""
+        for path in paths_in(self.home(election), "*.json"):
+            fields = json.loads(self._own(path) or "{}")
+            if fields.get("election") == encode_base64url(election) and "size" in fields:
+                yield path, History(fields["size"], decode_base64url(fields["root"]))
+
+    def fork(self, election: bytes, reader: LogReader) -> History | None:
+        """Return what was verified of this election, and is proved to be another history than this log's."""
+        found = (one for _, one in self.histories(election))
+        return next((one for one in found if _root_at(reader, one.size) not in (None, one.root)), None)
 
     def verify_one_history(self, election: bytes, reader: LogReader) -> None:
         """Refuse a log of which this user has verified another history.
@@ -216,7 +238,7 @@ class Certificates:
         for name in certificate.parts:
             found = self._part(certificate, name)
             if found is None:
-                raise StorageError(
+                raise CouldNotCheck(
                     "A verified part is gone from {folder}; verify without --since.", folder=self._folder
                 )
             yield found.squares
@@ -245,32 +267,35 @@ class Certificates:
             StorageError: It cannot be read or made, or is none.
         """
         path = self._folder / _KEY_FILE
-        if not path.exists():
+        if not exists(path):
             fresh = path.with_name(f".{_KEY_FILE}.{secrets.token_hex(8)}")
             try:
                 create_file(fresh, secrets.token_bytes(_KEY_BYTES), mode=0o600)
                 with suppress(FileExistsError):  # another process was quicker
                     path.hardlink_to(fresh)
             except OSError as error:
-                raise StorageError(
-                    "{path} cannot be made ({reason}).", path=path, reason=reason_of(error)
-                ) from None
+                raise storage_error(error, "{path} cannot be made ({reason}).", path=path) from None
             finally:
                 fresh.unlink(missing_ok=True)
         key = read_bounded(path, _KEY_BYTES)
         if len(key) != _KEY_BYTES:
-            raise StorageError("{path} is no key; remove it.", path=path)
+            raise WrongFile("{path} is no key; remove it.", path=path)
         return key
+
+    def _own(self, path: Path) -> bytes:
+        """Return what this user has kept in a file; nothing if it is gone, or anybody else's."""
+        try:
+            data, key = read_bounded(path, Certificate.max_bytes + _MAC_BYTES), self._key()
+        except WrongFile:
+            return b""
+        mac, body = data[:_MAC_BYTES], data[_MAC_BYTES:]
+        return body if hmac.compare_digest(mac, hmac.digest(key, body, "sha256")) else b""
 
     def read(self, path: Path, kind: type[Kept]) -> Kept | None:
         """Return what was kept by this user and this software, else None."""
         try:
-            data = read_bounded(path, kind.max_bytes + _MAC_BYTES)
-            mac, body = data[:_MAC_BYTES], data[_MAC_BYTES:]
-            if not hmac.compare_digest(mac, hmac.digest(self._key(), body, "sha256")):
-                return None
-            found = kind.from_bytes(body)
-        except (StorageError, EncodingError):
+            found = kind.from_bytes(self._own(path))
+        except EncodingError:
             return None
         return found if found.software == self.software else None
 
@@ -294,7 +319,7 @@ class Journal:
     def ends(self) -> dict[int, int]:
         """Return first -> end of the parts that an interrupted verification left."""
         found = {}
-        for path in (self.home / _RUNNING).glob("[0-9]*-*-*"):
+        for path in paths_in(self.home / _RUNNING, "[0-9]*-*-*", leftovers=True):
             first, end, _ = path.name.split("-", 2)
             if first.isdecimal() and end.isdecimal():
                 found[int(first)] = int(end)
@@ -325,9 +350,9 @@ class Journal:
     def certify(self, certificate: Certificate, reader: LogReader) -> None:
         """End a verification: its parts belong to its certificate now; the certificates that it continues go."""
         home = self.home
-        with suppress(OSError):
+        with suppress(OSError):  # then it is verified again another time
             make_folder(home / _PARTS, mode=0o700)
-            for path in (home / _RUNNING).iterdir():
+            for path in paths_in(home / _RUNNING, leftovers=True):
                 if path.name in certificate.parts:
                     path.replace(home / _PARTS / path.name)
                 else:
@@ -335,24 +360,23 @@ class Journal:
             name = f"{certificate.size:016}-{certificate.root.hex()[:16]}.json"
             self.certificates.write(home / name, certificate)
             kept = set(certificate.parts)
-            for path in home.glob("*.json"):
-                older = None if path.name == name else self.certificates.read(path, Certificate)
-                if path.name != name and (older is None or _continues(reader, older)):
+            for path, older in self.certificates.histories(certificate.election):
+                if path.name != name and _root_at(reader, older.size) == older.root:
                     remove_file(path)
-                elif older is not None:  # another history, or a longer copy: evidence
-                    kept.update(older.parts)
-            for path in (home / _PARTS).iterdir():
+                elif other := self.certificates.read(path, Certificate):  # another history, or a longer copy
+                    kept.update(other.parts)
+            for path in paths_in(home / _PARTS):
                 if path.name not in kept:
                     remove_file(path)
 
     def forget(self) -> None:
         """End a verification that found something wrong."""
-        for path in (self.home / _RUNNING).iterdir():
+        for path in paths_in(self.home / _RUNNING):
             remove_file(path)
 
 
-def _continues(reader: LogReader, older: Certificate) -> bool:
-    """Tell whether a log had an older certificate's root."""
-    with suppress(EvoteError):
-        return older.size <= reader.checkpoint.size and reader.root_at(older.size) == older.root
-    return False
+def _root_at(reader: LogReader, size: int) -> bytes | None:
+    """Return the root that a log is proved to have had; None if it is shorter, or its tiles are damaged."""
+    with suppress(*REFUSALS):
+        return reader.root_at(size)
+    return None

@@ -37,10 +37,16 @@ def audit_closing_checkpoint(
                 report.note("Witnesses: {found}.", found=found.phrase)
 
 
-def audit_cosignatures(folder: RecordFolder, election: PublicElection, step: Step) -> None:
-    """Check that no witness's line under the log's head is wrong; how many there are does not matter.
+def audit_cosignatures(folder: RecordFolder, election: PublicElection, report: Report, step: Step) -> None:
+    """Check that no witness's line under the log's head is wrong; note how many there are, unless the closing speaks.
 
     Spec: WIT-3
     """
     with step.finding(CHECKPOINT):
-        count_cosignatures(folder, election.manifest, CHECKPOINT)
+        found = count_cosignatures(folder, election.manifest, CHECKPOINT)
+        if election.manifest.witnesses and report.until in ("sealed", "open"):
+            report.note("Witnesses: {found}.", found=found.phrase)
+            if not found.complete and folder.has(layout.OPEN):
+                report.note(
+                    "Too few witnesses vouch for this log: others may be shown another history. Ask them."
+                )

@@ -14,7 +14,7 @@ from evote.board.entries import Entry, Kind
 from evote.board.lookup import ReferenceVerdict, check_reference_in
 from evote.board.record_folder import RecordFolder, log_key
 from evote.crypto.merkle import leaf_hash
-from evote.errors import BoardInconsistency, EvoteError, StateError, VerificationError
+from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, VerificationError
 from evote.phrases import Phrase
 from evote.proofs.selection import verify_selection
 from evote.record.dispute import Dispute
@@ -63,7 +63,7 @@ def settle_dispute(
 
     Raises:
         VerificationError: The complaint is of another election (REF-9).
-        StateError: It has seen a newer log than this copy (REF-9).
+        CouldNotCheck: It has seen a newer log than this copy (REF-9).
         EvoteError: The record is damaged, so that nothing can be said.
 
     Spec: REF-9
@@ -82,6 +82,8 @@ def settle_dispute(
         if not _continues(folder, election, note):
             reasons.append(Phrase("The log's key has signed another history than this record's."))
             return Settlement("altered", tuple(reasons), verdict)
+    if verdict.overdue:
+        raise CouldNotCheck(verdict.presence_phrase, check="REF-9")
     reasons.append(verdict.presence_phrase)
     findings: dict[str, Finding] = {"found": "unfounded", "pending": "early", "missing": "altered"}
     return Settlement(findings.get(verdict.presence, "undecided"), tuple(reasons), verdict)
@@ -90,7 +92,7 @@ def settle_dispute(
 def _judge_ballot(election: PublicElection, dispute: Dispute) -> Phrase:
     try:
         verify_selection(*election.selection_item(dispute.ballot))
-    except EvoteError as error:
+    except REFUSALS as error:
         return Phrase("The ballot is none that the box may take, and it was accepted: {error}", error=error)
     return Phrase("The ballot is a right one: there was no reason to leave it out.")
 
@@ -99,11 +101,11 @@ def _continues(folder: RecordFolder, election: PublicElection, note: bytes) -> b
     """Tell whether the record's log continues a checkpoint that its own key has signed; another's says nothing."""
     try:
         seen = Checkpoint.from_note(note, log_key(election))
-    except EvoteError:
+    except REFUSALS:
         return True
     log = folder.log(election)
     if seen.size > log.checkpoint.size:
-        raise StateError(
+        raise CouldNotCheck(
             "The complaint has seen {seen} entries of the log, and this copy has {size}: get the newest record.",
             seen=seen.size,
             size=log.checkpoint.size,

@@ -10,14 +10,28 @@ from collections import deque
 from collections.abc import Callable, Iterator
 from concurrent.futures import CancelledError, Executor, Future
 from dataclasses import dataclass, field, replace
+from functools import cache
 from typing import Final
 
 from evote.board.tiles import TILE_WIDTH
 from evote.verify.parts import Part, PartResult, verify_part
+from evote.verify.software import software_digest
 
 _MOST_BUNDLES: Final = 16  # in one part: what a worker holds in memory
 _AHEAD: Final = 2  # parts that wait for each worker
+_MOST_WAITS: Final = 180  # half an hour for one part
 _PATIENCE: Final = 10  # seconds after which it is asked whether a worker is still there
+
+
+_own_software: Final = cache(software_digest)
+
+
+def verify_as(software: bytes, part: Part) -> PartResult | None:
+    """Verify a part as a worker, unless this is other software than that of who asks; an older one lacks this function.
+
+    Spec: REC-9
+    """
+    return verify_part(part) if software == _own_software() else None
 
 
 def _always() -> bool:
@@ -56,7 +70,7 @@ class Engine:
 class PartQueue:
     """Hands out parts, a few ahead of the workers, and takes back what they found, in order.
 
-    A worker that is lost, or that cannot read the record, settles nothing: its part is verified here.
+    A worker that is lost, cannot read the record or has other software settles nothing: its part is verified here.
 
     Attributes:
         engine: Who works.
@@ -65,7 +79,7 @@ class PartQueue:
 
     engine: Engine
     redone: int = 0
-    _waiting: deque[tuple[Part, bytes, Future[PartResult] | None]] = field(default_factory=deque)
+    _waiting: deque[tuple[Part, bytes, Future[PartResult | None] | None]] = field(default_factory=deque)
 
     def submit(self, part: Part, root: bytes) -> Iterator[tuple[Part, bytes, PartResult]]:
         """Hand out a part; yield those that must be done before more are handed out."""
@@ -73,7 +87,7 @@ class PartQueue:
         if self.engine.executor is not None:
             try:
                 remote = replace(part, source=self.engine.source or part.source)
-                future = self.engine.executor.submit(verify_part, remote)
+                future = self.engine.executor.submit(verify_as, _own_software(), remote)
             except Exception:  # noqa: BLE001 - the executor is broken, shut down or gone, each kind in its own words
                 self.redone += 1
         self._waiting.append((part, root, future))
@@ -96,18 +110,18 @@ class PartQueue:
             result = verify_part(part)
         return part, root, result
 
-    def _result(self, future: Future[PartResult]) -> PartResult | None:
+    def _result(self, future: Future[PartResult | None]) -> PartResult | None:
         """Wait for a worker; return None for whatever took it away, even what would end this process."""
-        while True:
+        for _ in range(_MOST_WAITS):
             try:
                 result = None if future.exception(_PATIENCE) is not None else future.result()
                 return result if isinstance(result, PartResult) else None
             except CancelledError:
                 return None
             except TimeoutError:
-                if not self.engine.alive():  # nobody is left: this process does the rest
-                    future.cancel()
-                    self.engine = Engine()
-                    self._waiting = deque((part, root, None) for part, root, _ in self._waiting)
-                    self.redone += len(self._waiting)
-                    return None
+                if not self.engine.alive():
+                    break
+        self.engine = Engine()  # this process does the rest
+        self._waiting = deque((part, root, None) for part, root, _ in self._waiting)
+        self.redone += len(self._waiting)
+        return None

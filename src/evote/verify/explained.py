@@ -16,7 +16,7 @@ from evote.crypto.fixed_base import plain_power
 from evote.crypto.group import verification_base
 from evote.crypto.integers import mpz, power
 from evote.crypto.merkle import leaf_hash, root_of
-from evote.errors import EvoteError
+from evote.errors import REFUSALS
 from evote.proofs.decryption import DecryptionProof, DecryptionStatement, decryption_challenge
 from evote.proofs.opening import decode_counts
 from evote.proofs.selection import SelectionProof, SelectionStatement, selection_challenge
@@ -164,7 +164,7 @@ def _counts(state: AuditState, _subject: str) -> Iterator[Value]:
             digits: object = ", ".join(
                 map(str, decode_counts(opening_statement(state.election, total), value))
             )
-        except EvoteError as error:
+        except REFUSALS as error:
             digits = str(error)
         yield f"{unit}: digits of m", digits
         yield f"{unit}: counts, as published", ", ".join(map(str, result.counts))

@@ -12,9 +12,9 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from evote.board.entries import Kind
-from evote.board.files import walk_files
 from evote.board.record_folder import RecordFolder
 from evote.board.tiles import CHECKPOINT, is_log_name
+from evote.disk import walk_files
 from evote.errors import BoardInconsistency, VerificationError
 from evote.record import layout
 from evote.record.election import PublicElection
@@ -95,11 +95,14 @@ def verify_entries(
 
     Spec: REC-3
     """
+    strange = {one.subject for one in step.failures if one.check == "REC-1"}
     for kind in Kind:
         if kind == Kind.BALLOT or (not whole and kind in (*_TALLY_FOLDERS, Kind.END)):
             continue
         named = Counter(digest for entry_kind, digest in entries if entry_kind == kind)
-        for name in _files_of(folder, kind):
+        for name in sorted(
+            _files_of(folder, kind), key=strange.__contains__
+        ):  # a copy is blamed, not its original
             with step.finding(name):
                 digest = hashlib.sha256(folder.bytes_of(name)).digest()
                 if named[digest] != 1:

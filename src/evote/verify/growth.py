@@ -6,12 +6,13 @@ Spec: REC-8
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
 from evote.board.checkpoint import Checkpoint
 from evote.board.record_folder import RecordFolder
-from evote.errors import EvoteError, StateError
+from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.verify.audit import audit_record
 from evote.verify.log import Progress
 from evote.verify.report import Report, Stage, silent
@@ -44,18 +45,33 @@ def audit_since(
 
     Raises:
         StateError: There are no certificates to go by.
+        CouldNotCheck: The older copy cannot be read, or is the longer one and continues the other.
 
     Spec: REC-8, BRD-15
     """
     if means.certificates is None:
         raise StateError("What was verified before is known from certificates; give some.", check="REC-8")
-    means = replace(means, trusting=True, earlier=_checkpoint(RecordFolder(older)))
+    means = replace(means, trusting=True, earlier=_checkpoint(RecordFolder(older), RecordFolder(path)))
     return audit_record(path, until=until, election=election, progress=progress, means=means)
 
 
-def _checkpoint(folder: RecordFolder) -> Checkpoint | EvoteError:
-    """Return the older copy's checkpoint under the key of its own seal, or why there is none."""
+def _checkpoint(older: RecordFolder, newer: RecordFolder) -> Checkpoint:
+    """Return the older copy's checkpoint; what is wrong with that copy is never said of the newer one."""
+    head = None
+    with suppress(*REFUSALS):  # the verification says so
+        head = newer.log(newer.election()).checkpoint
     try:
-        return folder.log(folder.election()).checkpoint
-    except EvoteError as error:
-        return error
+        log = older.log(older.election())
+        is_stale = (
+            head is not None and head.size < log.checkpoint.size and log.root_at(head.size) == head.root
+        )
+    except REFUSALS as error:
+        raise CouldNotCheck(
+            "The older copy cannot be compared: {earlier}", earlier=error, check="REC-8"
+        ) from None
+    if is_stale:
+        raise CouldNotCheck(
+            "The copy that was named as older continues the other one: swap them, or get the newest record.",
+            check="REC-8",
+        )
+    return log.checkpoint

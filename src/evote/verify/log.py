@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 
 from evote.board.entries import Kind
 from evote.board.reader import Bundle, LogPrefix, LogReader
-from evote.errors import EncodingError, EvoteError, StorageError, VerificationError
+from evote.errors import REFUSALS, CouldNotCheck, EncodingError, VerificationError
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
 from evote.verify.ballots import BallotFinding, Squares, Tallies, empty_tallies
@@ -79,10 +79,7 @@ class LogAudit:
                 self._hand_out(queue, log_step, ballot_step)
             for done in queue.drain():
                 self._take(*done, log_step)
-            try:
-                self._findings |= {one.index: one for one in self._squares.copies()}
-            except StorageError as error:
-                ballot_step.fail(error, "ballots")
+            self._findings |= {one.index: one for one in self._squares.copies()}
         self.redone = queue.redone
         for _, one in sorted(self._findings.items()):  # of a copy, it is said that it is one
             ballot_step.fail(VerificationError(one.phrase, check=one.check, subject=f"ballot {one.index}"))
@@ -108,7 +105,13 @@ class LogAudit:
                     root=self.certificate.root.hex()[:16],
                 )
             )
-        other = self.certificates.fork(self.election.id, self.reader) if self.certificates else None
+        other = None
+        try:
+            other = self.certificates.fork(self.election.id, self.reader) if self.certificates else None
+        except CouldNotCheck as error:
+            found.append(
+                Phrase("It could not be checked against what you verified before: {error}", error=error)
+            )
         if other is not None:
             found.append(
                 Phrase(
@@ -128,7 +131,8 @@ class LogAudit:
         if self.redone:
             found.append(
                 Phrase(
-                    "{parts} parts were verified here: workers were lost or cannot read.", parts=self.redone
+                    "{parts} parts were verified here: workers were lost, cannot read, or have other software.",
+                    parts=self.redone,
                 )
             )
         return found
@@ -161,7 +165,7 @@ class LogAudit:
                 if bundle.end - first >= usual or bundle.end in (left.get(first), *left):
                     ready, held = held, []
                     self._submit(queue, ready, log_step)
-        except EvoteError:  # what stands before the fault is verified all the same
+        except REFUSALS:  # what stands before the fault is verified all the same
             if held:
                 self._submit(queue, held, log_step)
             raise
@@ -197,7 +201,7 @@ class LogAudit:
         if part.known and self.journal is not None:
             kept = self.journal.find(self.election.id, part.first, part.end, root)
             if kept is None:
-                raise StorageError("A verified part was removed while it was used; verify again.")
+                raise CouldNotCheck("A verified part was removed while it was used; verify again.")
             self.resumed += 1
             tallies, squares = tallies_of(kept.sums), kept.squares
         elif self.journal is not None and not result.error and not result.findings:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from evote.board.files import printable
+from evote.disk import printable
 from evote.manifest import Manifest
 from evote.manifest.company import FEW, name_few
 from evote.params import LEGACY_PARAMETERS

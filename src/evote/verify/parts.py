@@ -18,7 +18,7 @@ from evote.board.bundles import Source, open_source, read_ballots
 from evote.board.record_folder import AnyDocument
 from evote.board.tiles import TILE_WIDTH
 from evote.crypto.integers import mpz
-from evote.errors import EvoteError, VerificationError
+from evote.errors import REFUSALS, EvoteError, VerificationError
 from evote.manifest import Manifest
 from evote.phrases import Phrase
 from evote.record import layout
@@ -105,7 +105,7 @@ def verify_part(part: Part) -> PartResult:
         election = read_election(part.source, part.election)
         auditor = BallotAuditor(election)
         error = _read(part, auditor)
-    except EvoteError as failure:  # not the election that was asked for: this worker sees another record
+    except REFUSALS as failure:  # not the election that was asked for: this worker sees another record
         return PartResult(error=_described(failure, layout.SEAL))
     auditor.finish()
     key = election.key
@@ -131,7 +131,7 @@ def _read(part: Part, auditor: BallotAuditor) -> tuple[str, str, Phrase] | tuple
             for index, ballot in enumerate(ballots, bundle.first):
                 if ballot and not part.known:
                     auditor.add(index, ballot)
-    except EvoteError as failure:
+    except REFUSALS as failure:
         return _described(failure, "ballots")
     return ()
 

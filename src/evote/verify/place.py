@@ -10,7 +10,7 @@ from contextlib import suppress
 
 from evote.crypto.merkle import leaf_hash, verify_inclusion
 from evote.encoding import decode_base64url
-from evote.errors import EvoteError, VerificationError
+from evote.errors import REFUSALS, VerificationError
 from evote.record.attendance import roll_entry
 from evote.record.election import PublicElection
 from evote.record.slot import Slot
@@ -37,7 +37,7 @@ def verify_place(election: PublicElection, slot: Slot) -> None:
             check="WGT-4",
             subject=slot.contest,
         )
-    with suppress(EvoteError, OverflowError):
+    with suppress(*REFUSALS, OverflowError):
         if election.manifest.unit_of(slot.contest, slot.section).id == slot.unit:
             entry = roll_entry(slot.unit, slot.voter, slot.section, slot.weight, decode_base64url(slot.salt))
             path = [decode_base64url(one) for one in slot.roll_path]

@@ -15,13 +15,13 @@ from evote.record.acts import Closing, MinutesAct, Opening
 from evote.record.election import PublicElection
 from evote.record.keys import Drill
 from evote.verify.acts import verify_closing_act, verify_opening_act, verify_seal
-from evote.verify.audit import audit_count, examine, raise_first
+from evote.verify.audit import audit_count, examine
 from evote.verify.drill import verify_drill
 from evote.verify.files import verify_entries
 from evote.verify.keys import verify_key_record
 from evote.verify.log import Progress
 from evote.verify.published import verify_minutes_act
-from evote.verify.report import Report, Stage, silent
+from evote.verify.report import Report, Stage, raise_first, silent
 from evote.verify.state import AuditState, Means
 
 

@@ -189,5 +189,10 @@ def audit_end(folder: RecordFolder, election: PublicElection, step: Step) -> Non
         end = folder.read(layout.END, End)
         if end.election != election.id:
             raise VerificationError("The end belongs to another election.", check="END-2")
-        if end.files != committed_files(folder):
-            raise VerificationError("The end names other files than the record has.", check="END-2")
+        if end.files != (found := committed_files(folder)):
+            strange = {one.path for one in found} - {one.path for one in end.files}
+            raise VerificationError(
+                "The end names other files than the record has.",
+                check="END-2",
+                subject=min(strange, default=""),
+            )

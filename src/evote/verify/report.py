@@ -13,8 +13,8 @@ from dataclasses import dataclass, field
 from time import monotonic
 from typing import Final, Literal, LiteralString
 
-from evote.board.files import printable
-from evote.errors import EvoteError
+from evote.disk import printable
+from evote.errors import REFUSALS, EvoteError, VerificationError
 from evote.phrases import Phrase
 
 Stage = Literal["nothing", "sealed", "open", "closed", "end"]
@@ -65,7 +65,7 @@ class Step:
 
     @contextmanager
     def finding(self, subject: str, check: str = "") -> Iterator[None]:
-        """Turn an error of the library into a finding of this step and go on after the block.
+        """Turn a refusal, never the third answer, into a finding of this step and go on after the block.
 
         Args:
             subject: What is looked at, where the error does not say.
@@ -74,7 +74,7 @@ class Step:
         self.count += 1
         try:
             yield
-        except EvoteError as error:
+        except REFUSALS as error:
             self.fail(error, subject, check)
 
     def fail(self, error: EvoteError, subject: str = "", check: str = "") -> None:
@@ -106,6 +106,7 @@ class Report:
         election: Election id in hexadecimal, or "".
         steps: What was done, in the order of the specification.
         remarks: What a reader should know though nothing is wrong.
+        left_alone: Leftovers in the folder, which the verdict does not cover (ANS-3).
     """
 
     until: Stage
@@ -113,6 +114,7 @@ class Report:
     election: str = ""
     steps: list[Step] = field(default_factory=list)
     remarks: list[Phrase] = field(default_factory=list)
+    left_alone: list[str] = field(default_factory=list)
 
     def note(self, sentence: LiteralString | Phrase, **values: object) -> None:
         """Add what a reader should know.
@@ -148,3 +150,27 @@ class Report:
     def verified(self) -> bool:
         """Whether the record reached the stage asked for and nothing is wrong; an empty report is not verified."""
         return bool(self.steps) and not self.failures and STAGES.index(self.stage) >= STAGES.index(self.until)
+
+
+def raise_first(report: Report) -> None:
+    """Raise what a report found first; return silently if the record is verified.
+
+    Raises:
+        VerificationError: The first finding, or the record has not reached the stage (END-1).
+    """
+    if report.failures and report.steps[-1].checks != "END-1":  # whose advice is for `evote verify` alone
+        first = report.failures[0]
+        raise VerificationError(
+            "{place}: {detail}",
+            place=first.subject,
+            detail=first.phrase,
+            check=first.check,
+            subject=first.subject,
+        )
+    if not report.verified:
+        raise VerificationError(
+            "The record has reached «{stage}» and not «{until}».",
+            stage=report.stage,
+            until=report.until,
+            check="END-1",
+        )

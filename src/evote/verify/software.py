@@ -12,8 +12,9 @@ from importlib import metadata
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import read_bounded, walk_files
+from evote.board.files import read_bounded
 from evote.crypto.transcript import framed_digest
+from evote.disk import is_folder, walk_files
 from evote.manifest import Software
 
 _PACKAGE: Final = Path(__file__).parents[1]
@@ -44,7 +45,7 @@ def software_digest() -> bytes:
 def client_folder() -> Path:
     """Return the folder of the client for browsers: of the installed package, or of the sources beside it."""
     installed = _PACKAGE / "client"
-    return installed if installed.is_dir() else _PACKAGE.parents[1] / "clients" / "js" / "src"
+    return installed if is_folder(installed) else _PACKAGE.parents[1] / "clients" / "js" / "src"
 
 
 def _files(folder: Path, prefix: str = "") -> dict[str, Path]:

@@ -11,7 +11,6 @@ from dataclasses import dataclass, field
 from evote.board.checkpoint import Checkpoint
 from evote.board.entries import Kind
 from evote.board.record_folder import RecordFolder
-from evote.errors import EvoteError
 from evote.manifest import Drawing
 from evote.record.acts import BallotsHead, Closing, MinutesAct, Opening
 from evote.record.election import PublicElection
@@ -35,7 +34,7 @@ class Means:
     engine: Engine = field(default_factory=Engine)
     certificates: Certificates | None = None
     trusting: bool = False
-    earlier: Checkpoint | EvoteError | None = None
+    earlier: Checkpoint | None = None
 
 
 @dataclass(slots=True)

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from evote.crypto.integers import mpz
 from evote.crypto.signing import verify_signature
-from evote.errors import EvoteError, InvalidProof, ParameterError, TallyMismatch, VerificationError
+from evote.errors import REFUSALS, InvalidProof, ParameterError, TallyMismatch, VerificationError
 from evote.manifest import Manifest, Unit, merge_small_units
 from evote.proofs.decryption import (
     DecryptionContext,
@@ -162,7 +162,7 @@ def find_invalid_shares(
             names.append(name)
         except VerificationError as error:
             invalid[name] = error
-        except EvoteError as error:
+        except REFUSALS as error:
             invalid[name] = VerificationError(error.phrase, check=error.check or "SHR-1")
     unproved = find_invalid_decryptions(items)
     invalid |= {names[index]: error for index, error in unproved.items()}

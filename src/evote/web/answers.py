@@ -154,6 +154,7 @@ class ReferenceAnswer(Part):
         publish_by=1718180400,
         index=-1,
         withdrawn=False,
+        overdue=False,
     )
 
     signature: bool
@@ -168,6 +169,7 @@ class ReferenceAnswer(Part):
     publish_by: Annotated[int, Field(ge=-1)]
     index: Place
     withdrawn: bool
+    overdue: bool
 
 
 class FoundAnswer(Part):

@@ -19,7 +19,7 @@ from starlette.responses import Response, StreamingResponse
 from evote.board.files import open_plain
 from evote.board.tiles import CHECKPOINT
 from evote.encoding import Document, encode_base64url
-from evote.errors import StorageError
+from evote.errors import WrongFile
 from evote.record import layout
 from evote.verify.files import is_known_file
 from evote.web.answers import refusals, text_answer
@@ -108,7 +108,7 @@ def _open(path: pathlib.Path) -> tuple[BinaryIO, int]:
     """Open a file that may have been taken away since its name was looked at."""
     try:
         file = open_plain(path)
-    except StorageError:
+    except WrongFile:
         raise NotFound from None
     return file, os.fstat(file.fileno()).st_size
 

@@ -54,7 +54,7 @@ async def _publish(box: BallotBox, every: float) -> None:
             with told_after(_SLOW_SECONDS, "The box does not answer. Does a database hang, or a disk?"):
                 await run_sync(box.publish)
                 await run_sync(box.follow_log)
-        except EvoteError as error:
+        except EvoteError as error:  # logged, and tried again
             trouble = f"{type(error).__name__} {error.check}".rstrip()
             if isinstance(error, StorageError):
                 tell_operator(error)

@@ -93,7 +93,7 @@ class Service:
         for _ in range(_LOOKS - 1):
             try:
                 return await run_sync(partial(call, *arguments), limiter=self._lookups)
-            except (EncodingError, StorageError, VerificationError):
+            except (EncodingError, StorageError, VerificationError):  # it is tried again
                 await sleep(_SECONDS_BETWEEN_LOOKS)
         return await self._run(call, arguments, "", self._lookups)
 
@@ -115,6 +115,9 @@ class Service:
             if isinstance(error, StorageError):
                 tell_operator(error)
             raise Unavailable(check=error.check) from None
+        except (OSError, MemoryError) as error:
+            log.error("The box could not answer: %s.", type(error).__name__)  # noqa: TRY400
+            raise Unavailable from None
 
     async def election(self) -> PublicElection:
         """Return seal, manifest and keys."""

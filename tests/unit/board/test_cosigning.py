@@ -20,7 +20,14 @@ from evote.board.witness import Witness
 from evote.board.witness_protocol import SIZE_TYPE, Submission
 from evote.crypto.cosignatures import WitnessSigner, read_cosignatures
 from evote.crypto.notes import split_note
-from evote.errors import BoardInconsistency, EvoteError, InvalidSignature, StateError, VerificationError
+from evote.errors import (
+    BoardInconsistency,
+    CouldNotCheck,
+    EvoteError,
+    InvalidSignature,
+    StateError,
+    VerificationError,
+)
 from evote.manifest import Manifest
 from evote.record import layout
 from evote.verify import audit_record
@@ -333,8 +340,8 @@ def test_a_witness_at_hand_refuses_a_second_history_and_an_older_copy(scene, tmp
     scene.publish(2)
     fork.publish([fork.encrypt("one-all", "b") for _ in range(2)])
     cosign_record(scene.witness(0), scene.record, scene.world.election)
-    for other in (fork, old):
-        with pytest.raises(BoardInconsistency) as caught:
+    for other, answer in ((fork, BoardInconsistency), (old, CouldNotCheck)):
+        with pytest.raises(answer) as caught:
             cosign_record(scene.witness(0), other.record, other.election)
         assert caught.value.check == "BRD-15"
     cosign_record(scene.witness(0), scene.record, scene.world.election)

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from evote.board import files
+from evote.disk import walk_files
 from evote.errors import StorageError
 
 
@@ -19,7 +20,7 @@ def test_write_and_replace(tmp_path: Path) -> None:
     files.write_durably(path, b"two", mode=0o600)
     assert path.read_bytes() == b"two"
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
-    assert [entry.name for entry in files.walk_files(tmp_path)] == ["file"]
+    assert [entry.name for entry in walk_files(tmp_path, leftovers=True)] == ["file"]
 
 
 def test_interrupted_write_leaves_the_old_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -42,7 +43,7 @@ def test_temporary_files_are_removed(tmp_path: Path) -> None:
     (tmp_path / ".keep").write_bytes(b"")
     files.remove_temporary_files(tmp_path)
     files.remove_temporary_files(tmp_path / "absent")
-    assert [entry.name for entry in files.walk_files(tmp_path)] == [".keep"]
+    assert [entry.name for entry in walk_files(tmp_path, leftovers=True)] == [".keep"]
 
 
 def test_reading(tmp_path: Path) -> None:

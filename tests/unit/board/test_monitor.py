@@ -16,7 +16,14 @@ from evote.board import Checkpoint, write_durably
 from evote.board.monitor import open_place, sealed_log_key, watch_log
 from evote.crypto.cosignatures import WitnessSigner
 from evote.crypto.notes import NoteKey, NoteSigner
-from evote.errors import BoardInconsistency, EncodingError, EvoteError, InvalidSignature, StorageError
+from evote.errors import (
+    BoardInconsistency,
+    CouldNotCheck,
+    EncodingError,
+    EvoteError,
+    InvalidSignature,
+    StorageError,
+)
 from simulator import small_world
 from witnesses import answering, reply
 
@@ -99,8 +106,12 @@ def test_a_log_that_lost_entries(place, place_of, tmp_path) -> None:
     grow(place, 5)
     saved = tmp_path / "saved"
     watch_log(open_place(place_of(place.record)), place.key, saved)
-    refused(place_of(tmp_path / "old"), place.key, saved, "BRD-15")
-    assert (tmp_path / "saved.conflict").read_bytes() == (tmp_path / "old" / "checkpoint").read_bytes()
+    with pytest.raises(CouldNotCheck) as caught:
+        watch_log(open_place(place_of(tmp_path / "old")), place.key, saved)
+    assert caught.value.check == "WIT-9"
+    assert (
+        next(tmp_path.glob("saved.shorter-*")).read_bytes() == (tmp_path / "old" / "checkpoint").read_bytes()
+    )
 
 
 def test_tiles_that_do_not_lead_to_the_checkpoint_say_nothing(place, place_of, tmp_path) -> None:

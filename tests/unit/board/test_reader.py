@@ -19,6 +19,7 @@ from evote.errors import (
     InvalidSignature,
     ParameterError,
     StorageError,
+    WrongFile,
 )
 
 
@@ -123,9 +124,9 @@ def test_every_file_is_checked(filled, path: str, check: str | None) -> None:
         assert issubclass(kind, (BoardInconsistency, EncodingError, InvalidSignature))
         assert found == check if check else found.startswith("BRD-")
     target.unlink()
-    assert refused(filled)[0] in {BoardInconsistency, StorageError}
+    assert refused(filled)[0] in {BoardInconsistency, WrongFile}
     target.mkdir()
-    assert refused(filled)[0] in {BoardInconsistency, StorageError}
+    assert refused(filled)[0] in {BoardInconsistency, WrongFile}
     target.rmdir()
     target.write_bytes(good)
     reader(filled).verify_log()

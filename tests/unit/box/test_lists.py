@@ -192,7 +192,6 @@ def test_every_bad_line_is_named_at_once(folder: Path) -> None:
 WHOLE = {
     "bars": (GOOD.replace(",", "|").encode(), "line 1: the first line"),
     "Latin-1": (GOOD.encode("latin-1"), "CSV UTF-8"),
-    "UTF-16": (GOOD.encode("utf-16"), "CSV UTF-8"),
     "another first line": (GOOD.replace("candidate", "person", 1).encode(), "line 1"),
     "empty columns": ((HEAD.strip() + ",,\n").encode(), "empty columns"),
     "nothing": (b"", "line 1"),

@@ -161,7 +161,9 @@ def test_a_ballot_that_is_not_published_in_time_is_missing(world: World) -> None
     text = str(box.cast("cyd", encrypt(box, "cyd", "council").to_bytes()).reference)
     world.clock.now = FIRST + 600
     assert box.check_reference(text).presence == "pending"
-    world.clock.now = FIRST + 601
+    world.clock.now = FIRST + 660
+    assert box.check_reference(text).overdue
+    box.check_integrity()  # which dates the log
     verdict = box.check_reference(text)
     assert (verdict.signature, verdict.presence) == (True, "missing")
 

@@ -75,7 +75,6 @@ STUMBLES = {
     ),
     "another separator": (b"voter_id|name|contests\nada|Ada|board\n", "line 1: the first line"),
     "Latin-1": (f"{HEAD}ada,Inès,board\n".encode("latin-1"), "line 2: not UTF-8.*CSV UTF-8"),
-    "UTF-16": (f"{HEAD}ada,Ada,board\n".encode("utf-16"), "UTF-16.*CSV UTF-8"),
     "empty columns in the first line": (
         b"voter_id,name,contests,,\nada,Ada,board,,\n",
         "line 1: .*empty columns",

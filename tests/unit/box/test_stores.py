@@ -16,7 +16,7 @@ import pytest
 from sqlalchemy import create_engine
 
 from evote.box import BallotBox, setup
-from evote.box.database import connect, read_url, sqlite_url
+from evote.box.engines import connect, read_url, sqlite_url
 from evote.box.places import Places
 from evote.box.sql_box import SqlBox
 from evote.box.sql_register import SqlRegister

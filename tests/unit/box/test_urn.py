@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from evote.board.checkpoint import Checkpoint
-from evote.box.database import connect, sqlite_url
+from evote.box.engines import connect, sqlite_url
 from evote.box.ports import BoxState, SealedBallot
 from evote.box.slot_key import SlotKeyFiles
 from evote.box.sql_box import SqlBox

@@ -17,7 +17,7 @@ import pytest
 
 from evote.board import Kind
 from evote.encoding import canonical_json
-from evote.errors import BoardInconsistency, VerificationError
+from evote.errors import BoardInconsistency, CouldNotCheck, VerificationError
 from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.keys import Drill
@@ -219,7 +219,7 @@ def test_without_the_earlier_squares_everything_is_verified_again(voting, own, t
     assert next(step.count for step in report.steps if step.checks == "BAL SEL") == 6
 
 
-def test_earlier_squares_that_go_while_they_are_needed_leave_a_finding(voting, own, tmp_path) -> None:
+def test_earlier_squares_that_go_while_they_are_needed_give_no_verdict(voting, own, tmp_path) -> None:
     means = Means(certificates=own)
     assert audit_record(voting.record.path, until="open", means=means).verified
     newer = voting.copy(tmp_path / "newer")
@@ -229,9 +229,8 @@ def test_earlier_squares_that_go_while_they_are_needed_leave_a_finding(voting, o
         if what == "ballots":
             shutil.rmtree(home(own, voting) / "parts", ignore_errors=True)
 
-    report = audit_since(newer.record.path, voting.record.path, means=means, until="open", progress=remove)
-    assert [one.subject for one in report.failures] == ["ballots"]
-    assert "verify without --since" in str(report.failures[0].detail)
+    with pytest.raises(CouldNotCheck, match="verify without --since"):
+        audit_since(newer.record.path, voting.record.path, means=means, until="open", progress=remove)
 
 
 def test_an_older_copy_that_was_not_verified_is_verified_now(voting, own, tmp_path) -> None:
@@ -247,18 +246,18 @@ def test_a_log_that_did_not_grow_from_the_older_one_is_refused(voting, own, tmp_
     older.publish([older.encrypt("one-all", "b")])
     newer = voting.copy(tmp_path / "newer")
     newer.publish([newer.encrypt("one-all", "c")])
-    for first, second in ((older, newer), (older, voting)):
+    longer = older.copy(tmp_path / "longer")
+    longer.publish([longer.encrypt("one-all", "b")])
+    for first, second in ((older, newer), (longer, newer)):
         report = audit_since(
             second.record.path, first.record.path, means=Means(certificates=own), until="open"
         )
         assert [one.check for one in report.failures] == ["BRD-15"]
 
 
-def test_an_older_copy_that_is_none_is_refused(voting, own, tmp_path) -> None:
-    report = audit_since(
-        voting.record.path, tmp_path / "nothing", means=Means(certificates=own), until="open"
-    )
-    assert [one.check for one in report.failures] == ["BRD-15"]
+def test_an_older_copy_that_is_none_gives_no_verdict(voting, own, tmp_path) -> None:
+    with pytest.raises(CouldNotCheck, match="older copy"):
+        audit_since(voting.record.path, tmp_path / "nothing", means=Means(certificates=own), until="open")
 
 
 # Interrupted runs

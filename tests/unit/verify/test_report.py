@@ -3,7 +3,7 @@ from __future__ import annotations
 
 import pytest
 
-from evote.errors import InvalidProof, StorageError, VerificationError
+from evote.errors import InvalidProof, VerificationError, WrongFile
 from evote.verify.report import STAGES, Finding, Report
 
 
@@ -36,9 +36,9 @@ def test_what_the_error_says_comes_before_what_the_caller_says() -> None:
         with step.finding("file", "REC-9"):
             raise InvalidProof("A.", check="SEL-3", subject="ballot 7")
         with step.finding("file", "REC-9"):
-            raise StorageError("B.")
+            raise WrongFile("B.")
         with step.finding("file"):
-            raise StorageError("C.")
+            raise WrongFile("C.")
     assert [(one.check, one.subject) for one in report.failures] == [
         ("SEL-3", "ballot 7"),
         ("REC-9", "file"),

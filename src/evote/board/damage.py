@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether files of the office's own record still are what its log has signed, before anything is built on them.
+
+Spec: ANS-4
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from evote.board.bundles import FolderSource, read_ballots
+from evote.board.entries import Entry
+from evote.board.files import read_bounded, write_durably
+from evote.board.tiles import (
+    MAX_ENTRY_BUNDLE_BYTES,
+    ballots_path,
+    entries_path,
+    pack_ballot,
+    pack_entries,
+    unpack_entries,
+)
+from evote.crypto.merkle import leaf_hash
+from evote.disk import printable
+from evote.errors import REFUSALS, StateError
+from evote.notices import notice
+
+
+def damaged(path: Path) -> StateError:
+    """Return the refusal to go on over a damaged file."""
+    name = printable(path)
+    return StateError(
+        "{path} is damaged or missing, and nothing is built on it; put a good copy in its place.",
+        path=name,
+        check="ANS-4",
+        subject=name,
+    )
+
+
+def write_again(path: Path, data: bytes) -> None:
+    """Put what the log has signed into the place of a damaged file, and say so."""
+    write_durably(path, data)
+    notice(
+        "{path} was damaged or missing; it was written again, as the log has signed it.", path=printable(path)
+    )
+
+
+def sound_entries(folder: Path, number: int, leaves: Sequence[bytes]) -> list[Entry] | None:
+    """Return the entries of a bundle, if they have these leaf hashes."""
+    with suppress(*REFUSALS):
+        data = read_bounded(folder / entries_path(number, len(leaves)), MAX_ENTRY_BUNDLE_BYTES)
+        lines = unpack_entries(data, len(leaves))
+        if list(map(leaf_hash, lines)) == list(leaves):
+            return list(map(Entry.from_bytes, lines))
+    return None
+
+
+def sound_ballots(folder: Path, number: int, entries: Sequence[Entry]) -> list[bytes] | None:
+    """Return the ballots of a bundle, if they are those of its entries."""
+    digests = [entry.ballot_digest for entry in entries]
+    with suppress(*REFUSALS):
+        return list(read_ballots(FolderSource(folder), number, len(entries), 0, digests))
+    return None
+
+
+def sound_bundles(folder: Path, number: int, leaves: Sequence[bytes]) -> tuple[bytes, bytes]:
+    """Return the bytes of a bundle of entries and of its bundle of ballots.
+
+    Raises:
+        StateError: One is not what the leaf hashes say (ANS-4).
+    """
+    if (entries := sound_entries(folder, number, leaves)) is None:
+        raise damaged(folder / entries_path(number, len(leaves)))
+    if (ballots := sound_ballots(folder, number, entries)) is None:
+        raise damaged(folder / ballots_path(number, len(leaves)))
+    return pack_entries([entry.to_bytes() for entry in entries]), b"".join(map(pack_ballot, ballots))

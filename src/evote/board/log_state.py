@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the writer of a log keeps outside the record: its state and its lock.
+
+Spec: BRD-16, BRD-17
+"""
+
+from __future__ import annotations
+
+import fcntl
+import os
+from pathlib import Path
+from typing import Final, Literal
+
+from evote.board.files import make_folder
+from evote.disk import printable
+from evote.encoding import Count, Digest, Document, Text
+from evote.errors import StateError, storage_error
+from evote.owner import open_owned
+
+STATE_FILE: Final = "log.json"
+LOCK_FILE: Final = "log.lock"
+
+
+class LogState(Document):
+    """`log.json`, outside the record: the last (size, root) that may be signed."""
+
+    type: Literal["evote/log-state"] = "evote/log-state"
+    version: Literal[1] = 1
+    origin: Text
+    size: Count
+    root: Digest
+    phase: Literal["empty", "sealed", "voting", "closed", "ended"]
+
+
+def take_lock(private: Path) -> int:
+    """Return the descriptor that holds the lock until it is closed; the system closes it after a crash."""
+    path = private / LOCK_FILE
+    try:
+        make_folder(private, mode=0o700)
+        descriptor = open_owned(path)
+    except OSError as error:
+        raise storage_error(
+            error, "{path}: {reason}.", path=printable(path), subject=printable(path)
+        ) from None
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except OSError as error:
+        os.close(descriptor)
+        if isinstance(error, BlockingIOError):
+            raise StateError("Another process is writing this log; try again.", check="BRD-17") from None
+        raise storage_error(error, "{path}: {reason}.", path=printable(path)) from None
+    return descriptor

@@ -1,0 +1,117 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whose files are, and who may read them.
+
+Spec: ANS-5
+"""
+
+from __future__ import annotations
+
+import os
+import stat
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from errno import EINVAL, ENOSYS, ENOTSUP, EPERM, EROFS
+from pathlib import Path
+from typing import Final
+
+from evote.disk import mode_of, paths_in, printable, walk_files
+from evote.errors import storage_error
+from evote.notices import notice
+
+_OTHERS: Final = 0o077
+_NOT_KEPT: Final = (EINVAL, ENOSYS, ENOTSUP, EPERM, EROFS)
+
+
+@contextmanager
+def _where_kept(path: Path) -> Iterator[None]:
+    """Change owner or permissions, if the medium keeps any and they are ours to change."""
+    try:
+        yield
+    except OSError as error:
+        if error.errno not in _NOT_KEPT:
+            raise storage_error(error, "{path}: {reason}.", path=printable(path)) from None
+
+
+def other_owner(folder: Path) -> os.stat_result | None:
+    """Return whose folder this is, if root works in another user's."""
+    if os.name != "posix" or os.geteuid():
+        return None
+    found = folder.stat()
+    return found if found.st_uid else None
+
+
+def _hand_over(path: Path, descriptor: int, mode: int, owner: os.stat_result) -> None:
+    with _where_kept(path):
+        os.fchown(descriptor, owner.st_uid, owner.st_gid)
+        os.fchmod(descriptor, mode & (owner.st_mode | 0o700))  # whatever root's umask is
+
+
+def create_owned(path: Path, mode: int) -> int:
+    """Make a file that belongs to whom its folder belongs, and return its descriptor.
+
+    Raises:
+        OSError: It exists, or cannot be made.
+    """
+    owner = other_owner(path.parent)
+    descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_EXCL | getattr(os, "O_BINARY", 0), mode)
+    if owner:
+        _hand_over(path, descriptor, mode, owner)
+    return descriptor
+
+
+def open_owned(path: Path) -> int:
+    """Open a private file for writing in place, or make it. One that is there keeps its owner: it may be a link.
+
+    Raises:
+        OSError: It cannot be opened.
+    """
+    with suppress(FileNotFoundError):
+        return os.open(path, os.O_RDWR)
+    with suppress(FileExistsError):  # another process was quicker
+        return create_owned(path, 0o600)
+    return os.open(path, os.O_RDWR)
+
+
+def make_owned_folder(path: Path, mode: int) -> None:
+    """Make a folder that belongs to whom its parent belongs.
+
+    Raises:
+        OSError: It exists, or cannot be made.
+    """
+    owner = other_owner(path.parent)
+    path.mkdir(mode=mode)
+    if owner:
+        descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
+        try:
+            _hand_over(path, descriptor, mode, owner)
+        finally:
+            os.close(descriptor)
+
+
+def is_exposed(private: Path) -> bool:
+    """Tell whether a private folder, or a key in it, is open to other users of this machine."""
+    return os.name == "posix" and any(
+        mode_of(one) & _OTHERS for one in (private, *paths_in(private, "*.key"))
+    )
+
+
+def protect(private: Path) -> None:
+    """Close a private folder that is open to others, and say so."""
+    if not is_exposed(private):
+        return
+    for path in (*(Path(entry.path) for entry in walk_files(private)), private.resolve()):
+        mode = mode_of(path, follow=False)
+        if mode & _OTHERS and not stat.S_ISLNK(mode):
+            with _where_kept(path):
+                path.chmod(mode & 0o700)
+    if is_exposed(private):
+        notice(
+            "Others on this machine can read the secrets in {folder}, and that cannot be changed here; move the "
+            "election to a disk that keeps permissions.",
+            folder=printable(private),
+        )
+    else:
+        notice(
+            "The secrets in {folder} were open to others on this machine; now only their owner can read them.",
+            folder=printable(private),
+        )
