@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The toy election of course.py, before each of its steps."""
+
+from __future__ import annotations
+
+import shutil
+
+import pytest
+
+from answers.course import STEPS, Step, hold, number_of, working_in
+from answers.sweep import computing_once
+
+
+@pytest.fixture(scope="session")
+def course(tmp_path_factory):
+    with computing_once():
+        return hold(tmp_path_factory.mktemp("course"))
+
+
+@pytest.fixture
+def before(course, tmp_path, monkeypatch, state_home):
+    """Return what brings the working folder to where it was before a step, and returns that step."""
+
+    def go(beginning: str, which: int = 0) -> Step:
+        shutil.copytree(course[number_of(beginning, which)], ".", dirs_exist_ok=True)
+        return STEPS[number_of(beginning, which)]
+
+    with working_in(tmp_path):
+        yield go

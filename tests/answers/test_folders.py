@@ -1,0 +1,245 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Folders as people carry them (ANS-3 to ANS-6)."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import zipfile
+from pathlib import Path
+
+import pytest
+
+from answers.course import STEPS, Step, command, number_of
+from answers.sweep import computing_once, files
+from evote.cli import ceremony
+from evote.disk import is_leftover
+from evote.languages import translations
+from evote.phrases import Phrase
+from evote.verify.audit import audit_record
+from second_verifier import SECOND
+
+LEFTOVERS = (
+    ".DS_Store", "._seal.json", "__MACOSX/x", ".AppleDouble/x", ".Spotlight-V100/x", ".fseventsd/x", ".TemporaryItems/x",
+    ".localized", "Icon\r", "Thumbs.db", "ehthumbs.db", "desktop.ini", "$RECYCLE.BIN/x", "System Volume Information/x",
+    "seal.json:Zone.Identifier", "lost+found/x", ".Trashes/x", ".Trash-1000/x", ".directory", ".nfs0001", "@eaDir/x",
+    "seal.json~", "~$roll.xlsx", ".~lock.roll.csv#", "#seal.json#", ".seal.json.swp", ".dropbox", ".stfolder/x",
+    ".old.json.icloud", "1.sync-conflict-20300317-120000-ABC.json", "1 (1).json", "1 2.json", "1 copy.json", "1 - Copie.json",
+    "checkpoint (Ada's conflicted copy 2030-03-17)",
+)  # fmt: skip
+MARK = b"left behind"
+
+
+def litter(top: Path) -> None:
+    """Leave every leftover in every folder."""
+    for folder, inner, _ in os.walk(top):
+        inner[:] = [name for name in inner if not is_leftover(name)]
+        for path in () if Path(folder, LEFTOVERS[0]).exists() else (Path(folder, name) for name in LEFTOVERS):
+            path.parent.mkdir(exist_ok=True)
+            path.write_bytes(MARK)
+
+
+def carry(top: Path) -> None:
+    """Copy a folder to a FAT file system and back, then zip and unzip it; both lose permissions."""
+    for path in list(top.rglob("*[\r:]*")):  # FAT has no such names
+        path.unlink()
+    subprocess.run(["mformat", "-i", "fat", "-C", "-T", "131072", "::"], check=True)
+    subprocess.run(["mcopy", "-s", "-i", "fat", top, "::"], check=True)
+    shutil.rmtree(top)
+    subprocess.run(["mcopy", "-s", "-i", "fat", f"::{top}", "."], check=True)
+    with zipfile.ZipFile("fat", "w") as packed:
+        for path in filter(Path.is_file, top.rglob("*")):
+            packed.write(path)
+    shutil.rmtree(top)
+    shutil.unpack_archive("fat", format="zip")
+
+
+@pytest.mark.skipif(not shutil.which("mcopy"), reason="FAT needs mtools")
+def test_a_whole_election_in_littered_folders_that_go_through_fat_and_zip(before) -> None:
+    with computing_once():
+        for step in STEPS:
+            if step.name.startswith(
+                ("roll import", "open", "publish", "tally start", "verify e/record --json")
+            ):
+                carry(Path("e"))
+            for top in ("e", "stick", "shares", "w0"):
+                litter(Path(top))
+            ending = step.run()
+            assert ending.status == step.status, (step.name, ending.out, ending.err[-500:])
+            named = [line for line in ending.err.splitlines() if line.startswith("  ")]
+            assert len(named) == len(set(named))
+            if step.name.startswith(("verify", "export", "collect", "integrity", "archive e")):
+                assert ending.err.count("Left alone") == 1
+            if step.name.startswith("export"):
+                assert MARK not in [path.read_bytes() for path in Path("stick").rglob("*") if path.is_file()]
+            if step.name == "audit_record":
+                verifier = SECOND.Verifier(SECOND.Record("e/record"), "end", b"")
+                assert verifier.verify(), verifier.findings
+                assert len(verifier.record.left) == len(audit_record("e/record").left_alone) > 500
+            step.then(ending)
+    assert MARK not in Path("bundle.tar").read_bytes()
+
+
+def test_an_unpacked_archive_may_be_littered_and_a_strange_file_is_named(before) -> None:
+    before("archive verify")
+    shutil.unpack_archive("bundle.tar", filter="data")
+    litter(Path("bundle"))
+    assert command("archive verify bundle").status == 0
+    shutil.copy("e/record/sums/one-all.json", "e/record/sums/old.json")
+    assert {one.subject for one in audit_record("e/record").failures} == {"sums/old.json"}
+
+
+@pytest.mark.parametrize("step", ["integrity", "publish", "close"])
+@pytest.mark.parametrize("bundle", ["ballots", "tile/entries"])
+def test_an_emptied_bundle_is_written_again_from_the_box(before, step, bundle) -> None:
+    step = before(step)
+    (path,) = Path("e/record", bundle).glob("*.p/*")
+    path.write_bytes(b"")
+    ending = step.run()
+    assert (ending.status, ending.err.count("written again")) == (0, 1)
+    assert command("verify e/record --until open").status == 0
+
+
+def test_the_count_builds_on_no_damaged_bundle(before) -> None:
+    step = before("tally finish", -1)
+    (path,) = Path("e/record/ballots").glob("*.p/*")
+    good = path.read_bytes()
+    path.write_bytes(b"")
+    for ending in (step.run(), command("export e stick")):
+        assert (ending.status, f"{path} is damaged" in ending.err) == (1, True)
+    path.write_bytes(good)
+    assert step.run().status == 0
+
+
+@pytest.mark.parametrize("folder", ["sums", "shares", "results", "seats", "lots", "minutes"])
+def test_no_damaged_file_is_sealed_into_the_end(before, folder) -> None:
+    step = before("tally finish", -1)
+    next(Path("e/record", folder).rglob("*.json")).write_bytes(b"")
+    assert step.run().status == 0
+
+
+def test_a_share_that_is_nowhere_stops_the_count_before_its_end(before) -> None:
+    step = before("tally finish", -1)
+    for path in ("record/shares/one-all/moreau.json", "inbox/moreau/one-all.json"):
+        Path("e", path).write_bytes(b"")
+    assert "moreau.json is damaged" in step.run().err
+    assert not Path("e/record/end.json").exists()
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can")
+def test_what_root_writes_stays_the_services(before) -> None:
+    before("lists import")
+    for path in (Path("e"), *Path("e").rglob("*")):
+        os.chown(path, 54321, 54321)
+    usual = os.umask(0o077)
+    try:
+        with computing_once():
+            for step in STEPS[4 : number_of("audit_record")]:
+                step.then(step.run())
+    finally:
+        os.umask(usual)
+    assert [path for path in Path("e").rglob("*") if path.stat().st_uid != 54321] == []
+    assert Path("e/record/end.json").stat().st_mode & 0o777 == 0o644
+
+
+@pytest.mark.parametrize("wrong", ["e/record", "mistyped", "stick"])
+def test_nothing_is_written_into_a_wrong_folder(before, wrong) -> None:
+    before("tally decrypt")
+    held = {name: data for name, data in files().items() if name.startswith(wrong)}
+    offices = (
+        "seal",
+        "roll",
+        "open",
+        "close",
+        "publish",
+        "amend apply",
+        "tally start",
+        "withdraw",
+        "integrity",
+        "archive",
+    )
+    for step in STEPS[2:]:
+        if re.search(r" e\b(?!/)", step.name) and (wrong != "stick" or step.name.startswith(offices)):
+            Step(re.sub(r" e\b(?!/)", f" {wrong}", step.name)).run()
+            assert {name: data for name, data in files().items() if name.startswith(wrong)} == held, step.name
+
+
+@pytest.mark.parametrize("end", [" (1).json", "-old.json"])
+def test_a_copy_of_a_commitment_spoils_no_drawing(before, end) -> None:
+    step = before("draw announce", -1)
+    path = next(Path("e/draws").glob("tie*/1/commitment-*"))
+    shutil.copy(path, path.with_name(path.stem + end))
+    assert step.run().err.count(end) == 1
+    first = number_of("draw reveal")
+    assert [one.run().status for one in STEPS[first : first + 3]] == [0, 0, 0]
+
+
+def test_secrets_that_were_unzipped_are_closed_or_named(before, monkeypatch) -> None:
+    step, private = before("integrity"), Path("e/private")
+    subprocess.run(["chmod", "-R", "a+rX", private], check=True)
+    with monkeypatch.context() as patch:
+        patch.setattr(os, "chmod", lambda *_, **__: None)  # as on FAT
+        assert "secrets-exposed" in step.run().out
+    assert "now only their owner" in Step("status e").run().err
+    assert not any(
+        path.stat().st_mode & 0o77 for path in (private, *filter(Path.is_file, private.rglob("*")))
+    )
+    assert Step("status e").run().err == ""
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-le", "utf-16-be"])
+@pytest.mark.parametrize("step", ["roll import", "ceremony check", "tally finish e --signed"])
+def test_text_as_notepad_saves_it(before, step, encoding) -> None:
+    step = before(step)
+    Path("words").write_text("Première ligne.\nSeconde ligne.\n")
+    for path in map(Path, ("e/manifest.json", "roll.csv", "lefevre.code", "words")):
+        path.write_text(path.read_text(), encoding, newline="\r\n")
+    assert step.run().status == step.status
+    if "tally" in step.name:
+        assert '"Première ligne.\\nSeconde ligne."' in Path("e/acts/minutes.json").read_text()
+
+
+@pytest.mark.parametrize("name", ["mon élection d'avril", "`touch x` $HOME {a}", "-x"])
+def test_a_shell_takes_the_path_in_a_printed_command_for_one_word(before, name) -> None:
+    before("seal e --check")
+    Path("e").rename(name)
+    told = json.loads(command(f"status --json -- {shlex.quote(name)}").out)["next"]
+    words = subprocess.check_output(["sh", "-c", f"printf '%s\\n' {told}"], text=True).splitlines()
+    assert command(shlex.join(words[1:])).status == 0
+
+
+def test_every_command_of_the_catalogue_quotes_its_paths() -> None:
+    texts = [one for pair in translations("fr")._catalog.items() for one in pair if isinstance(one, str)]
+    commands = [text for text in texts if re.search(r"evote [a-z -]+\{", text)]
+    assert len(commands) > 100
+    for text in commands:
+        values = {
+            name: "x" if name in ("command", "name", "contest", "stage") else "a b"
+            for name in re.findall(r"\{(\w+)", text)
+        }
+        assert not re.search(r"evote [a-z -]+ a b\b", str(Phrase(text, **values))), text
+
+
+def test_messages_name_the_file_and_what_to_do(before) -> None:
+    before("close")
+    assert "--until" not in Step("tally start e").run().err
+    Path("record.zip").write_bytes(b"PK")
+    assert "unpack it" in command("verify record.zip").out
+    Path("e/ceremony/keys.json").write_bytes(b"")
+    assert re.search(r"e/ceremony/keys\.json.*empty", command("share status e").err)
+
+
+def test_of_two_deals_at_once_one_is_refused(before, monkeypatch) -> None:
+    step, real, second = before("ceremony deal"), ceremony.deal_sealed, []
+
+    def meanwhile(*given):
+        monkeypatch.setattr(ceremony, "deal_sealed", real)
+        second.append(command("ceremony deal e --out others --codes codes"))
+        return real(*given)
+
+    monkeypatch.setattr(ceremony, "deal_sealed", meanwhile)
+    assert (step.run().status, second[0].status, Path("others").exists()) == (0, 1, False)
