@@ -11,4 +11,14 @@ export PYTHONPYCACHEPREFIX
 "$VENV/bin/ruff" format --check src tests benchmarks examples
 "$VENV/bin/mypy"
 "$VENV/bin/lint-imports"
-exec "$VENV/bin/python" -m pytest -n 3 --dist worksteal --benchmark-disable "$@"
+has_room_in_memory() {
+    df -Pk /dev/shm 2>/dev/null | awk 'END { exit $4 < 8000000 }' && ! grep -q ' /dev/shm .*noexec' /proc/mounts
+}
+if [ -z "${TMPDIR:-}" ] && has_room_in_memory; then # the tests write and sync millions of small files
+    TMPDIR=$(mktemp -d /dev/shm/evote.XXXX)
+    chmod 1777 "$TMPDIR" # PostgreSQL runs as another user
+    export TMPDIR
+    trap 'rm -rf "$TMPDIR"' EXIT
+    trap 'exit 130' INT TERM
+fi
+"$VENV/bin/python" -m pytest -n 3 --dist worksteal --benchmark-disable "$@"

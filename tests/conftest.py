@@ -6,11 +6,13 @@ from __future__ import annotations
 import gc
 import signal
 from collections.abc import Iterator
+from functools import lru_cache
 from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, settings
 
+from evote.verify import audit
 from hardware import disk  # noqa: F401 - a fixture
 from network import machine  # noqa: F401 - a fixture
 from postgres import Cluster, Servers, private_servers
@@ -43,6 +45,15 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 def pytest_collection_finish() -> None:
     """Spare the collector of garbage thousands of tests and all that they import."""
     gc.freeze()
+
+
+@pytest.fixture(scope="session", autouse=True)
+def keys_verified_once() -> Iterator[None]:
+    """Thousands of audits are of the same toy key and drill; any other, and any that is refused, is verified each time."""
+    with pytest.MonkeyPatch.context() as patch:
+        for name in ("verify_key_record", "verify_drill"):
+            patch.setattr(audit, name, lru_cache(64)(getattr(audit, name)))
+        yield
 
 
 @pytest.fixture(autouse=True)
