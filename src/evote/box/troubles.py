@@ -52,7 +52,7 @@ class _Deadlines:
     def _watch(self) -> None:
         while not threading.Event().wait(_LOOK):
             for block, (end, trouble) in self.waiting.copy().items():
-                if end < time.monotonic() and self.waiting.pop(block, None):
+                if end < time.monotonic() and self.waiting.pop(block, None) is not None:
                     tell_operator(trouble)
             with _LOCK:
                 if not self.waiting:
