@@ -1221,4 +1221,5 @@ if __name__ == "__main__":
         sys.exit(main())
     except (OSError, MemoryError, KeyboardInterrupt) as error:
         print(f"COULD NOT BE CHECKED, which says nothing of the record: {error!r}", file=sys.stderr)
+        print(json.dumps({"verified": None, "unchecked": repr(error)})) if "--json" in sys.argv else None
         sys.exit(3)

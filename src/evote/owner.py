@@ -11,14 +11,16 @@ import stat
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from errno import EINVAL, ENOSYS, ENOTSUP, EPERM, EROFS
+from itertools import takewhile
 from pathlib import Path
 from typing import Final
 
-from evote.disk import mode_of, paths_in, printable, walk_files
+from evote.disk import entries_of, exists, is_link, mode_of, paths_in, printable
 from evote.errors import storage_error
 from evote.notices import notice
 
 _OTHERS: Final = 0o077
+_MARKS: Final = ("private/log.key", "private/place", "witness.key", "evote-spare")
 _NOT_KEPT: Final = (EINVAL, ENOSYS, ENOTSUP, EPERM, EROFS)
 
 
@@ -33,11 +35,14 @@ def _where_kept(path: Path) -> Iterator[None]:
 
 
 def other_owner(folder: Path) -> os.stat_result | None:
-    """Return whose folder this is, if root works in another user's."""
+    """Return whose folder this is, if root works in another user's election, witness or spare folder."""
     if os.name != "posix" or os.geteuid():
         return None
     found = folder.stat()
-    return found if found.st_uid else None
+    if not found.st_uid or found.st_mode & (stat.S_ISVTX | stat.S_IWOTH):
+        return None
+    homes = takewhile(lambda one: one.stat().st_uid == found.st_uid, (folder, *folder.resolve().parents))
+    return found if any(exists(home / mark) for home in homes for mark in _MARKS) else None
 
 
 def _hand_over(path: Path, descriptor: int, mode: int, owner: os.stat_result) -> None:
@@ -95,15 +100,24 @@ def is_exposed(private: Path) -> bool:
     )
 
 
+def _close(path: Path) -> None:
+    """Take the rights of others away; to open a database for that would drop this process's locks on it."""
+    with _where_kept(path), suppress(FileNotFoundError):
+        found = path.lstat()
+        if found.st_mode & _OTHERS and (stat.S_ISDIR(found.st_mode) or found.st_nlink == 1):
+            with suppress(NotImplementedError):  # it has become a link
+                path.chmod(stat.S_IMODE(found.st_mode) & ~_OTHERS, follow_symlinks=False)
+
+
 def protect(private: Path) -> None:
     """Close a private folder that is open to others, and say so."""
     if not is_exposed(private):
         return
-    for path in (*(Path(entry.path) for entry in walk_files(private)), private.resolve()):
-        mode = mode_of(path, follow=False)
-        if mode & _OTHERS and not stat.S_ISLNK(mode):
-            with _where_kept(path):
-                path.chmod(mode & 0o700)
+    if not is_link(private):  # a folder that somebody has sent may lead anywhere
+        for entry in entries_of(private):
+            if entry.is_file(follow_symlinks=False):
+                _close(Path(entry.path))
+        _close(private)
     if is_exposed(private):
         notice(
             "Others on this machine can read the secrets in {folder}, and that cannot be changed here; move the "

@@ -4,7 +4,8 @@
     PYTHONPATH=tests python -m answers.sweep [--ways N] [--every-error] [STEP ...]
 
 The step ends as it does without a fault, or with the third answer. Run again, it leaves what it leaves without a fault: the same
-files, operations, marks and ballots, and a record that verifies. A file's points take the five errors in turn.
+files, operations, marks and ballots, and a record that verifies. A file's points take the five errors in turn. An operation that is
+noted twice is not seen, and the files of Python and of the package do not fail.
 """
 
 from __future__ import annotations

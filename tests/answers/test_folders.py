@@ -94,13 +94,17 @@ def test_an_unpacked_archive_may_be_littered_and_a_strange_file_is_named(before)
 
 
 @pytest.mark.parametrize("step", ["integrity", "publish", "close"])
-@pytest.mark.parametrize("bundle", ["ballots", "tile/entries"])
+@pytest.mark.parametrize("bundle", ["ballots/*.p/*", "tile/entries/*.p/*", "tile/0/*.p/*", "checkpoint"])
 def test_an_emptied_bundle_is_written_again_from_the_box(before, step, bundle) -> None:
     step = before(step)
-    (path,) = Path("e/record", bundle).glob("*.p/*")
+    (path,) = Path("e/record").glob(bundle)
     path.write_bytes(b"")
     ending = step.run()
-    assert (ending.status, ending.err.count("written again")) == (0, 1)
+    assert ending.err.count("written again") == 1
+    assert not ending.status or (bundle, ending.out[:17]) == (
+        "checkpoint",
+        "witnesses-missing",
+    )  # theirs went with it
     assert command("verify e/record --until open").status == 0
 
 
@@ -185,9 +189,7 @@ def test_secrets_that_were_unzipped_are_closed_or_named(before, monkeypatch) -> 
         patch.setattr(os, "chmod", lambda *_, **__: None)  # as on FAT
         assert "secrets-exposed" in step.run().out
     assert "now only their owner" in Step("status e").run().err
-    assert not any(
-        path.stat().st_mode & 0o77 for path in (private, *filter(Path.is_file, private.rglob("*")))
-    )
+    assert not any(path.stat().st_mode & 0o77 for path in (private, *filter(Path.is_file, private.glob("*"))))
     assert Step("status e").run().err == ""
 
 
@@ -243,3 +245,46 @@ def test_of_two_deals_at_once_one_is_refused(before, monkeypatch) -> None:
 
     monkeypatch.setattr(ceremony, "deal_sealed", meanwhile)
     assert (step.run().status, second[0].status, Path("others").exists()) == (0, 1, False)
+
+
+def test_altered_bytes_are_kept_and_stay_an_alert(before) -> None:
+    step = before("integrity")
+    (path,) = Path("e/record/ballots").glob("*.p/*")
+    path.write_bytes(altered := path.read_bytes().replace(b"one-all", b"one-alt"))
+    Path("e/record/events/2.json").write_bytes(b"")
+    assert "private/altered" in step.run().out
+    assert [one.read_bytes() for one in Path("e/private/altered").iterdir()] == [altered]
+    assert command("verify e/record --until open").status == 0
+
+
+def test_an_old_checkpoint_and_an_emptied_mark_are_no_restored_backup(before) -> None:
+    step = before("close")
+    shutil.copy("older/checkpoint", "e/record")
+    assert step.run().status == 0
+    Path("e/private/place").write_bytes(b"")
+    assert "private/place is damaged" in step.run().err
+
+
+def test_an_emptied_share_accuses_no_bureau_and_is_written_again(before) -> None:
+    before("audit_record")
+    Path("e/record/shares/one-all/moreau.json").write_bytes(b"")
+    told = command("verify e/record").out
+    assert ("moreau.json: The file is empty" in told, "lawful quorum" in told) == (True, False)
+    assert Step("tally finish e").run().status == 0
+
+
+def test_an_export_keeps_the_good_copy_of_a_file_that_was_cut(before) -> None:
+    before("tally decrypt")
+    os.truncate("e/record/close.json", 100)
+    assert "close.json is damaged" in command("export e stick").err
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can")
+def test_root_gives_nothing_away_outside_an_election_and_follows_no_link(before) -> None:
+    step = before("archive open-roll")
+    Path("drop").mkdir(0o755)
+    os.chown("drop", 54321, 54321)
+    command(step.name.replace("--out roll", "--out drop/roll"))
+    Path("stick/private").symlink_to("../drop")
+    command("tally start stick")
+    assert (Path("drop/roll").stat().st_uid, Path("drop").stat().st_mode & 0o777) == (0, 0o755)

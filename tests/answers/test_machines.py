@@ -163,7 +163,7 @@ def test_an_act_that_was_interrupted_is_no_alert(before, act) -> None:
         assert step.run().status == 3
     assert f"run it again: evote {act}" in Step("integrity e").run().err
     assert step.run().status == 0
-    assert "alert" not in command("events e --json").out
+    assert "record-wrong" not in command("events e --json").out
 
 
 def test_the_right_code_is_not_called_wrong_when_memory_is_short(before, monkeypatch) -> None:
@@ -246,3 +246,41 @@ def test_streams_and_limits_of_a_real_process(before, line, status, sentences) -
     assert (run.returncode, run.stderr.count("evote: ")) == (status, sentences), run.stderr
     assert "Traceback" not in run.stderr
     assert "Exception" not in run.stderr
+
+
+@pytest.mark.parametrize("file", ["record/.checkpoint", "entries/000.p/."])
+@pytest.mark.parametrize("step", ["publish", "integrity"])
+def test_an_interrupted_publication_is_no_wrong_record(before, step, file) -> None:
+    step = before(step)
+    with failing(file).armed():
+        assert step.run().status == 3
+    assert command("verify e/record --until open").status in (0, 3)
+    Step("status e").run()
+    assert command("verify e/record --until open").status == 0
+
+
+def test_what_could_not_be_checked_hides_no_alert(before) -> None:
+    step = before("integrity")
+    Path("e/private/register.key").unlink()
+    with failing("record/drill.json").armed():
+        assert "service-key-missing" in step.run().out
+    Path("e/record/close.json").write_text("junk")
+    assert "record-wrong" in step.run().out
+
+
+def test_a_share_that_was_only_moved_is_not_stated_to_be_destroyed(before) -> None:
+    step, path = before("share destroy"), Path(f"shares/{FIRST}.share")
+    assert Step(f"{step.name} --out words/x").run().status == 1
+    with Faults(lambda point: (point.call, point.what) == ("replace", str(path))).armed():
+        assert step.run().status == 3
+    path.rename("pocket")
+    assert step.run().status == 1
+    assert not Path(f"e/inbox/{FIRST}/destroyed.json").exists()
+
+
+def test_a_receipt_that_cannot_be_written_is_shown(before, monkeypatch) -> None:
+    step = before("vote")
+    with monkeypatch.context() as patch:
+        patch.setattr("evote.cli.voter.say", lambda *_: Path("/dev/full").write_bytes(b"x"))
+        Path("reference").write_text(step.run().err.partition("evote: ")[0])
+    assert Step("check @reference --record e/record").run().status == 0

@@ -59,7 +59,9 @@ def test_there_is_one_way_to_ask_whether_a_file_exists() -> None:
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Call)
         and (getattr(node.func, "attr", "") in LOOKS or "ignore_errors" in [one.arg for one in node.keywords])
-        and "follow_symlinks" not in [one.arg for one in node.keywords]
+        and not re.fullmatch(
+            r"(entry|found|one|trustee)\.is_(file|dir)\(follow_symlinks=False\)", ast.unparse(node)
+        )
     ]
     assert found == []
 

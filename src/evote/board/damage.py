@@ -6,14 +6,17 @@ Spec: ANS-4
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
+from typing import Final
 
 from evote.board.bundles import FolderSource, read_ballots
 from evote.board.entries import Entry
 from evote.board.files import read_bounded, write_durably
 from evote.board.tiles import (
+    MAX_BALLOT_BUNDLE_BYTES,
     MAX_ENTRY_BUNDLE_BYTES,
     ballots_path,
     entries_path,
@@ -23,8 +26,11 @@ from evote.board.tiles import (
 )
 from evote.crypto.merkle import leaf_hash
 from evote.disk import printable
-from evote.errors import REFUSALS, StateError
+from evote.errors import REFUSALS, StateError, WrongFile
 from evote.notices import notice
+
+ALTERED: Final = "altered"
+"""Below `private`: what damaged files held, if anything."""
 
 
 def damaged(path: Path) -> StateError:
@@ -38,8 +44,16 @@ def damaged(path: Path) -> StateError:
     )
 
 
-def write_again(path: Path, data: bytes) -> None:
-    """Put what the log has signed into the place of a damaged file, and say so."""
+def write_again(record: Path, name: str, data: bytes) -> None:
+    """Put what the log has signed into the place of a file that differs, and say so; altered bytes are kept."""
+    path, found = record / name, b""
+    with suppress(WrongFile):
+        found = read_bounded(path, MAX_BALLOT_BUNDLE_BYTES)
+    if found == data:
+        return
+    if not data.startswith(found):
+        kept = f"{name.replace('/', '-')}.{hashlib.sha256(found).hexdigest()[:8]}"
+        write_durably(record.parent / "private" / ALTERED / kept, found, mode=0o600)
     write_durably(path, data)
     notice(
         "{path} was damaged or missing; it was written again, as the log has signed it.", path=printable(path)

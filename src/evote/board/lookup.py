@@ -358,6 +358,10 @@ def _ballot_at(log: LogReader, election: PublicElection, index: int, leaf: bytes
     except WrongFile:  # ballots are withdrawn when the archive period ends; the entry stays
         return FoundBallot(index, "", "", "", "")
     data = _nth_ballot(bundle, place)
+    if not bundle:
+        raise BoardInconsistency(
+            "{kind}: it is empty; get a complete copy.", kind=path, check="BRD-12", subject=path
+        )
     if entry.kind != Kind.BALLOT or hashlib.sha256(data).digest() != entry.digest:
         raise BoardInconsistency(
             "{path} holds a ballot that is not the one its entry names.",

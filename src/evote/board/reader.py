@@ -26,6 +26,7 @@ from evote.board.tiles import (
     TileEdge,
     count_paths,
     entries_path,
+    is_log_name,
     is_log_path,
     log_paths,
     tile_nodes,
@@ -44,7 +45,7 @@ from evote.crypto.merkle import (
 )
 from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
 from evote.disk import exists, is_file, is_folder, is_link, printable, walk_files
-from evote.errors import BoardInconsistency, ParameterError, WrongFile
+from evote.errors import BoardInconsistency, EncodingError, ParameterError, WrongFile
 from evote.record.acts import BallotsHead
 
 
@@ -118,7 +119,9 @@ def read_checkpoint(path: Path, key: NoteKey) -> Checkpoint:
         InvalidSignature: Not signed by the log (BRD-6).
         BoardInconsistency: Of another log (BRD-7).
     """
-    return Checkpoint.from_note(read_bounded(path, MAX_NOTE_BYTES), key)
+    if not (note := read_bounded(path, MAX_NOTE_BYTES)):
+        raise EncodingError("{kind}: it is empty; get a complete copy.", kind=printable(path), check="BRD-4")
+    return Checkpoint.from_note(note, key)
 
 
 class LogReader:
@@ -224,7 +227,11 @@ class LogReader:
 
     def _read_lines(self, number: int, width: int) -> list[bytes]:
         data = _read_file(self.folder, entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES, "BRD-11")
-        return unpack_entries(data, width)
+        try:
+            return unpack_entries(data, width)
+        except EncodingError as error:
+            error.subject = entries_path(number, width)
+            raise
 
     def _read_tile(self, path: str) -> bytes:
         return _read_file(self.folder, path, TILE_BYTES, "BRD-10")
@@ -251,7 +258,14 @@ class LogReader:
         count = 0
         for found in self._found_files():
             path = Path(found.path).relative_to(self.folder).as_posix()
-            if not is_log_path(path, self.checkpoint.size) or not found.is_file(follow_symlinks=False):
+            belongs = is_log_path(path, self.checkpoint.size)
+            if not belongs and is_log_name(path):
+                raise _refuse(
+                    "BRD-14",
+                    path,
+                    "{file} is of a log of another size, as in a copy made during a publication; get a fresh copy.",
+                )
+            if not belongs or not found.is_file(follow_symlinks=False):
                 raise _refuse(
                     "BRD-14",
                     printable(path),

@@ -114,9 +114,7 @@ def export_election(directory: Path, folder: Path) -> Exported:
     with _quiet(directory):
         names = list(_exported_names(directory))
         _verify_target(directory, folder)
-        for path in (directory / name for name in names if name.startswith("record/")):
-            if holds(path, b""):  # the medium may have the last good copy
-                raise damaged(path)
+        _verify_no_damage(directory, folder, names)
         written = sum(_copy(directory / name, folder / name) for name in names)
         wanted = set(names)
         for top in _MIRRORED:
@@ -198,6 +196,25 @@ def _verify_target(directory: Path, folder: Path) -> None:
             directory=printable(directory),
             check="EXC-4",
         )
+
+
+def _verify_no_damage(directory: Path, folder: Path, names: list[str]) -> None:
+    """Copy no damaged record over what may be its last good copy.
+
+    Spec: ANS-4
+    """
+    if not is_file(folder / "record" / layout.SEAL):
+        return
+    for name in (one for one in names if one.startswith("record/")):
+        data = read_bounded(directory / name, MAX_FILE_BYTES)
+        there = read_bounded(folder / name, MAX_FILE_BYTES) if is_file(folder / name) else data
+        is_cut = (
+            data != there and there.startswith(data) and "checkpoint" not in name
+        )  # which gains cosignatures
+        if is_cut or not data:
+            raise damaged(directory / name)
+    record = RecordFolder(directory / "record")
+    record.log(record.election()).verify_log()
 
 
 def _is_of(directory: Path, folder: Path) -> bool:

@@ -13,6 +13,7 @@ from typing import Final
 
 from evote.board import Kind
 from evote.board.acts_folder import amendment_name
+from evote.board.damage import ALTERED
 from evote.box.alerts import Alert, AlertKind, IntegrityReport
 from evote.box.census import Census
 from evote.box.consistency import count_beside_casts
@@ -22,11 +23,14 @@ from evote.box.operations import note_operation, publish_operations
 from evote.box.premises import Phase, Premises
 from evote.box.publication import last_slot
 from evote.box.service_keys import KEY_FILES
+from evote.disk import paths_in
 from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest.commitment import total_weight
+from evote.notices import notice
 from evote.owner import is_exposed, protect
 from evote.phrases import Phrase
 from evote.record import layout
+from evote.record.acts import Closing, Opening
 from evote.verify import audit_record
 from evote.verify.report import Stage
 from evote.verify.software import software
@@ -54,7 +58,7 @@ def check_integrity(premises: Premises, *, actor: str, reason: str) -> Integrity
     """
     _ = premises.election
     with premises.sequencing():
-        time, alerts = int(premises.clock()), list(_look(premises))
+        time, alerts = int(premises.clock()), _look(premises)
         try:
             _note(premises, alerts, actor, reason)
         except StateError as error:
@@ -70,16 +74,26 @@ def _note(premises: Premises, alerts: list[Alert], actor: str, reason: str) -> N
             note_operation(premises, "alert", detail=kind.value)
 
 
-def _look(premises: Premises) -> Iterator[Alert]:
+def _look(premises: Premises) -> list[Alert]:
+    """Look at everything; what could not be checked hides nothing that was found elsewhere."""
     with suppress(*REFUSALS):  # what stays wrong is found below
         with premises.log() as log:
             mend_all(log, premises.urn)
         publish_operations(premises)
-        _verify_no_act_is_half_done(premises)
-    yield from _look_at_stores(premises)
-    yield from _look_at_record(premises)
-    yield from _look_at_witnesses(premises)
-    yield from _look_at_keys(premises)
+    alerts, unchecked = list[Alert](), list[CouldNotCheck]()
+    for look in (_look_at_stores, _look_at_record, _look_at_witnesses, _look_at_keys, _look_at_machine):
+        try:
+            alerts.extend(look(premises))
+        except CouldNotCheck as error:
+            unchecked.append(error)
+    if unchecked and not alerts:
+        raise unchecked[0]
+    for one in unchecked:
+        notice("Could not be checked or finished: {reason}", reason=one)
+    return alerts
+
+
+def _look_at_machine(premises: Premises) -> Iterator[Alert]:
     if software() != premises.election.software:
         yield Alert(
             AlertKind.SOFTWARE_CHANGED,
@@ -111,10 +125,13 @@ def _verify_no_act_is_half_done(premises: Premises) -> None:
     with premises.log() as log:
         logged = [entry.kind for entry in log.acts()]
     half_done = {
-        "open": record.has(layout.OPEN) and Kind.OPEN not in logged,
+        "open": record.has(layout.OPEN) and Kind.OPEN not in logged and record.read(layout.OPEN, Opening),
         "amend apply": amendments > logged.count(Kind.AMEND)
         and premises.acts.has(amendment_name(amendments)),
-        "close": record.has(layout.CLOSE) and not record.has(layout.CLOSING_CHECKPOINT),
+        "close": record.has(layout.CLOSE)
+        and not record.has(layout.CLOSING_CHECKPOINT)
+        and premises.urn.store.state().slot_key
+        and record.read(layout.CLOSE, Closing),
     }
     if command := next(filter(half_done.get, half_done), ""):
         raise CouldNotCheck(
@@ -236,6 +253,17 @@ def _compare_log(premises: Premises, census: Census, most: int) -> Iterator[Aler
 
 def _look_at_record(premises: Premises) -> Iterator[Alert]:
     """Verify the record as far as it goes, and count the witnesses."""
+    if paths_in(premises.private / ALTERED):
+        yield Alert(
+            AlertKind.RECORD_WRONG,
+            f"private/{ALTERED}",
+            Phrase(
+                "Files of the record were found altered, and written again. Once that is explained, "
+                "move this folder, which keeps them, elsewhere."
+            ),
+        )
+    with suppress(*REFUSALS):  # a file that is no act is found below
+        _verify_no_act_is_half_done(premises)
     report = audit_record(premises.record.path, until=_STAGES.get(premises.phase, "closed"))
     for finding in report.failures:
         yield Alert(

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Damaged bundles of the log are written again from the box and the record's other files; the caller sequences.
+"""Damaged files of the log are written again from the box and the record's other files; the caller sequences.
 
 Spec: ANS-4
 """
@@ -8,27 +8,40 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
 
-from evote.board import Entry, Kind, LogWriter
+from evote.board import Entry, Kind, LogWriter, Phase
+from evote.board.checkpoint import Checkpoint
 from evote.board.damage import damaged, sound_ballots, sound_entries, write_again
-from evote.board.files import read_bounded
-from evote.board.reader import LogReader
+from evote.board.files import checkpoint_lock, read_bounded, read_document, remove_file
+from evote.board.journal import read_chain
+from evote.board.log_state import STATE_FILE, LogState
+from evote.board.reader import LogReader, read_checkpoint
 from evote.board.record_folder import RecordFolder
 from evote.board.tiles import (
+    CHECKPOINT,
+    MAX_ENTRY_BUNDLE_BYTES,
     TILE_BYTES,
     TILE_WIDTH,
+    Tile,
+    TileEdge,
     ballots_path,
     entries_path,
     pack_ballot,
     pack_entries,
     split_hashes,
+    tile_nodes,
     tile_path,
     tile_widths,
+    unpack_entries,
 )
 from evote.box.urn import Urn
-from evote.crypto.merkle import leaf_hash
-from evote.errors import VerificationError
+from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
+from evote.crypto.notes import NoteSigner
+from evote.disk import exists
+from evote.errors import REFUSALS, EncodingError, VerificationError, WrongFile
+from evote.record import layout
 
 
 def mend_end(log: LogWriter, urn: Urn) -> None:
@@ -42,13 +55,53 @@ def mend_end(log: LogWriter, urn: Urn) -> None:
 
 
 def mend_all(log: LogWriter, urn: Urn) -> None:
-    """Mend every bundle.
+    """Mend every tile, bundle and operation.
 
     Raises:
         StateError: The office does not have what one held, or its tile of hashes is damaged (ANS-4).
     """
+    mend_tree(log.folder, log.signer)
     for number, _ in tile_widths(log.size):
         _mend(log, urn, number)
+    logged = {entry.digest for entry in log.acts()}
+    with suppress(*REFUSALS):  # whoever notes an operation is told of a damaged journal
+        for event, data in read_chain(log.folder.parent / "private" / layout.EVENTS):
+            if event.digest() in logged:
+                write_again(log.folder, layout.event_path(event.number), data)
+
+
+def mend_tree(record: Path, signer: NoteSigner) -> None:
+    """Mend tiles, and a checkpoint that is damaged or old, if the entries give the root of the log's state."""
+    private = record.parent / "private"
+    with suppress(*REFUSALS):  # then nothing is known to be right
+        state, edge, tiles = (
+            read_document(private / STATE_FILE, LogState),
+            TileEdge.load(0, lambda _: b""),
+            list[Tile](),
+        )
+        for number, width in tile_widths(state.size):
+            for line in unpack_entries(
+                read_bounded(record / entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES), width
+            ):
+                tiles += edge.add(leaf_hash(line))
+        if edge.root() != state.root or not state.size:
+            return
+        files = {tile.path: tile.data for tile in (*tiles, *edge.partial_tiles())}
+        with checkpoint_lock(private):
+            try:
+                head = read_checkpoint(record / CHECKPOINT, signer.note_key)
+            except (EncodingError, WrongFile):
+                head = Checkpoint(signer.name, 0, EMPTY_ROOT)
+            if (
+                head.size > state.size
+                or tree_root(head.size, tile_nodes(state.size, files.__getitem__)) != head.root
+            ):
+                return  # the state is what is old
+            for name, data in files.items():
+                write_again(record, name, data)
+            if head.size < state.size:
+                remove_file(record / CHECKPOINT)
+                write_again(record, CHECKPOINT, Checkpoint(signer.name, state.size, state.root).sign(signer))
 
 
 def _mend(log: LogWriter, urn: Urn, number: int) -> None:
@@ -66,10 +119,12 @@ def _mend(log: LogWriter, urn: Urn, number: int) -> None:
         entries = _entries_again(log, urn, number, leaves)
     if sound_ballots(log.folder, number, entries) is None:
         path = log.folder / ballots_path(number, width)
+        if log.phase == Phase.ENDED and not exists(path):
+            return  # ballots are withdrawn after the archive period
         ballots = [
             _ballot(urn, entry.digest, path) if entry.kind == Kind.BALLOT else b"" for entry in entries
         ]
-        write_again(path, b"".join(map(pack_ballot, ballots)))
+        write_again(log.folder, ballots_path(number, width), b"".join(map(pack_ballot, ballots)))
 
 
 def _entries_again(log: LogWriter, urn: Urn, number: int, leaves: Sequence[bytes]) -> list[Entry]:
@@ -78,7 +133,11 @@ def _entries_again(log: LogWriter, urn: Urn, number: int, leaves: Sequence[bytes
     found = {leaf: entry for entry in possible if (leaf := leaf_hash(entry.to_bytes())) in wanted}
     if len(found) < len(wanted):
         raise damaged(path)
-    write_again(path, pack_entries([found[leaf].to_bytes() for leaf in leaves]))
+    write_again(
+        log.folder,
+        entries_path(number, len(leaves)),
+        pack_entries([found[leaf].to_bytes() for leaf in leaves]),
+    )
     return [found[leaf] for leaf in leaves]
 
 

@@ -6,11 +6,13 @@ Spec: BOX-2
 
 from __future__ import annotations
 
+import re
 import secrets
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final, Literal
 
+from evote.board.damage import damaged
 from evote.board.files import read_bounded, write_durably
 from evote.box.ports import BoxStore, RegisterStore
 from evote.disk import exists, is_file, is_folder, printable
@@ -87,4 +89,6 @@ def owner_mark(private: Path, *, create: bool) -> str:
                 subject=_PLACE_FILE,
             )
         write_durably(path, secrets.token_hex(16).encode(), mode=0o600)
-    return read_bounded(path, 64).decode("ascii", "replace")
+    if not re.fullmatch(rb"[0-9a-f]{32}", mark := read_bounded(path, 64)):
+        raise damaged(path)
+    return mark.decode()

@@ -28,7 +28,7 @@ from evote.board.tiles import CHECKPOINT
 from evote.box import locks
 from evote.box.alerts import Alert, log_alert
 from evote.box.high_water import HighWater
-from evote.box.mending import mend_end
+from evote.box.mending import mend_end, mend_tree
 from evote.box.places import Places, owner_mark, private_folder
 from evote.box.ports import Entitlement, InFlight, RegisterStore
 from evote.box.proving import lasting
@@ -336,9 +336,18 @@ class Premises:
         """
         from evote.box.consistency import verify_head
 
-        verify_head(self)
+        def writer() -> LogWriter:
+            verify_head(self)
+            return LogWriter(self.record.path, self.private, self.signer(LOG_KEY))
+
         with ExitStack() as opened:
-            log = opened.enter_context(LogWriter(self.record.path, self.private, self.signer(LOG_KEY)))
+            try:
+                log = opened.enter_context(writer())
+            except REFUSALS as error:
+                if error.check == "BRD-17":  # another one writes
+                    raise
+                mend_tree(self.record.path, self.signer(LOG_KEY))
+                log = opened.enter_context(writer())
             with suppress(*REFUSALS):  # whoever builds on it is refused
                 mend_end(log, self.urn)
             opened.pop_all()

@@ -209,7 +209,7 @@ def destroy_opened_share(
         path = post(out or directory, opened.trustee.id, DESTROYED, statement)
         tell("Destroy the medium now, before the bureau: the statement says that it is destroyed.")
     else:
-        begin_destruction(share_file, statement)
+        begin_destruction(share_file, statement, out or directory)
         path = finish_destruction(share_file, out or directory)
         tell("The share of {name} is overwritten and removed.", name=opened.trustee.name)
     tell("The statement is in {path}; from a machine of your own, evote collect brings it.", path=path)

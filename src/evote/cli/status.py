@@ -29,7 +29,15 @@ from evote.box.standing import (
     standing_without_service,
     with_acts,
 )
-from evote.cli.console import folder_argument, json_option, moment, say, say_json, spoken_text
+from evote.cli.console import (
+    folder_argument,
+    json_option,
+    moment,
+    say,
+    say_json,
+    spoken_text,
+    verify_is_no_record,
+)
 from evote.cli.dialogue import say_mode, show_command, tell
 from evote.crypto.notes import NoteSigner
 from evote.disk import is_file, is_folder
@@ -161,6 +169,7 @@ def status(directory: Path, *, as_json: bool) -> None:
 
     Example: evote status election
     """
+    verify_is_no_record(directory)
     if not is_file(directory / "manifest.json"):
         raise ParameterError(
             "{directory} is not an election folder; make one with: evote new {directory}", directory=directory

@@ -32,6 +32,7 @@ from evote.cli.console import (
 from evote.cli.dialogue import ask
 from evote.cli.disputes import complain, settle
 from evote.disk import exists
+from evote.encoding.text import decode_text
 from evote.errors import AlreadyVoted, InvalidBallot, ParameterError, StateError
 from evote.manifest.company import FEW
 from evote.manifest.model import Contest
@@ -124,9 +125,17 @@ def vote(
         replace(ballot, election=box.public).check_receipt(
             receipt
         )  # the election may have been amended since
-    say("Your ballot is in the box. The receipt is checked: keep it.")
-    say("Code:      {code}", code=receipt.code)
-    say("Reference: {reference}", reference=receipt.reference)
+    lines = (
+        Phrase("Your ballot is in the box. The receipt is checked: keep it."),
+        Phrase("Code:      {code}", code=receipt.code),
+        Phrase("Reference: {reference}", reference=receipt.reference),
+    )
+    try:
+        for line in lines:
+            say(line)
+    except OSError:
+        click.echo("\n".join(map(spoken_text, lines)), err=True)  # there is no second receipt
+        raise
     if qr_file is not None:
         write_durably(qr_file, draw_qr(qr_file.name, receipt.reference, host), mode=0o600)
         say("QR code:   {path}", path=qr_file)
@@ -269,6 +278,8 @@ def _ask_reference() -> str:
     data = sys.stdin.buffer.read(_MAX_RECEIPT_BYTES + 1)
     if not data.strip() or len(data) > _MAX_RECEIPT_BYTES:
         raise click.UsageError(spoken_text("Give a reference, a code, or --dispute FILE."))
+    with suppress(UnicodeDecodeError):
+        return decode_text(data).strip()
     return data.decode(errors="replace").strip()
 
 
@@ -332,5 +343,9 @@ def _check_reference(folder: RecordFolder, election: PublicElection, text: str) 
     )
     lines += [one for one in known if one.values["value"]]
     if verdict.overdue:
-        return {**verdict.to_dict(), "unchecked": verdict.presence_sentence}, lines, Unchecked.exit_code
+        return (
+            {**verdict.to_dict(), "unchecked": verdict.presence_sentence, "verified": None},
+            lines,
+            Unchecked.exit_code,
+        )
     return verdict.to_dict(), lines, int(verdict.presence not in ("found", "pending"))

@@ -11,6 +11,7 @@ import hashlib
 import os
 import secrets
 from collections.abc import Sequence
+from glob import escape
 from pathlib import Path
 from typing import Final
 
@@ -21,10 +22,11 @@ from evote.board.files import (
     sync_folder,
     write_durably,
 )
-from evote.board.inbox import DESTROYED, post
+from evote.board.inbox import DESTROYED, inbox_folder, post
 from evote.crypto.sealing import SealedBox, seal, unseal
 from evote.disk import exists, is_file, is_link, paths_in, printable
 from evote.errors import CouldNotCheck, StorageError, WrongFile, reason_of, storage_error
+from evote.notices import notice
 from evote.record.keys import KeyShareFile, SealedSecret
 from evote.record.statements import ShareDestruction
 
@@ -126,12 +128,14 @@ def destroy_share_file(path: Path) -> int:
     """
     destroyed = 0
     try:
-        for one in _copies_of(path):
+        for one in sorted(_copies_of(path), key=path.__ne__):
             doomed = one
             if not one.name.endswith(_DESTROYED):
                 doomed = one.with_name(f".{path.name}.{secrets.token_hex(8)}{_DESTROYED}")
                 one.replace(doomed)
                 sync_folder(path.parent)
+            if one in (path, doomed) and is_file(_pending(path)):
+                _pending(path).replace(kept_statement(path))
             _overwrite(doomed)
             nameless = _nameless(path)
             doomed.replace(nameless)
@@ -143,7 +147,7 @@ def destroy_share_file(path: Path) -> int:
     return destroyed
 
 
-def begin_destruction(path: Path, statement: ShareDestruction) -> None:
+def begin_destruction(path: Path, statement: ShareDestruction, directory: Path) -> None:
     """Put a signed statement beside a share file that is there; `finish_destruction` does the rest.
 
     Raises:
@@ -151,12 +155,18 @@ def begin_destruction(path: Path, statement: ShareDestruction) -> None:
 
     Spec: KEY-12
     """
-    if is_file(path):
-        verify_can_destroy(path)
-        write_durably(kept_statement(path), statement.to_bytes())
     if not is_file(path):  # the folder of a medium that was pulled out may still be there
-        remove_file(kept_statement(path))
         raise _gone(path)
+    verify_can_destroy(path)
+    trial = inbox_folder(directory, statement.trustee) / f".{DESTROYED}{_TEMPORARY}"
+    write_durably(trial, b"")  # nothing is destroyed that could not be stated
+    remove_file(trial)
+    write_durably(_pending(path), statement.to_bytes())
+
+
+def _pending(path: Path) -> Path:
+    """Return where the statement lies as long as the share is whole."""
+    return path.with_name(f".{path.name}.pending")
 
 
 def finish_destruction(path: Path, directory: Path) -> Path:
@@ -171,7 +181,16 @@ def finish_destruction(path: Path, directory: Path) -> Path:
     if not is_file(kept_statement(path)) or exists(path):
         raise _gone(path)
     statement = read_document(kept_statement(path), ShareDestruction)
-    posted = post(directory, statement.trustee, DESTROYED, statement)
+    try:
+        posted = post(directory, statement.trustee, DESTROYED, statement)
+    except StorageError as error:
+        raise CouldNotCheck(
+            "The share is destroyed; run the command again to post its statement. {error}",
+            error=error,
+            check="KEY-12",
+        ) from None
+    for copy in paths_in(path.parent, f"{escape(path.stem)}[ (]*", leftovers=True):
+        notice("{path} may be a copy of this share; it was left alone.", path=printable(copy))
     remove_file(kept_statement(path))
     return posted
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -18,13 +19,14 @@ from evote.board import Entry, Kind, LogWriter, write_durably
 from evote.board.acts_folder import MINUTES, ActsFolder
 from evote.board.cosigning import cosign_published
 from evote.board.damage import write_again
-from evote.board.files import checkpoint_lock, holds, remove_tree
+from evote.board.files import checkpoint_lock, remove_tree
 from evote.board.inbox import post, share_name
 from evote.board.journal import Journal, publish_events
 from evote.board.record_folder import RecordFolder
 from evote.crypto.notes import NoteSigner
 from evote.encoding import Document
-from evote.errors import REFUSALS, EvoteError, StateError
+from evote.errors import REFUSALS, EvoteError, StateError, VerificationError
+from evote.notices import notice
 from evote.owner import protect
 from evote.phrases import Joined, Phrase
 from evote.record import layout
@@ -96,9 +98,8 @@ class _Stages:
         with LogWriter(self.record.path, self._private, self._signer) as log:
             if logged := {entry.digest for entry in log.entries(self._start, log.size) if entry.kind == kind}:
                 for name, document in documents.items():
-                    path = self.record.path / name
-                    if document.digest() in logged and not holds(path, document.to_bytes()):
-                        write_again(path, document.to_bytes())
+                    if document.digest() in logged:
+                        write_again(self.record.path, name, document.to_bytes())
                 return
             for folder in {name.split("/")[0] for name in documents if "/" in name}:
                 remove_tree(self.record.path / folder)
@@ -164,7 +165,7 @@ def start_tally(
     Spec: SUM-1 to SUM-3, RES-5
     """
     unlogged = _settle(directory)
-    closing = verify_closing(directory / "record", progress=progress, means=means)
+    closing = _verify_closing(directory, progress, means)
     if unlogged is not None:
         raise StateError(
             "The sums cannot be published: {reason} The count does without: let trustees run «evote tally decrypt», "
@@ -256,12 +257,13 @@ def finish_tally(
     Spec: SHR, RES, SEA, MIN, END
     """
     unlogged = _settle(directory)
-    closing = verify_closing(directory / "record", progress=progress, means=means)
+    closing = _verify_closing(directory, progress, means)
     if unlogged is not None:
         return _open_without_log(directory, closing, unlogged)
     stages = _Stages(directory, closing)
     if stages.done(Kind.END):
         ActsFolder(directory).clear(MINUTES)
+        _mend_count(directory, stages, closing)
         return _read_outcome(stages.record, closing)
     _publish_sums(stages, closing, actor)
     if logged := stages.done(Kind.SHARE):
@@ -298,6 +300,31 @@ def finish_tally(
     ActsFolder(directory).clear(MINUTES)
     outcome.ended = True
     return outcome
+
+
+def _mend_count(directory: Path, stages: _Stages, closing: VerifiedClosing) -> None:
+    """Write damaged sums, shares and results of an ended record again.
+
+    Spec: ANS-4
+    """
+    with suppress(*REFUSALS):  # the verification names what stays damaged
+        stages.publish(Kind.SUM, {layout.sum_path(unit): total for unit, total in closing.sums.items()})
+        shares = logged_shares(directory, closing, stages.done(Kind.SHARE))
+        stages.publish(Kind.SHARE, {layout.share_path(one.unit, one.trustee): one for one in shares})
+        for unit, total in closing.sums.items():
+            result = open_sum(closing.election, total, [one for one in shares if one.unit == unit])
+            stages.publish(Kind.RESULT, {layout.result_path(unit): result})
+
+
+def _verify_closing(directory: Path, progress: Progress, means: Means | None) -> VerifiedClosing:
+    try:
+        return verify_closing(directory / "record", progress=progress, means=means)
+    except VerificationError as error:
+        if error.subject.startswith(("tile/", "ballots/", "events/")):
+            notice(
+                "The office may be able to write that file again: evote integrity {folder}", folder=directory
+            )
+        raise
 
 
 def _derive(

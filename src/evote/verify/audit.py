@@ -42,6 +42,7 @@ from evote.verify.acts import (
 from evote.verify.ballots import empty_tallies
 from evote.verify.certificate import Certificate
 from evote.verify.closing import audit_closing_checkpoint, audit_cosignatures
+from evote.verify.copies import stop_at_an_empty_file, verify_lay_still
 from evote.verify.destroyed import audit_destructions
 from evote.verify.drill import verify_drill
 from evote.verify.events import audit_events, verify_not_withdrawn
@@ -176,11 +177,9 @@ def examine(
         raise
     except OSError as error:  # of the temporary folder, for one
         raise CouldNotCheck("The system refuses: {reason}.", reason=reason_of(error), check="ANS-1") from None
-    if report.failures and folder.head() != head:
-        raise CouldNotCheck(
-            "The record changed, or its medium went away, while it was read; verify a copy that lies still.",
-            check="ANS-1",
-        )
+    if report.failures:
+        verify_lay_still(folder, head, report)
+        stop_at_an_empty_file(folder, report)
     report.left_alone = sorted(noticed.left_alone)
     return report, state
 

@@ -203,7 +203,15 @@ class Certificates:
 
         Spec: REC-7, BRD-15
         """
-        if (other := self.fork(election, reader)) is not None:
+        try:
+            other = self.fork(election, reader)
+        except CouldNotCheck as error:
+            raise CouldNotCheck(
+                "{error} If {folder} is another user's, name one of your own in EVOTE_STATE_HOME.",
+                error=error,
+                folder=self._folder.parent,
+            ) from None
+        if other is not None:
             raise BoardInconsistency(
                 "This is another history of the log than the one you verified before ({size} entries, root {root}): "
                 "keep both copies, and ask the bureau. Only if that is explained: remove {folder}, and go on.",

@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings that come from the state of a copy: it is being written, or a medium has emptied a file.
+
+Spec: ANS-1
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from typing import Final
+
+from evote.board.files import holds
+from evote.board.record_folder import RecordFolder
+from evote.board.tiles import is_log_name
+from evote.disk import is_folder, is_link
+from evote.errors import CouldNotCheck, VerificationError
+from evote.phrases import Phrase
+from evote.record import layout
+from evote.verify.report import Finding, Report
+
+_STRANGE: Final = ("REC-1", "BRD-14")
+"""The file should not be there at all."""
+
+
+def verify_lay_still(folder: RecordFolder, head: bytes, report: Report) -> None:
+    """Give no verdict on a record that fails because it is being written.
+
+    Args:
+        folder: The record.
+        head: Its checkpoint before it was read.
+        report: With findings.
+
+    Raises:
+        CouldNotCheck: It changed meanwhile; or it is the office's own, in the middle of a publication.
+    """
+    if folder.head() != head:
+        raise CouldNotCheck(
+            "The record changed, or its medium went away, while it was read; verify a copy that lies still.",
+            check="ANS-1",
+        )
+    causes = [one for one in report.failures if (one.check, one.subject) != ("EVT-1", layout.EVENTS)]
+    if causes and all(_is_unfinished(folder, one) for one in causes):
+        raise CouldNotCheck(
+            "A publication is under way or was interrupted. Verify again after: evote status {folder}",
+            folder=folder.path.parent,
+            check="ANS-1",
+        )
+
+
+def _is_unfinished(folder: RecordFolder, finding: Finding) -> bool:
+    private, name = folder.path.parent / "private", finding.subject
+    if finding.check not in ("BRD-14", "REC-3") or not is_folder(private) or not folder.has(name):
+        return False
+    if name.startswith(f"{layout.EVENTS}/"):
+        with suppress(VerificationError):
+            return holds(private / name, folder.bytes_of(name))
+    return is_log_name(name) and not is_link(folder.path / name)
+
+
+def stop_at_an_empty_file(folder: RecordFolder, report: Report) -> None:
+    """Call an empty file empty, and leave out the later steps: what they lack would be said of the bureau."""
+    for step in report.steps:
+        if empty := {one.subject for one in step.failures if holds(folder.path / one.subject, b"")}:
+            said = Phrase(
+                "The file is empty, as a medium or a cloud folder can leave it; get a complete copy."
+            )
+            step.failures = [
+                replace(one, detail=str(said), phrase=said)
+                if one.subject in empty and one.check not in _STRANGE
+                else one
+                for one in step.failures
+            ]
+            if any(one.phrase is said for one in step.failures):
+                report.steps[step.number :] = [one for one in report.steps[step.number :] if not one.failures]
+                return
