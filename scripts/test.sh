@@ -1,9 +1,8 @@
 #!/bin/sh
 # Every check of the project on a fresh machine: style, types, import rules, tests. Arguments go to pytest.
 EXTRAS='.[dev]'
+(cd "$(dirname "$0")" && . ./postgres.sh && . ./browser.sh) & # what is missing is installed meanwhile
 . "$(dirname "$0")/environment.sh"
-. scripts/postgres.sh
-. scripts/browser.sh
 unset PYTHONDONTWRITEBYTECODE # the tests start a thousand processes: everything is compiled once for all
 PYTHONPYCACHEPREFIX=$("$VENV/bin/python" -c 'import sys; print(sys.prefix + "/compiled")')
 export PYTHONPYCACHEPREFIX
@@ -11,6 +10,9 @@ export PYTHONPYCACHEPREFIX
 "$VENV/bin/ruff" format --check src tests benchmarks examples
 "$VENV/bin/mypy"
 "$VENV/bin/lint-imports"
+wait
+. scripts/postgres.sh
+. scripts/browser.sh
 has_room_in_memory() {
     df -Pk /dev/shm 2>/dev/null | awk 'END { exit $4 < 8000000 }' && ! grep -q ' /dev/shm .*noexec' /proc/mounts
 }
@@ -18,6 +20,7 @@ if [ -z "${TMPDIR:-}" ] && has_room_in_memory; then # the tests write and sync m
     TMPDIR=$(mktemp -d /dev/shm/evote.XXXX)
     chmod 1777 "$TMPDIR" # PostgreSQL runs as another user
     export TMPDIR
+    set -- --basetemp "$TMPDIR/t" "$@" # short: sockets lie below it
     trap 'rm -rf "$TMPDIR"' EXIT
     trap 'exit 130' INT TERM
 fi

@@ -130,7 +130,7 @@ def test_a_share_that_is_nowhere_stops_the_count_before_its_end(before) -> None:
     step = before("tally finish", -1)
     for path in ("record/shares/one-all/moreau.json", "inbox/moreau/one-all.json"):
         Path("e", path).write_bytes(b"")
-    assert "moreau.json is damaged" in step.run().err
+    assert re.search(r"moreau\.json is damaged.*ANS-4", step.run().err)
     assert not Path("e/record/end.json").exists()
 
 

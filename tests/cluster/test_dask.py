@@ -188,6 +188,7 @@ def test_workers_of_another_version_and_paused_ones_settle_nothing(world, expect
     assert verdict(verify(world, cluster.address))[0] == expected
 
 
+@pytest.mark.slow
 def test_a_cluster_agrees_on_a_thousand_mutated_ballots(cluster, tmp_path) -> None:
     """Each altered in one bit of a number of its proof, among as many that are right."""
     source = random.Random(2024)

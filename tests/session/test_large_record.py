@@ -109,5 +109,8 @@ def test_an_interrupted_run_ends_with_one_sentence(tmp_path) -> None:
         time.sleep(0.005)
     os.killpg(running.pid, signal.SIGINT)
     output, errors = running.communicate(timeout=60)
-    assert (running.returncode, output) == (1, "")
-    assert errors == "evote: Interrupted; run the command again, it goes on from where it was.\n"
+    assert (running.returncode, json.loads(output)["verified"]) == (3, None)
+    assert (
+        errors
+        == "evote: Could not be checked or finished: Interrupted; run the command again, it goes on from where it was.\n"
+    )

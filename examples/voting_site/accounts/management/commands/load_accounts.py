@@ -13,6 +13,7 @@ from voting_site.accounts.table import Refused, hold, read_table
 class Command(BaseCommand):
     """Makes the voters' accounts what a table says."""
 
+    requires_system_checks = ()  # they would load the whole site
     help = (
         "Load accounts from CSV: voter, identifier, number, name, phone, email, openid, and rpps if there is one. "
         "Who is changed or no longer in the file is signed out at once."

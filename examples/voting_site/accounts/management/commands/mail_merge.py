@@ -15,6 +15,7 @@ from voting_site.accounts.models import Account
 class Command(BaseCommand):
     """Writes the identifiers for the letters to voters."""
 
+    requires_system_checks = ()  # they would load the whole site
     help = (
         "Write a table for letters: voter, name, identifier. It is secret; delete it once they are printed."
     )
