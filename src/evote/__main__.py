@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import sys
+
 from evote.interrupts import interrupts
 
 
@@ -13,14 +15,23 @@ def main() -> None:
         from evote import cli
         from evote.cli.ending import own_process
     except (ImportError, MemoryError, OSError) as error:  # the catalogues cannot be read either
-        import sys
-
         sys.stderr.write(
             f"evote: Could not be checked or finished: the program cannot be loaded ({error!r}).\n"
         )
         raise SystemExit(3) from None
     with own_process():
         cli.main(prog_name="evote")
+
+
+def __getattr__(name: str) -> object:
+    """Return the entry point: `main` to the installed script, and the commands of click to a program that loads it."""
+    if name != "program":
+        raise AttributeError(name)
+    if sys.argv[0].removesuffix(".exe").endswith("evote"):
+        return main
+    from evote import cli
+
+    return cli.main
 
 
 if __name__ == "__main__":

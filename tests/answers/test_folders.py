@@ -252,8 +252,8 @@ def test_altered_bytes_are_kept_and_stay_an_alert(before) -> None:
     (path,) = Path("e/record/ballots").glob("*.p/*")
     path.write_bytes(altered := path.read_bytes().replace(b"one-all", b"one-alt"))
     Path("e/record/events/2.json").write_bytes(b"")
-    assert "private/altered" in step.run().out
-    assert [one.read_bytes() for one in Path("e/private/altered").iterdir()] == [altered]
+    assert "private/evidence" in step.run().out
+    assert [one.read_bytes() for one in Path("e/private/evidence").iterdir()] == [altered]
     assert command("verify e/record --until open").status == 0
 
 

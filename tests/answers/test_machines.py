@@ -11,8 +11,10 @@ import subprocess
 import sys
 from concurrent.futures.process import BrokenProcessPool
 from dataclasses import replace
+from importlib.metadata import entry_points
 from pathlib import Path
 
+import click
 import httpx
 import pytest
 
@@ -241,7 +243,7 @@ def test_a_user_without_a_home_verifies_and_decrypts(before, monkeypatch) -> Non
 )
 def test_streams_and_limits_of_a_real_process(before, line, status, sentences) -> None:
     before("archive e")
-    script = line.replace("evote", f"{sys.executable} -m evote")
+    script = line.replace("evote", str(Path(sys.executable).with_name("evote")))
     run = subprocess.run(["bash", "-c", script], capture_output=True, text=True, check=False)
     assert (run.returncode, run.stderr.count("evote: ")) == (status, sentences), run.stderr
     assert "Traceback" not in run.stderr
@@ -284,3 +286,15 @@ def test_a_receipt_that_cannot_be_written_is_shown(before, monkeypatch) -> None:
         patch.setattr("evote.cli.voter.say", lambda *_: Path("/dev/full").write_bytes(b"x"))
         Path("reference").write_text(step.run().err.partition("evote: ")[0])
     assert Step("check @reference --record e/record").run().status == 0
+
+
+def test_a_program_that_loads_the_entry_point_gets_the_commands() -> None:
+    assert isinstance(entry_points(group="console_scripts")["evote"].load(), click.Group)
+
+
+def test_a_full_temporary_folder_gives_no_verdict(before, monkeypatch) -> None:
+    step = before("verify e/record --json")
+    monkeypatch.setattr(
+        "evote.verify.ballots.SpooledTemporaryFile", lambda **_: Path("/dev/full").open("r+b", 0)
+    )
+    assert step.run().status == 3

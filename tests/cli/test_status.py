@@ -179,7 +179,7 @@ def test_what_a_crash_left_beside_the_log_is_removed(at, stage: str) -> None:
     tile.write_bytes(bytes(32))
     (folder / "record" / ".seal.json.0123456789abcdef.tmp").write_bytes(b"")
     until = {"opened": "open", "closed": "closed", "ended": "end"}[stage]
-    assert run("verify", folder / "record", "--until", until).exit_code == 1
+    assert run("verify", folder / "record", "--until", until).exit_code == 3
     state_of(folder)
     succeed("verify", folder / "record", "--until", until)
 

@@ -29,7 +29,7 @@ from evote.disk import printable
 from evote.errors import REFUSALS, StateError, WrongFile
 from evote.notices import notice
 
-ALTERED: Final = "altered"
+EVIDENCE: Final = "evidence"
 """Below `private`: what damaged files held, if anything."""
 
 
@@ -53,7 +53,7 @@ def write_again(record: Path, name: str, data: bytes) -> None:
         return
     if not data.startswith(found):
         kept = f"{name.replace('/', '-')}.{hashlib.sha256(found).hexdigest()[:8]}"
-        write_durably(record.parent / "private" / ALTERED / kept, found, mode=0o600)
+        write_durably(record.parent / "private" / EVIDENCE / kept, found, mode=0o600)
     write_durably(path, data)
     notice(
         "{path} was damaged or missing; it was written again, as the log has signed it.", path=printable(path)

@@ -13,7 +13,7 @@ from typing import Final
 
 from evote.board import Kind
 from evote.board.acts_folder import amendment_name
-from evote.board.damage import ALTERED
+from evote.board.damage import EVIDENCE
 from evote.box.alerts import Alert, AlertKind, IntegrityReport
 from evote.box.census import Census
 from evote.box.consistency import count_beside_casts
@@ -253,10 +253,10 @@ def _compare_log(premises: Premises, census: Census, most: int) -> Iterator[Aler
 
 def _look_at_record(premises: Premises) -> Iterator[Alert]:
     """Verify the record as far as it goes, and count the witnesses."""
-    if paths_in(premises.private / ALTERED):
+    if paths_in(premises.private / EVIDENCE):
         yield Alert(
             AlertKind.RECORD_WRONG,
-            f"private/{ALTERED}",
+            f"private/{EVIDENCE}",
             Phrase(
                 "Files of the record were found altered, and written again. Once that is explained, "
                 "move this folder, which keeps them, elsewhere."
