@@ -5,7 +5,7 @@ EXTRAS='.[dev]'
 . "$(dirname "$0")/environment.sh"
 unset PYTHONDONTWRITEBYTECODE # the tests start a thousand processes: everything is compiled once for all
 PYTHONPYCACHEPREFIX=$("$VENV/bin/python" -c 'import sys; print(sys.prefix + "/compiled")')
-export PYTHONPYCACHEPREFIX
+export PYTHONPYCACHEPREFIX PYDANTIC_DISABLE_PLUGINS=1 # none of them searches all packages for one
 "$VENV/bin/ruff" check .
 "$VENV/bin/ruff" format --check src tests benchmarks examples
 "$VENV/bin/mypy"

@@ -12,6 +12,7 @@ import sys
 from concurrent.futures.process import BrokenProcessPool
 from dataclasses import replace
 from importlib.metadata import entry_points
+from io import FileIO
 from pathlib import Path
 
 import click
@@ -294,7 +295,5 @@ def test_a_program_that_loads_the_entry_point_gets_the_commands() -> None:
 
 def test_a_full_temporary_folder_gives_no_verdict(before, monkeypatch) -> None:
     step = before("verify e/record --json")
-    monkeypatch.setattr(
-        "evote.verify.ballots.SpooledTemporaryFile", lambda **_: Path("/dev/full").open("r+b", 0)
-    )
+    monkeypatch.setattr("evote.verify.ballots.SpooledTemporaryFile", lambda **_: FileIO("/dev/full", "r+"))
     assert step.run().status == 3

@@ -80,6 +80,7 @@ def acknowledged(person: Person) -> None:
         assert box.check_reference(reference).presence == "found"
 
 
+@pytest.mark.slow
 def test_an_answer_that_was_lost_comes_after_the_session_or_the_page(
     place: tuple[VotingSite, Proxy], browser: Browser
 ) -> None:
@@ -147,6 +148,7 @@ def spawned_by(parent: int) -> list[int]:
     return found
 
 
+@pytest.mark.slow
 def test_who_votes_while_workers_die_has_an_acknowledgement(
     place: tuple[VotingSite, Proxy], browser: Browser
 ) -> None:
