@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import shutil
 
 import pytest
 
@@ -89,6 +90,7 @@ def test_an_unknown_file_that_the_end_commits_to_is_refused(world, name) -> None
     ],
 )
 def test_an_unknown_file_among_the_logs_is_refused(world, path, check) -> None:
+    shutil.rmtree(world.private)  # a copy: at the office such a file may be of a publication under way
     world.write(path, b"")
     assert check in checks(world)
 

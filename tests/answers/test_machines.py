@@ -23,6 +23,7 @@ from answers.course import FIRST, NOW, Step, command
 from answers.faults import Faults
 from answers.sweep import ACCUSING
 from evote import BallotBox, CouldNotCheck, audit_record
+from evote.board import lookup
 from evote.cli import share
 from evote.crypto import sealing
 from evote.verify import certificate
@@ -297,3 +298,18 @@ def test_a_full_temporary_folder_gives_no_verdict(before, monkeypatch) -> None:
     step = before("verify e/record --json")
     monkeypatch.setattr("evote.verify.ballots.SpooledTemporaryFile", lambda **_: FileIO("/dev/full", "r+"))
     assert step.run().status == 3
+
+
+def test_a_reference_is_checked_while_a_publication_replaces_the_tiles(before, monkeypatch) -> None:
+    step, real = before("publish"), lookup._place_of
+    Path("e/record/tile/0/001").write_bytes(b"unfinished")
+    assert Step("check @reference --record e/record").run().status == 3
+
+    def overtaken(*given):
+        monkeypatch.setattr(lookup, "_place_of", real)
+        step.run()
+        return real(*given)
+
+    monkeypatch.setattr(lookup, "_place_of", overtaken)
+    with BallotBox.open("e") as box:
+        assert box.check_reference(Path("reference").read_text()).presence == "found"

@@ -64,18 +64,18 @@ def test_a_host_publishes_in_its_own_lifespan_when_the_sealed_time_has_come(open
 def test_it_goes_on_through_trouble_and_says_so_once(open_folders, tmp_path, caplog) -> None:
     clock = office.Clock(time.time())
     folder = office.copy(open_folders["bureau"], tmp_path / "election")
-    checkpoint = folder / "record" / "checkpoint"
+    key = folder / "private" / "log.key"
     with BallotBox.open(folder, clock=clock) as box:
         ballot = office.encrypt(box, "ada", "one", "a")
         box.cast("ada", ballot.to_bytes())
-        whole = checkpoint.read_bytes()
+        whole = key.read_bytes()
         clock.now = box.public.manifest.publication.times[0]
 
         async def run() -> None:
-            checkpoint.write_bytes(b"nothing\n")
+            key.write_bytes(b"nothing\n")
             async with publishing(box, every=0.02):
                 await anyio.sleep(0.5)
-                checkpoint.write_bytes(whole)
+                key.write_bytes(whole)
                 await anyio.sleep(1.0)
 
         anyio.run(run)

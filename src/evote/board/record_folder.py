@@ -6,18 +6,19 @@ Spec: REC
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import time
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import TypeVar
 
 from evote.board.checkpoint import Checkpoint
 from evote.board.files import read_bounded, write_durably
 from evote.board.reader import LogReader, read_checkpoint
-from evote.board.tiles import CHECKPOINT
+from evote.board.tiles import CHECKPOINT, is_log_name, is_log_path
 from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
 from evote.disk import exists, is_file, is_folder, is_link, printable, walk_files
 from evote.encoding import Document
-from evote.errors import EncodingError, StateError, VerificationError, WrongFile
+from evote.errors import REFUSALS, CouldNotCheck, EncodingError, StateError, VerificationError, WrongFile
 from evote.manifest import Manifest
 from evote.phrases import Phrase
 from evote.record import layout
@@ -27,6 +28,8 @@ from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 
 MAX_FILE_BYTES = 64 << 20
+_ATTEMPTS, _PAUSE = 4, 0.05  # seconds
+Answer = TypeVar("Answer")
 AnyDocument = TypeVar("AnyDocument", bound=Document)
 
 
@@ -86,6 +89,35 @@ class RecordFolder:
             return self.bytes_of(CHECKPOINT, MAX_NOTE_BYTES).partition(b"\n\n")[0]
         except VerificationError:
             return b""
+
+    def while_still(self, read: Callable[[], Answer]) -> Answer:
+        """Read from the log; again if that fails while a publication replaces its files.
+
+        Raises:
+            CouldNotCheck: The publication goes on, or was interrupted.
+
+        Spec: ANS-1
+        """
+        for attempt in range(_ATTEMPTS):
+            time.sleep(attempt * _PAUSE)
+            head = self.head()
+            try:
+                return read()
+            except REFUSALS as error:
+                if self.head() == head and not (
+                    error.check == "BRD-14" and self._is_passing(error.subject, head)
+                ):
+                    raise
+        raise CouldNotCheck(
+            "A publication is under way or was interrupted. Verify again after: evote status {folder}",
+            folder=self.path.parent,
+            check="ANS-1",
+        )
+
+    def _is_passing(self, name: str, head: bytes) -> bool:
+        """Tell whether this is the office's own record, and a file is of its log at another size."""
+        size = Checkpoint.from_text(head.decode() + "\n").size
+        return is_log_name(name) and not is_log_path(name, size) and is_folder(self.path.parent / "private")
 
     def files(self) -> Iterator[str]:
         """Yield the relative path of everything that is not a folder.

@@ -235,7 +235,9 @@ class BallotBox:
         Spec: REF-4
         """
         here = self._premises
-        return check_reference_in(here.record, self.public, text, here.clock(), self._known_log)
+        return here.record.while_still(
+            lambda: check_reference_in(here.record, self.public, text, here.clock(), self._known_log)
+        )
 
     def find(self, code: str) -> tuple[FoundBallot, ...]:
         """Return every published ballot with a short code; a label, never evidence.
@@ -245,7 +247,8 @@ class BallotBox:
 
         Spec: REF-5
         """
-        return find_code_in(self._premises.record, self.public, code, self._known_log)
+        record = self._premises.record
+        return record.while_still(lambda: find_code_in(record, self.public, code, self._known_log))
 
     def follow_log(self) -> None:
         """Read what was published since the last time, so that nobody who checks a reference waits for that."""

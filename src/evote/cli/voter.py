@@ -9,6 +9,7 @@ import time
 from collections import Counter
 from contextlib import suppress
 from dataclasses import asdict, replace
+from functools import partial
 from pathlib import Path
 
 import click
@@ -260,9 +261,8 @@ def check(
     text = text or _ask_reference()
     if out is not None:
         complain(folder, election, text, ballot_file, out)
-    answer, lines, status = (_check_reference if _OF_A_REFERENCE.search(text) else _look_up)(
-        folder, election, text
-    )
+    look = _check_reference if _OF_A_REFERENCE.search(text) else _look_up
+    answer, lines, status = folder.while_still(partial(look, folder, election, text))
     if as_json:
         say_json(answer)
     else:
