@@ -100,6 +100,7 @@ def cosign_record(witness: Witness, record: RecordFolder, election: PublicElecti
 
     Raises:
         BoardInconsistency: The record does not continue what the witness has cosigned (BRD-15).
+        CouldNotCheck: It is shorter than that, and may be an old copy (BRD-15).
         VerificationError: A checkpoint is missing or not the log's (REC-2, BRD-6, BRD-7).
         EncodingError: A checkpoint is malformed (BRD-4, BRD-7).
 

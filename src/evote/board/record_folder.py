@@ -108,7 +108,11 @@ class RecordFolder:
                     error.check == "BRD-14" and self._is_passing(error.subject, head)
                 ):
                     raise
-        raise CouldNotCheck(
+        raise self.unfinished()
+
+    def unfinished(self) -> CouldNotCheck:
+        """Return the third answer for an office's record in the middle of a publication."""
+        return CouldNotCheck(
             "A publication is under way or was interrupted. Verify again after: evote status {folder}",
             folder=self.path.parent,
             check="ANS-1",

@@ -332,7 +332,7 @@ def read_text(path: Path) -> str:
     """Read a text that somebody wrote for this command.
 
     Raises:
-        ParameterError: It is not UTF-8.
+        ParameterError: It is neither UTF-8 nor UTF-16.
     """
     return text_of(read_bounded(path, _MAX_TEXT_FILE), printable(path), "KEY-9")
 

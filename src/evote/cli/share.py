@@ -172,9 +172,8 @@ def destroy(
     if is_half_destroyed(share_file):
         destroy_share_file(share_file)
         if is_file(kept_statement(share_file)):
-            RecordFolder(
-                directory / "record"
-            ).election()  # the only statement is not posted into a mistyped folder
+            # The only statement is not posted into a mistyped folder.
+            RecordFolder(directory / "record").election()
             finish_destruction(share_file, out or directory)
         say("{file}: the destruction that was interrupted is finished.", file=share_file)
         return

@@ -103,7 +103,7 @@ def seal(secret: bytes, code: str, associated: bytes, *, cost: SealingCost = STA
 
     Raises:
         ParameterError: Code too short or too long, secret too long, cost out of bounds (KEY-9).
-        StateError: Not enough memory for this cost (KEY-9).
+        CouldNotCheck: Not enough memory for this cost (KEY-9).
 
     Spec: KEY-9
     """
@@ -145,7 +145,8 @@ def unseal(box: SealedBox, code: str, associated: bytes) -> bytes:
         The secret.
 
     Raises:
-        StateError: Wrong code, altered or out-of-bounds box, other associated bytes, or no memory (KEY-9).
+        StateError: Wrong code, altered or out-of-bounds box, or other associated bytes (KEY-9).
+        CouldNotCheck: Not enough memory (KEY-9).
 
     Spec: KEY-9
     """

@@ -41,11 +41,7 @@ def verify_lay_still(folder: RecordFolder, head: bytes, report: Report) -> None:
         )
     causes = [one for one in report.failures if (one.check, one.subject) != ("EVT-1", layout.EVENTS)]
     if causes and all(_is_unfinished(folder, one) for one in causes):
-        raise CouldNotCheck(
-            "A publication is under way or was interrupted. Verify again after: evote status {folder}",
-            folder=folder.path.parent,
-            check="ANS-1",
-        )
+        raise folder.unfinished()
 
 
 def _is_unfinished(folder: RecordFolder, finding: Finding) -> bool:

@@ -28,7 +28,7 @@ class Means:
         engine: Who verifies the ballots.
         certificates: Keep what was done, so that a verification can be interrupted; None keeps nothing.
         trusting: Whether what this user has verified before, with this software, need not be verified again.
-        earlier: Checkpoint of an older copy that the log must continue, or why it could not be read.
+        earlier: Checkpoint of an older copy that the log must continue.
     """
 
     engine: Engine = field(default_factory=Engine)
