@@ -3,12 +3,13 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import os
-import secrets
 import time
 from pathlib import Path
 
+from attempts import Attempts
 from fastapi import FastAPI, HTTPException, Request
 from starlette.middleware.sessions import SessionMiddleware
 
@@ -17,6 +18,7 @@ from evote.web import SILENT, BureauOnly, NotSignedIn, create_app, publishing
 
 folder = Path(os.environ["ELECTION"])
 users = json.loads(Path(os.environ["USERS"]).read_text())  # yours: {"1001": "a code sent by letter", …}
+attempts = Attempts(folder / "private" / "attempts.db", os.environ["SECRET"])
 box = BallotBox.open(folder)
 SECONDS = 600  # without a request; the cookie ends with the browser
 
@@ -42,13 +44,15 @@ app.add_middleware(SessionMiddleware, secret_key=os.environ["SECRET"], **cookie)
 
 @app.post("/sign-in")
 async def sign_in(request: Request) -> None:
+    if request.headers.get("content-type", "").partition(";")[0] != "application/json":
+        raise HTTPException(415)  # a form on another site can send any other type
     try:
-        voter, code = [str.encode((await request.json())[name]) for name in ("voter", "code")]
-    except (LookupError, RecursionError, TypeError, ValueError):
+        given, address = await request.json(), request.client.host if request.client else ""
+    except (RecursionError, ValueError):
         raise HTTPException(400) from None
-    if not secrets.compare_digest(users.get(voter.decode(), secrets.token_hex()).encode(), code):
-        raise HTTPException(401)
-    request.session.update(voter=voter.decode(), until=time.time() + SECONDS)
+    if (status := await asyncio.to_thread(attempts.check, users, given, address)) != 200:
+        raise HTTPException(status)
+    request.session.update(voter=given["voter"], until=time.time() + SECONDS)
 
 
 hooks = {"authenticate": voter_of, "bureau": bureau_of}

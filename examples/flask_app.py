@@ -6,11 +6,11 @@ from __future__ import annotations
 import json
 import logging
 import os
-import secrets
 from pathlib import Path
 from typing import Any
 
 from a2wsgi import ASGIMiddleware
+from attempts import Attempts
 from flask import Flask, abort, request, session
 from flask.logging import default_handler
 from starlette.requests import Request
@@ -21,6 +21,7 @@ from evote.web import NotSignedIn, create_app
 
 folder = Path(os.environ["ELECTION"])
 users = json.loads(Path(os.environ["USERS"]).read_text())  # yours: {"1001": "a code sent by letter", …}
+attempts = Attempts(folder / "private" / "attempts.db", os.environ["SECRET"])
 
 
 class Site(Flask):
@@ -44,12 +45,11 @@ site.config.update(
 def sign_in() -> str:
     try:
         given = request.get_json()
-        voter, code = str.encode(given["voter"]), str.encode(given["code"])
-    except (LookupError, RecursionError, TypeError, ValueError):
+    except RecursionError:
         abort(400)
-    if not secrets.compare_digest(users.get(voter.decode(), secrets.token_hex()).encode(), code):
-        abort(401)
-    session["voter"] = voter.decode()
+    if (status := attempts.check(users, given, request.remote_addr or "")) != 200:
+        abort(status)
+    session["voter"] = given["voter"]
     return ""
 
 

@@ -7,7 +7,6 @@ import os
 import re
 import signal
 import sys
-import time
 from pathlib import Path
 
 import pexpect
@@ -77,7 +76,6 @@ class Terminal:
 
     def press_control_c(self) -> None:
         """Press Ctrl-C."""
-        time.sleep(0.5)  # a signal between prompt and reading waits for the next key
         self._child.sendintr()
 
     def quit(self) -> None:

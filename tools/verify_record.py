@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A second, independent verifier for election records of format evote/1.
 
@@ -858,7 +859,7 @@ class Verifier:
 
     def checkpoint(self, path: str, rule: str) -> tuple[int, bytes, int]:
         """BRD-4, BRD-6, BRD-7, WIT-3: size and root that the log's key signed, and how many witnesses did."""
-        data, log, signers = self.data(path, rule, 65536), self.seal_keys[0], []
+        data, log, signers = self.data(path, rule, 131072), self.seal_keys[0], []
         form = "((?!\n)[^\\0-\\t\\v-\\x1f]+\n)\n((?:— [^ \n]+ [^ \n]+\n){1,100})"
         note = re.fullmatch(form, data.decode(errors="replace"))
         check(note and note[0].encode() == data, f"BRD-4 {path}")

@@ -37,6 +37,7 @@ def of_the_box(name: str) -> dict[str, object]:
     }
 
 
+Path(os.environ["SITE_DATABASE"]).touch(mode=0o600)  # if it is new; it holds passwords and sessions
 DATABASES = {
     "default": {
         "ENGINE": "django.db.backends.sqlite3",

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+from attempts import Attempts
+from django.conf import settings
 from django.contrib.auth import authenticate, login, user_logged_in
 from django.core.mail import send_mail
 from django.http import HttpRequest, HttpResponse, JsonResponse
@@ -15,6 +17,7 @@ from evote.errors import AlreadyVoted, InvalidBallot, NotEligible, NotOpen
 from evote.web import AnotherVoter, verify_same_voter
 
 user_logged_in.disconnect(dispatch_uid="update_last_login")  # when a voter was here is nobody's business
+attempts = Attempts(settings.ELECTION / "private" / "attempts.db", settings.SECRET_KEY)
 STATUSES = {NotEligible: 403, NotOpen: 403, AlreadyVoted: 409, AnotherVoter: 412, InvalidBallot: 422}
 
 
@@ -28,9 +31,12 @@ def home(_: HttpRequest) -> HttpResponse:
 @require_POST
 def sign_in(request: HttpRequest) -> HttpResponse:
     """Sign in with Django's own users; a user's name is the voter's id. Who is not on the roll is refused."""
+    if not attempts.allow(request.POST.get("voter", ""), request.META.get("REMOTE_ADDR", "")):
+        return HttpResponse(status=429)
     user = authenticate(request, username=request.POST.get("voter"), password=request.POST.get("code"))
     if user is None:
         return HttpResponse(status=401)
+    attempts.forget(user.get_username())
     voter = Voter.objects.filter(pk=user.get_username()).first()
     if voter is None:
         return HttpResponse(status=403)

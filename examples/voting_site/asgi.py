@@ -6,14 +6,15 @@ from __future__ import annotations
 import os
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
-from typing import Any
 
 from a2wsgi import WSGIMiddleware
 from django.core.wsgi import get_wsgi_application
 from starlette.applications import Starlette
-from starlette.responses import Response
+from starlette.exceptions import HTTPException
+from starlette.responses import PlainTextResponse, Response
 from starlette.routing import Mount
 from starlette.staticfiles import StaticFiles
+from starlette.types import Scope
 
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "voting_site.settings")
 pages = WSGIMiddleware(get_wsgi_application(), workers=16)
@@ -23,20 +24,41 @@ from evote.web import publishing  # noqa: E402 - after Django is set up
 from voting_site.accounts.sessions import forgetting  # noqa: E402
 from voting_site.assets import FOLDERS  # noqa: E402
 from voting_site.box import make_api, places, proof_processes  # noqa: E402
-from voting_site.headers import HEADERS  # noqa: E402
+from voting_site.headers import HEADERS, policy  # noqa: E402
 
 for waited in places():
     waited.wait_for_stores()
 
 
-class Programs(StaticFiles):
-    """Files that a browser asks for again each time: it would refuse an old one that it has kept, by its digest."""
+class Files(StaticFiles):
+    """Files with the headers of pages: a download, or a program in a thread of its own, heeds none but its own.
 
-    def file_response(self, *arguments: Any, **options: Any) -> Response:
-        """Add what tells it so, and the headers of pages: a program in a thread of its own heeds none but its own."""
-        response = super().file_response(*arguments, **options)
-        response.headers.update(HEADERS | {"Cache-Control": "no-cache"})
+    A browser asks for them again each time: it would refuse an old program that it has kept, by its digest.
+    """
+
+    headers = HEADERS | {"Cache-Control": "no-cache"}
+
+    async def check_config(self) -> None:
+        """Accept a folder that is not there yet."""
+
+    async def get_response(self, path: str, scope: Scope) -> Response:
+        """Return a file, or why not."""
+        try:
+            response = await super().get_response(path, scope)
+        except HTTPException as error:
+            response = PlainTextResponse(error.detail, error.status_code)
+        response.headers.update(self.headers)
         return response
+
+
+class Downloads(Files):
+    """What is published after the count. Minutes bring their style and fonts along, and run nothing."""
+
+    headers = Files.headers | {
+        "Content-Security-Policy": policy(
+            {"script-src": "'none'", "style-src": "'unsafe-inline'", "font-src": "data:"}
+        )
+    }
 
 
 @asynccontextmanager
@@ -55,10 +77,10 @@ application = Starlette(
     routes=[
         *(Mount(f"/vote/{place.name}", make_api(place)) for place in places()),
         *(
-            Mount(f"/published/{place.name}", StaticFiles(directory=place.published, check_dir=False))
+            Mount(f"/published/{place.name}", Downloads(directory=place.published, check_dir=False))
             for place in places()
         ),
-        *(Mount(f"/static/{name}", Programs(directory=folder)) for name, folder in FOLDERS.items()),
+        *(Mount(f"/static/{name}", Files(directory=folder)) for name, folder in FOLDERS.items()),
         Mount("/", pages),
     ],
 )

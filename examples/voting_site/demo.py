@@ -145,7 +145,9 @@ def serve(folder: Path) -> None:
     from django.core.management import call_command, execute_from_command_line
 
     execute_from_command_line(["voting_site", "migrate", "--verbosity", "0"])
-    call_command("load_accounts", str(folder / "voters.csv"))
+    call_command(
+        "load_accounts", str(folder / "voters.csv"), stderr=io.StringIO()
+    )  # the crowd has no accounts
     from voting_site.accounts.provider import serve_beside
 
     serve_beside(PROVIDER_PORT, folder / "voters.csv")

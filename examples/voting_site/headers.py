@@ -20,8 +20,17 @@ SOURCES = {
     "base-uri": "'none'",
     "frame-ancestors": "'none'",
 }
+
+
+def policy(changes: dict[str, str]) -> str:
+    """Return what a page may load."""
+    return "; ".join(f"{name} {value}" for name, value in (SOURCES | changes).items())
+
+
 HEADERS = {
-    "Content-Security-Policy": "; ".join(f"{name} {value}" for name, value in SOURCES.items()),
+    "Content-Security-Policy": policy({}),
+    "X-Content-Type-Options": "nosniff",
+    "Referrer-Policy": "same-origin",
     "Cache-Control": "no-store",
     "Permissions-Policy": "camera=(), geolocation=(), microphone=()",
     "Cross-Origin-Resource-Policy": "same-origin",

@@ -27,6 +27,11 @@ KIOSK = "KIOSK" in os.environ  # a shared machine at the workplace: nothing stay
 OPENID = "" if KIOSK else os.environ.get("OPENID", "")  # identity provider; it would remember the last voter
 OPENID_CLIENT = os.environ.get("OPENID_CLIENT", "voting-site")
 OPENID_SECRET = os.environ.get("OPENID_SECRET", "")
+OPENID_DISCOVERY = os.environ.get("OPENID_DISCOVERY", f"{OPENID}/.well-known/openid-configuration")
+OPENID_SCOPE = os.environ.get("OPENID_SCOPE", "openid")
+OPENID_ACR = os.environ.get("OPENID_ACR", "")
+OPENID_CLAIM = os.environ.get("OPENID_CLAIM", "sub")  # what the column openid of the accounts holds
+OPENID_AUTH = os.environ.get("OPENID_AUTH", "client_secret_basic")
 SEND_TEXT = os.environ.get("SEND_TEXT") or (
     "voting_site.accounts.sending.to_console" if TRIAL else needed("SEND_TEXT")
 )

@@ -38,6 +38,7 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/spec/reference docs/spec/box docs/spec/weights docs/spec/attendance docs/spec/amendments docs/spec/web
             docs/spec/exchange docs/spec/archive docs/spec/tally docs/spec/seats docs/spec/drawing
             docs/spec/record docs/spec/answers docs/spec/documents docs/spec/languages
+            docs/spec/tables docs/spec/sessions
         """,
     },
     "docs/adr/README": {

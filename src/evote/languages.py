@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Mapping
+from datetime import datetime
 from functools import cache
 from gettext import NullTranslations, translation
 from pathlib import Path
@@ -23,6 +24,20 @@ DOMAIN: Final = "evote"
 CATALOGUES: Final = Path(__file__).parent / "locale"
 DEFAULT_ZONE: Final = "Europe/Paris"
 _ACCENTS: Final = {"Noumea": "Nouméa", "Reunion": "La Réunion"}
+MONTHS: Final = (
+    Phrase("January"),
+    Phrase("February"),
+    Phrase("March"),
+    Phrase("April"),
+    Phrase("May"),
+    Phrase("June"),
+    Phrase("July"),
+    Phrase("August"),
+    Phrase("September"),
+    Phrase("October"),
+    Phrase("November"),
+    Phrase("December"),
+)
 _VARIABLES: Final = ("LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG")
 
 
@@ -111,3 +126,36 @@ def zone_in_words(zone: ZoneInfo) -> Phrase:
     if not region:  # as UTC
         return Phrase("{zone}", zone=place)
     return Phrase("{place} time", place=_ACCENTS.get(place, place))
+
+
+def hour_in_words(seconds: int) -> Phrase:
+    """Return POSIX seconds in the zone of the minutes: «18 June 2024 17:00 CEST»; what no calendar has, as it is."""
+    zone = own_zone()
+    try:
+        time = datetime.fromtimestamp(seconds, zone)
+    except (ValueError, OverflowError, OSError):  # no calendar has it
+        return Phrase("{text}", text=str(seconds))
+    return Phrase(
+        "{day} {month} {year} {hour}:{minute} {zone}",
+        day=Phrase("{number}", "{number}", time.day),  # plural, because French says «1er»
+        month=MONTHS[time.month - 1],
+        year=time.year,
+        hour=f"{time:%H}",
+        minute=f"{time:%M}",
+        zone=time.tzname(),
+    )
+
+
+def odd_offset(written: datetime) -> Phrase | None:
+    """Say what an hour means here, if its offset is not that of this place on that day."""
+    local = written.astimezone(own_zone())
+    if local.utcoffset() == written.utcoffset():
+        return None
+    return Phrase(
+        "{written} is {local} {zone}, not {hour}: on that day the offset here is {offset}",
+        written=written.isoformat(),
+        local=f"{local:%H:%M}",
+        zone=zone_in_words(own_zone()),
+        hour=f"{written:%H:%M}",
+        offset=local.isoformat()[-6:],
+    )

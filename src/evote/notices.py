@@ -33,10 +33,10 @@ _gathering: Final = ContextVar[tuple[Notices, ...]]("notices", default=())
 
 
 @contextmanager
-def gathered() -> Iterator[Notices]:
-    """Gather what this thread notices in this block."""
+def gathered(*, alone: bool = False) -> Iterator[Notices]:
+    """Gather what this thread notices in this block; `alone`: and keep it from those who gather around it."""
     found = Notices()
-    token = _gathering.set((*_gathering.get(), found))
+    token = _gathering.set((found,) if alone else (*_gathering.get(), found))
     try:
         yield found
     finally:

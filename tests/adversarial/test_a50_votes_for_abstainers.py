@@ -17,7 +17,8 @@ import pytest
 from electorate import SALT, close, crowd, held, line, marked, seal
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.premises import Premises
-from evote.box.roll import parse_roll, voter_salt
+from evote.box.roll import voter_salt
+from evote.box.roll_import import parse_roll
 from evote.crypto.merkle import inclusion_proof
 from evote.errors import VerificationError
 from evote.record.acts import Closing

@@ -4,9 +4,11 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import subprocess
 import sys
+from importlib.metadata import files, metadata
 from pathlib import Path
 
 import pytest
@@ -15,7 +17,7 @@ from evote.verify.software import software_digest
 
 ROOT = Path(__file__).parents[2]
 FILES = ("LICENSE", "README.md", "CHANGELOG.md", "SECURITY.md", "pyproject.toml", ".gitignore")
-FOLDERS = ("src", "docs", "scripts", "examples", "clients")
+FOLDERS = ("src", "docs", "scripts", "examples", "clients", "tools")
 
 
 def build(folder: Path, mode: int, time: int) -> dict[str, bytes]:
@@ -58,6 +60,16 @@ def test_a_wheel_is_built_twice_alike_and_runs_alone(tmp_path: Path) -> None:
     assert software_digest().hex() in run(commands / "evote", "--version").replace(" ", "")
     assert "\nVERIFIED\n" in run(commands / "evote", "demo", "--parameters", "toy-512", "--voters", "5")
     assert "C_u = ∏_b c_b^{w_b}" in run(commands / "evote", "verify", "--explain", "SUM-1")
+    assert "RECORD" in run(commands / "evote-verify-record", "--help")
     (package,) = (tmp_path / "fresh").glob("lib/*/site-packages/evote")
     pages = {page.name: page.read_bytes() for page in (ROOT / "docs" / "spec").glob("*.md")}
     assert {page.name: page.read_bytes() for page in (package / "specification").iterdir()} == pages
+
+
+def test_what_an_installed_package_says_holds_without_a_clone() -> None:
+    assert not [path for path in (ROOT / "src").rglob("*.py") if "pip install '.[" in path.read_text()]
+    assert not re.search(r"\]\((?!https://)", metadata("evote").json["description"])
+    assert "evote-verify-record" in {one.name for one in files("evote")}
+    without = "import sys; sys.modules['fastapi'] = None; import evote.web"
+    done = subprocess.run([sys.executable, "-c", without], capture_output=True, text=True, check=False)
+    assert "pip install fastapi" in done.stderr.splitlines()[-1]

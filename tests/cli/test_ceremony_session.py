@@ -65,7 +65,7 @@ def look_and_read_roll(person: Terminal) -> None:
     person.see("Step 1 of 8")
     person.answer("Is all of this right? (yes/no)", "yes")
     person.see("Step 2 of 8")
-    person.answer("File of the electoral roll (CSV):", "voters.csv")
+    person.answer("File of the electoral roll (CSV or .xlsx):", "voters.csv")
     person.see("4 voters, 7 ballots")
 
 
@@ -76,6 +76,8 @@ def deal(person: Terminal, *, again: bool = False) -> None:
         person.answer("Make it? (yes/no)", "yes")
     choose_codes(person)
     person.see("Fingerprint of the public key")
+    if not again:
+        choose(person, "Not now")
 
 
 def choose_codes(person: Terminal) -> None:
@@ -120,13 +122,14 @@ def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(place: Path) -> 
     assert person.echoes
     assert "Nothing is lost" not in person.text
     assert not is_key_dealt(folder)
-    assert not (place / "shares").exists()
+    assert not list((place / "shares").iterdir())
+    (place / "shares").rmdir()
 
     person = start(place)
     person.answer("Is all of this right? (yes/no)", "yes")
-    assert person.see("Step 2 of 8", "Step 3 of 8") == "Step 3 of 8"
+    assert person.see("Step 2 of 9", "Step 3 of 9") == "Step 3 of 9"
     deal(person)
-    person.see("Step 4 of 8")
+    person.see("Step 5 of 9")
     come(person, "garnier", called["garnier"], "not the code of the secretary")
     person.see("[KEY-9]")
     person.answer_hidden("Activation code of Paul Garnier (it is not shown):", "")
@@ -138,20 +141,22 @@ def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(place: Path) -> 
     assert person.end() == 1
 
     person = start(place)
-    assert person.see("Step 1 of 8", "Step 4 of 8") == "Step 4 of 8"
+    choose(person, "Not now")
+    assert person.see("Step 1 of 9", "Step 5 of 9") == "Step 5 of 9"
     for trustee in SHARERS:
         come(person, trustee, called[trustee])
         person.see("has contributed to the drill")
         if trustee == "moreau":
             person.kill()
             person = start(place)
-    person.see("Step 5 of 8")
+            choose(person, "Not now")
+    person.see("Step 6 of 9")
     for trustee in SHARERS[:-1]:
         come(person, trustee, called[trustee])
         person.see("has posted the shares of the drill")
     person.see("opens with every required quorum")
     assert is_drilled(folder, read_keys(folder))
-    person.see("Step 6 of 8")
+    person.see("Step 7 of 9")
     person.answer("Does the bureau agree that this is sealed? (yes/no)", "yes")
     person.see("This is what the bureau signs:")
     sign(person, "lefevre", called["lefevre"])
@@ -164,7 +169,8 @@ def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(place: Path) -> 
     person.kill()
 
     person = start(place)
-    person.see("Step 8 of 8")
+    choose(person, "Not now")
+    person.see("Step 9 of 9")
     person.answer("Open the vote now? (yes/no)", "yes")
     for trustee in ("garnier", "moreau", "petit"):
         sign(person, trustee, called[trustee])
@@ -197,7 +203,8 @@ def test_a_lost_share_is_mended_by_a_new_deal(place: Path) -> None:
     person.hang_up()
     assert read_keys(folder) != first
     person = start(place)  # nothing is locked, nothing is lost
-    person.see("Step 4 of 8")
+    choose(person, "Not now")
+    person.see("Step 5 of 9")
     come(person, "petit", called["petit"])
     person.see("is of another key", "belongs to another key", "has contributed")
     person.end_input()
@@ -252,12 +259,12 @@ def test_an_interrupted_new_deal_leaves_the_key_from_before(at) -> None:
 def test_a_prompt_for_a_file_has_a_way_back_and_a_missing_roll_a_sample(place: Path) -> None:
     person = start(place)
     person.answer("Is all of this right? (yes/no)", "yes")
-    person.answer("File of the electoral roll (CSV):", "voter.csv")
+    person.answer("File of the electoral roll (CSV or .xlsx):", "voter.csv")
     person.see("It did not work")
     choose(person, "Help")
     person.see("voter_id,name,contests 1001,Ada Martin,")
     choose(person, "Try again")
-    person.answer("File of the electoral roll (CSV):", "0")
+    person.answer("File of the electoral roll (CSV or .xlsx):", "0")
     choose(person, "Later")
     person.see("Nothing is lost")
     assert person.end() == 1

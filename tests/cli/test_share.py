@@ -34,7 +34,8 @@ def test_a_random_code_is_offered_first_and_taken_off_the_screen(at, tmp_path) -
     )
     holder.see("Best is a random code: press Enter alone")
     holder.answer_hidden("New activation code of Philippe Moreau", "")
-    holder.answer("no projector shows it. Press Enter.")
+    holder.answer("see the screen? (yes/no)", "")
+    holder.answer("see the screen? (yes/no)", "yes")
     holder.see("\x1b[?1049h")  # a screen of its own
     holder.see("The code of Philippe Moreau:")
     holder.see("Write it down")

@@ -91,11 +91,16 @@ def test_a_whole_tally_with_faults_comes_to_the_verified_result(at, tmp_path) ->
     person.answer("enter in the minutes? (yes/no)", "yes")
     person.answer("> ", "A delegate of list b complains of the heta.")
     person.answer("> ", "")
+    choose(person, "complete and right")
     come(person, folder, "garnier", "Paul Garnier")
     person.see("Signed by")
-    choose(person, "Correct the observations")
+    for way in ("Add or correct observations", "Remove one", "heta"):
+        choose(person, way)
+    person.answer("(yes/no)", "yes")
+    choose(person, "Type or paste more")
     person.answer("> ", "A delegate of list b complains of the heat.")
     person.answer("> ", "")
+    choose(person, "complete and right")
     person.see("This is what the bureau signs:")
     for trustee, name in (
         ("lefevre", "Anne Lefèvre"),

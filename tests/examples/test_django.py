@@ -293,3 +293,18 @@ def test_the_page_prints_the_settings_as_they_are() -> None:
     page = (HOW_TO / "django.md").read_text(encoding="utf-8")
     (block,) = re.findall(r"```python\n(DATABASES.+?)```", page, re.DOTALL)
     assert textwrap.indent(block, "    ") in (EXAMPLES / "django_site" / "settings.py").read_text()
+
+
+def test_wrong_codes_are_limited_and_the_database_is_private(site, environment, tmp_path) -> None:
+    environment["SITE_DATABASE"] = str(tmp_path / "new.db")
+    guessing = """
+from django.conf import settings
+from django.core.management import call_command
+from django.test import RequestFactory
+from django_site.views import sign_in
+settings.PASSWORD_HASHERS = ["django.contrib.auth.hashers.MD5PasswordHasher"]
+call_command("migrate", verbosity=0)
+print(sorted({sign_in(RequestFactory().post("/", {"voter": "ada", "code": "x"})).status_code for _ in range(21)}))
+"""
+    assert "[401, 429]" in site("shell", "-c", guessing)
+    assert (tmp_path / "new.db").stat().st_mode & 0o077 == 0

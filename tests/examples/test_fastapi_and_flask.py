@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import subprocess
 import sys
@@ -95,6 +96,15 @@ def test_whoever_does_not_sign_in_is_refused(example, run_server) -> None:
         assert browser.get("/vote/v1/voter").status_code == 401
         known = browser.post("/sign-in", json={"voter": "cyd", "code": CODES["cyd"]})
         assert known.status_code == 200, known.text  # a code need not be ASCII
+        from_a_form = json.dumps({"voter": "bea", "code": CODES["bea"]})
+        assert (
+            browser.post("/sign-in", content=from_a_form, headers={"Content-Type": "text/plain"}).status_code
+            == 415
+        )
+        guesses = [
+            browser.post("/sign-in", json={"voter": "bea", "code": "guess"}).status_code for _ in range(21)
+        ]
+        assert (guesses[0], 429 in guesses) == (401, True)  # 21: a quarter of an hour may end meanwhile
         assert "Traceback" not in said.read_text()
 
 

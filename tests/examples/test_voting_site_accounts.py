@@ -12,11 +12,15 @@ from collections.abc import Iterator
 from contextlib import closing, suppress
 from pathlib import Path
 
+import httpx
 import pytest
+from examples.voting_site.demo import VOTERS, make_election
 from playwright.sync_api import Browser
 
 from browsing import LARGE, PATIENCE, PEOPLE, Person, VotingSite, command, keeping, voting_site
+from evote.board.record_folder import RecordFolder
 from postgres import Cluster, wait_until
+from spreadsheets import as_csv, saved
 from stranger import Stranger
 
 ANNA, HUGO, LINA, PAUL = (PEOPLE[name] for name in ("anna", "hugo", "lina", "paul"))
@@ -24,7 +28,14 @@ ANNA, HUGO, LINA, PAUL = (PEOPLE[name] for name in ("anna", "hugo", "lina", "pau
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
-    with voting_site(tmp_path_factory.mktemp("site") / "open") as site:
+    folder = tmp_path_factory.mktemp("site")
+    make_election(
+        folder / "election",
+        "toy-512",
+        VOTERS + "".join(f"{one},,,No Account,,,,csn,\n" for one in ("1005", "1006", "0012")),
+    )
+    (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
+    with voting_site(folder) as site:
         yield site
 
 
@@ -105,7 +116,7 @@ def test_two_voters_exchange_their_identifiers(changing: VotingSite) -> None:
 def test_two_lines_of_one_voter_are_both_named_and_nothing_is_loaded(site: VotingSite, column: str) -> None:
     (anna,) = signed_in(site, ANNA)
     said = load(site, [ANNA | {"phone": ""}, HUGO, LINA, PAUL | {column: HUGO[column]}])
-    assert f"lines 3 and 5 have the same {column}. Nothing was loaded." in said
+    assert f"line 5: it has the same {column} as line 3. Nothing was loaded." in said
     assert anna.is_signed_in()
 
 
@@ -114,6 +125,76 @@ def test_nobody_is_added_with_what_another_account_holds(site: VotingSite, colum
     new = PAUL | {"voter": "1006", "identifier": "LEAA2B3C", "openid": "lea", column: ANNA[column]}
     said = load(site, [new], "--add")
     assert f"Voter 1006 has the same {column} as the account of voter 1001. Nothing was loaded." in said
+
+
+def test_accounts_read_alike_however_they_were_saved(changing: VotingSite, tmp_path: Path) -> None:
+    people = [
+        ANNA | {"name": "Zoé Lefèvre", "phone": "0600000001"},
+        HUGO | {"name": "=1+1 Noël", "email": ""},
+        LINA,
+        PAUL | {"voter": "0012"},
+    ]
+    rows = [[*ANNA], *([*one.values()] for one in people)]
+    (clean := tmp_path / "clean").write_text(as_csv(rows), encoding="utf-8")
+    for number, (_, data) in enumerate(saved(rows)):
+        (tmp_path / f"{number}.table").write_bytes(data)
+    each = f"""
+from pathlib import Path
+from django.core.management import call_command
+for file in [{str(clean)!r}, *Path({str(tmp_path)!r}).glob("*.table")]:
+    call_command("load_accounts", str(file))
+call_command("mail_merge", {str(clean)!r})
+"""
+    done = command(changing, "shell", "-c", each)
+    assert done.returncode == 0, done.stderr[-1000:]
+    assert (done.stdout.count("4 accounts."), done.stdout.count("changed")) == (number + 2, 1)
+    assert "3 on the roll have no account and cannot sign in: 1004, 1005, 1006" in done.stderr
+    letters = clean.read_text(encoding="utf-8")
+    assert letters.startswith("\ufeffvoter,")
+    assert ",Zoé Lefèvre," in letters
+    assert ",'=1+1 Noël," in letters
+
+
+def test_what_a_spreadsheet_did_to_accounts_is_named(site: VotingSite) -> None:
+    faults = [
+        ({"phone": "3,36E+10"}, "shortened"),
+        ({"phone": "600000001"}, "lost its 0"),
+        ({"voter": "1001.0"}, "decimals"),
+        ({"voter": ""}, "no value"),
+        ({"voter": "n/a"}, "no value"),
+        ({"voter": "12"}, "on no roll, but 0012 is"),
+        ({"voter": "9"}, "on no roll"),
+        ({"email": "anna at example.org"}, "not a valid email"),
+        ({"rpps": "1E+10"}, "shortened"),
+    ]
+    said = load(site, [ANNA | change for change, _ in faults])
+    for (_, cause), line in zip(faults, said.split("line ")[1:], strict=True):
+        assert cause in line
+    assert ANNA["identifier"] not in said
+
+
+def test_a_voter_whom_no_code_can_reach_is_named(site: VotingSite) -> None:
+    assert "line 3: it has neither phone nor email" in load(
+        site, [ANNA, HUGO | {"phone": "", "email": ""}, LINA, PAUL]
+    )
+
+
+def test_decimals_are_no_digits_of_a_professional_number(site: VotingSite) -> None:
+    said = load(site, [ANNA | {"number": "12345.0"}, HUGO, LINA, PAUL])
+    assert ("4 accounts." in said, "changed" in said) == (True, False)
+
+
+def test_downloads_have_the_headers_of_pages_before_and_after_the_count(site: VotingSite) -> None:
+    election = site.folder / "election"
+    address = (
+        f"{site.url}/published/{RecordFolder(election / 'record').election().id.hex()[:12]}/minutes.html"
+    )
+    before = httpx.get(address)
+    (election / "published").mkdir()
+    (election / "published" / "minutes.html").write_text("<p>")
+    for answer, status in ((before, 404), (httpx.get(address), 200)):
+        assert (answer.status_code, answer.headers.get("x-content-type-options")) == (status, "nosniff")
+        assert "script-src 'none'" in answer.headers["content-security-policy"]
 
 
 def test_a_table_of_others_is_not_taken_for_the_whole(changing: VotingSite) -> None:

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import socket
 from collections.abc import Iterator, Mapping
@@ -16,10 +17,11 @@ from typing import Any
 import httpx
 import pytest
 from examples.voting_site.accounts.provider import Provider
-from examples.voting_site.demo import VOTERS
+from examples.voting_site.demo import VOTERS, make_election
 from playwright.sync_api import Browser, expect
 from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
+from starlette.routing import Route
 
 from browsing import LARGE, PEOPLE, Person, VotingSite, voting_site
 from stranger import Stranger, begin_an_hour
@@ -209,3 +211,57 @@ def test_a_provider_that_never_answers_holds_up_nobody_else(tmp_path: Path) -> N
                 mute.accept()[0].close()
                 asked += 1
         assert 1 <= asked <= 6
+
+
+class LikeProSanteConnect(Crooked):
+    """Its own address of discovery, scope and level; an opaque `sub`, and the RPPS number in another claim."""
+
+    def application(self):
+        made = super().application()
+        made.routes[0] = Route("/.well-known/wallet-openid-configuration", self.configuration)
+        made.add_route("/userinfo", lambda _: JSONResponse(self.person))
+        return made
+
+    def configuration(self, request: Request) -> JSONResponse:
+        return JSONResponse(
+            json.loads(super().configuration(request).body) | {"userinfo_endpoint": f"{self.issuer}/userinfo"}
+        )
+
+    def claims(self, asked: dict[str, Any]) -> dict[str, Any]:
+        assert (asked["scope"], asked["acr_values"]) == ("openid scope_all", "eidas1")
+        self.person = {"sub": "f:opaque", "SubjectNameID": "8" + PEOPLE[asked["subject"]]["rpps"]}
+        claims = super().claims(asked) | self.person | {"acr": "eidas1"} | dict(self.changes)
+        return {name: value for name, value in claims.items() if value is not None}
+
+    async def token(self, request: Request) -> JSONResponse:
+        assert b"client_secret=" in await request.body()
+        return await super().token(request)
+
+
+def test_the_site_is_set_up_for_pro_sante_connect(tmp_path: Path) -> None:
+    provider = LikeProSanteConnect("", tmp_path / "voters.csv")
+    provider.voters.write_text(VOTERS.replace(",anna,", ",810000000001,"), encoding="utf-8")
+    make_election(tmp_path / "election", "toy-512")
+    with (
+        serve(provider.application()) as provider.issuer,
+        voting_site(
+            tmp_path,
+            OPENID=provider.issuer,
+            OPENID_DISCOVERY=f"{provider.issuer}/.well-known/wallet-openid-configuration",
+            OPENID_SCOPE="openid scope_all",
+            OPENID_ACR="eidas1",
+            OPENID_CLAIM="SubjectNameID",
+            OPENID_AUTH="client_secret_post",
+        ) as site,
+    ):
+        for provider.changes, enters in (
+            ({}, True),
+            ({"SubjectNameID": None}, True),
+            ({"acr": "0"}, False),
+            ({"SubjectNameID": None, "sub": "another"}, False),
+        ):
+            anna = Stranger(site)
+            page = show_identity(anna)
+            if enters:
+                anna.post(page.url.path, number=ANNA["number"])
+            assert (anna.is_signed_in(), "failed" in str(page.url)) == (enters, not enters)

@@ -31,7 +31,7 @@ from evote.board.witness import Witness
 from evote.board.witness_protocol import Submission
 from evote.box.bundle import audit_bundle, open_bundle
 from evote.box.list_import import import_lists
-from evote.box.roll import parse_roll
+from evote.box.roll_import import parse_roll
 from evote.cli import inspecting
 from evote.cli.console import read_codes
 from evote.cli.selftest import ARCHIVE, unpack

@@ -51,9 +51,9 @@ def _set_up(told: Tutorial) -> None:
     )
     with told.sit("ceremony", "repetition") as person:
         person.agree("Is all of this right?")
-        person.answer("File of the electoral roll (CSV):", "electeur.csv")
+        person.answer("File of the electoral roll (CSV or .xlsx):", "electeur.csv")
         person.choose("Try again")
-        person.answer("File of the electoral roll (CSV):", "electeurs.csv")
+        person.answer("File of the electoral roll (CSV or .xlsx):", "electeurs.csv")
         person.choose("To a USB stick or folder of each holder, one after the other (recommended)")
         person.type_hidden(
             "New activation code of {name} (it is not shown):", "anne-lefevre-1975", name=NAMES["lefevre"]
@@ -196,6 +196,7 @@ def _finish(told: Tutorial) -> None:
         person.agree("Are there observations or complaints to enter in the minutes?")
         person.answer("> ", "La déléguée Fontaine signale que la salle a ouvert dix minutes en retard.")
         person.answer("> ", "")
+        person.choose("They are complete and right")
         for trustee in ("lefevre", "petit", "fontaine"):
             person.come(trustee, SIGNS)
             person.see("Signed by {who}.")

@@ -149,7 +149,7 @@ def test_who_is_not_signed_in_is_refused(site) -> None:
 
 
 def test_a_hook_that_names_nobody_lets_nobody_in(site_of) -> None:
-    for nobody in ("", None, False, 7):
+    for nobody in ("", None, False, 0):
         site = site_of(authenticate=lambda _, found=nobody: found, bureau=lambda _, found=nobody: found)
         assert refusal(site.device("ada").get("/voter")) == (401, "NotSignedIn", "WEB-4")
         assert refusal(site.bureau().get("/turnout")) == (403, "BureauOnly", "WEB-5")
@@ -321,3 +321,10 @@ def test_while_the_log_is_written_nothing_wrong_is_said(site) -> None:
     assert set(said) <= {"pending", "found"}
     assert said == sorted(said, reverse=True)  # pending, then found, and never back
     assert said[-1] == "found"
+
+
+def test_a_hook_that_returns_a_number_is_told_what_is_wanted(site_of) -> None:
+    site = site_of(authenticate=lambda _: 7, bureau=lambda _: 7)
+    answer = site.device("ada").get("/voter")
+    assert (answer.status_code, "str(user.id)" in answer.json()["message"]) == (500, True)
+    assert refusal(site.bureau().get("/turnout")) == (403, "BureauOnly", "WEB-5")

@@ -152,3 +152,18 @@ def test_without_a_folder_no_file_of_the_log_is_served(site_of) -> None:
     site = site_of("public", record=None)
     assert site.device().get("/record/checkpoint").status_code == 404
     assert site.device().get("/seal.json").status_code == 200
+
+
+def test_a_reader_with_an_earlier_checkpoint_gets_its_partial_tiles(site_of) -> None:
+    site = site_of("public")
+    reader = site.device()
+    before = {
+        name: reader.get(f"/record/{name}").content for name in files_of(site) if name.startswith("tile/")
+    }
+    published(site)
+    assert len(before.keys() - files_of(site)) == 2
+    assert {name: reader.get(f"/record/{name}").content for name in before} == before
+    for name in ("0/000.p/0", "0/000.p/01", "0/000.p/200", "0/000", "0/001.p/1", "1/000.p/1"):
+        assert reader.get(f"/record/tile/{name}").status_code == 404
+    headers = reader.get("/record/checkpoint").headers
+    assert (headers["content-type"], headers["cache-control"]) == ("text/plain; charset=utf-8", "no-store")

@@ -8,7 +8,7 @@ import { require } from "./errors.js";
 import { sha256 } from "./hashes.js";
 
 const ED25519 = 1;
-const MAX_NOTE_BYTES = 65_536;
+const MAX_NOTE_BYTES = 131_072;
 const NAME = new RegExp(`^${KEY_NAME}$`, "u");
 const PUBLISHED_KEY = new RegExp(`^(${KEY_NAME})\\+([0-9a-f]{8})\\+(.+)$`, "u");
 

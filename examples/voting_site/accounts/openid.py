@@ -35,8 +35,13 @@ oauth.register(
     "provider",
     client_id=settings.OPENID_CLIENT,
     client_secret=settings.OPENID_SECRET,
-    server_metadata_url=f"{settings.OPENID}/.well-known/openid-configuration",
-    client_kwargs={"scope": "openid", "code_challenge_method": "S256", "default_timeout": 10},
+    server_metadata_url=settings.OPENID_DISCOVERY,
+    client_kwargs={
+        "scope": settings.OPENID_SCOPE,
+        "token_endpoint_auth_method": settings.OPENID_AUTH,
+        "code_challenge_method": "S256",
+        "default_timeout": 10,
+    },
 )
 service = Outside(at_once=6, seconds=5)  # of the 16 threads that answer voters
 
@@ -47,6 +52,14 @@ class NotConfirmed(Exception):
 
 class OfAnotherSite(NotConfirmed):
     """It says so to somebody else."""
+
+
+class OtherLevel(NotConfirmed):
+    """It does not confirm a level of OPENID_ACR."""
+
+
+class NoSuchClaim(NotConfirmed):
+    """It does not tell the OPENID_CLAIM of this person."""
 
 
 class NoAuthTime(NotConfirmed):
@@ -131,7 +144,18 @@ def ask(call: Any, *given: object) -> Any:
 
 
 def _address(back: str) -> dict[str, Any]:
-    return oauth.provider.create_authorization_url(back, prompt="login", max_age="0")
+    level = {"acr_values": settings.OPENID_ACR} if settings.OPENID_ACR else {}
+    return oauth.provider.create_authorization_url(back, prompt="login", max_age="0", **level)
+
+
+def _subject(claims: dict[str, Any], token: dict[str, Any]) -> str:
+    """Return the name by which accounts know an identity: from the ID token, else from what the provider adds."""
+    if settings.OPENID_ACR and claims.get("acr") not in settings.OPENID_ACR.split():
+        raise OtherLevel
+    told = claims if settings.OPENID_CLAIM in claims else oauth.provider.userinfo(token=token)
+    if told["sub"] != claims["sub"] or not told.get(settings.OPENID_CLAIM):
+        raise NoSuchClaim
+    return str(told[settings.OPENID_CLAIM])
 
 
 def _identity(code: str, asked: dict[str, Any]) -> tuple[str, str]:
@@ -152,4 +176,4 @@ def _identity(code: str, asked: dict[str, Any]) -> tuple[str, str]:
     end = provider.load_server_metadata().get("end_session_endpoint")
     home = asked["back"].removesuffix(reverse("openid-back")) + "/"
     hint = {"id_token_hint": token["id_token"], "post_logout_redirect_uri": home}
-    return claims["sub"], f"{end}{'&' if '?' in end else '?'}{urlencode(hint)}" if end else ""
+    return _subject(claims, token), f"{end}{'&' if '?' in end else '?'}{urlencode(hint)}" if end else ""

@@ -3,17 +3,33 @@
 
 from __future__ import annotations
 
-import csv
+import re
+from collections.abc import Callable, Iterable
 from pathlib import Path
 
 from django.contrib.auth.models import User
+from django.core.exceptions import ValidationError
 from django.db import transaction
 
+from evote.board.files import read_bounded
+from evote.notices import notice
+from evote.record.attendance import MAX_VOTER
+from evote.tables import BadLine, Column, Faults, read_id, read_rows
+from evote.tables.cells import verify_not_shortened
 from voting_site.accounts.models import Account, sign_out_everywhere
 from voting_site.accounts.numbers import kind_of, normal_identifier, normal_number
 
-COLUMNS = ("voter", "identifier", "number", "name", "phone", "email", "openid")
-UNIQUE = ("voter", "identifier", "openid")
+COLUMNS = (
+    Column("voter", ("voter_id", "matricule", "électeur")),
+    Column("identifier", ("identifiant",)),
+    Column("name", ("full name", "nom complet", "nom")),
+    Column("number", ("numéro", "numéro ordinal"), optional=True),
+    Column("rpps", ("numéro RPPS",), optional=True),
+    Column("phone", ("mobile", "portable", "téléphone", "tél"), optional=True),
+    Column("email", ("mail", "courriel"), optional=True),
+    Column("openid", optional=True),
+)
+MAX_BYTES = 256 << 20
 PERSON = ("first_name", "last_name", "email")
 WAYS = ("identifier", "professional_number", "rpps", "phone", "openid_subject")
 GONE = {"identifier": None, **dict.fromkeys(WAYS[1:], "")}
@@ -24,30 +40,58 @@ class Refused(Exception):
     """One sentence that says why nothing was loaded."""
 
 
-def read_table(file: Path) -> dict[str, Fields]:
+class Roll:
+    """The ids of those who vote in one of the site's elections."""
+
+    def __init__(self, voters: Iterable[str]) -> None:
+        self.voters = set(voters)
+        self._alike = {self._bare(voter): voter for voter in self.voters}
+
+    def find(self, cell: str) -> str:
+        """Return the voter whom a cell names.
+
+        Raises:
+            BadLine: Nobody.
+        """
+        if cell in self.voters:
+            return cell
+        voter = read_id(cell, "voter", MAX_VOTER)
+        if like := self._alike.get(self._bare(voter)):
+            raise BadLine(
+                "voter {voter} is on no roll, but {like} is: leading zeros and letter case count",
+                voter=voter,
+                like=like,
+            )
+        raise BadLine("voter {voter} is on no roll", voter=voter)
+
+    @staticmethod
+    def _bare(voter: str) -> str:
+        return voter.casefold().lstrip("0")
+
+
+def read_table(file: Path, roll: Roll) -> dict[str, Fields]:
     """Return the fields of each voter's account, by voter id.
 
     Raises:
-        Refused: The table lacks something, or two lines are of one voter.
+        EvoteError: The file cannot be read, or has bad lines, which are named.
     """
+    faults = Faults("The table of accounts is refused: {reason}.", "", "accounts")
     found: dict[str, Fields] = {}
-    places: dict[tuple[str, str], int] = {}
-    try:
-        with file.open(encoding="utf-8", newline="") as lines:
-            rows = csv.DictReader(lines, restval="")
-            if missing := set(COLUMNS) - set(rows.fieldnames or ()):
-                raise Refused(f"{file} has no column {', '.join(sorted(missing))}.")
-            for row in rows:
-                row["identifier"] = normal_identifier(row["identifier"])
-                for column in UNIQUE:
-                    first = places.setdefault((column, row[column]), rows.line_num)
-                    if row[column] and first != rows.line_num:
-                        raise Refused(f"{file}, lines {first} and {rows.line_num} have the same {column}.")
-                found[row["voter"]] = fields_of(row)
-    except OSError as error:
-        raise Refused(f"{file} cannot be read.") from error
-    except ValueError as error:
-        raise Refused(f"{file}, line {rows.line_num}: {error} is missing or wrong.") from None
+    lines: dict[tuple[str, str | None], int] = {}
+    for line, row in read_rows(read_bounded(file, MAX_BYTES), COLUMNS, faults, MAX_BYTES):
+        try:
+            voter, fields = roll.find(row["voter"]), fields_of(row)
+            for column, value in (
+                ("voter", voter),
+                ("identifier", fields["identifier"]),
+                ("openid", row["openid"]),
+            ):
+                if value and (first := lines.setdefault((column, value), line)) != line:
+                    raise BadLine("it has the same {column} as line {first}", column=column, first=first)
+            found[voter] = fields
+        except BadLine as fault:
+            faults.add(line, fault)
+    faults.refuse_if_any()
     return found
 
 
@@ -55,26 +99,61 @@ def fields_of(row: dict[str, str]) -> Fields:
     """Return what a line says of an account.
 
     Raises:
-        ValueError: Something is missing or wrong; the text says what.
+        BadLine: Something is missing or wrong.
     """
-    for column in ("voter", "identifier"):
-        if not row[column]:
-            raise ValueError(column)
-    first, _, last = row["name"].rpartition(" ")
-    typed = {normal_number(one) for one in (row["number"], row.get("rpps")) if one}
+    if not row["phone"] and not row["email"]:
+        raise BadLine("it has neither phone nor email, so no code can reach this voter")
+    if len(row["name"]) > 150:
+        raise BadLine("name has more than 150 characters")
+    try:
+        identifier = read_id(normal_identifier(row["identifier"]), "identifier", 20)
+    except BadLine:  # it is secret, and not repeated
+        raise BadLine("identifier is empty, longer than 20 characters, or formatted as a number") from None
+    typed = {_read(row, column, normal_number) for column in ("number", "rpps")} - {""}
     numbers = {kind_of(number): number for number in typed}
     if not numbers or len(numbers) < len(typed):
-        raise ValueError("number")
+        raise BadLine("it needs a professional number, an RPPS number, or one of each")
+    first, _, last = row["name"].rpartition(" ")
     return {
         "first_name": first,
         "last_name": last,
-        "email": row["email"],
+        "email": _read(row, "email", _mail_address),
         **GONE,
         **numbers,
-        "identifier": row["identifier"],
-        "phone": row["phone"],
-        "openid_subject": row["openid"],
+        "identifier": identifier,
+        "phone": _read(row, "phone", _phone),
+        "openid_subject": row["openid"] and read_id(row["openid"], "openid", 200),
     }
+
+
+def _read(row: dict[str, str], column: str, normal: Callable[[str], str]) -> str:
+    """Read a cell that may be empty; decimals that a spreadsheet added are no digits of it."""
+    verify_not_shortened(row[column], column)
+    cell = re.sub(r"^([0-9][0-9 ]*)[.,]00?$", r"\1", row[column])
+    try:
+        return cell and normal(cell)
+    except (ValueError, ValidationError):
+        raise BadLine("{cell!r} is not a valid {column}", cell=cell[:60], column=column) from None
+
+
+def _mail_address(cell: str) -> str:
+    address = re.sub(r"^mailto:|^[^<@]*<(.*)>$", r"\1", cell)
+    User._meta.get_field("email").run_validators(address)  # noqa: SLF001 - Django documents it
+    return address
+
+
+def _phone(cell: str) -> str:
+    """Return a phone number as it is written, which is how the sender of text messages gets it."""
+    digits = re.sub(r"[ ./()-]", "", cell)
+    if not re.fullmatch(r"\+?[0-9]{8,17}", digits):
+        raise ValueError(cell)
+    if digits[0] not in "+0":
+        if len(digits) < 10:  # too short to begin with a country
+            raise BadLine("phone {cell} has lost its 0; make that column text and enter it again", cell=cell)
+        notice(
+            "Some phone numbers begin with neither 0 nor +. If the spreadsheet dropped that, make the column text."
+        )
+    return cell if len(cell) <= 20 else digits
 
 
 def hold(table: dict[str, Fields], *, partial: bool, complete: bool) -> tuple[int, int]:

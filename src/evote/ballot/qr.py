@@ -138,7 +138,5 @@ def _maker() -> Callable[..., QRCode]:
     try:
         from segno import make_qr
     except ModuleNotFoundError:
-        raise StateError(
-            "A QR code needs the extra; in a clone of evote: pip install '.[qr]'", check="REF-8"
-        ) from None
+        raise StateError("A QR code needs segno; to install it: pip install segno", check="REF-8") from None
     return make_qr

@@ -143,6 +143,21 @@ class ActsFolder:
         known = [name for name in names if name in _KINDS or amendment_number(name)]
         return tuple(name for name in sorted(known, key=_rank) if not self.is_in_force(name))
 
+    def still_waits(self, name: str, act: SignedAct) -> bool:
+        """Tell whether the act that waits is still this one, whoever has signed it since."""
+        return self.has(name) and self.read_any(name).signed_bytes() == act.signed_bytes()
+
+    def verify_still_waits(self, name: str, act: SignedAct) -> None:
+        """Check the same.
+
+        Raises:
+            StateError: It is not (ACT-8).
+        """
+        if not self.still_waits(name, act):
+            raise StateError(
+                "The act has changed since it was shown, so nothing was signed; read it again.", check="ACT-8"
+            )
+
     def is_in_force(self, name: str) -> bool:
         """Tell whether the record holds this act."""
         if name == SEAL:

@@ -26,7 +26,6 @@ from evote.phrases import Phrase
 from evote.record.election import PublicElection
 
 _ATTEMPTS: Final = 3  # another one asks the same witness at the same time
-_MAX_ANSWER_BYTES: Final = 16 << 10
 _SIZE: Final = re.compile(rb"(0|[1-9][0-9]{0,15})\n?")
 _REASONS: Final = {
     400: Phrase("it does not understand the checkpoint"),
@@ -80,7 +79,7 @@ def ask_witness(
         try:
             body = Submission(old, tuple(prove(old)), note).to_bytes()
             url = witness.url.rstrip("/") + ADD_CHECKPOINT
-            answer = ask_server(url, _MAX_ANSWER_BYTES, seconds, body)
+            answer = ask_server(url, MAX_NOTE_BYTES, seconds, body)
         except EvoteError as error:  # a failure is no verdict
             return Reply(key.name, failure=Phrase("{name}: {reason}", name=key.name, reason=error))
         if answer.status == 200:
@@ -107,7 +106,10 @@ def ask_witness(
         return Reply(
             key.name, failure=Phrase("{name}: others ask it at the same time; ask again.", name=key.name)
         )
-    reason = _REASONS.get(answer.status, Phrase("it answers with status {status}", status=answer.status))
+    same_size = answer.status == 422 and old == checkpoint.size  # no proof was sent that could be wrong
+    reason = _REASONS.get(
+        409 if same_size else answer.status, Phrase("it answers with status {status}", status=answer.status)
+    )
     return Reply(
         key.name,
         conflict=answer.status in _CONFLICTS,

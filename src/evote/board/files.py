@@ -74,7 +74,7 @@ def make_folder(folder: Path, *, mode: int = 0o755) -> None:
         sync_folder(step.parent)
 
 
-def write_durably(path: Path, data: bytes, *, mode: int = 0o644) -> None:
+def write_durably(path: Path | str, data: bytes, *, mode: int = 0o644) -> None:
     """Replace a file as a whole: after a crash at any moment it holds the old bytes or the new ones.
 
     Temporary file, fsync, rename, fsync of the folder. Missing folders are made. A crash can leave a
@@ -90,6 +90,7 @@ def write_durably(path: Path, data: bytes, *, mode: int = 0o644) -> None:
 
     Spec: BRD-16
     """
+    path = path if isinstance(path, Path) else Path(path)
     temporary = path.with_name(f".{path.name}.{secrets.token_hex(8)}{_TEMPORARY_SUFFIX}")
     try:
         make_folder(path.parent)
@@ -213,7 +214,7 @@ def open_plain(path: Path) -> BinaryIO:
     return os.fdopen(descriptor, "rb")
 
 
-def read_bounded(path: Path, limit: int) -> bytes:
+def read_bounded(path: Path | str, limit: int) -> bytes:
     """Read a whole file of at most `limit` bytes.
 
     Args:
@@ -224,6 +225,7 @@ def read_bounded(path: Path, limit: int) -> bytes:
         WrongFile: Missing, not a plain file, or longer than `limit`.
         CouldNotCheck: It cannot be read.
     """
+    path = path if isinstance(path, Path) else Path(path)
     with open_plain(path) as file:
         try:
             expected = min(os.fstat(file.fileno()).st_size, limit)  # to ask for more would reserve the memory

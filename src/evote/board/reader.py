@@ -106,7 +106,7 @@ def _read_file(folder: Path, path: str, limit: int, check: str) -> bytes:
         raise _refuse(check, path, "{file} is missing, too long or not a plain file.") from None
 
 
-def read_checkpoint(path: Path, key: NoteKey) -> Checkpoint:
+def read_checkpoint(path: Path | str, key: NoteKey) -> Checkpoint:
     """Read and verify a checkpoint file, of this moment or of an earlier one.
 
     Args:
@@ -119,6 +119,7 @@ def read_checkpoint(path: Path, key: NoteKey) -> Checkpoint:
         InvalidSignature: Not signed by the log (BRD-6).
         BoardInconsistency: Of another log (BRD-7).
     """
+    path = Path(path)
     if not (note := read_bounded(path, MAX_NOTE_BYTES)):
         raise EncodingError("{kind}: it is empty; get a complete copy.", kind=printable(path), check="BRD-4")
     return Checkpoint.from_note(note, key)
@@ -135,7 +136,7 @@ class LogReader:
         checkpoint: Verified under the log's key.
     """
 
-    def __init__(self, folder: Path, key: NoteKey) -> None:
+    def __init__(self, folder: Path | str, key: NoteKey) -> None:
         """Read and verify the checkpoint.
 
         Args:
@@ -148,6 +149,7 @@ class LogReader:
             InvalidSignature: It is not signed by the log (BRD-6).
             BoardInconsistency: It is of another log (BRD-7).
         """
+        folder = Path(folder)
         self.folder = folder
         self.checkpoint = read_checkpoint(folder / CHECKPOINT, key)
 

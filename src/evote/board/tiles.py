@@ -306,3 +306,28 @@ def pack_ballot(ballot: bytes) -> bytes:
     Spec: BRD-12
     """
     return len(ballot).to_bytes(BALLOT_LENGTH_BYTES, "big") + ballot
+
+
+def widened(path: str, size: int) -> str:
+    """Return the file that begins with a partial tile or entry bundle of an earlier size; any other path as it is.
+
+    Spec: BRD-14
+    """
+    match = _PATH.fullmatch(path)
+    if not match or match[1] == "ballots":
+        return path
+    level, number, width = place_of(path)
+    now = width_at(level, number, size)
+    return (
+        _numbered(match[1], number, now)
+        if 0 < width < now and path == _numbered(match[1], number, width)
+        else path
+    )
+
+
+def narrowed(data: bytes, wide: str, path: str) -> bytes:
+    """Cut the partial tile or entry bundle of a path out of the bytes of a wider one."""
+    width = place_of(path)[2]
+    if path.startswith("tile/entries/"):
+        return pack_entries(unpack_entries(data, place_of(wide)[2])[:width])
+    return data[: width * HASH_BYTES]

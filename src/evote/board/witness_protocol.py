@@ -86,7 +86,7 @@ def judge_growth(submission: Submission, checkpoint: Checkpoint, known: Checkpoi
     if submission.old != size:
         return Answer(409, f"{size}\n", SIZE_TYPE)
     if checkpoint.size == size and checkpoint.root != root:
-        return Answer(409, "Another history of this log was cosigned at this size.\n")
+        return Answer(422, "Another history of this log was cosigned at this size.\n")
     try:
         verify_consistency(size, root, checkpoint.size, checkpoint.root, submission.proof)
     except BoardInconsistency:

@@ -76,7 +76,9 @@ class LogWriter:
         signer: The log's key; secret.
     """
 
-    def __init__(self, folder: Path, private: Path, signer: NoteSigner, *, witnessed_size: int = 0) -> None:
+    def __init__(
+        self, folder: Path | str, private: Path | str, signer: NoteSigner, *, witnessed_size: int = 0
+    ) -> None:
         """Take the lock, compare state, tiles and checkpoint, and finish what a crash interrupted.
 
         Args:
@@ -92,6 +94,7 @@ class LogWriter:
             EncodingError: State or checkpoint are damaged.
             InvalidSignature: The published checkpoint is not signed by this key (BRD-6).
         """
+        folder, private = Path(folder), Path(private)
         self.folder = folder
         self.signer = signer
         self._state_path = private / STATE_FILE
@@ -108,13 +111,14 @@ class LogWriter:
             raise
 
     @classmethod
-    def create(cls, folder: Path, private: Path, signer: NoteSigner) -> Self:
+    def create(cls, folder: Path | str, private: Path | str, signer: NoteSigner) -> Self:
         """Begin a log; one that was begun and is still empty is taken up.
 
         Raises:
             StateError: There is a log already (BRD-18), or another process has the lock (BRD-17).
             StorageError: A file cannot be written.
         """
+        folder, private = Path(folder), Path(private)
         lock = take_lock(private)
         try:
             state = LogState.make(origin=signer.name, size=0, root=EMPTY_ROOT, phase=Phase.EMPTY.value)

@@ -7,12 +7,12 @@ Spec: BOX-17
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
 from evote.box import locks
-from evote.box.draft import read_draft
+from evote.box.draft import odd_hours, read_draft
 from evote.box.places import Places
 from evote.box.premises import Premises
 from evote.box.preparation import (
@@ -26,7 +26,10 @@ from evote.box.preparation import (
 )
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.keys.ceremony import DRILL_FILE, KEYS_FILE
+from evote.keys.holders import verify_same_holders
+from evote.languages import hour_in_words
 from evote.manifest import Draft, Manifest, roll_digest, verify_drawn
+from evote.manifest.candidates import namesakes, verify_no_birth_dates
 from evote.manifest.company import FEW, name_few, name_unsure
 from evote.manifest.policy_rules import waived_rules
 from evote.phrases import Joined, Phrase
@@ -46,11 +49,13 @@ class CheckItem:
         name: What is looked at.
         found: What was found, in a few words; None if it is wrong.
         failure: What is wrong; None if it is right.
+        doubts: What is allowed, and may be a mistake.
     """
 
     name: Phrase
     found: Phrase | None = None
     failure: EvoteError | None = None
+    doubts: tuple[Phrase, ...] = ()
 
     @property
     def right(self) -> bool:
@@ -83,30 +88,30 @@ def check_set_up(directory: Path, places: Places | None = None) -> tuple[CheckIt
     premises = Premises.enter(directory, places)
     try:
         with locks.sequencing(premises.private), locks.alone(premises.private):
-            return tuple(_item(name, look) for name, look in _looks(premises, draft))
+            return tuple(_items(premises, draft))
     finally:
         premises.close()
 
 
-def _item(name: Phrase, look: Finding) -> CheckItem:
+def _item(name: Phrase, look: Finding, doubts: Iterable[Phrase] = ()) -> CheckItem:
     try:
-        return CheckItem(name, look())
+        return CheckItem(name, look(), doubts=tuple(doubts))
     except REFUSALS as error:
         return CheckItem(name, failure=error)
 
 
-def _looks(premises: Premises, draft: Draft) -> Iterator[tuple[Phrase, Finding]]:
+def _items(premises: Premises, draft: Draft) -> Iterator[CheckItem]:
     ceremony = _Ceremony(premises.directory, draft)
-    yield Phrase("Lists and candidates"), lambda: _lists(premises, draft)
-    yield Phrase("Order of the lists"), lambda: _order(draft)
-    yield Phrase("Electoral roll"), lambda: _roll(build_manifest(premises))
-    yield Phrase("Hours"), lambda: _hours(premises, draft)
-    yield Phrase("Key"), ceremony.key
-    yield Phrase("Drill"), ceremony.drill
-    yield Phrase("Counting plan"), lambda: _plan(premises, draft)
-    yield Phrase("Software"), lambda: Phrase("digest {digest}", digest=software().digest.hex()[:16])
-    yield Phrase("Box and attendance list"), lambda: _empty(premises)
-    yield Phrase("Register and box apart"), lambda: _apart(premises)
+    yield _item(Phrase("Lists and candidates"), lambda: _lists(premises, draft), namesakes(draft.contests))
+    yield _item(Phrase("Order of the lists"), lambda: _order(draft))
+    yield _item(Phrase("Electoral roll"), lambda: _roll(build_manifest(premises)))
+    yield _item(Phrase("Hours"), lambda: _hours(premises, draft), odd_hours(premises.directory))
+    yield _item(Phrase("Key"), ceremony.key)
+    yield _item(Phrase("Drill"), ceremony.drill)
+    yield _item(Phrase("Counting plan"), lambda: _plan(premises, draft))
+    yield _item(Phrase("Software"), lambda: Phrase("digest {digest}", digest=software().digest.hex()[:16]))
+    yield _item(Phrase("Box and attendance list"), lambda: _empty(premises))
+    yield _item(Phrase("Register and box apart"), lambda: _apart(premises))
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,6 +121,7 @@ class _Ceremony:
 
     def _keys(self) -> KeyRecord:
         keys = read_ceremony(self.directory, KEYS_FILE, KeyRecord)
+        verify_same_holders(self.directory, keys, self.draft)
         verify_key_record(keys, self.draft)
         return keys
 
@@ -142,6 +148,7 @@ class _Ceremony:
 
 
 def _lists(premises: Premises, draft: Draft) -> Phrase:
+    verify_no_birth_dates(draft.contests)
     professions = read_professions(premises.directory, draft)
     lists = sum(len(contest.lists) for contest in draft.contests)
     return Phrase(
@@ -172,7 +179,12 @@ def _roll(manifest: Manifest) -> Phrase:
 def _hours(premises: Premises, draft: Draft) -> Phrase:
     verify_hours(premises, draft)
     hours = draft.timetable
-    return Phrase("{hours} hours of voting", hours=(hours.closes - hours.opens) // 3600)
+    return Phrase(
+        "from {opens} to {closes}: {hours} hours of voting",
+        opens=hour_in_words(hours.opens),
+        closes=hour_in_words(hours.closes),
+        hours=(hours.closes - hours.opens) // 3600,
+    )
 
 
 def _plan(premises: Premises, draft: Draft) -> Phrase:

@@ -13,36 +13,61 @@ from typing import Any, Final
 
 from evote.board.files import read_bounded, write_durably
 from evote.disk import is_file, printable
-from evote.encoding.text import text_of
-from evote.errors import EncodingError, StateError
-from evote.languages import own_zone
+from evote.encoding.text import decode_text, text_of
+from evote.errors import EncodingError, StateError, WrongFile
+from evote.languages import odd_offset, own_zone
 from evote.manifest import Draft, Manifest, verify_election
+from evote.phrases import Phrase
 
 DRAFT_FILE: Final = "manifest.json"
 _BYTES_OF_A_ROLL: Final = 256  # of a counting unit's roll, which the sealing adds
 _HOURS: Final = ("opens", "closes", "grace_ends")
 
 
-def _iso(moment: int) -> str:
-    return datetime.fromtimestamp(moment, own_zone()).isoformat()
+def _written_hours(directory: Path) -> list[datetime]:
+    """Return the hours of the draft with the offsets that people wrote; none if there is no such draft."""
+    try:
+        fields = json.loads(decode_text(read_bounded(directory / DRAFT_FILE, Draft.max_bytes)))
+        texts = [*(fields["timetable"][name] for name in _HOURS), *fields["publication"]["times"]]
+        return [
+            hour for one in texts if isinstance(one, str) and (hour := datetime.fromisoformat(one)).tzinfo
+        ]
+    except (WrongFile, LookupError, RecursionError, TypeError, ValueError):
+        return []
 
 
-def write_draft(directory: Path, draft: Draft) -> None:
+def odd_hours(directory: Path) -> list[Phrase]:
+    """Name the hours of the draft whose offset is not that of this place on that day.
+
+    Spec: BOX-17
+    """
+    return [doubt for one in dict.fromkeys(_written_hours(directory)) if (doubt := odd_offset(one))]
+
+
+def write_draft(directory: Path | str, draft: Draft) -> None:
     """Write `manifest.json` as people edit it: indented, hours in ISO 8601 with their offset.
 
     Raises:
         EncodingError: It is too long to be sealed (ENC-6).
         StorageError: It cannot be written.
     """
+    directory = Path(directory)
     _verify_size(draft)
     fields: dict[str, Any] = draft.model_dump(mode="json")
-    fields["timetable"] = {name: _iso(fields["timetable"][name]) for name in _HOURS}
-    fields["publication"]["times"] = [_iso(moment) for moment in fields["publication"]["times"]]
+    written = {
+        int(one.timestamp()): one for one in _written_hours(directory)
+    }  # an odd offset stays to be seen
+
+    def iso(moment: int) -> str:
+        return (written.get(moment) or datetime.fromtimestamp(moment, own_zone())).isoformat()
+
+    fields["timetable"] = {name: iso(fields["timetable"][name]) for name in _HOURS}
+    fields["publication"]["times"] = [iso(moment) for moment in fields["publication"]["times"]]
     text = json.dumps(fields, indent=2, ensure_ascii=False) + "\n"
     write_durably(directory / DRAFT_FILE, text.encode())
 
 
-def read_draft(directory: Path) -> Draft:
+def read_draft(directory: Path | str) -> Draft:
     """Read and check `manifest.json`.
 
     Raises:
@@ -53,6 +78,7 @@ def read_draft(directory: Path) -> Draft:
 
     Spec: BOX-12, MAN
     """
+    directory = Path(directory)
     path = directory / DRAFT_FILE
     if not is_file(path):
         raise StateError(

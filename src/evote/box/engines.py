@@ -73,5 +73,5 @@ def connect(url: URL) -> Engine:
         )
     except ImportError:
         raise CouldNotCheck(
-            "PostgreSQL needs the extra; in a clone of evote: pip install '.[postgresql]'", check="BOX-2"
+            "PostgreSQL needs psycopg; to install it: pip install 'psycopg[binary,pool]'", check="BOX-2"
         ) from None

@@ -195,6 +195,7 @@ def _verify_target(directory: Path, folder: Path) -> None:
             folder=printable(folder),
             directory=printable(directory),
             check="EXC-4",
+            subject=INBOX,
         )
 
 

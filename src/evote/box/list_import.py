@@ -6,40 +6,50 @@ Spec: MAN-16
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from datetime import date
 from pathlib import Path
 from typing import Final
 
+from evote.box.ages import Ages
 from evote.box.draft import read_draft, write_draft
 from evote.box.lists import in_drawn_order, replace_contest, verify_lists_open
-from evote.box.sheet import BadLine, Faults, UnknownName, read_rows
+from evote.box.roll_import import find_contest, id_from
 from evote.errors import EncodingError
 from evote.manifest import Candidate, CandidateList, Contest, Draft, Partner, verify_election
+from evote.manifest.candidates import namesakes
 from evote.manifest.model import MAX_PARTS
-from evote.phrases import Phrase
+from evote.phrases import Joined, Phrase
+from evote.tables import BadLine, Column, Faults, read_rows
+from evote.tables.dates import date_of_birth
 
 MAX_LISTS_BYTES: Final = 16 << 20
-COLUMNS: Final = ("contest", "list", "name", "affiliation", "unions", "candidate", "age")
-
-
-@dataclass(frozen=True, slots=True)
-class _Person:
-    """A candidate: line, name, and age as an age rank, a date of birth, or nothing."""
-
-    line: int
-    name: str
-    age: int | date | None
+COLUMNS: Final = (
+    Column("contest", ("scrutin",)),
+    Column("list", ("liste",)),
+    Column("name", ("list name", "nom de la liste", "nom")),
+    Column("affiliation", ("appartenance",), optional=True),
+    Column("unions", ("syndicats",), optional=True),
+    Column("candidate", ("candidat",)),
+    Column(
+        "age",
+        ("age rank", "date of birth", "birth date", "born", "date de naissance", "naissance"),
+        optional=True,
+    ),
+)
+_OF_A_LIST: Final = ("name", "affiliation", "unions")
+_DATE: Final = re.compile(r"[0-9]{1,4}([-/.])[0-9]{1,2}\1[0-9]{2,4}")
+_MOST_NAMED: Final = 10
 
 
 @dataclass(slots=True)
 class _Entered:
-    """A list as it was entered, from its first line on."""
+    """A list as it was entered, from its first line on; its people by their lines."""
 
     line: int
-    texts: tuple[str, str, str]
-    people: list[_Person] = field(default_factory=list)
+    texts: dict[str, str]
+    people: dict[int, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +65,9 @@ class ImportedLists:
     to_draw: tuple[str, ...]
 
 
-def import_lists(directory: Path, data: bytes) -> ImportedLists:
+def import_lists(
+    directory: Path | str, data: bytes, *, two_people: Callable[[Phrase], bool] = lambda _: False
+) -> ImportedLists:
     """Put the lists of a file in the place of those of the contests that it names.
 
     A list that had a profession de foi keeps it. Where the lists are the same as before, by id, they stay in the order
@@ -63,7 +75,8 @@ def import_lists(directory: Path, data: bytes) -> ImportedLists:
 
     Args:
         directory: The election folder.
-        data: CSV in UTF-8 with the columns of `COLUMNS`, at most 16 MiB; untrusted.
+        data: CSV or `.xlsx` with the columns of `COLUMNS`, at most 16 MiB; untrusted.
+        two_people: Told of a name that stands twice in a contest; says whether these are two people.
 
     Raises:
         ParameterError: One sentence that names up to ten bad lines (MAN-16), or the draft breaks a rule with these
@@ -72,117 +85,75 @@ def import_lists(directory: Path, data: bytes) -> ImportedLists:
 
     Spec: MAN-16
     """
+    directory = Path(directory)
     verify_lists_open(directory)
     draft = read_draft(directory)
     faults = Faults("The lists were not imported: {reason}.", "MAN-16", "lists")
-    entered = _read(data, draft, faults)
+    entered, ages = _read(data, draft, faults)
     contests = {}
     for contest_id, lists in entered.items():
         contest = draft.contest(contest_id)
-        ranks = dict(_ranks(contest, lists, faults))
-        faults.refuse_if_any()
+        ranks = ages.ranks(contest, [line for one in lists.values() for line in one.people])
         built = tuple(_built(contest, lists, ranks, faults))
         faults.refuse_if_any()
         contests[contest_id] = _replaced(contest, built)
     for contest in contests.values():
         draft = replace_contest(draft, contest)
     verify_election(draft)
+    if twice := [one for one in namesakes(contests.values()) if not two_people(one)]:
+        named = Joined("; ", twice[:_MOST_NAMED])
+        raise faults.error(Phrase("{named}; if these are different people, add --namesakes", named=named))
     write_draft(directory, draft)
     undrawn = tuple(one.id for one in contests.values() if len(one.lists) > 1 and not one.drawing)
     return ImportedLists({name: one.lists for name, one in contests.items()}, undrawn)
 
 
-def _read(data: bytes, draft: Draft, faults: Faults) -> dict[str, dict[str, _Entered]]:
-    """Return contest id -> list id -> what was entered, in the order of the file."""
+def _read(data: bytes, draft: Draft, faults: Faults) -> tuple[dict[str, dict[str, _Entered]], Ages]:
+    """Return contest id -> list id -> what was entered, in the order of the file; and everybody's age."""
     found: dict[str, dict[str, _Entered]] = {}
-    for line, (contest, list_id, name, affiliation, unions, person, age) in read_rows(
-        data, COLUMNS, faults, MAX_LISTS_BYTES
-    ):
+    cells = {}
+    for line, row in read_rows(data, COLUMNS, faults, MAX_LISTS_BYTES):
         try:
-            if contest not in [one.id for one in draft.contests]:
-                raise UnknownName(Phrase("contest"), contest, draft.contests)
-            one = found.setdefault(contest, {}).setdefault(
-                list_id, _Entered(line, (name, affiliation, unions))
-            )
-            for column, here, before in zip(
-                COLUMNS[2:5], (name, affiliation, unions), one.texts, strict=True
-            ):
-                if here not in ("", before):
+            for column in ("contest", "list", "candidate"):
+                if not row[column]:
                     raise BadLine(
-                        "the {column} of list {list} is not that of line {line}",
-                        column=column,
-                        list=list_id,
-                        line=one.line,
+                        "{column} is empty; fill it in on every line, without merged cells", column=column
                     )
-            one.people.append(_Person(line, person, _age(age)))
+            _enter(found.setdefault(find_contest(draft, row["contest"]).id, {}), line, row)
+            cells[line] = row["age"]
         except BadLine as fault:
             faults.add(line, fault)
+    ages = Ages(cells, faults)
     faults.refuse_if_any()
     if not found:
         raise faults.error(Phrase("it names no candidate"))
-    return found
+    return found, ages
 
 
-def _age(text: str) -> int | date | None:
-    """Read an age rank or a date of birth."""
-    if not text:
-        return None
-    if text.isascii() and text.isdigit() and len(text) <= 6 and int(text) > 0:
-        return int(text)
-    try:
-        parts = [int(part) for part in text.split("/")] if text.count("/") == 2 and text.isascii() else []
-        return date(parts[2], parts[1], parts[0]) if parts else date.fromisoformat(text)
-    except (ValueError, OverflowError):
+def _enter(lists: dict[str, _Entered], line: int, row: Mapping[str, str]) -> None:
+    list_id, name = id_from(row["list"]), row["candidate"]
+    one = lists.setdefault(list_id, _Entered(line, {column: row[column] for column in _OF_A_LIST}))
+    for column, before in one.texts.items():
+        if row[column].casefold() not in ("", before.casefold()):
+            raise BadLine(
+                "the {column} of list {list} is not that of line {line}",
+                column=column,
+                list=list_id,
+                line=one.line,
+            )
+    if _DATE.search(name) or date_of_birth(name):
         raise BadLine(
-            "{age!r} is no age rank (1 is the oldest) and no date of birth like 1964-05-31 or 31/05/1964",
-            age=text,
-        ) from None
-
-
-def _ranks(contest: Contest, lists: Mapping[str, _Entered], faults: Faults) -> Iterator[tuple[_Person, int]]:
-    """Yield the age rank of every candidate of a contest."""
-    people = [person for one in lists.values() for person in one.people]
-    first = people[0]
-    matters = "oldest-candidate" in contest.tie_rule
-    kind = type(first.age)
-    for person in people:
-        if type(person.age) is not kind:
-            faults.add(
-                person.line,
-                BadLine(
-                    "give all candidates of {contest} an age rank, or all a date of birth, as on line {line}",
-                    contest=contest.id,
-                    line=first.line,
-                ),
-            )
-    if first.age is None and matters:
-        faults.add(
-            first.line,
-            BadLine("the tie rule of {contest} asks for ages, and none is given", contest=contest.id),
+            "the candidate's name holds a date, which would be published; dates go into the column age"
         )
-    if faults.found:
-        return
-    seen: dict[object, _Person] = {}
-    for person in people:
-        same = seen.setdefault(person.age, person)
-        if same is not person and (kind is int or (kind is date and matters)):
-            faults.add(
-                person.line,
-                BadLine("the same age as on line {line}; give age ranks, each once", line=same.line),
-            )
-    if kind is int:
-        yield from ((person, person.age) for person in people if isinstance(person.age, int))
-    else:  # two of one day, where ages do not matter, keep the order of the file
-        ordered = sorted(people, key=lambda person: (str(person.age or ""), person.line))
-        yield from ((person, rank) for rank, person in enumerate(ordered, 1))
+    one.people[line] = name
 
 
 def _built(
-    contest: Contest, lists: Mapping[str, _Entered], ranks: Mapping[_Person, int], faults: Faults
+    contest: Contest, lists: Mapping[str, _Entered], ranks: Mapping[int, int], faults: Faults
 ) -> Iterator[CandidateList]:
     professions = {one.id: one.professions for one in contest.lists}
     for list_id, one in lists.items():
-        name, affiliation, unions = one.texts
+        name, affiliation, unions = one.texts.values()
         try:
             yield CandidateList.make(
                 id=list_id,
@@ -190,7 +161,7 @@ def _built(
                 affiliation=affiliation or name,
                 unions=_unions(unions),
                 candidates=tuple(
-                    Candidate.make(name=person.name, age_rank=ranks[person]) for person in one.people
+                    Candidate.make(name=person, age_rank=ranks[line]) for line, person in one.people.items()
                 ),
                 professions=professions.get(list_id, ()),
             )
@@ -205,7 +176,7 @@ def _unions(text: str) -> tuple[Partner, ...]:
     if not text:
         return ()
     found = []
-    for item in text.split(";"):
+    for item in filter(str.strip, text.split(";")):
         name, colon, parts = item.strip().rpartition(":")
         digits = parts.strip()
         if not colon:

@@ -91,7 +91,7 @@ def in_drawn_order(contest: Contest, drawing: Drawing) -> Contest:
     return contest.replace(lists=tuple(by_id[name] for name in drawing.order), drawing=(drawing,))
 
 
-def bind_profession(directory: Path, contest_id: str, list_id: str, file: Path) -> Profession:
+def bind_profession(directory: Path | str, contest_id: str, list_id: str, file: Path | str) -> Profession:
     """Copy a list's profession de foi into the election folder, and name its digest in the draft.
 
     Args:
@@ -107,6 +107,7 @@ def bind_profession(directory: Path, contest_id: str, list_id: str, file: Path) 
 
     Spec: REC-4
     """
+    directory, file = Path(directory), Path(file)
     verify_lists_open(directory)
     draft = read_draft(directory)
     contest = draft.contest(contest_id)

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Annotated, Final, Literal
 
 from evote.board.damage import damaged
 from evote.board.files import read_bounded, write_durably
+from evote.box.local_disk import warn_if_remote
 from evote.box.ports import BoxStore, RegisterStore
 from evote.disk import exists, is_file, is_folder, printable
 from evote.encoding import Document, Field
@@ -74,6 +75,7 @@ def private_folder(directory: Path) -> Path:
             check="BOX-12",
         )
     protect(private)
+    warn_if_remote(private)
     return private
 
 

@@ -14,6 +14,7 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import partial
 from pathlib import Path
+from typing import cast
 
 from evote.board import LogWriter
 from evote.board import Phase as LogPhase
@@ -355,6 +356,8 @@ class Premises:
 
     def rights(self, voter: str) -> dict[str, Entitlement]:
         """Return all rights of a voter, by contest; none for somebody on no roll."""
+        if not isinstance(cast("object", voter), str):
+            raise ParameterError("Give the voter's id as str, as the roll has it.", check="BOX-7")
         return {} if _is_hostile(voter) else self.register.rights(voter)
 
     def entitlement(self, voter: str, contest: str) -> Entitlement:

@@ -20,6 +20,7 @@ from evote.encoding import Document, encode_base64url
 from evote.errors import StateError
 from evote.keys.ceremony import ceremony_folder
 from evote.manifest import Draft, Election, Manifest, RollCommitment, verify_manifest
+from evote.manifest.candidates import verify_no_birth_dates
 from evote.manifest.plan import join_small_rolls
 from evote.record import layout
 from evote.verify.software import software
@@ -31,6 +32,7 @@ AnyDocument = TypeVar("AnyDocument", bound=Document)
 def build_manifest(premises: Premises) -> Manifest:
     """Add the roll's commitments and the software's digest to the draft, and check the whole."""
     draft, roll = plan_with_roll(premises)
+    verify_no_birth_dates(draft.contests)
     fields = {
         name: getattr(draft, name) for name in type(draft).model_fields if name not in ("type", "version")
     }

@@ -23,6 +23,7 @@ from evote.errors import StateError
 from evote.record.events import withdrawal
 from evote.record.keys import KeyRecord
 from evote.tally.destroyed import read_destructions
+from evote.tally.remarks import Remarks
 
 _COMMANDS: Final = {SEAL: "seal", OPEN: "open", CLOSE: "close", MINUTES: "tally finish"}
 
@@ -78,6 +79,8 @@ def withdraw_act(
                 check="ACT-8",
                 subject=name,
             )
+        if name == MINUTES:
+            Remarks(directory).pass_on()
         Journal(private).record(
             "act-withdrawn",
             actor=actor,

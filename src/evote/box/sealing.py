@@ -43,6 +43,7 @@ from evote.box.service_keys import ServiceKeys, create_service_keys
 from evote.disk import is_file, is_folder
 from evote.errors import StateError, StorageError
 from evote.keys.ceremony import is_dealt_anew
+from evote.keys.holders import verify_same_holders
 from evote.manifest import Manifest
 from evote.manifest.plan import keeps_plan
 from evote.record import layout
@@ -72,7 +73,7 @@ class Prepared:
 
 
 def seal_election(
-    directory: Path,
+    directory: Path | str,
     *,
     reason: str = "",
     places: Places | None = None,
@@ -102,6 +103,7 @@ def seal_election(
 
     Spec: ACT-1, ACT-8, BOX-12
     """
+    directory = Path(directory)
     premises = Premises.enter(directory, places)
     try:
         with locks.sequencing(premises.private), locks.alone(premises.private):
@@ -129,6 +131,7 @@ def _prepare(premises: Premises) -> Prepared:
     directory, manifest = premises.directory, build_manifest(premises)
     keys = read_ceremony(directory, "keys.json", KeyRecord)
     drill = read_ceremony(directory, "drill.json", Drill)
+    verify_same_holders(directory, keys, manifest)
     verify_key_record(keys, manifest)
     verify_drill(keys, drill)
     professions = read_professions(directory, manifest)

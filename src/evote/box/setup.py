@@ -12,16 +12,18 @@ from pathlib import Path
 from typing import Final
 
 from evote.board import Phase as LogPhase
-from evote.board.files import make_folder, write_durably
+from evote.board.files import make_folder, read_bounded, write_durably
 from evote.box import locks
 from evote.box.draft import DRAFT_FILE, read_draft, write_draft
+from evote.box.local_disk import warn_if_remote
 from evote.box.operations import SERVICE, note_operation
 from evote.box.places import Places, places_configured
 from evote.box.premises import Premises, log_phase
 from evote.box.preparation import (
     verify_two_roles,
 )
-from evote.box.roll import Roll, parse_roll
+from evote.box.roll import Roll
+from evote.box.roll_import import MAX_ROLL_BYTES, parse_roll
 from evote.box.sealing import seal_election, verify_not_opened
 from evote.box.service_keys import create_service_keys
 from evote.disk import exists, is_file, printable
@@ -42,7 +44,7 @@ _SALT_BYTES: Final = 32
 
 
 def create_election_folder(
-    directory: Path, draft: Draft, professions: Mapping[str, bytes] | None = None
+    directory: Path | str, draft: Draft, professions: Mapping[str, bytes] | None = None
 ) -> None:
     """Make an election folder: the manifest to edit, the service's keys, empty folders to fill.
 
@@ -57,6 +59,7 @@ def create_election_folder(
 
     Spec: BOX-12
     """
+    directory = Path(directory)
     if exists(directory / DRAFT_FILE):
         raise StateError(
             "{directory} holds an election already.",
@@ -71,13 +74,14 @@ def create_election_folder(
         raise storage_error(
             error, "{directory}: {reason}.", directory=printable(directory), subject=printable(directory)
         ) from None
+    warn_if_remote(directory)
     create_service_keys(directory / "private", draft.origin)
     for name, data in (professions or {}).items():
         write_durably(directory / "professions" / name, data)
     write_draft(directory, draft)  # last: with it the folder holds an election
 
 
-def configure_stores(directory: Path, register: str, box: str, spare: str) -> None:
+def configure_stores(directory: Path | str, register: str, box: str, spare: str) -> None:
     """Note where register and box of an election are, and open them once.
 
     Args:
@@ -93,6 +97,7 @@ def configure_stores(directory: Path, register: str, box: str, spare: str) -> No
 
     Spec: BOX-2
     """
+    directory = Path(directory)
     from evote.box.stores import save_places
 
     read_draft(directory)
@@ -108,12 +113,14 @@ def configure_stores(directory: Path, register: str, box: str, spare: str) -> No
     save_places(private, register, box, spare)
 
 
-def import_roll(directory: Path, data: bytes, *, places: Places | None = None, actor: str = SERVICE) -> Roll:
+def import_roll(
+    directory: Path | str, data: bytes | Path | str, *, places: Places | None = None, actor: str = SERVICE
+) -> Roll:
     """Import the electoral roll in the place of the one before.
 
     Args:
         directory: The election folder.
-        data: CSV; untrusted.
+        data: CSV or `.xlsx`: its bytes, its path, or its text of several lines; untrusted.
         places: Where the stores are, if not where the election's folder says.
         actor: Who imports it, for the log of operations; published.
 
@@ -126,6 +133,9 @@ def import_roll(directory: Path, data: bytes, *, places: Places | None = None, a
 
     Spec: BOX-1, BOX-3
     """
+    directory = Path(directory)
+    if isinstance(data, str | Path):
+        data = data.encode() if isinstance(data, str) and "\n" in data else read_bounded(data, MAX_ROLL_BYTES)
     roll = parse_roll(data, read_draft(directory))
     premises = Premises.enter(directory, places)
     try:
@@ -141,10 +151,15 @@ def import_roll(directory: Path, data: bytes, *, places: Places | None = None, a
 
 def count_roll(directory: Path) -> int:
     """Return the number of voters on the roll; 0 before any was imported."""
+    return len(voter_ids(directory))
+
+
+def voter_ids(directory: Path) -> list[str]:
+    """Return the ids of all voters on the roll; none before any was imported."""
     if not is_file(directory / "private" / "register.db") and not places_configured(directory / "private"):
-        return 0
+        return []
     premises = Premises.enter(directory)
     try:
-        return sum(1 for _ in premises.register.voters())
+        return [voter.id for voter in premises.register.voters()]
     finally:
         premises.close()

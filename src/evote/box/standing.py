@@ -7,6 +7,7 @@ Spec: BOX-18
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
@@ -25,6 +26,7 @@ from evote.disk import is_folder, paths_in
 from evote.errors import REFUSALS
 from evote.keys.ceremony import is_drilled, is_key_dealt, read_keys, read_verified_keys
 from evote.keys.drill_progress import Place, read_drill_progress
+from evote.keys.holders import changed_holders
 from evote.manifest.rules import undrawn
 from evote.phrases import Phrase
 from evote.record import layout
@@ -96,6 +98,9 @@ def standing_of_set_up(directory: Path) -> Standing:
         return Standing(
             (wait,), session, Phrase("evote ceremony deal {directory} --out SHARES", directory=directory)
         )
+    if change := changed_holders(read_keys(directory), draft):
+        again = Phrase("evote ceremony deal {directory} --out SHARES --again", directory=directory)
+        return Standing((Wait("key", Phrase("a new key. {reason}", reason=change)),), session, again)
     keys = read_verified_keys(directory, draft)
     if is_drilled(directory, keys):
         for contest in undrawn(draft):
@@ -159,11 +164,19 @@ def _standing_before_the_opening(directory: Path, election: PublicElection) -> S
             Phrase("evote ceremony {directory}", directory=directory),
             Phrase("evote open {directory}", directory=directory),
         )
-    if is_key_dealt(directory) and not is_drilled(directory, read_keys(directory)):
+    if is_key_dealt(directory) and not _is_key_ready(directory):
         drill = standing_of_set_up(directory)
         return Standing((wait, *drill.waits), drill.session, drill.command)
     seal = Phrase('evote seal {directory} --reason "why"', directory=directory)
-    return Standing((wait,), seal, seal)
+    return Standing((wait,), Phrase("evote ceremony {directory}", directory=directory), seal)
+
+
+def _is_key_ready(directory: Path) -> bool:
+    keys = read_keys(directory)
+    with suppress(*REFUSALS):  # a draft that cannot be read is named as the reason for the new sealing
+        if changed_holders(keys, read_draft(directory)):
+            return False
+    return is_drilled(directory, keys)
 
 
 def standing_without_service(directory: Path, election: PublicElection) -> Standing:

@@ -95,6 +95,7 @@ def _sign(
     if share is None:
         file = read_share_file(share_file)
         share = open_key_share(election.keys, file, ask_code(file.header.name, code_file))
+    folder.verify_still_waits(name, act)
     path, trustee = target.post_signature(name, sign_act(election.keys, act, share)), share.trustee
     say("Signed by {name} ({role}): {path}", name=trustee.name, role=role_name(trustee.role), path=path)
     others = folder.look(name, election.keys).act.signers

@@ -14,7 +14,7 @@ from evote.board.files import read_bounded, write_durably
 from evote.board.record_folder import RecordFolder
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.premises import Premises
-from evote.box.roll import MAX_ROLL_BYTES, parse_roll
+from evote.box.roll_import import MAX_ROLL_BYTES, parse_roll
 from evote.cli.console import Commands, actor_option, folder_argument, json_option, moment, say, say_digest
 from evote.disk import is_folder, printable
 from evote.errors import StateError, VerificationError

@@ -6,9 +6,11 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Final
 
+from evote.board.inbox import INBOX
 from evote.box.exchange import collect_posts, export_election
-from evote.cli.dialogue import BACK, Back, ask_folder, ask_path, choose, show_command, tell
+from evote.cli.dialogue import BACK, Back, ask_folder, ask_path, choose, confirm, show_command, tell
 from evote.cli.exchange import say_collected
+from evote.errors import StateError
 from evote.phrases import Phrase
 
 STICK: Final = Phrase("A USB stick: take files to the trustees' own machines, or bring them back")
@@ -38,7 +40,17 @@ def carry(directory: Path, trustees_command: Phrase) -> None:
         say_collected(collect_posts(directory, ask_path("Folder on the stick:")))
         return
     folder = ask_folder("Folder on the stick:")
-    done = export_election(directory, folder)
+    try:
+        done = export_election(directory, folder)
+    except StateError as error:
+        if error.subject != INBOX:
+            raise
+        if not confirm(
+            "This stick holds what trustees posted, and that is not here yet. Bring it back first?"
+        ):
+            raise Back from None
+        say_collected(collect_posts(directory, folder))
+        done = export_election(directory, folder)
     tell(
         "{folder} holds {number} files of the election. Nothing secret is among them.",
         folder=folder,

@@ -29,12 +29,13 @@ from evote.cli.new_codes import ask_new_code
 from evote.cli.people import named
 from evote.cli.share import check_sealed_share, out_option
 from evote.disk import exists
-from evote.errors import ParameterError, WrongFile
+from evote.errors import ParameterError, StateError, WrongFile
 from evote.keys.ceremony import (
     SealedDeal,
     deal_sealed,
     dealing,
     hold_drill,
+    is_dealt_anew,
     is_key_dealt,
     keep_deal,
     read_keys,
@@ -44,8 +45,10 @@ from evote.keys.ceremony import (
 )
 from evote.keys.codes import random_code
 from evote.keys.drill_progress import read_drill_progress
+from evote.keys.handover import note_common_folder
 from evote.keys.share_file import open_key_share
 from evote.manifest import Draft
+from evote.notices import notice
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.quorum import names_at
@@ -102,12 +105,14 @@ def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again
     for trustee in dealt.files:
         say("Wrote {path}.share", path=shares / trustee)
     say_fingerprint(dealt.record)
+    say("Each holder takes their own file; then destroy those in {folder}.", folder=shares)
     say("Next: each trustee runs, twice: evote ceremony check {directory} --share FILE", directory=directory)
 
 
 def _hand_out(directory: Path, dealt: SealedDeal, shares: Path, actor: str) -> None:
     """Write all share files, then keep the deal; of one that is not kept, no file stays."""
     make_folder(shares)
+    note_common_folder(directory, shares)
     written = []
     try:
         for trustee, file in dealt.files.items():
@@ -182,10 +187,16 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
     file, record = read_share_file(share_file), RecordFolder(directory / "record")
     if record.has(layout.SEAL) and (election := record.election()).seal.keys == file.header.keys:
         sealed = open_key_share(election.keys, file, ask_code(file.header.name, code_file))
+        if not record.has(layout.OPEN) and is_dealt_anew(directory, election.keys):
+            notice(
+                "A new key was dealt after the sealing; this share is of the old one, and will count nothing."
+            )
         check_sealed_share(directory, election, sealed, out)
         return
     keys = read_verified_keys(directory, read_draft(directory))
     share = open_key_share(keys, file, ask_code(file.header.name, code_file))
+    if read_keys(directory) != keys:
+        raise StateError("Another key was dealt meanwhile; this share is void.", check="KEY-8")
     say("The share of {who} is right.", who=named(share.trustee))
     say_fingerprint(keys)
     before = read_drill_progress(directory, keys, out)

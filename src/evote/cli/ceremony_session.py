@@ -8,20 +8,24 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 
+from evote.board import Phase
 from evote.board.files import read_bounded
-from evote.box.draft import read_draft
+from evote.box.draft import odd_hours, read_draft
 from evote.box.lists import lists_to_draw
+from evote.box.premises import log_phase
+from evote.box.roll_import import MAX_ROLL_BYTES
 from evote.box.setup import count_roll, import_roll
 from evote.cli.carrying import STICK, carry
-from evote.cli.console import moment, waiting
-from evote.cli.dealing import deal_guided, say_fingerprint
-from evote.cli.describing import by_lists
-from evote.cli.dialogue import ask_path, choose, confirm, tell, tell_each
-from evote.cli.drawing_session import hold_drawings
-from evote.cli.guide import LATER, Leave, Step, attempt, require_terminal, run_session
-from evote.cli.people import Visitors, everybody, named, quorum_in_words
+from evote.cli.console import waiting
+from evote.cli.dealing import deal_guided, hand_over_guided, key_here, remind_of_handover, say_fingerprint
+from evote.cli.describing import describe_draft, tell_doubts
+from evote.cli.dialogue import Way, ask_path, choose, confirm, offer, tell
+from evote.cli.drawing_session import corrections, hold_drawings
+from evote.cli.guide import LATER, Leave, Step, attempt, leave, require_terminal, run_session
+from evote.cli.people import Overtaken, Visitors, everybody, named, quorum_in_words
 from evote.cli.sealing_session import Sealing, say_end_of_ceremony
 from evote.cli.trustee_session import hold_trustee_session
 from evote.disk import is_folder
@@ -30,19 +34,21 @@ from evote.keys.ceremony import (
     forget_drill_shares,
     hold_drill,
     is_drilled,
-    is_key_dealt,
+    read_keys,
     read_verified_keys,
     take_part_in_drill,
 )
 from evote.keys.drill_progress import DrillProgress, Place, read_drill_progress
+from evote.keys.handover import common_folders, not_handed_over
+from evote.keys.holders import changed_holders
 from evote.manifest import Draft
+from evote.manifest.candidates import namesakes
 from evote.manifest.rules import undrawn
 from evote.phrases import Phrase
+from evote.record.key_share import KeyShare
 from evote.record.keys import KeyRecord, Trustee
 from evote.record.quorum import names_at
 from evote.tally.draws import DrawingTable
-
-_MAX_ROLL_BYTES = 256 << 20
 
 
 def hold_ceremony(directory: Path, actor: str) -> None:
@@ -78,11 +84,12 @@ class CeremonySession:
     directory: Path
     actor: str
     looked_at: bool = False
+    handing_over: bool = True
     sealing: Sealing = field(init=False)
     visitors: Visitors = field(default_factory=Visitors)
 
     def __post_init__(self) -> None:
-        self.sealing = Sealing(self.directory, self.actor, self.visitors)
+        self.sealing = Sealing(self.directory, self.actor, self.visitors, self._changes)
 
     @property
     def command(self) -> Phrase:
@@ -92,20 +99,24 @@ class CeremonySession:
     def run(self) -> None:
         """Lead through all that is not done."""
         run_session(self.command, read_draft(self.directory).mode, self.plan)
-        say_end_of_ceremony(self.directory, read_draft(self.directory))
+        remind_of_handover(not_handed_over(self.directory))
+        say_end_of_ceremony(self.directory)
 
     def plan(self) -> Sequence[Step]:
         """Return the steps as the folder stands now."""
-        draft = read_draft(self.directory)
+        if log_phase(self.directory / "private") not in (Phase.EMPTY, Phase.SEALED):
+            return ()
+        draft, keys = read_draft(self.directory), key_here(self.directory)
         progress = None
-        if is_key_dealt(self.directory):
+        if keys and not changed_holders(keys, draft):
             progress = read_drill_progress(self.directory, read_verified_keys(self.directory, draft))
         drilled = progress is not None and is_drilled(self.directory, progress.keys)
         return (
             self._look(draft, done=self.looked_at or progress is not None),
             self._roll(draft),
             *((self._order(draft),) if draft.mode == "REAL" else ()),
-            self._deal(draft, done=progress is not None),
+            self._deal(draft, keys, done=progress is not None),
+            *((self._hand_over(draft),) if common_folders(self.directory) else ()),
             self._contribute(draft, progress, done=drilled),
             self._post(draft, progress, done=drilled),
             *self.sealing.steps(draft),
@@ -113,7 +124,8 @@ class CeremonySession:
 
     def _look(self, draft: Draft, *, done: bool) -> Step:
         def look() -> None:
-            describe(draft)
+            describe_draft(draft)
+            tell_doubts([*odd_hours(self.directory), *namesakes(draft.contests)])
             if not confirm("Is all of this right?"):
                 tell("Correct {path} with a text editor, then go on.", path=self.directory / "manifest.json")
                 raise Leave
@@ -131,23 +143,31 @@ class CeremonySession:
             help=Phrase("Compare with the decision that organises the election."),
         )
 
-    def _roll(self, draft: Draft) -> Step:
-        def read_in() -> None:
-            path = ask_path("File of the electoral roll (CSV):")
-            counted = import_roll(self.directory, read_bounded(path, _MAX_ROLL_BYTES), actor=self.actor)
-            tell("On the roll: {voters}, {ballots} to cast.",
-                 voters=Phrase("{number} voter", "{number} voters", counted.voters),
-                 ballots=Phrase("{number} ballot", "{number} ballots", counted.entitlements))  # fmt: skip
+    def _changes(self, draft: Draft) -> list[Way]:
+        """Return what the bureau can still change before it seals."""
+        return [
+            (Phrase("Import another electoral roll"), self._import_roll),
+            (_NEW_KEY, partial(self._deal_anew, draft, read_keys(self.directory))),
+            *corrections(self.directory, [one.subject for one in draft.drawings], self.actor),
+        ]
 
+    def _import_roll(self) -> None:
+        path = ask_path("File of the electoral roll (CSV or .xlsx):")
+        counted = import_roll(self.directory, read_bounded(path, MAX_ROLL_BYTES), actor=self.actor)
+        tell("On the roll: {voters}, {ballots} to cast.",
+             voters=Phrase("{number} voter", "{number} voters", counted.voters),
+             ballots=Phrase("{number} ballot", "{number} ballots", counted.entitlements))  # fmt: skip
+
+    def _roll(self, draft: Draft) -> Step:
         return Step(
             title=Phrase("The electoral roll"),
             does=Phrase(
-                "The roll is read from a CSV file with the columns voter_id, name, contests. If a line is wrong it is "
-                "named, and nothing is taken."
+                "The roll is read from a spreadsheet with the columns voter_id, name, contests. If a line is wrong "
+                "it is named, and nothing is taken."
             ),
             present=everybody(draft.policy),
             done=count_roll(self.directory) > 0,
-            perform=read_in,
+            perform=self._import_roll,
             help=Phrase(
                 "Is the file there, and its name right? Lines that are named are corrected in the file. A roll begins "
                 "like this, with the contests in which each person votes:\n"
@@ -179,7 +199,16 @@ class CeremonySession:
             ),
         )
 
-    def _deal(self, draft: Draft, *, done: bool) -> Step:
+    def _deal(self, draft: Draft, keys: KeyRecord | None, *, done: bool) -> Step:
+        def deal() -> None:
+            if keys is None:
+                deal_guided(self.directory, draft, self.visitors, self.actor, None)
+                return
+            tell("{change} Every holder needs a share of a new key.", change=changed_holders(keys, draft))
+            restored = Phrase("That was a mistake, and manifest.json is restored: look again")
+            anew = partial(self._deal_anew, draft, keys)
+            offer("What now?", [(Phrase("Deal a new key"), anew), (restored, lambda: None), (LATER, leave)])
+
         return Step(
             title=Phrase("The key is made and handed out"),
             does=Phrase(
@@ -190,8 +219,26 @@ class CeremonySession:
             ),
             present=everybody(draft.policy),
             done=done,
-            perform=lambda: deal_guided(self.directory, draft, self.visitors, self.actor),
+            perform=deal,
             help=Phrase("A deal that was interrupted is void; the next one makes a new key and new shares."),
+        )
+
+    def _hand_over(self, draft: Draft) -> Step:
+        def hand_over() -> None:
+            self.handing_over = hand_over_guided(self.directory, draft, self.visitors)
+
+        left = not_handed_over(self.directory)
+        return Step(
+            title=Phrase("Each holder takes their share"),
+            does=Phrase(
+                "The share files lie in one folder, where one person could copy or lose them all. Each goes to a USB "
+                "stick of its holder, and is then overwritten in that folder."
+            ),
+            present=everybody(draft.policy),
+            missing=", ".join(file.header.name for file in left.values()),
+            done=not (left and self.handing_over),
+            perform=hand_over,
+            help=Phrase("Take another stick, or name another folder that can be written."),
         )
 
     def _contribute(self, draft: Draft, progress: DrillProgress | None, *, done: bool) -> Step:
@@ -237,28 +284,33 @@ class CeremonySession:
         keys = read_verified_keys(self.directory, draft)
         due = [one for one in keys.trustees if _place(keys, one) in set(missing)]
         spare = [one for one in keys.trustees if one.role == "substitute" and one not in due]
-        ways = [
-            *(Phrase("{who}, at this machine", who=named(one)) for one in due),
-            *(Phrase("{who}, at this machine: only to check the share", who=named(one)) for one in spare),
-            STICK,
-            Phrase("A share or a code is lost or faulty: deal a new key"),
-            LATER,
+        visit = partial(attempt, help_text=_HELP_SHARES, other=_OTHER)
+        here, to_check = (
+            Phrase("{who}, at this machine"),
+            Phrase("{who}, at this machine: only to check the share"),
+        )
+        ways: list[Way] = [
+            *(
+                (here.filled(who=named(one)), partial(visit, partial(self._take_part, keys, one)))
+                for one in due
+            ),
+            *(
+                (to_check.filled(who=named(one)), partial(visit, partial(self._open_share, keys, one)))
+                for one in spare
+            ),
+            (STICK, partial(visit, partial(carry, self.directory, _TRUSTEES_COMMAND))),
+            (_NEW_KEY, partial(self._deal_anew, draft, keys)),
+            (Phrase("A holder is absent"), partial(tell, _ABSENT)),
+            (LATER, leave),
         ]
-        chosen = choose("Who is next?", ways)
-        if chosen < len(due):
-            attempt(lambda: self._take_part(keys, due[chosen]), help_text=_HELP_SHARES, other=_OTHER)
-        elif chosen < len(due) + len(spare):
-            guest = spare[chosen - len(due)]
-            attempt(lambda: self._check_only(keys, guest), help_text=_HELP_SHARES, other=_OTHER)
-        elif chosen == len(due) + len(spare):
-            attempt(lambda: carry(self.directory, _TRUSTEES_COMMAND), help_text=_HELP_SHARES, other=_OTHER)
-        elif chosen == len(due) + len(spare) + 1:
-            self._deal_anew(draft)
-        else:
-            raise Leave
+        try:
+            offer("Who is next?", ways)
+        except Overtaken:
+            tell("Another window has dealt a key meanwhile; the session goes on with that one.")
+            self.visitors.places.clear()
 
     def _take_part(self, keys: KeyRecord, trustee: Trustee) -> None:
-        share = self.visitors.open_share(keys, trustee)
+        share = self._open_share(keys, trustee)
         with waiting("Working with the share"):
             contributed, posted = take_part_in_drill(
                 self.directory, keys, share, read_drill_progress(self.directory, keys)
@@ -268,8 +320,12 @@ class CeremonySession:
         if posted:
             tell("{who} has posted the shares of the drill.", who=named(trustee))
 
-    def _check_only(self, keys: KeyRecord, trustee: Trustee) -> None:
-        self.visitors.open_share(keys, trustee)
+    def _open_share(self, keys: KeyRecord, trustee: Trustee) -> KeyShare:
+        def verify_same_key() -> None:
+            if read_keys(self.directory) != keys:
+                raise Overtaken
+
+        return self.visitors.open_share(keys, trustee, verify_same_key)
 
     def _open_drill(self, draft: Draft) -> None:
         keys = read_verified_keys(self.directory, draft)
@@ -290,19 +346,24 @@ class CeremonySession:
         ways = [anew, *((again,) if isinstance(error, FaultyTrustee) else ()), LATER]
         chosen = ways[choose("What now?", ways)]
         if chosen is anew:
-            self._deal_anew(draft)
+            self._deal_anew(draft, keys)
         elif chosen is again:
             forget_drill_shares(self.directory, keys, error.subject)
         else:
             raise Leave
 
-    def _deal_anew(self, draft: Draft) -> None:
+    def _deal_anew(self, draft: Draft, keys: KeyRecord) -> None:
         if confirm("Deal a new key? All share files of the old one become useless."):
             self.looked_at = True
-            deal_guided(self.directory, draft, self.visitors, self.actor)
+            deal_guided(self.directory, draft, self.visitors, self.actor, keys)
 
 
 _TRUSTEES_COMMAND = Phrase("evote ceremony FOLDER")
+_NEW_KEY = Phrase("A share or a code is lost or faulty: deal a new key")
+_ABSENT = Phrase(
+    "Every share must take part in the drill. The substitute can act for an absent holder, or a USB stick can bring "
+    "the files to them. Else replace the holder in manifest.json: this session then offers a new key."
+)
 _OTHER = Phrase("Another trustee first")
 _HELP_SHARES = Phrase(
     "Is the USB stick plugged in, and is it this trustee's own? A code is typed exactly as it was chosen: look at Caps "
@@ -320,27 +381,3 @@ def _entries_like(draft: Draft) -> str:
 def _place(keys: KeyRecord, trustee: Trustee) -> Place:
     position, _ = keys.trustee(trustee.id)
     return position.group, position.member
-
-
-def describe(draft: Draft) -> None:
-    """Say what will be sealed."""
-    tell("{event}: {title}", event=draft.event, title=draft.title)
-    tell("Opens: {time}", time=moment(draft.timetable.opens))
-    tell("Closes: {time}", time=moment(draft.timetable.closes))
-    _describe_contests(draft)
-    tell("Holders of the key:")
-    tell_each(named(member) for _, member in draft.policy.members)
-    tell("To open the box it takes: {quorum}.", quorum=quorum_in_words(draft.policy))
-
-
-def _describe_contests(draft: Draft) -> None:
-    """Say the contests, and once what several have in common: their lists and candidates."""
-    for contests, lists in by_lists(draft.contests):
-        tell("Contests:")
-        tell_each(
-            Phrase("{title}, {college}: {seats}", title=one.title, college=one.college,
-                   seats=Phrase("{number} seat", "{number} seats", one.seats))
-            for one in contests
-        )  # fmt: skip
-        tell("Their lists, in the order of the ballot:")
-        tell_each(lists)

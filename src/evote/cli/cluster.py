@@ -74,7 +74,7 @@ def cluster_engine(address: str, source: str) -> Iterator[Engine]:
     try:
         from distributed import Client
     except ImportError:
-        raise Refusal("A cluster needs the extra; in a clone of evote: pip install '.[cluster]'") from None
+        raise Refusal("A cluster needs dask; to install it: pip install distributed") from None
     logging.disable()  # a lost worker is told in the report; the cluster's own words are for its own logs
     warnings.filterwarnings("ignore", module="distributed")
     try:

@@ -9,7 +9,6 @@ import sys
 import warnings
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
-from datetime import datetime
 from getpass import GetPassWarning, getuser
 from pathlib import Path
 from typing import Any, LiteralString
@@ -19,10 +18,11 @@ from rich.console import Console
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeRemainingColumn
 
 from evote.board.files import read_bounded, read_document
+from evote.cli.keyboard import keyboard
 from evote.disk import is_file, printable
 from evote.encoding.text import text_of
 from evote.errors import EncodingError, EvoteError, ParameterError
-from evote.languages import Language, language_of_locale, own_zone, say_in
+from evote.languages import Language, hour_in_words, language_of_locale, say_in
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.keys import KeyShareFile
@@ -41,6 +41,13 @@ def _note_json(context: click.Context, _option: click.Parameter, wanted: bool) -
     return wanted
 
 
+def _silence_keys(context: click.Context, _option: click.Parameter, code_file: Path | None) -> Path | None:
+    """Show nothing of a code that is typed before it is asked for."""
+    if code_file is None:
+        context.find_root().with_resource(keyboard())
+    return code_file
+
+
 console = _Console(highlight=False, soft_wrap=True, emoji=False)
 folder_argument = click.argument("directory", metavar="DIR", type=click.Path(file_okay=False, path_type=Path))
 json_option = click.option(
@@ -56,6 +63,7 @@ share_option = click.option(
 code_file_option = click.option(
     "--code-file",
     type=click.Path(dir_okay=False, path_type=Path),
+    callback=_silence_keys,
     help="Read the activation code from a file instead of asking.",
 )
 signed_option = click.option(
@@ -67,20 +75,6 @@ _MAX_TEXT_FILE = 512 << 10
 _GROUPS_A_LINE = 4
 _KEPT = ("\u00a0", "\u202f")
 _SPACES = re.compile("[\u00a0\u202f]|[^\u00a0\u202f]+")
-_MONTHS = (
-    Phrase("January"),
-    Phrase("February"),
-    Phrase("March"),
-    Phrase("April"),
-    Phrase("May"),
-    Phrase("June"),
-    Phrase("July"),
-    Phrase("August"),
-    Phrase("September"),
-    Phrase("October"),
-    Phrase("November"),
-    Phrase("December"),
-)
 _language: Language | None = None
 
 
@@ -214,21 +208,8 @@ def say_digest(digest: bytes) -> None:
 
 
 def moment(seconds: int) -> str:
-    """Write POSIX seconds in the zone of the minutes: «18 June 2024 17:00 CEST»; what no calendar has, as it is."""
-    zone = own_zone()
-    try:
-        time = datetime.fromtimestamp(seconds, zone)
-    except (ValueError, OverflowError, OSError):  # no calendar has it
-        return str(seconds)
-    return spoken_text(
-        "{day} {month} {year} {hour}:{minute} {zone}",
-        day=Phrase("{number}", "{number}", time.day),  # plural, because French says «1er»
-        month=_MONTHS[time.month - 1],
-        year=time.year,
-        hour=f"{time:%H}",
-        minute=f"{time:%M}",
-        zone=time.tzname(),
-    )
+    """Write POSIX seconds in words, in the language in use."""
+    return spoken_text(hour_in_words(seconds))
 
 
 def verify_is_no_record(directory: Path) -> None:
@@ -261,20 +242,26 @@ def ask_unseen(question: Phrase, option: str) -> str:
 
 
 def _ask(question: Phrase, option: str, *, twice: bool, empty: bool = False) -> str:
+    while True:
+        answer = _ask_once(spoken_text(question), option)
+        if not answer and not empty:
+            click.echo(spoken_text("Type an answer, then press Enter; Ctrl-C leaves."), err=True)
+        elif not twice or _ask_once(spoken_text("The same once more:"), option) == answer:
+            return answer
+        else:
+            click.echo(spoken_text("The two are not the same; type both again."), err=True)
+
+
+def _ask_once(question: str, option: str) -> str:
+    """Ask without echo; the terminal stays silent until the command ends."""
+    keys = click.get_current_context().find_root().with_resource(keyboard(even_if_piped=True))
+    if keys is not None:
+        return keys.line(f"{question} ", lambda _: "")
     try:
-        with warnings.catch_warnings():
-            warnings.simplefilter("error", GetPassWarning)
-            default = "" if empty else None
-            answer = click.prompt(
-                spoken_text(question),
-                default,
-                hide_input=True,
-                confirmation_prompt=spoken_text("The same once more:") if twice else False,
-                prompt_suffix=" ",  # the question has its colon, as its language writes it
-                show_default=False,
-                err=True,
+        with warnings.catch_warnings(action="error", category=GetPassWarning):
+            return str(
+                click.prompt(question, "", hide_input=True, prompt_suffix=" ", show_default=False, err=True)
             )
-            return str(answer)
     except GetPassWarning:
         raise Refusal(
             "There is no terminal to type a code on without echo; use {option}.", option=option
@@ -332,7 +319,7 @@ def read_text(path: Path) -> str:
     """Read a text that somebody wrote for this command.
 
     Raises:
-        ParameterError: It is neither UTF-8 nor UTF-16.
+        ParameterError: It is in no encoding that can be told.
     """
     return text_of(read_bounded(path, _MAX_TEXT_FILE), printable(path), "KEY-9")
 

@@ -3,19 +3,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import create_file, make_folder, remove_file
+from evote.board.files import make_folder, remove_file
 from evote.cli.console import read_share_file, waiting
-from evote.cli.dialogue import ask_folder, choose, confirm, press_enter, read_aloud, tell
-from evote.cli.guide import Leave, attempt
+from evote.cli.dialogue import Back, ask_folder, choose, confirm, press_enter, read_aloud, tell
+from evote.cli.guide import LATER, Leave, attempt
 from evote.cli.new_codes import ask_new_code
-from evote.cli.people import Visitors, named, share_files
-from evote.disk import exists, printable
-from evote.errors import EvoteError, StorageError, storage_error
+from evote.cli.people import Visitors, named
+from evote.disk import printable
+from evote.errors import EvoteError
 from evote.keys.ceremony import (
     SealedDeal,
     deal_sealed,
@@ -25,15 +26,18 @@ from evote.keys.ceremony import (
     read_keys,
     verify_code_of,
 )
+from evote.keys.handover import hand_over, not_handed_over, note_common_folder, share_files, write_share
 from evote.manifest import Draft, Member
 from evote.phrases import Phrase
-from evote.record.keys import KeyRecord
+from evote.record.keys import KeyRecord, KeyShareFile
 
 _NO_KEY: Final = Phrase("There is no key yet: every holder will choose a code again.")
 _OLD_KEY: Final = Phrase("No new key was made: the key from before stays, with its share files and codes.")
 
 
-def deal_guided(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None:
+def deal_guided(
+    directory: Path, draft: Draft, visitors: Visitors, actor: str, before: KeyRecord | None
+) -> None:
     """Lead the bureau through a deal, in the place of an earlier one if there is one.
 
     Args:
@@ -41,23 +45,27 @@ def deal_guided(directory: Path, draft: Draft, visitors: Visitors, actor: str) -
         draft: Checked.
         visitors: Told where each share file is.
         actor: Who does it, for the log of operations; published.
+        before: The key that the bureau has agreed to give up; no other is replaced.
 
     Raises:
         StateError: The vote was opened (KEY-8).
         Leave: The bureau goes on later; it says what becomes of the deal.
     """
-    before = _key_here(directory)
     try:
         with dealing(directory, again=True):
+            if key_here(directory) != before:
+                tell("Another window has dealt a key meanwhile; the session goes on with that one.")
+                return
             _deal(directory, draft, visitors, actor)
-    except (Leave, KeyboardInterrupt, EOFError):
-        if _key_here(directory) != before:
+    except (KeyboardInterrupt, EOFError):
+        if key_here(directory) != before:
             raise
         raise Leave(_OLD_KEY if before else _NO_KEY) from None
     say_fingerprint(read_keys(directory))
 
 
-def _key_here(directory: Path) -> KeyRecord | None:
+def key_here(directory: Path) -> KeyRecord | None:
+    """Return the key that was dealt, if one was."""
     return read_keys(directory) if is_key_dealt(directory) else None
 
 
@@ -68,6 +76,8 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
     common = None
     if choose("Where do the share files go?", (separate, together)) == 1:
         common = ask_folder("Folder for all share files:")
+        make_folder(common)  # before anybody types a code
+        note_common_folder(directory, common)
     codes = _ask_codes(draft)
     title = Phrase("Searching two safe primes of {bits} bits", bits=draft.sizes.modulus_bits // 2)
     tell("The key is being made. This can take a minute or two.")
@@ -78,7 +88,7 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
             _hand_out(dealt, member, common, visitors)
         keep_deal(directory, dealt.record, actor=actor)
     finally:
-        if _key_here(directory) != dealt.record:
+        if key_here(directory) != dealt.record:
             _remove_shares(dealt, visitors)
             tell(
                 "This deal is void. Its share files are useless, and are removed where their sticks are still here."
@@ -113,16 +123,7 @@ def _hand_out(dealt: SealedDeal, member: Member, common: Path | None, visitors: 
 
     def write() -> None:
         folder = common or _ask_folder_of(member)
-        path = _free_path(folder, member.id, dealt.record)
-        try:
-            make_folder(folder)
-            create_file(path, dealt.files[member.id].to_bytes(), mode=0o600)
-        except OSError as error:
-            if isinstance(error, StorageError):
-                raise
-            raise storage_error(
-                error, "{path} cannot be written ({reason}).", path=printable(path), check="KEY-9"
-            ) from None
+        path = write_share(dealt.files[member.id], folder)
         visitors.folder, visitors.places[member.id] = folder, path
         tell("Written for {who}: {path}", who=named(member), path=printable(path))
 
@@ -150,10 +151,40 @@ def _ask_folder_of(member: Member) -> Path:
             return folder
 
 
-def _free_path(folder: Path, trustee: str, keys: KeyRecord) -> Path:
-    """Return where a share file goes; one of another deal is left where it is."""
-    path = folder / f"{trustee}.share"
-    return path if not exists(path) else folder / f"{trustee}-{keys.digest().hex()[:8]}.share"
+def hand_over_guided(directory: Path, draft: Draft, visitors: Visitors) -> bool:
+    """Let one holder take their share file from the common folder; return False if the bureau puts that off."""
+    left = [
+        (draft.policy.find(file.header.trustee)[1], path, file)
+        for path, file in not_handed_over(directory).items()
+    ]
+    not_now = Phrase("Not now: go on, and be reminded of it")
+    ways = [*(Phrase("{who} takes their share", who=named(one)) for one, _, _ in left), not_now, LATER]
+    chosen = choose("Who is next?", ways)
+    if ways[chosen] is LATER:
+        raise Leave
+    if ways[chosen] is not_now:
+        return False
+    member, source, file = left[chosen]
+    with suppress(Back):
+        visitors.places[member.id] = path = hand_over(source, file, _ask_folder_of(member))
+        tell("Written for {who}: {path}", who=named(member), path=printable(path))
+    if not not_handed_over(directory):
+        tell(
+            "Every holder has their share, and those in {folder} are overwritten. Destroy any copy of that folder.",
+            folder=printable(source.parent),
+        )
+    return True
+
+
+def remind_of_handover(left: Mapping[Path, KeyShareFile]) -> None:
+    """Say whose share files still lie together."""
+    if left:
+        tell(
+            "Still due: the share files of {names} lie together in {folder}. Each holder takes their "
+            "own; then destroy the files there.",
+            names=", ".join(file.header.name for file in left.values()),
+            folder=printable(next(iter(left)).parent),
+        )
 
 
 def say_fingerprint(keys: KeyRecord) -> None:

@@ -10,10 +10,12 @@ from pathlib import Path
 from evote.board.acts_folder import SEAL, ActsFolder
 from evote.board.record_folder import RecordFolder
 from evote.cli.console import moment, say, say_digest, spoken
-from evote.cli.dialogue import tell
+from evote.cli.dialogue import tell, tell_each
 from evote.cli.hour import hour_everywhere
+from evote.cli.people import named, quorum_in_words
 from evote.errors import StateError
-from evote.manifest import CandidateList, Contest, Drawing, Manifest
+from evote.manifest import CandidateList, Contest, Draft, Drawing, Manifest
+from evote.manifest.candidates import namesakes
 from evote.manifest.company import name_few
 from evote.phrases import Joined, Phrase
 from evote.record import layout
@@ -90,7 +92,7 @@ def saying_what_waits(directory: Path, name: str) -> Iterator[None]:
 
 
 def _describe_seal(act: Seal, election: PublicElection) -> None:
-    manifest, hours = election.manifest, election.manifest.timetable
+    manifest = election.manifest
     tell(
         "Act: {event}, {title}, is sealed. Mode {mode}, {parameters}.",
         event=manifest.event,
@@ -104,12 +106,7 @@ def _describe_seal(act: Seal, election: PublicElection) -> None:
             id=spoken(act.supersedes[0][:4]),
             reason=act.reason,
         )
-    tell(
-        "Opens {opens}, closes {closes}, grace until {grace}.",
-        opens=moment(hours.opens),
-        closes=moment(hours.closes),
-        grace=moment(hours.grace_ends),
-    )
+    tell_hours(manifest)
     for contests, lists in by_lists(manifest.contests):
         for contest in contests:
             tell(
@@ -122,12 +119,30 @@ def _describe_seal(act: Seal, election: PublicElection) -> None:
         tell("Their lists, in the order of the ballot:")
         for line in lists:
             tell("  {line}", line=line)
+    tell_doubts(namesakes(manifest.contests))
     tell_minimum(manifest)
     _tell_lots(manifest.drawings)
     tell("Fingerprint of the public key, for comparison aloud:")
     say_digest(act.keys)
     if software() != manifest.software:
         tell("The software that would be sealed is not the one that runs here; ask why before you sign.")
+
+
+def tell_hours(manifest: Manifest) -> None:
+    """Say the hours of the vote in words."""
+    hours = manifest.timetable
+    tell(
+        "Opens {opens}, closes {closes}, grace until {grace}.",
+        opens=moment(hours.opens),
+        closes=moment(hours.closes),
+        grace=moment(hours.grace_ends),
+    )
+
+
+def tell_doubts(doubts: Iterable[Phrase]) -> None:
+    """Say what is allowed, and may be a mistake."""
+    for doubt in doubts:
+        tell("  [CHECK] {doubt}.", doubt=doubt)
 
 
 def tell_minimum(manifest: Manifest) -> None:
@@ -192,6 +207,8 @@ def _describe_minutes(act: MinutesAct, record: RecordFolder) -> None:
             for each in minutes.outcome.lists
         ]
         tell("    {lists}", lists=Joined("; ", outcomes))
+        if elected := [name for each in minutes.outcome.lists for name in each.elected]:
+            tell("    Elected: {names}.", names=", ".join(elected))
     ties = [name for one in act.minutes if record.has(name := layout.lots_path(one.contest))]
     _tell_lots([record.read(name, Drawing) for name in ties])
     if act.remarks:
@@ -239,3 +256,27 @@ def name_contests(contests: frozenset[str]) -> None:
     """Print the ids of contests, one a line."""
     for contest in sorted(contests):
         tell("  {contest}", contest=contest)
+
+
+def describe_draft(draft: Draft) -> None:
+    """Say what will be sealed."""
+    tell("{event}: {title}", event=draft.event, title=draft.title)
+    tell("Opens: {time}", time=moment(draft.timetable.opens))
+    tell("Closes: {time}", time=moment(draft.timetable.closes))
+    _describe_contests(draft)
+    tell("Holders of the key:")
+    tell_each(named(member) for _, member in draft.policy.members)
+    tell("To open the box it takes: {quorum}.", quorum=quorum_in_words(draft.policy))
+
+
+def _describe_contests(draft: Draft) -> None:
+    """Say the contests, and once what several have in common: their lists and candidates."""
+    for contests, lists in by_lists(draft.contests):
+        tell("Contests:")
+        tell_each(
+            Phrase("{title}, {college}: {seats}", title=one.title, college=one.college,
+                   seats=Phrase("{number} seat", "{number} seats", one.seats))
+            for one in contests
+        )  # fmt: skip
+        tell("Their lists, in the order of the ballot:")
+        tell_each(lists)

@@ -9,9 +9,21 @@ import click
 
 from evote.board.files import read_bounded
 from evote.board.record_folder import RecordFolder
+from evote.box.corrections import correct_drawing
 from evote.box.lists import lists_to_draw, put_in_drawn_order
-from evote.cli.console import Commands, Refusal, ask_phrase, folder_argument, say, say_digest
+from evote.cli.console import (
+    Commands,
+    Refusal,
+    actor_option,
+    ask_phrase,
+    folder_argument,
+    language_in_use,
+    say,
+    say_digest,
+)
 from evote.cli.dialogue import confirm
+from evote.cli.drawing_session import confirm_order
+from evote.cli.keyboard import is_attended
 from evote.errors import ParameterError, StateError
 from evote.manifest import Drawing
 from evote.manifest.drawing import announcements_digest, tidy_name
@@ -281,16 +293,45 @@ def void(directory: Path, contests: tuple[str, ...]) -> None:
 @folder_argument
 @click.option("--contest", required=True, metavar="ID", help="The contest.")
 @click.option("--order", required=True, metavar="LIST,LIST", help="The lists as they were drawn.")
-@click.option("--witness", "witnesses", multiple=True, required=True, metavar="NAME",
+@click.option("--witness", "witnesses", multiple=True, metavar="NAME",
               help="Who drew, and who saw it; once for each.")  # fmt: skip
 @click.option("--remark", default="", help="How it was done; published.")
-def by_hand(directory: Path, contest: str, order: str, witnesses: tuple[str, ...], remark: str) -> None:
+@click.option(
+    "--correct",
+    "reason",
+    default="",
+    metavar="WHY",
+    help="Correct the order that was entered before; published.",
+)
+@click.option("--yes", "sure", is_flag=True, help="Do not ask at a terminal whether the order is right.")
+@actor_option
+def by_hand(
+    directory: Path,
+    contest: str,
+    order: str,
+    witnesses: tuple[str, ...],
+    remark: str,
+    reason: str,
+    actor: str,
+    *,
+    sure: bool,
+) -> None:
     """Record a drawing that the bureau made by hand. It shows what was said, and proves nothing.
 
     Example: evote draw by-hand election --contest cspm-1 --order list-b,list-a --witness "Anne Lefèvre"
     """
     (table,) = _tables(directory, (contest,))
-    drawing = table.draw_by_hand([one.strip() for one in order.split(",")], witnesses, remark)
+    if not witnesses and not reason:
+        raise click.MissingParameter(param_type="option", param_hint="'--witness'")
+    names = [one.strip() for one in order.split(",")]
+    if not sure and is_attended() and not confirm_order(directory, table.subject, names):
+        raise Refusal("Nothing was recorded.")
+    if reason:
+        drawing = correct_drawing(
+            directory, table.subject, names, reason, actor=actor, language=language_in_use()
+        )
+    else:
+        drawing = table.draw_by_hand(names, witnesses, remark)
     _record(directory, drawing)
     _say_what_follows(directory, drawing)
 

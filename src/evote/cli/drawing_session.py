@@ -6,12 +6,30 @@ Or the bureau draws from a hat, and says what was drawn.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import re
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
+from evote.board.record_folder import RecordFolder
+from evote.box.corrections import correct_drawing
+from evote.box.draft import read_draft
 from evote.box.lists import put_in_drawn_order
-from evote.cli.dialogue import ask, ask_hidden, ask_new_secret, choose, read_aloud, tell, tell_each
+from evote.cli.console import language_in_use
+from evote.cli.dialogue import (
+    BACK,
+    Way,
+    ask,
+    ask_hidden,
+    ask_new_secret,
+    choose,
+    confirm,
+    read_aloud,
+    tell,
+    tell_each,
+)
 from evote.cli.guide import LATER, Leave
+from evote.disk import printable
+from evote.manifest import DrawingSubject
 from evote.manifest.drawing import announcements_digest, tidy_name
 from evote.phrases import Phrase
 from evote.tally.draws import DrawingTable
@@ -27,9 +45,15 @@ def hold_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
     Raises:
         Leave: The bureau goes on later.
     """
+    for table in tables:
+        if table.drawn():
+            tell(
+                "Lots were drawn before between these very lists of {contest}; that order stands.",
+                contest=table.subject.contest,
+            )
     while left := [table for table in tables if table.drawn() is None]:
         state = left[0].state()
-        _go_on([table for table in left if table.state() == state])
+        _go_on(directory, [table for table in left if table.state() == state])
     for drawing in filter(None, (table.drawn() for table in tables)):
         if drawing.subject.purpose == "lists":
             put_in_drawn_order(directory, drawing)
@@ -42,7 +66,7 @@ def _say_subject(table: DrawingTable) -> None:
          contest=table.subject.contest)  # fmt: skip
 
 
-def _go_on(tables: Sequence[DrawingTable]) -> None:
+def _go_on(directory: Path, tables: Sequence[DrawingTable]) -> None:
     """Take the next step of drawings that all stand alike."""
     for table in tables:
         _say_subject(table)
@@ -62,7 +86,7 @@ def _go_on(tables: Sequence[DrawingTable]) -> None:
     elif chosen is announce:
         _announce(tables)
     elif chosen is by_hand:
-        _enter(tables)
+        _enter(directory, tables)
     else:
         raise Leave
 
@@ -73,7 +97,6 @@ def _commit(tables: Sequence[DrawingTable]) -> None:
         table.verify_open(name)
     words = ask_new_secret(
         Phrase("Words of {name}, of any kind, to be typed again later (not shown; may be empty):", name=name),
-        lambda _words: None,
     )
     for table in tables:
         table.commit(name, tidy_name(words))
@@ -104,6 +127,13 @@ def _reveal(tables: Sequence[DrawingTable], missing: Sequence[str]) -> None:
             table.reveal(name, tidy_name(words))
         tell("{name} has revealed.", name=name)
     elif ways[chosen] is never:
+        if not confirm(
+            Phrase(
+                "The record will say that {names} did not reveal. Void this attempt?",
+                names=", ".join(missing),
+            )
+        ):
+            return
         for table in tables:
             table.declare_void()
         tell("Void: {names} did not reveal. This stays recorded.", names=", ".join(missing))
@@ -111,13 +141,66 @@ def _reveal(tables: Sequence[DrawingTable], missing: Sequence[str]) -> None:
         raise Leave
 
 
-def _enter(tables: Sequence[DrawingTable]) -> None:
-    names = ask("Who drew and who saw it (names, separated by commas):").split(",")
+def _enter(directory: Path, tables: Sequence[DrawingTable]) -> None:
+    names: list[str] = []
+    while not names:
+        typed = ask("Who drew and who saw it (names, separated by commas):")
+        names = list(dict.fromkeys(filter(None, map(tidy_name, re.split("[,;]", typed)))))
     remark = ask("How it was done (published):")
     for table in tables:
         if len(tables) > 1:
             _say_subject(table)
-        items, order = list(table.subject.items), []
-        while len(items) > 1:
-            order.append(items.pop(choose("Drawn next:", [Phrase("{item}", item=item) for item in items])))
-        table.draw_by_hand([*order, *items], [one.strip() for one in names], remark)
+        table.draw_by_hand(_ask_order(directory, table.subject), names, remark)
+
+
+def _named(directory: Path, subject: DrawingSubject, items: Iterable[str]) -> list[Phrase]:
+    """Return lists by their names, as they stand on the papers in the hat."""
+    election = (
+        read_draft(directory)
+        if subject.purpose == "lists"
+        else RecordFolder(directory / "record").election().manifest
+    )
+    names = {one.id: one.name for one in election.contest(subject.contest).lists}
+    return [Phrase("{text}", text=f"{names.get(item, '?')} ({printable(item)})") for item in items]
+
+
+def _ask_order(directory: Path, subject: DrawingSubject) -> list[str]:
+    """Ask what came out of the hat, until the bureau confirms it. A list keeps its number from question to question."""
+    lists = _named(directory, subject, subject.items)
+    while True:
+        order: list[str] = []
+        while len(order) < len(lists) - 1:
+            item = subject.items[choose(Phrase("Drawn in place {place}:", place=len(order) + 1), lists)]
+            if item in order:
+                tell("This list was entered already; begin again.")
+            order = [] if item in order else [*order, item]
+        order += [item for item in subject.items if item not in order]
+        if confirm_order(directory, subject, order):
+            return order
+
+
+def confirm_order(directory: Path, subject: DrawingSubject, order: Sequence[str]) -> bool:
+    """Show an order as it was entered, and ask whether it is the one that was drawn."""
+    tell("This order was entered for {contest}:", contest=subject.contest)
+    tell_each(f"({place}) {name}" for place, name in enumerate(_named(directory, subject, order), 1))
+    if subject.purpose == "tie":
+        tell("Where lists are equal, the seat goes to the one that was drawn first.")
+    return confirm("Is this what came out of the hat?")
+
+
+def corrections(directory: Path, subjects: Iterable[DrawingSubject], actor: str) -> list[Way]:
+    """Return the line of a menu that corrects a draw from a hat; none if there is no such draw."""
+    drawings = filter(None, (DrawingTable(directory, subject).drawn() for subject in subjects))
+    by_hand = [one for one in drawings if one.method == "by-hand"]
+
+    def correct() -> None:
+        entered = [
+            Phrase("{text}", text=f"{one.subject.contest} ({', '.join(one.order)})") for one in by_hand
+        ]
+        if (chosen := choose("Which one?", [*entered, BACK])) < len(by_hand):
+            subject = by_hand[chosen].subject
+            reason = ask("Why it is corrected (published, with the order entered before):")
+            order = _ask_order(directory, subject)
+            correct_drawing(directory, subject, order, reason, actor=actor, language=language_in_use())
+
+    return [(Phrase("A draw from a hat was entered wrongly: correct it"), correct)] if by_hand else []

@@ -53,7 +53,7 @@ def _answer(error: BaseException) -> Refusal | None:
         return Unchecked("There is not enough memory; close other programs, and run the command again.")
     if isinstance(error, ImportError):
         return Unchecked("A part of the program cannot be loaded ({error}).", error=error)
-    return Refusal(_INTERRUPTED) if isinstance(error, click.Abort) else None
+    return Refusal(_INTERRUPTED) if isinstance(error, click.Abort | EOFError) else None
 
 
 @contextmanager

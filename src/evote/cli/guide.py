@@ -8,16 +8,16 @@ import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from types import FrameType
-from typing import ClassVar, Final
+from typing import ClassVar, Final, NoReturn
 
 import click
 
 from evote.cli.console import Commands, Refusal, say, spoken_text
 from evote.cli.dialogue import Back, choose, heading, say_failure, show_command, tell
-from evote.cli.keyboard import keyboard
+from evote.cli.keyboard import handling, keyboard
 from evote.errors import EvoteError
 from evote.manifest import Mode
+from evote.notices import gathered, leave_alone
 from evote.phrases import Phrase
 
 _KEPT: Final = Phrase("Nothing is lost: what was done is kept.")
@@ -42,8 +42,8 @@ class SessionCommands(Commands):
         return super().resolve_command(ctx, [self.SESSION, *args] if is_folder else args)
 
 
-class Leave(Exception):
-    """Whoever sits here leaves the session.
+class Leave(KeyboardInterrupt):
+    """Whoever sits here leaves the session; an interrupt, since a signal raises it anywhere.
 
     Args:
         left: What becomes of what was done.
@@ -134,23 +134,19 @@ def leaving_cleanly(command: Phrase) -> Iterator[None]:
     Raises:
         SystemExit: Status 1, for whoever leaves.
     """
-    closing = (signal.SIGHUP, signal.SIGTERM, signal.SIGQUIT)
-    with keyboard(heard=False):
-        handled = [signal.signal(one, _leave) for one in closing]
+    with keyboard(), handling(signal.SIGHUP, leave), handling(signal.SIGTERM, leave):
         try:
             yield
-        except (Leave, KeyboardInterrupt, EOFError) as left:
+        except (KeyboardInterrupt, EOFError) as left:
             with suppress(OSError):  # the terminal may be gone
                 say()
                 tell("{left} To go on, type:", left=left.left if isinstance(left, Leave) else _KEPT)
                 show_command(command)
             raise SystemExit(1) from None
-        finally:
-            for one, before in zip(closing, handled, strict=True):
-                signal.signal(one, before)
 
 
-def _leave(_number: int, _frame: FrameType | None) -> None:
+def leave(*_: object) -> NoReturn:
+    """Leave the session: from a menu, or on a signal."""
     raise Leave
 
 
@@ -171,7 +167,7 @@ def require_terminal(*commands: Phrase) -> None:
 
 
 def attempt(
-    action: Callable[[], None],
+    action: Callable[[], object],
     *,
     help_text: Phrase,
     other: Phrase | None = None,
@@ -195,7 +191,8 @@ def attempt(
     """
     while True:
         try:
-            action()
+            with _telling_notices():
+                action()
         except Back:
             if other is not None:
                 return False
@@ -207,6 +204,18 @@ def attempt(
             return True
         if _ask_what_now(help_text, other, later):
             return False
+
+
+@contextmanager
+def _telling_notices() -> Iterator[None]:
+    """Say what a step has noticed when it ends, while the bureau can still act on it."""
+    with gathered(alone=True) as noticed:
+        try:
+            yield
+        finally:
+            for sentence in noticed.sentences.values():
+                tell("Note: {note}", note=sentence)
+    leave_alone(noticed.left_alone)
 
 
 def _ask_what_now(help_text: Phrase, another: Phrase | None, later: Phrase) -> bool:

@@ -9,7 +9,8 @@ from typing import Any
 import click
 
 from evote.cli.console import moment, spoken_text
-from evote.languages import own_zone
+from evote.languages import odd_offset, own_zone
+from evote.notices import notice
 
 
 class Hour(click.ParamType[int]):
@@ -28,6 +29,8 @@ class Hour(click.ParamType[int]):
         if found is None or ":" not in str(value):
             self.fail(spoken_text("Write day and hour as in 2024-06-18 18:00."), param, ctx)
         if found.tzinfo is not None:
+            if 1 < found.year < 9999 and (doubt := odd_offset(found)):
+                notice("{doubt}.", doubt=doubt)
             return int(found.timestamp())
         found = found.replace(tzinfo=own_zone())
         if len({found.replace(fold=fold).timestamp() for fold in (0, 1)}) > 1:

@@ -1,40 +1,239 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The keyboard in a guided session: heard where something is asked, neither heard nor shown elsewhere.
+"""The keyboard, read key by key: the terminal echoes nothing by itself, and a line may have any length.
 
-Whoever types a code too early, while something is computed, shows it to nobody and answers no later question with it.
+So a code is not shown when it is typed too early or after Ctrl-Z, and an interrupt is heard at any moment.
 """
 
 from __future__ import annotations
 
+import codecs
+import os
+import re
+import select
+import signal
 import sys
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
-from typing import Final
+import threading
+from collections import deque
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager, suppress
+from contextvars import ContextVar
+from functools import partial
+from pathlib import Path
+from typing import Any, Final
 
-_LOCAL_MODES: Final = 3
+import click
+from rich.cells import cell_len
+
+from evote.interrupts import interrupts
+
+Shown = Callable[[str], str]
+"""What was typed -> what the screen shows of it."""
+_INPUT, _LOCAL, _CONTROLS = 0, 3, 6
+_PAUSE: Final = 0.25  # seconds without a key: longer than any gap in a paste
+_END: Final = "\x04"
+_KEYS: Final = re.compile(r"\x1b(?:\[\[?[0-?]*[ -/]*[@-~]|O.)|\r\n|[^\x00-\x1f\x7f]+|.", re.DOTALL)
+_HALF_A_KEY: Final = re.compile(r"\x1b(\[[0-?]*|O)?\Z")
+
+
+class Keyboard:
+    """A terminal that this process has taken over.
+
+    Args:
+        descriptor: Where keys come from.
+        write: Writes to its screen.
+    """
+
+    def __init__(self, descriptor: int, write: Callable[[str], object]) -> None:
+        import termios  # POSIX only; readers of a record do without
+
+        self._descriptor, self._write = descriptor, write
+        self._theirs, ours = termios.tcgetattr(descriptor), termios.tcgetattr(descriptor)
+        ours[_INPUT] &= ~(termios.ICRNL | termios.IXON)  # Ctrl-S would freeze the screen
+        ours[_LOCAL] &= ~(termios.ECHO | termios.ICANON | termios.IEXTEN)
+        ours[_CONTROLS][termios.VMIN], ours[_CONTROLS][termios.VTIME] = 1, 0
+        self._ours = ours
+        self._decoder = codecs.getincrementaldecoder(sys.stdin.encoding)("replace")
+        self._keys = deque[str]()
+        self._last = ""
+        self._resumed = False
+
+    def _set(self, modes: list[Any]) -> None:
+        """Set the terminal, and forget what was typed."""
+        import termios
+
+        with suppress(termios.error):  # it may be gone
+            termios.tcsetattr(self._descriptor, termios.TCSAFLUSH, modes)
+
+    def _resume(self, *_: object) -> None:
+        self._set(self._ours)
+        self._resumed = True
+
+    @contextmanager
+    def taken(self) -> Iterator[None]:
+        """Keep the terminal silent, also after a shell had it; every way out leaves it as it was."""
+        with (
+            handling(signal.SIGCONT, self._resume),
+            handling(
+                signal.SIGQUIT, lambda *_: signal.raise_signal(signal.SIGINT)
+            ),  # a core file would hold secrets
+        ):
+            try:
+                self._set(self._ours)
+                yield
+            finally:
+                self._set(self._theirs)
+
+    @contextmanager
+    def lent(self) -> Iterator[None]:
+        """Leave the terminal, and Ctrl-C, to another program."""
+        with handling(signal.SIGCONT, signal.SIG_DFL), handling(signal.SIGINT, lambda *_: None):
+            try:
+                self._set(self._theirs)
+                yield
+            finally:
+                self._set(self._ours)
+
+    def line(self, prompt: str, shown: Shown) -> str:
+        """Ask for a line; what was typed before the question does not answer it.
+
+        Raises:
+            EOFError: Ctrl-D, or the terminal is gone.
+        """
+        self._begin()
+        lines = [""]
+        self._type(prompt, lines, shown, lambda: None)
+        return lines[0]
+
+    def text(self, prompt: str, keep: Callable[[str], None]) -> None:
+        """Ask for lines up to an empty one that nothing follows, or up to Ctrl-D.
+
+        Args:
+            prompt: Stands before each line.
+            keep: Is given all that was typed: at every pause, and however this ends.
+        """
+        self._begin()
+        lines = [""]
+        try:
+            with suppress(EOFError):
+                while self._type(prompt, lines, str, lambda: keep("\n".join(lines))) or self._listen():
+                    lines.append("")
+        finally:
+            for key in self._keys:
+                lines[-1] = lines[-1] + "\n" if key[0] in "\r\n" else _edited(lines[-1], key)
+            keep("\n".join(lines))
+
+    def _begin(self) -> None:
+        self._set(self._ours)
+        self._keys.clear()
+        self._resumed = False
+
+    def _type(self, prompt: str, lines: list[str], shown: Shown, paused: Callable[[], None]) -> str:
+        """Let the last of some lines be typed."""
+        self._write(prompt)
+        while True:
+            heard, before = self._listen(), shown(lines[-1])
+            if self._resumed:
+                self._resumed = False
+                if before != lines[-1]:  # nobody knows how far they had come
+                    lines[-1] = before = ""
+                self._write(f"\n{prompt}{before}")
+            if not heard:
+                paused()
+                continue
+            key = self._keys.popleft()
+            if key[0] in "\r\n" or key == _END:
+                self._write("\n")
+                if key == _END:
+                    raise EOFError
+                return lines[-1]
+            lines[-1] = _edited(lines[-1], key)
+            self._write(_change(before, shown(lines[-1])))
+
+    def _listen(self) -> bool:
+        """Wait a moment for keys; tell whether there are any."""
+        typed = ""
+        while not self._keys and (not typed or _HALF_A_KEY.search(typed)):
+            if interrupts.came:  # Python may have dropped it
+                raise KeyboardInterrupt
+            if not select.select([self._descriptor], [], [], _PAUSE)[0]:
+                break
+            more = self._decoder.decode(self._read())
+            typed += more.removeprefix("\n") if self._last == "\r" else more
+            self._last = more[-1:]
+        self._keys += _KEYS.findall(typed)
+        return bool(self._keys)
+
+    def _read(self) -> bytes:
+        with suppress(OSError):  # the window was closed
+            if data := os.read(self._descriptor, 1 << 16):
+                return data
+        raise EOFError
+
+
+def _edited(line: str, key: str) -> str:
+    """Return a line after a key; arrows and other keys that write nothing leave it as it is."""
+    if key in ("\x7f", "\b"):
+        return line[:-1]
+    if key == "\x17":  # Ctrl-W
+        return line[: line.rstrip().rfind(" ") + 1]
+    if key == "\x15":  # Ctrl-U
+        return ""
+    if key in ("\v", "\f"):
+        return line + " "
+    return line + key if key >= " " or key == "\t" else line
+
+
+def _change(before: str, after: str) -> str:
+    """Return what turns one line on the screen into another."""
+    same = next(
+        (at for at, pair in enumerate(zip(before, after, strict=False)) if pair[0] != pair[1]),
+        min(len(before), len(after)),
+    )
+    gone, added = (
+        "".join(one if one.isprintable() else " " for one in text[same:]) for text in (before, after)
+    )
+    return "\b \b" * cell_len(gone) + added
 
 
 @contextmanager
-def keyboard(*, heard: bool) -> Iterator[None]:
-    """Show what is typed in this block, and forget what was typed before; or show nothing of it.
+def handling(number: int, handler: Any) -> Iterator[None]:
+    """Handle a signal in this block; only the main thread can."""
+    with ExitStack() as stack:
+        if threading.current_thread() is threading.main_thread():
+            stack.callback(signal.signal, number, signal.signal(number, handler))
+        yield
 
-    Every way out of the block leaves the terminal as it was. Without a terminal nothing is done.
+
+_taken: Final = ContextVar[Keyboard | None]("keyboard", default=None)
+
+
+@contextmanager
+def keyboard(*, even_if_piped: bool = False) -> Iterator[Keyboard | None]:
+    """Take the terminal over, unless that is done; None where there is none.
 
     Args:
-        heard: Whether something is asked.
+        even_if_piped: Take the terminal of this process where standard input is something else.
     """
-    import termios  # POSIX only; readers of a record do without
+    with ExitStack() as stack:
+        found = _taken.get()
+        if found is None and (found := _find(stack, even_if_piped=even_if_piped)):
+            stack.enter_context(found.taken())
+            stack.callback(_taken.reset, _taken.set(found))
+        yield found
 
-    no_terminal = (termios.error, OSError, ValueError)
-    before = None
-    with suppress(*no_terminal):
-        before = termios.tcgetattr(sys.stdin)
-        modes = [*before]
-        modes[_LOCAL_MODES] = before[_LOCAL_MODES] & ~termios.ECHO | (termios.ECHO if heard else 0)
-        termios.tcsetattr(sys.stdin, termios.TCSAFLUSH if heard else termios.TCSADRAIN, modes)
+
+def _find(stack: ExitStack, *, even_if_piped: bool) -> Keyboard | None:
+    typed, encoding = sys.stdin.isatty(), sys.stdin.encoding
+    if sys.stdin is not sys.__stdin__ or not (typed or even_if_piped):
+        return None
     try:
-        yield
-    finally:
-        if before is not None:
-            with suppress(*no_terminal):  # it may be gone
-                termios.tcsetattr(sys.stdin, termios.TCSADRAIN, before)
+        screen = stack.enter_context(Path("/dev/tty").open("r+b", buffering=0))  # noqa: SIM115
+    except OSError:  # the process has no terminal of its own
+        return Keyboard(0, partial(click.echo, nl=False, err=True)) if typed else None
+    descriptor = 0 if typed else screen.fileno()
+    return Keyboard(descriptor, lambda text: screen.write(text.encode(encoding, "replace")))
+
+
+def is_attended() -> bool:
+    """Tell whether somebody sees a question and can answer it."""
+    return sys.stdin.isatty() and sys.stdout.isatty()

@@ -11,7 +11,9 @@ from evote.board.files import read_bounded
 from evote.box.list_import import MAX_LISTS_BYTES, import_lists
 from evote.box.lists import bind_profession
 from evote.cli.console import Commands, folder_argument, say, say_digest
+from evote.cli.dialogue import confirm
 from evote.cli.documents import print_lists
+from evote.cli.keyboard import is_attended
 from evote.phrases import Phrase
 
 
@@ -20,11 +22,12 @@ def lists() -> None:
     """The lists of candidates."""
 
 
-@lists.command(name="import", short_help="Import lists from a CSV file.")
+@lists.command(name="import", short_help="Import lists from a spreadsheet.")
 @folder_argument
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
-def import_(directory: Path, file: Path) -> None:
-    """Import lists from a CSV file with the columns contest,list,name,affiliation,unions,candidate,age.
+@click.option("--namesakes", is_flag=True, help="Candidates of one name in a contest are different people.")
+def import_(directory: Path, file: Path, *, namesakes: bool) -> None:
+    """Import lists from a CSV or .xlsx file with the columns contest,list,name,affiliation,unions,candidate,age.
 
     One line a candidate, in the order of the list. What is the same for a whole list stands on its first line.
     «unions»: of a common list, as «Union A:3;Union B:2»; without numbers they share equally. «age»: the age rank in
@@ -33,7 +36,11 @@ def import_(directory: Path, file: Path) -> None:
 
     Example: evote lists import election lists.csv
     """
-    found = import_lists(directory, read_bounded(file, MAX_LISTS_BYTES))
+
+    def two_people(twice: Phrase) -> bool:
+        return namesakes or (is_attended() and confirm(Phrase("{twice}. Are these two people?", twice=twice)))
+
+    found = import_lists(directory, read_bounded(file, MAX_LISTS_BYTES), two_people=two_people)
     for contest, entered in found.contests.items():
         candidates = sum(len(one.candidates) for one in entered)
         say(
@@ -42,6 +49,11 @@ def import_(directory: Path, file: Path) -> None:
             lists=Phrase("{number} list", "{number} lists", len(entered)),
             candidates=Phrase("{number} candidate", "{number} candidates", candidates),
         )
+        if len(entered) > 1 and contest not in found.to_draw:
+            say(
+                "They keep the order that was drawn before: {order}.",
+                order=", ".join(one.id for one in entered),
+            )
     for contest in found.to_draw:
         say("The order of the lists of {contest} is not drawn. Next: evote draw commit {directory} --contest {contest} "
             "--participant NAME", contest=contest, directory=directory)  # fmt: skip

@@ -3,10 +3,12 @@
 
 from __future__ import annotations
 
+import signal
 from collections.abc import Callable
 
 from evote.cli.console import console
-from evote.cli.dialogue import ask_hidden, press_enter, tell
+from evote.cli.dialogue import ask_hidden, confirm, press_enter, tell
+from evote.cli.keyboard import handling
 from evote.errors import REFUSALS
 from evote.keys.codes import random_code
 from evote.phrases import Phrase
@@ -35,6 +37,10 @@ def ask_new_code(
     while True:
         code = ask(Phrase("New activation code of {name} (it is not shown):", name=name))
         if can_hide and not code:
+            if not confirm(
+                Phrase("Is the projector off, and can nobody but {name} see the screen?", name=name)
+            ):
+                continue
             code = random_code()
             _show_once(name, code)
         try:
@@ -49,9 +55,15 @@ def ask_new_code(
 
 def _show_once(name: str | Phrase, code: str) -> None:
     """Show a code on a screen of its own, which is gone afterwards, also from what can be scrolled back to."""
-    press_enter(Phrase("Only {name} looks at the screen now; no projector shows it. Press Enter.", name=name))
-    with console.screen(hide_cursor=False):
-        tell("The code of {name}:", name=name)
-        tell("    {code}", code=code)
-        press_enter(Phrase("Write it down, with its spaces. Then press Enter: it is shown to nobody again."))
-        console.clear()
+    with (
+        handling(signal.SIGTSTP, signal.SIG_IGN),
+        console.screen(hide_cursor=False),
+    ):  # Ctrl-Z would leave it there
+        try:
+            tell("The code of {name}:", name=name)
+            tell("    {code}", code=code)
+            press_enter(
+                Phrase("Write it down, with its spaces. Then press Enter: it is shown to nobody again.")
+            )
+        finally:
+            console.clear()

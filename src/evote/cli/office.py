@@ -12,7 +12,7 @@ import click
 from evote.board.acts_folder import CLOSE, OPEN, SEAL
 from evote.box import BallotBox, Phase
 from evote.box.checklist import check_set_up
-from evote.box.draft import read_draft
+from evote.box.draft import odd_hours, read_draft
 from evote.box.rehearsal import create_from_rehearsal
 from evote.box.setup import (
     configure_stores,
@@ -27,11 +27,12 @@ from evote.cli.console import (
     say_digest,
     signed_option,
 )
-from evote.cli.describing import saying_what_waits, tell_minimum
+from evote.cli.describing import saying_what_waits, tell_doubts, tell_hours, tell_minimum
 from evote.cli.dialogue import confirm
 from evote.cli.sealing_session import say_check_list
 from evote.cli.service import say_cosigned
 from evote.manifest import roll_digest
+from evote.manifest.candidates import namesakes
 from evote.manifest.company import name_unsure
 from evote.manifest.template import cspm_2024, small
 from evote.phrases import Phrase
@@ -118,6 +119,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
         items = check_set_up(directory)
         say_check_list(items)
         raise SystemExit(0 if all(item.right for item in items) else 1)
+    tell_doubts(odd_hours(directory))
     with saying_what_waits(directory, SEAL):
         election = seal_election(directory, reason=reason, actor=actor, signed=signed)
     manifest = election.manifest
@@ -134,6 +136,8 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
         contests=Phrase("{number} contest", "{number} contests", len(manifest.contests)),
         ballots=Phrase("{number} ballot", "{number} ballots", most),
     )
+    tell_hours(manifest)
+    tell_doubts(namesakes(manifest.contests))
     tell_minimum(manifest)
     minimum = manifest.counting.minimum
     if unsure := name_unsure(manifest, manifest.roll, 4 * minimum):

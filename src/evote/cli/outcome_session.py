@@ -14,24 +14,26 @@ from evote.board.record_folder import RecordFolder
 from evote.box.proposals import withdraw_act
 from evote.cli.carrying import STICK, carry
 from evote.cli.console import progress_bar, spoken_text
-from evote.cli.dialogue import ask_line, choose, confirm, show_command, tell
-from evote.cli.drawing_session import hold_drawings
+from evote.cli.dialogue import choose, confirm, show_command, tell
+from evote.cli.drawing_session import corrections, hold_drawings
 from evote.cli.engine import local_engine, trusting_means
 from evote.cli.findings import print_report
 from evote.cli.guide import LATER, Leave, Step, attempt
+from evote.cli.observations import write_observations
 from evote.cli.people import Visitors, all_named, everybody, named
 from evote.cli.results import say_results
 from evote.cli.share import destroy_opened_share
-from evote.cli.signing import HELP_SHARES, OTHER, Change, sign_in_turn
+from evote.cli.signing import HELP_SHARES, OTHER, sign_in_turn
 from evote.disk import is_file
 from evote.errors import StateError
 from evote.phrases import Phrase
 from evote.record import layout
-from evote.record.acts import MinutesAct
 from evote.record.election import PublicElection
 from evote.record.keys import Trustee
+from evote.tally.destroyed import read_destructions
+from evote.tally.remarks import Remarks
 from evote.tally.session import Outcome, finish_tally
-from evote.tally.ties import open_ties
+from evote.tally.ties import open_ties, ties_called
 from evote.verify import Means, VerifiedClosing, audit_record
 
 _HELP_DESTROY: Final = Phrase(
@@ -56,6 +58,7 @@ class Counted:
         visitors: Where share files are.
         closing: Verified in this session.
         shown: The result that was shown in this session.
+        asked: Whether the bureau was asked for observations in this session.
         destroyed: Whether the bureau said that no other share is destroyed before the end.
         verified: Whether the finished record was verified in this session.
     """
@@ -66,6 +69,7 @@ class Counted:
     visitors: Visitors
     closing: VerifiedClosing | None = None
     shown: Outcome | None = None
+    asked: bool = False
     destroyed: bool = False
     verified: bool = False
 
@@ -124,17 +128,26 @@ class Counted:
     def _sign(self) -> Step:
         folder, keys = ActsFolder(self.directory), self.election.keys
         waits = folder.has(MINUTES) and not self._ended
-        missing = folder.collect(MINUTES, keys).need if waits else None
+        missing = folder.look(MINUTES, keys).need if waits else None
 
         def sign() -> None:
-            if not folder.has(MINUTES):  # taken back, and not proposed again
+            if folder.has(MINUTES) and folder.is_withdrawn(MINUTES):  # interrupted meanwhile
+                folder.clear(MINUTES)
+            if not folder.has(MINUTES):
                 self._finish()
-            if not folder.read(MINUTES, MinutesAct).signatures and confirm(
-                "Are there observations or complaints to enter in the minutes?"
+            ask = not self.asked and not folder.is_signed(MINUTES, keys)
+            if Remarks(self.directory).is_begun() or (
+                ask and confirm("Are there observations or complaints to enter in the minutes?")
             ):
                 self._enter_remarks()
-            again = Phrase("Correct the observations; who has signed already signs again")
-            sign_in_turn(self.directory, MINUTES, self.visitors, Change(again, self._enter_remarks))
+            self.asked = True
+            if self._is_adopted():
+                return
+            tell("Whoever objects says so now: once a quorum has signed, the minutes are final.")
+            again = Phrase("Add or correct observations; who has signed already signs again")
+            ties = ties_called(self.directory, self.election).values()
+            changes = [(again, self._enter_remarks), *corrections(self.directory, ties, self.actor)]
+            sign_in_turn(self.directory, MINUTES, self.visitors, changes)
 
         return Step(
             title=Phrase("The minutes are signed"),
@@ -149,18 +162,34 @@ class Counted:
             help=HELP_SHARES,
         )
 
+    def _is_adopted(self) -> bool:
+        folder = ActsFolder(self.directory)
+        return self._ended or (folder.has(MINUTES) and not folder.look(MINUTES, self.election.keys).need)
+
     def _enter_remarks(self) -> None:
-        """Ask for all observations and complaints, in the place of those before; none typed, those stay."""
-        tell("Type them all, a line each; an empty line ends them.")
-        lines = []
-        while line := ask_line(">"):
-            lines.append(line)
-        if not lines:
-            return
-        if ActsFolder(self.directory).is_signed(MINUTES, self.election.keys):
-            reason = spoken_text("The observations are corrected.")
-            withdraw_act(self.directory, MINUTES, actor=self.actor, reason=reason)
-        self._finish(remarks="\n".join(lines))
+        """Let the bureau write its observations, and propose minutes that hold them."""
+        folder, remarks = ActsFolder(self.directory), Remarks(self.directory)
+        with remarks.writing():
+            text = write_observations(remarks)
+            if self._is_adopted() or any(read_destructions(self.directory, self.election)):
+                remarks.set_aside()
+                self._say_late_remarks()
+                return
+            if text != remarks.proposed():
+                if folder.has(MINUTES) and folder.is_signed(MINUTES, self.election.keys):
+                    reason = spoken_text("The observations are corrected.")
+                    withdraw_act(self.directory, MINUTES, actor=self.actor, reason=reason)
+                self._finish(remarks=text)
+            remarks.finish()
+
+    def _say_late_remarks(self) -> None:
+        remarks = Remarks(self.directory)
+        for file in filter(is_file, (remarks.late, remarks.file)):
+            tell(
+                "The observations in {file} came too late: a quorum had signed, or a signer had destroyed their "
+                "share. Print them, sign them by hand, and attach them to the minutes.",
+                file=file,
+            )
 
     def _destroy(self) -> Step:
         def destroy() -> None:
@@ -203,9 +232,7 @@ class Counted:
     def _end(self) -> Step:
         def end() -> None:
             outcome = self._finish()
-            if outcome.unsigned is not None:
-                raise outcome.unsigned
-            if not outcome.ended:
+            if not outcome.ended and outcome.unsigned is None:
                 raise StateError(
                     "The log's key is not here: the result stands, the log is not ended.", check="END-1"
                 )
@@ -246,6 +273,7 @@ class Counted:
     def say_end(self) -> None:
         """Say what was achieved, and what is to be done next."""
         tell("Done: the count is finished and verified.")
+        self._say_late_remarks()
         tell("Next, print the minutes, and sign them by hand:")
         show_command("evote minutes {directory} --out minutes", directory=self.directory)
         tell("Publish the folder of the record, and let others verify it:")

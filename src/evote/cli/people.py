@@ -3,15 +3,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-from contextlib import suppress
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from evote.cli.console import read_share_file
 from evote.cli.dialogue import Back, ask_hidden, ask_path, say_failure, tell
-from evote.disk import is_folder, paths_in, printable
-from evote.errors import REFUSALS, ParameterError, StateError
+from evote.disk import is_folder, printable
+from evote.errors import ParameterError, StateError
+from evote.keys.handover import share_files
 from evote.keys.share_file import open_key_share
 from evote.manifest import Group, KeyPolicy, Member
 from evote.phrases import Joined, Phrase
@@ -46,13 +46,6 @@ def _group_in_words(group: Group) -> Phrase:
     )
 
 
-def share_files(folder: Path) -> Iterator[tuple[Path, KeyShareFile]]:
-    """Read the share files that lie in a folder; what is none is passed over."""
-    for path in paths_in(folder, "*.share", leftovers=True):
-        with suppress(*REFUSALS):
-            yield path, read_share_file(path)
-
-
 def open_with_code(keys: KeyRecord, file: KeyShareFile, trustee: Trustee) -> KeyShare:
     """Ask a trustee for the code of their share file, again as long as it is wrong, and open the share.
 
@@ -69,6 +62,10 @@ def open_with_code(keys: KeyRecord, file: KeyShareFile, trustee: Trustee) -> Key
             say_failure(error)
             tell("Type the code again. To go back, press Enter alone.")
     raise Back
+
+
+class Overtaken(Exception):
+    """Another window has changed what this one was about to do."""
 
 
 @dataclass(slots=True)
@@ -96,17 +93,30 @@ class Visitors:
             return next(found, None)
 
         known = self.places.get(trustee.id) or (find(self.folder) if self.folder else None)
-        path = ask_path(Phrase("Share file of {name}:", name=trustee.name), known)
-        return find(path) or path / f"{trustee.id}.share" if is_folder(path) else path
+        path = ask_path(Phrase("Share file of {name}:", name=trustee.name), known, before_a_code=True)
+        if not is_folder(path):
+            return path
+        others = [
+            one for one, _ in share_files(path)
+        ]  # on a stick that was mixed up: its owner is then named
+        return find(path) or (others[0] if len(others) == 1 else path / f"{trustee.id}.share")
 
-    def open_share(self, keys: KeyRecord, trustee: Trustee) -> KeyShare:
+    def open_share(
+        self, keys: KeyRecord, trustee: Trustee, verify: Callable[[], None] = lambda: None
+    ) -> KeyShare:
         """Ask a trustee for share file and code, open the share, and check it against the commitments.
+
+        Args:
+            keys: Of the election.
+            trustee: Who has come.
+            verify: Raises if another window has changed what they came for; called before and after they type.
 
         Raises:
             Back: The trustee gives up.
             ParameterError: It is somebody else's file (KEY-8), or none.
             FaultyTrustee: The share is not the committed one (KEY-5).
         """
+        verify()
         path = self.ask_share_file(keys, trustee)
         file = read_share_file(path)
         if file.header.trustee != trustee.id:
@@ -119,6 +129,7 @@ class Visitors:
                 subject=trustee.id,
             )
         share = open_with_code(keys, file, trustee)
+        verify()
         self.folder, self.places[trustee.id] = path.parent, path
         tell("The share of {who} is right.", who=named(trustee))
         return share

@@ -8,7 +8,7 @@ from pathlib import Path
 import click
 
 from evote.board.files import read_bounded
-from evote.box.roll import MAX_ROLL_BYTES
+from evote.box.roll_import import MAX_ROLL_BYTES
 from evote.box.rolls import roll_commitments
 from evote.box.setup import import_roll
 from evote.cli.console import Commands, actor_option, folder_argument, json_option, say, say_digest, say_json
@@ -28,7 +28,7 @@ def roll() -> None:
 @click.argument("voters", type=click.Path(dir_okay=False, path_type=Path))
 @actor_option
 def import_(directory: Path, voters: Path, actor: str) -> None:
-    """Import the roll from a CSV file with the columns voter_id,name,contests.
+    """Import the roll from a CSV or .xlsx file with the columns voter_id,name,contests.
 
     The third holds contest[:section[:weight]] items, separated by semicolons. Nothing is imported if a line
     is bad; every bad line is named.

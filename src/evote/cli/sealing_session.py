@@ -4,24 +4,27 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 from evote.board import Phase
-from evote.board.acts_folder import SEAL, ActsFolder
+from evote.board.acts_folder import CLOSE, SEAL, ActsFolder
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.box.checklist import CheckItem, check_set_up
 from evote.box.premises import log_phase
+from evote.box.rolls import roll_commitments
 from evote.box.sealing import verify_as_sealed
 from evote.box.setup import seal_election
 from evote.cli.console import moment
-from evote.cli.dialogue import confirm, read_aloud, show_command, tell
-from evote.cli.guide import Leave, Step
+from evote.cli.describing import tell_doubts
+from evote.cli.dialogue import Way, ask, confirm, offer, read_aloud, show_command, tell
+from evote.cli.guide import LATER, Leave, Step, leave
 from evote.cli.people import Visitors, everybody
 from evote.cli.signing import with_signatures
-from evote.errors import StateError
+from evote.errors import REFUSALS
 from evote.manifest import Draft
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
@@ -34,6 +37,7 @@ def say_check_list(items: Iterable[CheckItem]) -> None:
             tell("  [ok]    {item}: {found}", item=item.name, found=item.found)
         else:
             tell("  [WRONG] {item}: {reason}", item=item.name, reason=item.failure)
+        tell_doubts(item.doubts)
 
 
 @dataclass(slots=True)
@@ -44,36 +48,52 @@ class Sealing:
         directory: The election folder.
         actor: Who does it, for the log of operations.
         visitors: Where share files are.
+        changes: What the bureau can still change.
         listed: Whether the bureau has heard the check list in this session, and agreed.
     """
 
     directory: Path
     actor: str
     visitors: Visitors
+    changes: Callable[[Draft], Sequence[Way]]
     listed: bool = False
 
     def steps(self, draft: Draft) -> tuple[Step, ...]:
         """Return the steps as the folder stands now."""
-        phase = log_phase(self.directory / "private")
-        sealed = phase != Phase.EMPTY
+        sealed = self._was_sealed() and self._is_as_sealed()
         due = draft.mode == "TEST" or time.time() >= draft.timetable.opens
         proposed = ActsFolder(self.directory).has(SEAL)
         return (
             self._list(draft, done=sealed or self.listed or proposed),
             self._seal(draft, done=sealed),
-            self._open(draft, done=phase not in (Phase.EMPTY, Phase.SEALED) or (sealed and not due)),
+            self._open(draft, done=sealed and not due),
         )
+
+    def _was_sealed(self) -> bool:
+        return log_phase(self.directory / "private") != Phase.EMPTY
+
+    def _is_as_sealed(self) -> bool:
+        try:
+            election = RecordFolder(self.directory / "record").election()
+            verify_as_sealed(self.directory, election)
+            return (
+                not election.manifest.seals_weights
+                or roll_commitments(self.directory) == election.manifest.roll
+            )
+        except REFUSALS:
+            return False
 
     def _list(self, draft: Draft, *, done: bool) -> Step:
         def read_out() -> None:
             items = check_set_up(self.directory)
             say_check_list(items)
-            wrong = sum(not item.right for item in items)
-            if wrong:
-                raise StateError("Not everything is right yet; it is not sealed.", check="BOX-17")
-            if not confirm("Does the bureau agree that this is sealed?"):
-                raise Leave
-            self.listed = True
+            if not all(item.right for item in items):
+                tell("Not everything is right yet; it is not sealed.")
+            elif confirm("Does the bureau agree that this is sealed?"):
+                self.listed = True
+                return
+            again = Phrase("Something was corrected in manifest.json: look again")
+            offer("What now?", [(again, lambda: None), *self.changes(draft), (LATER, leave)])
 
         return Step(
             title=Phrase("The check list of the sealing"),
@@ -89,7 +109,16 @@ class Sealing:
 
     def _seal(self, draft: Draft, *, done: bool) -> Step:
         def seal() -> None:
-            with_signatures(self.directory, self.visitors, self._seal_signed)
+            reason, folder = "", ActsFolder(self.directory)
+            if self._was_sealed() and SEAL not in folder.proposed() and not self._is_as_sealed():
+                tell(
+                    "Manifest, roll, key or software have changed since the sealing. A new seal gives a "
+                    "new election id."
+                )
+                reason = ask("Why it is sealed again (published):")
+            with_signatures(
+                self.directory, self.visitors, partial(self._seal_signed, reason), self.changes(draft)
+            )
 
         return Step(
             title=Phrase("The sealing"),
@@ -105,8 +134,8 @@ class Sealing:
             ),
         )
 
-    def _seal_signed(self) -> None:
-        say_election_id(seal_election(self.directory, actor=self.actor, signed=True))
+    def _seal_signed(self, reason: str) -> None:
+        say_election_id(seal_election(self.directory, reason=reason, actor=self.actor, signed=True))
 
     def _open_signed(self) -> None:
         with BallotBox.open(self.directory) as box:
@@ -143,20 +172,29 @@ def say_election_id(election: PublicElection) -> None:
     )
 
 
-def say_end_of_ceremony(directory: Path, draft: Draft) -> None:
+def say_end_of_ceremony(directory: Path) -> None:
     """Say what was achieved, and what is to be done next and by when."""
     election = RecordFolder(directory / "record").election()
-    if log_phase(directory / "private") == Phase.SEALED:
+    phase = log_phase(directory / "private")
+    if phase == Phase.ENDED:
+        tell("This election is counted. Next, print the minutes and let others verify the record:")
+        show_command("evote minutes {directory} --out minutes", directory=directory)
+        show_command("evote verify {record}", record=directory / "record")
+        return
+    if phase == Phase.CLOSED or ActsFolder(directory).has(CLOSE):
+        tell("The vote is over. Next, the bureau goes on with the count:")
+        show_command("evote tally {directory}", directory=directory)
+        return
+    if phase == Phase.SEALED:
         verify_as_sealed(directory, election)
         tell("Done: the election is sealed.")
         say_election_id(election)
-        tell("Next, on {time}, the bureau opens the vote:", time=moment(draft.timetable.opens))
+        tell("Next, on {time}, the bureau opens the vote:", time=moment(election.timetable.opens))
         show_command("evote ceremony {directory}", directory=directory)
-        tell("If something must change before that, correct it and seal again:")
-        show_command('evote seal {directory} --reason "why"', directory=directory)
+        tell("If something must change before that, correct it and type the same command: it seals again.")
         return
     tell("Done: the vote was opened.")
-    tell("Next, on {time}, the bureau closes the vote and counts:", time=moment(draft.timetable.closes))
+    tell("Next, on {time}, the bureau closes the vote and counts:", time=moment(election.timetable.closes))
     show_command("evote tally {directory}", directory=directory)
     tell("Each holder can show at any time that their share opens:")
     show_command("evote share check {directory} --share FILE", directory=directory)

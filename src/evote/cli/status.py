@@ -38,11 +38,13 @@ from evote.cli.console import (
     spoken_text,
     verify_is_no_record,
 )
+from evote.cli.dealing import remind_of_handover
 from evote.cli.dialogue import say_mode, show_command, tell
 from evote.crypto.notes import NoteSigner
 from evote.disk import is_file, is_folder
 from evote.errors import REFUSALS, ParameterError, StateError
 from evote.keys.ceremony import is_dealt_anew, is_drilled, is_key_dealt, read_keys
+from evote.keys.handover import not_handed_over
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Closing
@@ -176,11 +178,14 @@ def status(directory: Path, *, as_json: bool) -> None:
         )
     state, standing = _state(directory)
     standing = with_acts(directory, standing)
+    left = not_handed_over(directory)
     if as_json:
+        state |= {"handover": [file.header.trustee for file in left.values()]} if left else {}
         waits = [{"kind": one.kind, "missing": one.missing} for one in standing.waits]
         say_json({**state, "waits": waits, "next": str(standing.command), "session": str(standing.session)})
     else:
         _say_state(state)
+        remind_of_handover(left)
         _say_standing(standing)
 
 

@@ -31,14 +31,16 @@ from evote.cli.engine import local_engine, trusting_means, workers_option
 from evote.cli.findings import print_report
 from evote.cli.guide import SessionCommands
 from evote.cli.results import say_results
-from evote.disk import is_file, is_folder
+from evote.disk import is_file, is_folder, printable
 from evote.errors import StateError
 from evote.keys.share_file import open_key_share
+from evote.notices import notice
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.quorum import describe_need, role_name
 from evote.tally.memory import ServedElections
 from evote.tally.posted_shares import posted_trustees
+from evote.tally.remarks import Remarks, publishable
 from evote.tally.session import (
     finish_tally,
     post_decryption_shares,
@@ -202,9 +204,12 @@ def finish(
         raise click.UsageError(spoken_text("Use --remarks or --remarks-file, not both."))
     if remarks_file is not None:
         remarks = read_text(remarks_file).rstrip("\n")
+    remarks = remarks and publishable(remarks)
+    before = Remarks(directory).proposed()
     with local_engine(workers) as engine, progress_bar("Verifying the record first") as progress:
         means = trusting_means(engine)
         outcome = finish_tally(directory, progress, means, actor=actor, signed=signed, remarks=remarks)
+    _say_what_is_left_out(directory, before, remarks)
     for sentence in outcome.refused:
         say("Refused: {sentence}", sentence=sentence)
     say_results(RecordFolder(directory / "record").election().manifest, outcome)
@@ -223,3 +228,15 @@ def finish(
         report = audit_record(directory / "record", progress=progress, means=Means(engine))
     print_report(report)
     raise SystemExit(0 if report.verified else 1)
+
+
+def _say_what_is_left_out(directory: Path, before: str, remarks: str | None) -> None:
+    for line in before.splitlines():
+        if remarks is not None and line not in remarks:
+            notice("This remark is no longer in the minutes: {line}", line=line)
+    if (typed := Remarks(directory)).is_begun():
+        notice(
+            "Observations that were typed in a session wait in {file}; to enter them: evote tally {directory}",
+            file=printable(typed.file),
+            directory=directory,
+        )

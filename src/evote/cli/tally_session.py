@@ -271,7 +271,7 @@ class TallySession:
             tell(
                 "No lawful quorum is left: as it stands, nobody can open the box. Do not end anything now. Look for "
                 "every copy of every share and code first; a share that is found again can still be used here. What "
-                "else to do is in the guide docs/how-to/lost-quorum.md."
+                "else to do is in the manual that comes with the sources, in docs/how-to/lost-quorum.md."
             )
 
     def _decrypt_here(self, trustee: Trustee) -> None:

@@ -22,14 +22,15 @@ from evote.cli.describing import describe_act
 from evote.cli.dialogue import ask_path, confirm, heading, read_aloud, tell, tell_each
 from evote.cli.engine import local_engine, trusting_means
 from evote.cli.guide import Leave, attempt, leaving_cleanly, require_terminal
-from evote.cli.people import named, open_with_code, share_files
+from evote.cli.people import named, open_with_code
 from evote.cli.share import destroy_opened_share
 from evote.cli.signing import HELP_SHARES
-from evote.disk import is_file, is_folder
+from evote.disk import is_file, is_folder, printable
 from evote.errors import StateError
 from evote.keys.acts import sign_act, verify_waiting
 from evote.keys.ceremony import is_key_dealt, read_verified_keys, take_part_in_drill
 from evote.keys.drill_progress import read_drill_progress
+from evote.keys.handover import share_files
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.key_share import KeyShare
@@ -112,13 +113,20 @@ def _serve(directory: Path, path: Path, file: KeyShareFile) -> None:
 
 def _ask_share_file(directory: Path, known: Path | None) -> Path:
     """Ask for a share file; in a folder it is the only one of this election's key."""
-    path = ask_path("Your share file:", known)
+    path = ask_path("Your share file:", known, before_a_code=True)
     right = []
     for one, file in share_files(path) if is_folder(path) else ():
         with suppress(StateError):
             _keys(directory, file)
             right.append(one)
-    return right[0] if len(right) == 1 else path
+    if is_folder(path) and len(right) != 1:
+        raise StateError(
+            "{folder} holds {number} share files of this election; is it your own stick? Or name the file itself.",
+            folder=printable(path),
+            number=len(right),
+            check="KEY-8",
+        )
+    return right[0] if right else path
 
 
 def _keys(directory: Path, file: KeyShareFile) -> KeyRecord:
@@ -134,7 +142,7 @@ def _keys(directory: Path, file: KeyShareFile) -> KeyRecord:
     if folder.has(SEAL):
         found.append(folder.proposed_election()[0].keys)
     if is_key_dealt(directory) and not record.has(layout.OPEN):
-        found.append(read_verified_keys(directory, read_draft(directory)))
+        found = [read_verified_keys(directory, read_draft(directory))]  # it has replaced any other
     for keys in found:
         if keys.digest() == file.header.keys:
             return keys
@@ -147,9 +155,11 @@ def _keys(directory: Path, file: KeyShareFile) -> KeyRecord:
 
 def _duties(directory: Path, keys: KeyRecord, trustee: Trustee, path: Path) -> Iterator[Duty]:
     record, folder = RecordFolder(directory / "record"), ActsFolder(directory)
-    if not record.has(layout.SEAL) and is_key_dealt(directory):
+    if not record.has(layout.SEAL) or record.election().keys != keys:
         yield from _drill_duties(directory, keys, trustee)
     for name in folder.proposed():
+        if (folder.proposed_election()[0] if name == SEAL else record.election()).keys != keys:
+            continue  # proposed before this key was dealt
         if not _has_signed(folder, name, trustee) and folder.collect(name, keys).need:
             yield Duty(Phrase("to sign the act {name}", name=name), lambda name=name: _sign(folder, name))  # type: ignore[misc]
     if record.has(layout.CLOSING_CHECKPOINT) and not is_folder(record.path / "shares"):
@@ -206,6 +216,7 @@ def _sign(folder: ActsFolder, name: str) -> Work:
     describe_act(act, election, folder.record)
 
     def sign(share: KeyShare) -> None:
+        folder.verify_still_waits(name, act)
         folder.post_signature(name, sign_act(election.keys, act, share))
         tell("Signed by {who}.", who=named(share.trustee))
 

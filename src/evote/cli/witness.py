@@ -57,9 +57,7 @@ def serve(folder: Path, logs: tuple[str, ...], listen: str) -> None:
     try:
         import uvicorn
     except ImportError:
-        raise Refusal(
-            "A witness on the web needs the extra; in a clone of evote: pip install '.[web]'"
-        ) from None
+        raise Refusal("A witness on the web needs uvicorn; to install it: pip install uvicorn") from None
     from evote.board.witness_app import WitnessApp
 
     _verify_made(folder)

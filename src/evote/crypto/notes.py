@@ -28,7 +28,7 @@ from evote.crypto.signing import (
 from evote.errors import EncodingError, InvalidSignature, ParameterError
 from evote.phrases import Phrase
 
-MAX_NOTE_BYTES: Final = 64 << 10
+MAX_NOTE_BYTES: Final = 128 << 10
 MAX_SIGNATURES: Final = 100
 _KEY_ID_BYTES: Final = 4
 _MAX_KEY_TEXT: Final = 512

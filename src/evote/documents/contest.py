@@ -127,7 +127,8 @@ def _figures(reading: Reading, one: ContestReading) -> Iterator[Block]:
     else:
         yield Paragraph(
             Phrase(
-                "Votes cast and blank votes are NOT as many as the attendance marks: {cast} + {blank}, and {weight}.",
+                "Votes cast and blank votes are NOT as many as the votes that the marked voters have: "
+                "{cast} + {blank}, and {weight}.",
                 cast=one.outcome.votes_cast,
                 blank=one.outcome.blank,
                 weight=minutes.weight,

@@ -6,21 +6,18 @@ Spec: DOC-7
 
 from __future__ import annotations
 
-import csv
-import io
 import json
 from collections.abc import Iterator
 from typing import Any, Final
 
 from evote.documents.reading import ContestReading, Reading
+from evote.tables import write_table
 
 COLUMNS: Final = (
     "election", "mode", "verified", "ended", "signed", "contest", "title", "registered", "voters", "blank",
     "votes_cast", "seats", "vacant", "number", "list", "name", "votes", "share_numerator", "share_denominator",
     "list_seats", "elected",
 )  # fmt: skip
-_FORMULA: Final = ("=", "+", "-", "@", "\t", "\r")
-"""What a spreadsheet takes for the beginning of a formula."""
 
 
 def results_json(reading: Reading) -> bytes:
@@ -55,19 +52,8 @@ def results_csv(reading: Reading, *, excel: bool = False) -> bytes:
 
     Spec: DOC-7
     """
-    out = io.StringIO()
-    writer = csv.writer(out, delimiter=";" if excel else ",", lineterminator="\r\n")
-    writer.writerow(COLUMNS)
-    for row in _rows(reading):
-        writer.writerow([_safe(row[column]) for column in COLUMNS])
-    return (b"\xef\xbb\xbf" if excel else b"") + out.getvalue().encode()
-
-
-def _safe(value: object) -> str:
-    if isinstance(value, bool):
-        return "yes" if value else "no"
-    text = str(value)
-    return f"'{text}" if isinstance(value, str) and text.startswith(_FORMULA) else text
+    rows = ([row[column] for column in COLUMNS] for row in _rows(reading))
+    return write_table([COLUMNS, *rows], separator=";" if excel else ",", mark=excel)
 
 
 def _head(reading: Reading) -> dict[str, Any]:

@@ -144,4 +144,9 @@ class Wording:
             until = self._hour(24, 0)
         elif days:
             until = self.write(Phrase("{hour} (+{days} d)", hour=until, days=str(days)))
-        return f"{self._hour(start.hour, start.minute)} – {until}"
+        since = self._hour(start.hour, start.minute)
+        if (
+            len({one.replace(fold=fold).utcoffset() for one in (start, end) for fold in (0, 1)}) > 1
+        ):  # clocks change
+            return f"{since}\u00a0{start.tzname()} – {until}\u00a0{end.tzname()}"
+        return f"{since} – {until}"

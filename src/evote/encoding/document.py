@@ -10,7 +10,8 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any, ClassVar, Final, Self
 
 from pydantic import BaseModel, ConfigDict, ValidationError
@@ -111,6 +112,12 @@ def _unique_keys(pairs: list[tuple[str, object]]) -> dict[str, object]:
     return dict(pairs)
 
 
+def _with_tuples(value: Any) -> Any:
+    if isinstance(value, dict):
+        return {key: _with_tuples(one) for key, one in value.items()}
+    return tuple(map(_with_tuples, value)) if isinstance(value, list | tuple) else value
+
+
 class Part(BaseModel):
     """A frozen, strict piece of a published object; unknown keys are refused."""
 
@@ -118,15 +125,22 @@ class Part(BaseModel):
 
     @classmethod
     def make(cls, **fields: Any) -> Self:
-        """Build the object from its fields.
+        """Build the object from its fields; a list serves for a tuple, and what is `usual` may be left out.
 
         Raises:
             EncodingError: A field is missing, unknown or out of its range (ENC-5).
         """
-        try:
+        with suppress(ValidationError):
             return cls(**fields)
+        try:
+            return cls(**_with_tuples(cls.usual(fields) | fields))
         except ValidationError as error:
             raise EncodingError(_sentence("", error), check="ENC-5") from None
+
+    @classmethod
+    def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
+        """Return what `make` takes for fields that are left out, given the others."""
+        return {}
 
     @classmethod
     def from_edited_text(cls, data: bytes) -> Self:

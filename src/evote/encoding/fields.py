@@ -37,10 +37,10 @@ def _visible_lines(text: str) -> str:
 
 def _time_from_text(value: object) -> object:
     """Let people write hours as ISO 8601 with an offset; canonical bytes hold POSIX seconds."""
-    if not isinstance(value, str):
+    if not isinstance(value, str | datetime):
         return value
     try:
-        moment = datetime.fromisoformat(value)
+        moment = datetime.fromisoformat(str(value))
     except ValueError:
         raise ParameterError("write a time as 2024-06-11T09:00:00+02:00") from None
     if moment.tzinfo is None:

@@ -6,18 +6,31 @@ Spec: ANS-6
 
 from __future__ import annotations
 
-from codecs import BOM_UTF16_BE, BOM_UTF16_LE
+import re
+import unicodedata
+from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE, BOM_UTF32_BE, BOM_UTF32_LE
+from itertools import islice
+from typing import Final
 
 from evote.errors import ParameterError
+
+_CODE_PAGES: Final = ("Windows-1252", "Mac-Roman", "CP850")
+_USUAL: Final = "éèêëàâçîïôùûüöäÉ’\u00a0"
+_RARER: Final = "áãåæíìñóòõøœßšúýÿž«»“”‘–—…°€§•·ºª"
+_IN_CONTEXT: Final = re.compile(rb"(?s).?[\x80-\xff]{1,5}")
+_OF_UTF8: Final = re.compile(rb"[\xc2-\xc5][\x80-\xbf]|\xe2\x80[\x80-\xbf]")
+_SAMPLE: Final = 10_000
+_MARKS: Final = re.compile("[\u00ad\u200b\u200e\u200f\u202a\u202c\u202d\u2060\ufeff]")
 
 
 def decode_text(data: bytes) -> str:
     """Return a text without byte order mark, with one kind of line end.
 
     Raises:
-        UnicodeDecodeError: It is neither UTF-8 nor UTF-16.
+        UnicodeDecodeError: It is in no encoding that can be told.
     """
-    return data.decode(_encoding(data)).lstrip("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
+    text = data.decode(encoding_of(data)).lstrip("\ufeff").removesuffix("\x1a")  # DOS ends files so
+    return text.replace("\r\r\n", "\n").replace("\r\n", "\n").replace("\r", "\n")
 
 
 def text_of(data: bytes, name: str, check: str) -> str:
@@ -29,7 +42,7 @@ def text_of(data: bytes, name: str, check: str) -> str:
         check: The rule that asks for it.
 
     Raises:
-        ParameterError: It is neither UTF-8 nor UTF-16.
+        ParameterError: It is in no encoding that can be told.
     """
     try:
         return decode_text(data)
@@ -42,11 +55,50 @@ def text_of(data: bytes, name: str, check: str) -> str:
         ) from None
 
 
-def _encoding(data: bytes) -> str:
-    """Without a mark, UTF-16 shows in the zeros beside its first letters."""
+def encoding_of(data: bytes) -> str:
+    """Return the name of a text's encoding; «utf-8» if none fits."""
+    if data.startswith((BOM_UTF32_BE, BOM_UTF32_LE)):
+        return "utf-32"
     if data.startswith((BOM_UTF16_BE, BOM_UTF16_LE)):
         return "utf-16"
-    even, odd = data[0:4:2], data[1:4:2]
+    even, odd = data[0:4:2], data[1:4:2]  # without a mark, UTF-16 shows in the zeros beside its first letters
     if odd == b"\0\0" and all(even):
         return "utf-16-le"
-    return "utf-16-be" if even == b"\0\0" and all(odd) else "utf-8"
+    if even == b"\0\0" and all(odd):
+        return "utf-16-be"
+    try:
+        data.decode()
+    except UnicodeDecodeError:
+        return _code_page(data) or "utf-8"
+    return "utf-8"
+
+
+def _code_page(data: bytes) -> str | None:
+    """Return the code page in which the accents are likeliest, unless more than one in twenty makes no sense."""
+    if data.startswith(BOM_UTF8) or b"\0" in data or _OF_UTF8.search(data):
+        return None
+    pieces = [found[0] for found in islice(_IN_CONTEXT.finditer(data), _SAMPLE)]
+    scores = {page: [_likelihood(one.decode(page, "replace")) for one in pieces] for page in _CODE_PAGES}
+    fitting = [page for page in _CODE_PAGES if 20 * scores[page].count(0) <= len(pieces)]
+    return max(fitting, key=lambda page: sum(scores[page]), default=None)
+
+
+def _likelihood(piece: str) -> int:
+    """Rate a run of accented letters with the character before it: 2 usual, 1 possible, 0 nonsense."""
+    signs = [one for one in piece if not one.isascii()]
+    if sum(map(str.isalpha, signs)) > 3 or (piece[0].islower() and piece[1:2].isupper()):
+        return 0
+    return min(2 if one in _USUAL else int(one.lower() in _USUAL + _RARER) for one in signs)
+
+
+def without_marks(text: str) -> str:
+    """Return a text with composed accents, and without the invisible marks that copying brings along."""
+    return text if text.isascii() else unicodedata.normalize("NFC", _MARKS.sub("", text))
+
+
+def plain_words(text: str) -> list[str]:
+    """Return the words of a text in small letters and without accents, for comparing what people typed."""
+    letters = unicodedata.normalize(
+        "NFKD", without_marks(text).casefold().replace("œ", "oe").replace("æ", "ae")
+    )
+    return re.findall(r"[^\W_]+", "".join(one for one in letters if not unicodedata.combining(one)))

@@ -36,6 +36,7 @@ from evote.keys.codes import verify_new_code
 from evote.keys.dealer import Deal, deal_keys
 from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.keys.drill_progress import DrillProgress, is_right, read_drill_progress
+from evote.keys.holders import verify_same_holders
 from evote.keys.share_file import seal_key_share
 from evote.manifest import Draft, Member
 from evote.record import layout
@@ -55,9 +56,9 @@ _MAX_SUPERSEDED: Final = 1 << 20
 SERVICE: Final = "service"
 
 
-def ceremony_folder(directory: Path) -> Path:
+def ceremony_folder(directory: Path | str) -> Path:
     """Return where the ceremony leaves `keys.json` and `drill.json` until they are sealed."""
-    return directory / "ceremony"
+    return Path(directory, "ceremony")
 
 
 def read_keys(directory: Path) -> KeyRecord:
@@ -93,6 +94,7 @@ def read_verified_keys(directory: Path, draft: Draft) -> KeyRecord:
         VerificationError: It is not fit for this draft (KEY, MOD).
     """
     keys = read_keys(directory)
+    verify_same_holders(directory, keys, draft)
     verify_key_record(keys, draft)
     return keys
 

@@ -15,10 +15,7 @@ from evote.manifest.model import (
     CountingPlan,
     Draft,
     Election,
-    Group,
-    KeyPolicy,
     Manifest,
-    Member,
     Method,
     Mode,
     Partner,
@@ -31,6 +28,7 @@ from evote.manifest.model import (
     Witness,
 )
 from evote.manifest.plan import merge_small_units
+from evote.manifest.policy import Group, KeyPolicy, Member
 from evote.manifest.rules import MAX_GRACE, check_capacity, verify_drawn, verify_election, verify_manifest
 
 __all__ = [

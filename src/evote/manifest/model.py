@@ -8,26 +8,19 @@ Spec: MAN-1
 
 from __future__ import annotations
 
-from typing import Annotated, ClassVar, Literal
+from collections.abc import Mapping, Sequence
+from typing import Annotated, Any, ClassVar, Literal
 
 from evote.crypto.cosignatures import WitnessKey
 from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
 from evote.errors import ParameterError
 from evote.manifest.commitment import RollCommitment
 from evote.manifest.drawing import Drawing, DrawingSubject, Origin
-from evote.params import MAX_GROUP_SIZE, MAX_OPTIONS, ParameterSet, parameter_set
+from evote.manifest.policy import KeyPolicy
+from evote.params import MAX_OPTIONS, ParameterSet, parameter_set
 
-Role = Literal["president", "secretary", "delegate", "substitute", "trustee", "technician"]
 Method = Literal["highest-average", "largest-remainder"]
 TieRule = Literal["most-votes", "most-candidates", "oldest-candidate", "lot"]
-ShapeRule = Literal[
-    "president-holds",
-    "secretary-holds",
-    "delegates-two-thirds",
-    "two-at-most",
-    "one-in-a-quorum",
-    "no-technician",
-]
 Positive = Annotated[Count, Field(ge=1)]
 MAX_WITNESSES = 50
 MAX_PARTS = 1_000_000
@@ -68,6 +61,11 @@ class CandidateList(Part):
     candidates: Annotated[tuple[Candidate, ...], Field(min_length=1, max_length=1000)]
     professions: Annotated[tuple[Profession, ...], Field(max_length=1)]
 
+    @classmethod
+    def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
+        """One union, of the list's name."""
+        return {"affiliation": fields.get("name"), "unions": (), "professions": ()}
+
 
 class Section(Part):
     """A part of a contest's electorate."""
@@ -92,6 +90,13 @@ class Contest(Part):
     incomplete: Literal["vacant", "second"]
     sections: Annotated[tuple[Section, ...], Field(min_length=1, max_length=1000)]
     accept_small: bool
+
+    @classmethod
+    def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
+        """One section; the rules of the seats are never assumed."""
+        named = dict.fromkeys(("body", "college"), fields.get("title"))
+        sections = [{"id": "all", "name": fields.get("title")}]
+        return named | {"ballot": "list", "drawing": (), "sections": sections, "accept_small": False}
 
     @property
     def options(self) -> int:
@@ -127,54 +132,6 @@ class Contest(Part):
         return ids.index(choice)
 
 
-class Member(Part):
-    """A holder of a key share. A substitute has the index of the delegate they replace."""
-
-    index: Annotated[int, Field(ge=1, le=MAX_GROUP_SIZE)]
-    id: Identifier
-    name: Text
-    role: Role
-
-
-class Group(Part):
-    """A group of trustees of whom `threshold` are enough; every group of a policy is needed."""
-
-    id: Identifier
-    name: Text
-    threshold: Annotated[int, Field(ge=1, le=MAX_GROUP_SIZE)]
-    members: Annotated[tuple[Member, ...], Field(min_length=1, max_length=3 * MAX_GROUP_SIZE)]
-
-    @property
-    def size(self) -> int:
-        """Number of different shares."""
-        return len({member.index for member in self.members})
-
-
-class KeyPolicy(Part):
-    """Who holds the key: each group must reach its threshold."""
-
-    groups: Annotated[tuple[Group, ...], Field(min_length=1, max_length=10)]
-    shape_rules: Annotated[tuple[ShapeRule, ...], Field(max_length=6)]
-    accept_disjoint_quorums: bool
-
-    def find(self, trustee: str) -> tuple[int, Member]:
-        """Return group index (from 1) and member of a trustee id.
-
-        Raises:
-            ParameterError: Nobody has this id (MAN-1).
-        """
-        for index, group in enumerate(self.groups, 1):
-            for member in group.members:
-                if member.id == trustee:
-                    return index, member
-        raise ParameterError("No trustee is called {trustee!r}.", trustee=trustee, check="MAN-1")
-
-    @property
-    def members(self) -> tuple[tuple[int, Member], ...]:
-        """All (group index, member), in order."""
-        return tuple((g, member) for g, group in enumerate(self.groups, 1) for member in group.members)
-
-
 class Unit(Part):
     """A counting unit: sections of one contest whose ballots are summed; merged below the minimum."""
 
@@ -197,6 +154,11 @@ class Timetable(Part):
     opens: Time
     closes: Time
     grace_ends: Time
+
+    @classmethod
+    def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
+        """No grace."""
+        return {"grace_ends": fields.get("closes")}
 
 
 class Publication(Part):
@@ -323,6 +285,32 @@ class Draft(Election):
 
     type: Literal["evote/draft"] = "evote/draft"
     version: Literal[1] = 1
+
+    @classmethod
+    def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
+        """A test without witnesses; each contest is counted as a whole, from ten ballots on."""
+        given = fields.get("contests")
+        contests = [one for one in given if isinstance(one, Contest)] if isinstance(given, Sequence) else []
+        units = [
+            {
+                "id": one.id,
+                "contest": one.id,
+                "sections": [part.id for part in one.sections],
+                "merge_into": "",
+            }
+            for one in contests
+        ]
+        return {
+            "mode": "TEST",
+            "parameters": "evote-3072",
+            "event": fields.get("title"),
+            "languages": ("fr", "en"),
+            "eligibility": "register",
+            "publication": {"times": (), "audience": "bureau", "delay": 600},
+            "counting": {"minimum": 10, "units": units},
+            "witnesses": (),
+            "witness_quorum": 0,
+        }
 
 
 class Manifest(Election):

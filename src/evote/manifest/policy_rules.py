@@ -11,7 +11,7 @@ from typing import LiteralString
 from unicodedata import ucd_3_2_0 as unicode
 
 from evote.errors import ParameterError
-from evote.manifest.model import Group, KeyPolicy, Member
+from evote.manifest.policy import Group, KeyPolicy, Member
 from evote.phrases import Phrase
 
 

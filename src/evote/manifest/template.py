@@ -19,15 +19,13 @@ from evote.manifest.model import (
     Contest,
     CountingPlan,
     Draft,
-    Group,
-    KeyPolicy,
-    Member,
     Partner,
     Publication,
     Section,
     Timetable,
     Unit,
 )
+from evote.manifest.policy import Group, KeyPolicy, Member
 from evote.params import DEFAULT_PARAMETERS
 
 _DAY: Final = 86400

@@ -6,13 +6,14 @@ Spec: ACT-1, ACT-7, AMD, BAL-2, BAL-3
 
 from __future__ import annotations
 
+import re
 from collections.abc import Container, Iterator
 from dataclasses import dataclass
 from functools import cached_property
 
 from evote.crypto.group import PublicKey
 from evote.crypto.integers import mpz
-from evote.errors import VerificationError
+from evote.errors import ParameterError, VerificationError
 from evote.manifest import Manifest, Software, Timetable
 from evote.proofs.selection import SelectionItem, SelectionStatement
 from evote.record.acts import Seal
@@ -179,3 +180,17 @@ class PublicElection:
         self._place(ballot.contest, ballot.unit, ballot.weight)
         ciphertext, proof = ballot.numbers(self.key)
         return self.statement(ballot.contest, ballot.unit, ballot.weight, ciphertext), proof
+
+
+def election_id(given: bytes | str) -> bytes:
+    """Return an election id that is given as bytes, or as it is printed.
+
+    Raises:
+        ParameterError: A text that is neither empty nor 64 hexadecimal digits (ACT-1).
+    """
+    if not isinstance(given, str):
+        return given
+    digits = "".join(given.split())
+    if given and not re.fullmatch("[0-9a-fA-F]{64}", digits):
+        raise ParameterError("Give the election id as 32 bytes or as 64 hexadecimal digits.", check="ACT-1")
+    return bytes.fromhex(digits)

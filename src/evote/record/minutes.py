@@ -10,7 +10,7 @@ from typing import Annotated, ClassVar, Literal
 
 from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
 from evote.manifest import Mode, Software
-from evote.manifest.model import Role
+from evote.manifest.policy import Role
 from evote.record.changes import What
 from evote.record.layout import MAX_AMENDMENTS
 from evote.record.tally import Machine, SeatsRecord

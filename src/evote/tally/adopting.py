@@ -12,6 +12,7 @@ from evote.board.acts_folder import MINUTES, ActsFolder
 from evote.errors import StateError
 from evote.record import layout
 from evote.record.acts import MinutesAct
+from evote.tally.remarks import Remarks
 from evote.verify.audit import VerifiedClosing
 from evote.verify.published import expected_minutes, verify_minutes_act
 
@@ -43,8 +44,7 @@ def adopt_minutes(
         verify_minutes_act(folder.record, election, closing.closing, act)
         return act
     waiting = folder.read(MINUTES, MinutesAct) if folder.has(MINUTES) else None
-    if remarks is None:
-        remarks = "" if waiting is None else waiting.remarks
+    remarks = Remarks(directory).proposed() if remarks is None else remarks
     act = MinutesAct.make(
         election=election.id,
         time=max(int(now), closing.closing.time),
@@ -61,7 +61,8 @@ def adopt_minutes(
         if folder.is_signed(MINUTES, election.keys):
             raise StateError(
                 "Somebody has signed the minutes with other remarks or figures. To change them, take them back "
-                "first: evote withdraw DIR minutes",
+                "first: evote withdraw {directory} minutes",
+                directory=directory,
                 check="ACT-8",
             )
         folder.propose(MINUTES, act)

@@ -347,7 +347,13 @@ class DrawingTable:
             raise StateError("There are as many participants as a drawing can have.", check="LOT-6")
 
     def _verify_not_drawn(self) -> None:
-        if self.drawn():
+        if (drawn := self.drawn()) and drawn.method == "by-hand":
+            raise StateError(
+                'The lots of {contest} are drawn. To correct their entry, add --correct "why" to: evote draw by-hand',
+                contest=self.subject.contest,
+                check="LOT-6",
+            )
+        if drawn:
             raise StateError("The lots of {contest} are drawn.", contest=self.subject.contest, check="LOT-6")
 
     def _keep_salt(self, number: int, name: str) -> bytes:

@@ -28,7 +28,7 @@ from evote.manifest import verify_manifest
 from evote.notices import gathered
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening
-from evote.record.election import PublicElection
+from evote.record.election import PublicElection, election_id
 from evote.record.keys import Drill
 from evote.record.tally import Sum
 from evote.verify.acts import (
@@ -86,7 +86,7 @@ def audit_record(
     path: Path | str,
     *,
     until: Stage = "end",
-    election: bytes = b"",
+    election: bytes | str = b"",
     progress: Progress = silent,
     means: Means | None = None,
 ) -> Report:
@@ -108,6 +108,7 @@ def audit_record(
 
     Spec: the catalogue of checks in record.md
     """
+    election = election_id(election)
     report = examine(path, until, means or Means(), progress)[0]
     if election:
         with report.step("The election is the one expected", "ACT-1") as step, step.finding(layout.SEAL):
@@ -119,7 +120,7 @@ def audit_record(
 
 
 def verify_record(
-    path: Path | str, *, until: Stage = "end", election: bytes = b"", progress: Progress = silent
+    path: Path | str, *, until: Stage = "end", election: bytes | str = b"", progress: Progress = silent
 ) -> None:
     """Verify a record; return silently if it is right.
 

@@ -164,7 +164,8 @@ class Certificates:
         software: Digest of the software that verifies; certificates of other software are ignored.
     """
 
-    def __init__(self, folder: Path, software: bytes) -> None:
+    def __init__(self, folder: Path | str, software: bytes) -> None:
+        folder = Path(folder)
         self._folder, self.software = folder, software
 
     @classmethod

@@ -25,7 +25,7 @@ def audit_since(
     *,
     means: Means,
     until: Stage = "end",
-    election: bytes = b"",
+    election: bytes | str = b"",
     progress: Progress = silent,
 ) -> Report:
     """Verify what came to a record after an older copy of it, and that nothing else changed.

@@ -64,6 +64,8 @@ def _tell(drawing: Drawing) -> Iterator[Phrase]:
             order=order,
             names=", ".join(drawing.witnesses),
         )
+        if drawing.remark:
+            yield Phrase("The bureau says of it: {remark}", remark=drawing.remark)
 
 
 def _spoken(digest: bytes) -> str:

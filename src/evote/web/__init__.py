@@ -6,6 +6,13 @@ Spec: WEB
 
 from __future__ import annotations
 
+try:
+    import fastapi  # noqa: F401
+except ModuleNotFoundError as error:
+    raise ModuleNotFoundError(
+        "evote.web needs the extra «web»; to install it: pip install fastapi uvicorn", name=error.name
+    ) from None
+
 from evote.web.app import SILENT, create_app
 from evote.web.refusals import AnotherVoter, BureauOnly, NotSignedIn, RequestRefused
 from evote.web.sequencer import publishing

@@ -7,22 +7,25 @@ Spec: WEB-5, WEB-7
 from __future__ import annotations
 
 import hashlib
+import io
 import os
-import pathlib
 from collections.abc import Iterator
+from functools import partial
 from typing import Annotated, Any, BinaryIO, Final
 
 from fastapi import APIRouter, Path
 from starlette.requests import Request
 from starlette.responses import Response, StreamingResponse
 
+from evote.board.checkpoint import Checkpoint
 from evote.board.files import open_plain
-from evote.board.tiles import CHECKPOINT
+from evote.board.record_folder import RecordFolder
+from evote.board.tiles import CHECKPOINT, MAX_ENTRY_BUNDLE_BYTES, narrowed, widened
 from evote.encoding import Document, encode_base64url
 from evote.errors import WrongFile
 from evote.record import layout
 from evote.verify.files import is_known_file
-from evote.web.answers import refusals, text_answer
+from evote.web.answers import refusals
 from evote.web.refusals import NotFound
 from evote.web.service import Here
 
@@ -79,9 +82,13 @@ def _document(request: Request, document: Document) -> Response:
     "/record/{name:path}",
     responses={
         **refusals(400, 401, 403, 404),
-        **text_answer(
-            "application/octet-stream", "The file, byte for byte.", "vote.example.org/2024\n412\n…"
-        ),
+        200: {
+            "description": "The file, byte for byte.",
+            "content": {
+                kind: {"schema": {"type": "string"}, "example": "vote.example.org/2024\n412\n…"}
+                for kind in ("application/octet-stream", "text/plain")
+            },
+        },
     },
     response_class=Response,
 )
@@ -98,19 +105,30 @@ async def record_file(service: Here, request: Request, name: RecordName) -> Resp
     public = everybody or await service.is_public(record=True)
     if not public:
         await service.verify_bureau(request)
-    file, size = await service.look_up(_open, service.folder().path / name)
+    file, size = await service.look_up(_open, service.folder(), name)
     headers = {"Content-Length": str(size), "Cache-Control": _caching(name) if public else "no-store"}
     kind = "application/json" if name.endswith(".json") else "application/octet-stream"
+    if name in (CHECKPOINT, layout.CLOSING_CHECKPOINT):
+        kind = "text/plain; charset=utf-8"
     return StreamingResponse(_chunks(file), media_type=kind, headers=headers)
 
 
-def _open(path: pathlib.Path) -> tuple[BinaryIO, int]:
+def _open(record: RecordFolder, name: str) -> tuple[BinaryIO, int]:
     """Open a file that may have been taken away since its name was looked at."""
     try:
-        file = open_plain(path)
+        file = open_plain(record.path / name)
     except WrongFile:
-        raise NotFound from None
+        data = record.while_still(partial(_earlier_tile, record, name)) if name.startswith("tile/") else b""
+        if not data:
+            raise NotFound from None
+        return io.BytesIO(data), len(data)
     return file, os.fstat(file.fileno()).st_size
+
+
+def _earlier_tile(record: RecordFolder, name: str) -> bytes:
+    """Return a partial tile for a reader with an earlier checkpoint, as C2SP tlog-tiles asks; nothing if it is none."""
+    wide = widened(name, Checkpoint.from_text(record.head().decode() + "\n").size)
+    return b"" if wide == name else narrowed(record.bytes_of(wide, MAX_ENTRY_BUNDLE_BYTES), wide, name)
 
 
 def _chunks(file: BinaryIO) -> Iterator[bytes]:

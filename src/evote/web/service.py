@@ -32,6 +32,7 @@ from evote.web.refusals import (
     NotFound,
     NotSignedIn,
     RequestRefused,
+    ServiceFailed,
     Unavailable,
     WrongMediaType,
 )
@@ -167,6 +168,10 @@ class Service:
             found = await run_sync(hook, request, limiter=self._voters)
             if inspect.isawaitable(found):
                 found = await found
+        if found and not isinstance(found, str):  # not guessed: 401 or True would become a voter
+            sentence = f"A sign-in hook returned {type(found).__name__}; return the id as text: str(user.id)."
+            tell_operator(sentence)
+            raise ServiceFailed(sentence) if nobody is NotSignedIn else nobody
         if not isinstance(found, str) or not found:
             raise nobody
         return found

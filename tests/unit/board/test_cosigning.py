@@ -373,3 +373,20 @@ def test_what_the_end_commits_to_is_not_changed(scene) -> None:
     assert (scene.record.path / layout.CLOSING_CHECKPOINT).read_bytes() == closing
     scene.ask()
     assert (scene.record.path / layout.CLOSING_CHECKPOINT).read_bytes() == closing
+
+
+@pytest.mark.parametrize("status", [409, 422])
+def test_another_root_at_one_size_is_understood_in_both_editions_of_the_protocol(scene, status) -> None:
+    size = scene.record.log(scene.world.election).checkpoint.size
+    answers = iter([(409, b"%d\n" % size, SIZE_TYPE), (status, b"another root\n")])
+    scene.answers[0] = lambda handler: reply(handler, *next(answers))
+    result = scene.ask()
+    assert result.others == NAMES[:1]
+    assert "it has cosigned ANOTHER HISTORY" in str(result.failures[0])
+
+
+def test_a_checkpoint_may_carry_sixteen_large_signatures(scene) -> None:
+    with (scene.record.path / CHECKPOINT).open("a") as note:
+        note.writelines(f"— other{number} {'A' * 6672}\n" for number in range(16))
+    assert scene.ask().cosigned.present == NAMES
+    assert audit_record(scene.record.path, until="open").verified

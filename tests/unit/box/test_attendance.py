@@ -13,7 +13,7 @@ from evote.board.journal import Journal
 from evote.box import BallotBox, setup
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.premises import Premises
-from evote.box.roll import parse_roll
+from evote.box.roll_import import parse_roll
 from evote.errors import EvoteError, NotEligible, ParameterError, StateError, VerificationError
 from evote.record.acts import Closing
 from evote.record.attendance_list import read_attendance_list

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 from fractions import Fraction as Exact
 from typing import get_args
 
@@ -16,7 +17,8 @@ from evote.documents.words import CHANGES, DECISIONS, DESTRUCTIONS, MACHINES, ME
 from evote.errors import ParameterError
 from evote.languages import zone_of
 from evote.manifest import Method
-from evote.manifest.model import Role, TieRule
+from evote.manifest.model import TieRule
+from evote.manifest.policy import Role
 from evote.phrases import Phrase
 from evote.record.changes import What
 from evote.record.events import Operation
@@ -109,3 +111,14 @@ def test_an_unknown_zone_is_refused(name) -> None:
 )
 def test_everything_that_a_record_names_has_words(words, names) -> None:
     assert set(words) == set(names)
+
+
+def test_the_hour_that_comes_twice_is_told_apart() -> None:
+    two = 1_729_987_200  # 27 October 2024, 2:00 in Paris, for the first time
+    rows = [ENGLISH.write(Hours(two + one * HOUR, two + (one + 1) * HOUR)) for one in (-1, 0, 1, 2)]
+    assert [re.findall("CES?T", row) for row in rows] == [
+        ["CEST", "CEST"],
+        ["CEST", "CET"],
+        ["CET", "CET"],
+        [],
+    ]

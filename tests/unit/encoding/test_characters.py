@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from evote.encoding.characters import HIDDEN, SPACES
-from evote.manifest.model import Member
+from evote.manifest.policy import Member
 from evote.manifest.policy_rules import _person
 from second_verifier import SECOND
 

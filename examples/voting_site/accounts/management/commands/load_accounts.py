@@ -4,10 +4,14 @@ from __future__ import annotations
 from argparse import ArgumentParser
 from pathlib import Path
 
+from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
+from evote.box.setup import voter_ids
+from evote.errors import EvoteError
+from evote.notices import gathered
 from voting_site.accounts.models import Account
-from voting_site.accounts.table import Refused, hold, read_table
+from voting_site.accounts.table import Refused, Roll, hold, read_table
 
 
 class Command(BaseCommand):
@@ -15,7 +19,8 @@ class Command(BaseCommand):
 
     requires_system_checks = ()  # they would load the whole site
     help = (
-        "Load accounts from CSV: voter, identifier, number, name, phone, email, openid, and rpps if there is one. "
+        "Load accounts from CSV or .xlsx: voter, identifier, number, name, phone, email, openid, and "
+        "rpps if there is one. "
         "Who is changed or no longer in the file is signed out at once."
     )
 
@@ -31,9 +36,18 @@ class Command(BaseCommand):
     def handle(self, *, file: Path, add: bool, all: bool, **_: object) -> None:
         """Load all, or nothing."""
         try:
-            changed, gone = hold(read_table(file), partial=add, complete=all)
-        except Refused as error:
+            roll = Roll(voter for folder in settings.ELECTIONS for voter in voter_ids(folder))
+            with gathered() as noticed:
+                table = read_table(file, roll)
+            changed, gone = hold(table, partial=add, complete=all)
+        except (Refused, EvoteError) as error:
             raise CommandError(f"{error} Nothing was loaded.") from error
-        self.stdout.write(f"{Account.objects.exclude(identifier=None).count()} accounts.")
+        accounts = set(Account.objects.exclude(identifier=None).values_list("user__username", flat=True))
+        self.stdout.write(f"{len(accounts)} accounts.")
+        for sentence in noticed.sentences:
+            self.stderr.write(f"Note: {sentence}")
+        if without := sorted(roll.voters - accounts):
+            named = ", ".join(without[:10]) + ", …" * (len(without) > 10)
+            self.stderr.write(f"Note: {len(without)} on the roll have no account and cannot sign in: {named}")
         if changed or gone:
             self.stdout.write(f"{changed} changed and {gone} no longer in the file: they are signed out.")

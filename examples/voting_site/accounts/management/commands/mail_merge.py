@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
-import csv
-import io
 from argparse import ArgumentParser
 from pathlib import Path
 
-from django.core.management.base import BaseCommand
+from django.core.management.base import BaseCommand, CommandError
 
 from evote.board.files import write_durably
+from evote.errors import StorageError
+from evote.tables import write_table
 from voting_site.accounts.models import Account
 
 
@@ -23,13 +23,20 @@ class Command(BaseCommand):
     def add_arguments(self, parser: ArgumentParser) -> None:
         """Take the file."""
         parser.add_argument("file", type=Path)
+        parser.add_argument(
+            "--excel", action="store_true", help="with semicolons, for a spreadsheet in French"
+        )
 
-    def handle(self, *, file: Path, **_: object) -> None:
+    def handle(self, *, file: Path, excel: bool, **_: object) -> None:
         """Write all accounts; nobody else on this machine can read the file."""
-        table = io.StringIO()
-        writer = csv.writer(table)
-        writer.writerow(("voter", "name", "identifier"))
-        accounts = Account.objects.exclude(identifier=None).select_related("user")
-        for account in accounts.order_by("user__last_name", "pk"):
-            writer.writerow((account.user.get_username(), account.user.get_full_name(), account.identifier))
-        write_durably(file, table.getvalue().encode(), mode=0o600)
+        accounts = (
+            Account.objects.exclude(identifier=None).select_related("user").order_by("user__last_name", "pk")
+        )
+        rows = [(one.user.get_username(), one.user.get_full_name(), one.identifier) for one in accounts]
+        table = write_table(
+            [("voter", "name", "identifier"), *rows], separator=";" if excel else ",", mark=True
+        )
+        try:
+            write_durably(file, table, mode=0o600)
+        except StorageError as error:
+            raise CommandError(str(error)) from error

@@ -1,0 +1,14 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Print requirements for pip: what users install at its lowest version, and the tools of the tests at any."""
+
+from __future__ import annotations
+
+import tomllib
+from pathlib import Path
+
+OF_USERS = ("cluster", "documents", "postgresql", "qr", "site", "web")
+
+project = tomllib.loads((Path(__file__).parents[1] / "pyproject.toml").read_text())["project"]
+extras = project["optional-dependencies"]
+wanted = {*project["dependencies"], *(one for extra in OF_USERS for one in extras[extra])}
+print(*sorted(one.replace(">=", "==") for one in wanted), *extras["dev"], sep="\n")

@@ -1,0 +1,15 @@
+#!/bin/sh
+# With the lowest versions that pyproject.toml allows: a demonstration election, and the tests of the tables, the web API
+# and the voting site. Arguments go to pytest in place of those tests.
+set -eu
+cd "$(dirname "$0")/.."
+VENV=${VENV:-.venv/lowest}
+"${PYTHON:-python3}" -m venv "$VENV"
+"$VENV/bin/python" scripts/lowest.py > "$VENV/lowest.txt"
+"$VENV/bin/python" -m pip install --quiet --disable-pip-version-check -e . -r "$VENV/lowest.txt"
+"$VENV/bin/evote" demo --parameters toy-512 --voters 12
+. scripts/postgres.sh
+. scripts/browser.sh
+[ $# -gt 0 ] || set -- tests/web tests/examples tests/released tests/cli/test_tables.py tests/cli/test_documents.py tests/cluster
+unset PYTHONDONTWRITEBYTECODE
+exec "$VENV/bin/python" -m pytest -n 3 --dist worksteal "$@"

@@ -1,0 +1,104 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""From the ages in a table of candidates to age ranks; no date of birth goes any further.
+
+Spec: MAN-16
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import date
+
+from evote.manifest import Contest
+from evote.notices import notice
+from evote.phrases import Phrase
+from evote.tables import BadLine, Faults, whole_number
+from evote.tables.dates import date_of_birth
+
+Age = int | date | None
+
+
+class Ages:
+    """The column of ages of one file, whose dates are all read the same way.
+
+    Args:
+        cells: Number of a line -> its cell.
+        faults: Takes the bad lines.
+    """
+
+    def __init__(self, cells: Mapping[int, str], faults: Faults) -> None:
+        self._faults = faults
+        french = {line: date_of_birth(cell) for line, cell in cells.items()}
+        american = {line: date_of_birth(cell, month_first=True) for line, cell in cells.items()}
+        day_first = [line for line in cells if french[line] and not american[line]]
+        month_first = [line for line in cells if american[line] and not french[line]]
+        if day_first and month_first:
+            faults.add(
+                month_first[0],
+                BadLine(
+                    "this date has the month first, and that of line {line} the day; write all alike",
+                    line=day_first[0],
+                ),
+            )
+        elif not day_first and _ranked(french) != _ranked(american):
+            notice(
+                "Dates were read as {form}. If that is wrong, write them like 1964-05-31 and import them again.",
+                form=Phrase("month/day/year") if month_first else Phrase("day/month/year"),
+            )
+        dates = american if month_first else french
+        self._ages: dict[int, Age] = {
+            line: dates[line] or french[line] or whole_number(cell) for line, cell in cells.items()
+        }
+        for line, cell in cells.items():
+            if cell and not self._ages[line]:
+                faults.add(
+                    line,
+                    BadLine(
+                        "{age!r} is no age rank (1 is the oldest) and no date of birth like 1964-05-31 or 31/05/1964",
+                        age=cell,
+                    ),
+                )
+
+    def ranks(self, contest: Contest, lines: Sequence[int]) -> dict[int, int]:
+        """Return the age rank of each candidate of a contest, by line.
+
+        Raises:
+            ParameterError: The ages are of two kinds, are no ranks, or cannot decide a tie that they must.
+        """
+        ages, matters = (
+            {line: self._ages[line] for line in sorted(lines)},
+            "oldest-candidate" in contest.tie_rule,
+        )
+        first, seen = min(lines), dict[Age, int]()
+        if matters and not any(ages.values()):
+            self._faults.add(
+                first,
+                BadLine("the tie rule of {contest} asks for ages, and none is given", contest=contest.id),
+            )
+        for line, age in ages.items():
+            if isinstance(age, int) and age > len(ages):
+                fault = BadLine(
+                    "{age} is no age rank among {number} candidates; give ranks (1 is the oldest) or "
+                    "whole dates of birth",
+                    age=str(age),
+                    number=len(ages),
+                )
+            elif type(age) is not type(ages[first]):
+                fault = BadLine(
+                    "give all candidates of {contest} an age rank, or all a date of birth, as on line {line}",
+                    contest=contest.id,
+                    line=first,
+                )
+            elif age and seen.setdefault(age, line) != line and (matters or isinstance(age, int)):
+                fault = BadLine("the same age as on line {line}; give age ranks, each once", line=seen[age])
+            else:
+                continue
+            self._faults.add(line, fault)
+        self._faults.refuse_if_any()
+        return _ranked(ages)
+
+
+def _ranked(ages: Mapping[int, Age]) -> dict[int, int]:
+    """Number lines from the oldest on; equal ones keep the order of the file."""
+    days = {line: age.toordinal() if isinstance(age, date) else age or 0 for line, age in ages.items()}
+    return {line: rank for rank, line in enumerate(sorted(days, key=days.__getitem__), 1)}

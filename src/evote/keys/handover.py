@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Share files that were written into one folder, until each has gone to its holder."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from typing import Final
+
+from evote.board.files import holds, read_bounded, read_document, write_durably
+from evote.disk import exists, is_file, is_folder, paths_in, printable
+from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError
+from evote.keys.ceremony import ceremony_folder, is_key_dealt, read_keys
+from evote.keys.share_medium import destroy_share_file
+from evote.notices import notice
+from evote.record.keys import KeyShareFile
+
+_NOTE: Final = "shares-folders"
+_MOST_BYTES: Final = 1 << 20
+
+
+def note_common_folder(directory: Path, folder: Path) -> None:
+    """Remember a folder into which all share files are about to be written."""
+    folders = {*common_folders(directory), folder.absolute()}
+    write_durably(ceremony_folder(directory) / _NOTE, b"\0".join(sorted(map(os.fsencode, folders))))
+
+
+def common_folders(directory: Path) -> list[Path]:
+    """Return the folders into which all share files of some deal were written."""
+    path = ceremony_folder(directory) / _NOTE
+    names = read_bounded(path, _MOST_BYTES).split(b"\0") if is_file(path) else []
+    return [Path(os.fsdecode(name)) for name in names if name]
+
+
+def share_files(folder: Path) -> Iterator[tuple[Path, KeyShareFile]]:
+    """Read the share files that lie in a folder; what is none is passed over."""
+    for path in paths_in(folder, "*.share", leftovers=True):
+        with suppress(*REFUSALS):
+            yield path, read_document(path, KeyShareFile)
+
+
+def not_handed_over(directory: Path) -> dict[Path, KeyShareFile]:
+    """Return the share files of the election's key that still lie together, as far as this user can see."""
+    found: dict[Path, KeyShareFile] = {}
+    for folder in common_folders(directory) if is_key_dealt(directory) else ():
+        try:
+            keys = read_keys(directory).digest()
+            found |= {path: file for path, file in share_files(folder) if file.header.keys == keys}
+        except EvoteError as error:  # said; a folder of another user must not stop the election
+            notice("Whether share files still lie together could not be checked: {reason}", reason=error)
+    return found
+
+
+def write_share(file: KeyShareFile, folder: Path) -> Path:
+    """Write a share file into a folder, and read it back; one of another deal is left where it is.
+
+    Raises:
+        StorageError: It cannot be written (KEY-9).
+    """
+    data, path = file.to_bytes(), folder / f"{file.header.trustee}.share"
+    if exists(path) and not holds(path, data):
+        path = folder / f"{file.header.trustee}-{file.header.keys.hex()[:8]}.share"
+    write_durably(path, data, mode=0o600)
+    if not holds(path, data):
+        raise CouldNotCheck(
+            "{path} does not read as it was written; take another stick.", path=printable(path), check="KEY-9"
+        )
+    return path
+
+
+def hand_over(source: Path, file: KeyShareFile, folder: Path) -> Path:
+    """Move a share file to its holder's folder, and overwrite the one that is left behind.
+
+    Raises:
+        ParameterError: That is, or lies in, the folder that it is to leave (KEY-9).
+    """
+    if any(is_folder(one) and one.samefile(source.parent) for one in (folder, *folder.resolve().parents)):
+        raise ParameterError("This is the common folder; name one on the holder's own stick.", check="KEY-9")
+    path = write_share(file, folder)
+    destroy_share_file(source)
+    return path

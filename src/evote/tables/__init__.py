@@ -1,0 +1,24 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The one reader of tables that people make in a spreadsheet, and the one writer of those that they open there.
+
+Spec: BOX-1, MAN-16
+"""
+
+from __future__ import annotations
+
+from evote.tables.cells import read_id, whole_number
+from evote.tables.faults import BadLine, Faults, UnknownName
+from evote.tables.header import Column
+from evote.tables.reading import read_rows
+from evote.tables.writing import write_table
+
+__all__ = [
+    "BadLine",
+    "Column",
+    "Faults",
+    "UnknownName",
+    "read_id",
+    "read_rows",
+    "whole_number",
+    "write_table",
+]

@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a cell means, once what spreadsheets and copying did to it is taken off."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from evote.encoding.characters import is_visible
+from evote.encoding.text import without_marks
+from evote.tables.faults import BadLine
+
+_AS_TEXT: Final = re.compile(r'="(.*)"|\'([-+=@0-9].*)')
+_NOTHING: Final = re.compile(r"(?i:n/[acd]|n\.a\.|néant|\(null\))|NA|NULL|null|NaN|nan|None|\\N|[-–—?]+")
+_ERROR: Final = re.compile(
+    r"#(N/A|(REF|VALUE|VALEUR|NAME|NOM|NUM|NOMBRE|NULL?|DIV/0)[!?]|##+)|Err ?:5[0-9]{2}"
+)
+_GARBLED: Final = re.compile("Ã[\u0080-\u00bf‰ˆ‡€]|â€|√[©®´ß]|\ufffd")
+_SHORTENED: Final = re.compile(r"[0-9]([.,][0-9]+[Ee]\+?|[Ee]\+)[0-9]{1,3}")
+_FORMATTED: Final = re.compile(r"[0-9]+[.,]0+|[1-9][0-9]{0,2}([ ,.'’][0-9]{3})+([.,]0+)?")
+_WHOLE: Final = re.compile(r"([0-9]{1,15}|[1-9][0-9]{0,2}(?: [0-9]{3}){1,4})(?:[.,]00?)?")
+
+
+def tidy_cell(cell: str) -> str:
+    """Return the text of a cell; "" if it says that there is none.
+
+    Raises:
+        BadLine: It was damaged before it came here.
+    """
+    text = " ".join(without_marks(cell).split())
+    if _GARBLED.search(text):
+        raise BadLine(
+            "the accents of {cell!r} were garbled before this file was saved; type them again", cell=text[:60]
+        )
+    if not is_visible(text):
+        raise BadLine("a field holds a control or invisible character")
+    if _ERROR.fullmatch(text):
+        raise BadLine("{cell} is the spreadsheet's sign of an error, not a value", cell=text[:60])
+    if found := _AS_TEXT.fullmatch(text):
+        text = (found[1] or found[2] or "").strip()
+    return "" if _NOTHING.fullmatch(text) else text
+
+
+def verify_not_shortened(text: str, column: str) -> None:
+    """Refuse digits that a spreadsheet has rounded, as in 3,36E+10.
+
+    Raises:
+        BadLine: They are.
+    """
+    if _SHORTENED.fullmatch(text):
+        raise BadLine(
+            "{column} {cell} is a number that the spreadsheet shortened; make that column text and enter it again",
+            column=column,
+            cell=text,
+        )
+
+
+def read_id(text: str, column: str, most: int) -> str:
+    """Return an id of at most so many characters.
+
+    Raises:
+        BadLine: There is none, or a spreadsheet has taken it for a number.
+    """
+    if not text:
+        raise BadLine("{column} has no value", column=column)
+    if len(text) > most:
+        raise BadLine("{column} has more than {most} characters", column=column, most=most)
+    verify_not_shortened(text, column)
+    if _FORMATTED.fullmatch(text):
+        raise BadLine(
+            "{column} {cell} is formatted as a number, with decimals or thousands; make that column text",
+            column=column,
+            cell=text,
+        )
+    return text
+
+
+def whole_number(text: str) -> int | None:
+    """Read «2», «2,00» or «1 000»; None for all else, also for «1,000», which may mean two things."""
+    found = _WHOLE.fullmatch(text)
+    return int(found[1].replace(" ", "")) if found else None

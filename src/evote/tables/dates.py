@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Dates of birth, as people and spreadsheets write them in French and English."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from datetime import UTC, date, datetime, timedelta
+from typing import Final
+
+from evote.encoding.text import plain_words
+from evote.tables.cells import whole_number
+
+_MONTHS: Final = (
+    "january janvier", "february fevrier", "march mars", "april avril", "may mai", "june juin", "july juillet",
+    "august aout", "september septembre", "october octobre", "november novembre", "december decembre",
+)  # fmt: skip
+_FILLER: Final = re.compile(
+    "le|of|er|st|nd|rd|th|(mon|tues?|wed(nes)?|thu(rs)?|fri|sat(ur)?|sun)(day)?|(lun|mar|mercre|jeu|vendre|same)di|dimanche"
+)
+_TIME: Final = re.compile(r"[T ][0-9]{1,2}:[0-9]{2}.*")
+_DAY_ZERO: Final = date(1899, 12, 30)  # of spreadsheets
+_DAY_NUMBERS: Final = range(3654, 73051)  # from 1910, so that no year is taken for one
+_LONGEST: Final = 60
+
+
+def date_of_birth(text: str, *, month_first: bool = False) -> date | None:
+    """Return the day that a text names, between 1900 and today; None if it names none.
+
+    Args:
+        text: Untrusted.
+        month_first: How to read 05/06/1964.
+    """
+    today = datetime.fromtimestamp(time.time(), UTC).date()
+    for year, month, day in (
+        _readings(_TIME.sub("", text), month_first=month_first) if len(text) <= _LONGEST else ()
+    ):
+        with suppress(ValueError, OverflowError):
+            whole = today.year - (today.year - int(year)) % 100 if len(year) == 2 else int(year)
+            if date(1900, 1, 1) <= (found := date(whole, int(month), int(day))) <= today:
+                return found
+    return None
+
+
+def _readings(text: str, *, month_first: bool) -> Iterator[Sequence[str]]:
+    """Yield what may be year, month and day, the likelier first."""
+    if (number := whole_number(text) or 0) in _DAY_NUMBERS:
+        text = (_DAY_ZERO + timedelta(number)).isoformat()
+    parts = [
+        one
+        for one in re.findall(r"[0-9]+|[^0-9 ]+", " ".join(plain_words(text)))
+        if not _FILLER.fullmatch(one)
+    ]
+    if len(parts) == 1 and len(digits := parts[0]) == 8:
+        yield digits[:4], digits[4:6], digits[6:]
+        parts = [digits[:2], digits[2:4], digits[4:]]
+    if len(parts) != 3:
+        return
+    first, second, third = parts
+    if len(first) == 4 and first.isdigit():
+        yield first, _month(second), third
+    elif first.isalpha() or (month_first and second.isdigit()):
+        yield third, _month(first), second
+    else:
+        yield third, _month(second), first
+
+
+def _month(word: str) -> str:
+    """Return the number of the one month whose name begins so; any other word as it is."""
+    found = [number for number, names in enumerate(_MONTHS, 1) if f" {word}" in f" {names}"]
+    return str(found[0]) if len(found) == 1 else word

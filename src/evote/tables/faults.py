@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What is wrong with a table: every bad line with its number and its cause.
+
+Spec: BOX-1, MAN-16
+"""
+
+from __future__ import annotations
+
+from bisect import insort
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from difflib import get_close_matches
+from operator import itemgetter
+from typing import Final, LiteralString
+
+from evote.errors import ParameterError
+from evote.phrases import Joined, Phrase
+
+_NAMED_LINES: Final = 10
+_MOST_LINES: Final = 1000
+
+
+class BadLine(Exception):
+    """What is wrong with one line."""
+
+    def __init__(self, template: LiteralString, **values: object) -> None:
+        super().__init__(template)
+        self._template, self._values = template, values
+
+    @property
+    def phrase(self) -> Phrase:
+        """The same for people; made when it is read, since a file may have a million bad lines."""
+        return Phrase(self._template, **self._values)
+
+
+class UnknownName(BadLine):
+    """A name that is not known; the one that may have been meant is looked for when somebody reads it.
+
+    Args:
+        kind: What it should name.
+        name: Untrusted.
+        known: What there is.
+    """
+
+    def __init__(self, kind: Phrase, name: str, known: Sequence[str]) -> None:
+        Exception.__init__(self, name)
+        self._kind, self._name, self._known = kind, name, known
+
+    @property
+    def phrase(self) -> Phrase:
+        """The same for people."""
+        kind, name = self._kind, self._name
+        near = get_close_matches(name, self._known, 1, 0.75)
+        if near:
+            return Phrase("there is no {kind} {name!r}; is it {near!r}?", kind=kind, name=name, near=near[0])
+        return Phrase("there is no {kind} {name!r}", kind=kind, name=name)
+
+
+@dataclass(slots=True)
+class Faults:
+    """The bad lines of a file.
+
+    Attributes:
+        refusal: What is said of the whole, with `{reason}` in it.
+        check: The rule of the file.
+        subject: What was to be imported.
+        found: Line number and what is wrong with it, of the first ten.
+        count: How many there are.
+    """
+
+    refusal: LiteralString
+    check: str
+    subject: str
+    found: list[tuple[int, BadLine]] = field(default_factory=list)
+    count: int = 0
+
+    def add(self, line: int, fault: BadLine) -> None:
+        """Note a bad line; who has noted a thousand reads no further.
+
+        Raises:
+            ParameterError: As `refuse_if_any`.
+        """
+        self.count += 1
+        insort(self.found, (line, fault), key=itemgetter(0))
+        del self.found[_NAMED_LINES:]
+        if self.count == _MOST_LINES:
+            self.refuse_if_any()
+
+    def error(self, reason: Phrase) -> ParameterError:
+        """Return the refusal of the whole file."""
+        return ParameterError(self.refusal, reason=reason, check=self.check, subject=self.subject)
+
+    def refuse_if_any(self) -> None:
+        """Refuse the file if a line of it is bad.
+
+        Raises:
+            ParameterError: One sentence that names up to ten bad lines (BOX-1, MAN-16).
+        """
+        if not self.found:
+            return
+        named = [Phrase("line {line}: {fault}", line=line, fault=fault.phrase) for line, fault in self.found]
+        if self.count == _MOST_LINES:
+            named.append(Phrase("and so on, in {number} lines or more", number=_MOST_LINES))
+        elif (rest := self.count - len(named)) > 0:
+            named.append(Phrase("and {number} more bad line", "and {number} more bad lines", rest))
+        raise self.error(Joined("; ", named))

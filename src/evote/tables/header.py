@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The header of a table: which column stands where."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from evote.encoding.text import plain_words
+from evote.tables.cells import tidy_cell
+from evote.tables.faults import BadLine
+
+_LONGEST: Final = 100
+
+
+@dataclass(frozen=True, slots=True)
+class Column:
+    """A column that is read.
+
+    Attributes:
+        name: What the manual calls it.
+        also: What else people call it; the earlier name wins where a table has two.
+        optional: Whether a table may lack it.
+    """
+
+    name: str
+    also: tuple[str, ...] = ()
+    optional: bool = False
+
+
+def _key(heading: str) -> str:
+    return "".join(plain_words(heading[:_LONGEST])) if heading else ""
+
+
+class Header:
+    """A row, taken for the header.
+
+    Attributes:
+        line: Its number in the file.
+        places: Name of a column -> where it stands.
+        missing: Columns that it should have and has not.
+        twice: Columns that it has more than once.
+        unread: Its other headings.
+    """
+
+    def __init__(self, line: int, cells: Sequence[str], columns: Sequence[Column]) -> None:
+        keys = [_key(cell) for cell in cells]
+        self.line = line
+        self.places: dict[str, int] = {}
+        self.twice: list[str] = []
+        for column in columns:
+            if key := next((key for key in map(_key, (column.name, *column.also)) if key in keys), None):
+                self.places[column.name] = keys.index(key)
+                self.twice += [column.name] * (keys.count(key) > 1)
+        self.missing = [one.name for one in columns if not one.optional and one.name not in self.places]
+        named = [place for place, cell in enumerate(cells) if cell.strip()]
+        self.unread = [
+            cells[place].strip()[:_LONGEST] for place in named if place not in self.places.values()
+        ]
+        self._cells, self._width = cells, max(named, default=-1) + 1
+        self._empty = dict.fromkeys((one.name for one in columns), "")
+
+    def is_repeated(self, cells: Sequence[str]) -> bool:
+        """Tell whether a row is this header again, as where two files were joined."""
+        return cells[1:] == self._cells[1:] and _key(cells[0]) == _key(self._cells[0])
+
+    def read(self, cells: Sequence[str]) -> dict[str, str]:
+        """Return a row by the names of all columns.
+
+        Raises:
+            BadLine: Its cells do not stand under the headings, or one is damaged.
+        """
+        beyond = self._width
+        if len(cells) > len(self._cells) and beyond - 1 not in self.places.values():
+            beyond -= 1  # half a cell may have slid into a column that nobody reads
+        if any(map(str.strip, cells[beyond:])):
+            raise BadLine(
+                "it has more cells than the header; give every column a heading, and put a cell that holds the "
+                "separator in quotation marks"
+            )
+        row = {name: tidy_cell(cells[place]) for name, place in self.places.items() if place < len(cells)}
+        if sum(map(bool, row.values())) < 2:
+            raise BadLine("its columns are not filled in; if it is a note or a total, delete it")
+        return self._empty | row

@@ -1,0 +1,160 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""From the bytes of a file to the rows under its header.
+
+Spec: BOX-1, MAN-16
+"""
+
+from __future__ import annotations
+
+import csv
+import io
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import islice
+from typing import Final
+
+from evote.disk import printable
+from evote.encoding.text import decode_text, encoding_of
+from evote.notices import notice
+from evote.phrases import Phrase
+from evote.tables.faults import BadLine, Faults
+from evote.tables.header import Column, Header
+from evote.tables.workbook import UNREADABLE, Rows, sheets_of
+
+_SEPARATORS: Final = ",;\t|"
+_TITLE_LINES: Final = 100
+_LONGEST_HEADER: Final = 1 << 14
+_OTHER_FORMATS: Final = (b"\xd0\xcf\x11\xe0", b"%PDF", b"{\\rtf", b"\x1f\x8b")
+
+
+def read_rows(
+    data: bytes, columns: Sequence[Column], faults: Faults, limit: int
+) -> Iterator[tuple[int, dict[str, str]]]:
+    """Yield the number and the cells, by column, of every line that has the right shape.
+
+    Args:
+        data: CSV or `.xlsx`; untrusted.
+        columns: What is read.
+        faults: Takes the lines of another shape.
+        limit: Greatest size in bytes.
+
+    Raises:
+        ParameterError: It is too long, cannot be read, or lacks a column.
+    """
+    if len(data) > limit:
+        raise faults.error(Phrase("the file is longer than the {size} MiB allowed", size=limit >> 20))
+    if data.startswith(_OTHER_FORMATS):
+        raise faults.error(UNREADABLE)
+    if data.startswith(b"PK\x03\x04"):
+        header, rows = _in_workbook(sheets_of(data, faults, limit), columns, faults)
+    else:
+        header, rows = _in_text(_text(data, faults), columns, faults)
+    _verify_header(header, faults)
+    for line, cells in rows:
+        if any(map(str.strip, cells)) and not header.is_repeated(cells):
+            try:
+                yield line, header.read(cells)
+            except BadLine as fault:
+                faults.add(line, fault)
+
+
+def _fit(header: Header) -> tuple[int, int]:
+    return -len(header.missing), len(header.places)
+
+
+def _find_header(rows: Rows, columns: Sequence[Column]) -> Header:
+    """Read up to the header; without one, return the row that is most like it."""
+    best = Header(1, [], columns)
+    for line, cells in islice(rows, _TITLE_LINES):
+        best = max(best, Header(line, cells, columns), key=_fit)
+        if not best.missing:
+            break
+    return best
+
+
+def _verify_header(header: Header, faults: Faults) -> None:
+    if header.missing:
+        faults.add(
+            header.line, BadLine("the header has no column {columns}", columns=", ".join(header.missing))
+        )
+    if header.twice:
+        faults.add(
+            header.line, BadLine("the header has the column {columns} twice", columns=", ".join(header.twice))
+        )
+    faults.refuse_if_any()
+    if header.unread:
+        notice("These columns were not read: {columns}.", columns=printable(", ".join(header.unread)))
+
+
+def _in_workbook(
+    sheets: Mapping[str, Rows], columns: Sequence[Column], faults: Faults
+) -> tuple[Header, Rows]:
+    headers = {name: _find_header(rows, columns) for name, rows in sheets.items()}
+    if not headers:
+        raise faults.error(UNREADABLE)
+    if len(tables := [name for name, header in headers.items() if not header.missing]) > 1:
+        raise faults.error(
+            Phrase(
+                "several sheets hold such a table ({sheets}); put all into one, or hide the others",
+                sheets=printable(", ".join(tables)),
+            )
+        )
+    name = max(headers, key=lambda name: _fit(headers[name]))
+    if tables and len(sheets) > 1:
+        notice("Only the sheet {sheet!r} was read.", sheet=name)
+    return headers[name], sheets[name]
+
+
+def _text(data: bytes, faults: Faults) -> str:
+    try:
+        text = decode_text(data)
+    except UnicodeDecodeError as error:
+        line = data.count(b"\n", 0, error.start) + 1
+        raise faults.error(
+            Phrase("line {line}: not UTF-8; in the spreadsheet, save it as «CSV UTF-8»", line=line)
+        ) from None
+    if not (encoding := encoding_of(data)).startswith("utf"):
+        notice(
+            "The file was read as {encoding}, with these accents: {signs}. If they are wrong, save it as "
+            "«CSV UTF-8» and load it again.",
+            encoding=encoding,
+            signs=" ".join(sorted(one for one in set(text) if one.isprintable() and not one.isascii())),
+        )
+    return text
+
+
+def _in_text(text: str, columns: Sequence[Column], faults: Faults) -> tuple[Header, Rows]:
+    """Find the header with each separator. Lines above it are read one by one: a title may hold any quotation marks."""
+    lines = io.StringIO(text)
+    top = [line[:_LONGEST_HEADER] for line in islice(lines, _TITLE_LINES)]
+
+    def header_with(separator: str) -> Header:
+        rows = (next(csv.reader([line], delimiter=separator, skipinitialspace=True)) for line in top)
+        return _find_header(enumerate(rows, 1), columns)
+
+    header, separator = max(
+        ((header_with(one), one) for one in _SEPARATORS), key=lambda found: _fit(found[0])
+    )
+    lines.seek(0)
+    return header, _rows_below(header, islice(lines, header.line, None), separator, faults)
+
+
+def _rows_below(header: Header, lines: Iterable[str], separator: str, faults: Faults) -> Rows:
+    trimmed = (line.rstrip(" \n") + "\n" for line in lines)
+    reader = csv.reader(trimmed, delimiter=separator, skipinitialspace=True, strict=True)
+    unclosed = BadLine("a quotation mark is not closed at the end of its cell, or the cell is far too long")
+    line = header.line + 1
+    try:
+        for cells in reader:
+            last = header.line + reader.line_num
+            if last > line and any(_holds_a_row(cell, separator, len(cells)) for cell in cells):
+                faults.add(line, unclosed)
+            else:
+                yield line, cells
+            line = last + 1
+    except csv.Error:
+        faults.add(line, unclosed)
+
+
+def _holds_a_row(cell: str, separator: str, width: int) -> bool:
+    """Tell whether two stray quotation marks have made one cell of all that lies between them."""
+    return "\n" in cell and cell.count(separator) >= width - 1

@@ -1,0 +1,89 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The sheets of an `.xlsx` workbook as rows of text: the one door to openpyxl."""
+
+from __future__ import annotations
+
+import io
+import re
+import warnings
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import date
+from typing import Any, Final
+from zipfile import ZipFile
+
+from evote.phrases import Phrase
+from evote.tables.faults import Faults
+
+Rows = Iterator[tuple[int, list[str]]]
+"""Number of the line, and its cells."""
+MOST_COLUMNS: Final = 256
+_MOST_ROWS: Final = 1 << 20  # of the format
+_MOST_SHEETS: Final = 100
+_EXACT: Final = 10**15  # spreadsheets keep fifteen digits
+_DIGITS: Final = re.compile(r'0[0#" \\.-]*')
+UNREADABLE: Final = Phrase(
+    "the file is damaged, has a password, or is neither CSV nor .xlsx; in the spreadsheet, save it as .xlsx"
+)
+
+
+def sheets_of(data: bytes, faults: Faults, limit: int) -> dict[str, Rows]:
+    """Return the visible sheets by name.
+
+    Raises:
+        ParameterError: It is no workbook, or larger than the limit once it is unpacked.
+    """
+    from openpyxl import load_workbook
+
+    with _reading(faults), ZipFile(io.BytesIO(data)) as archive:
+        size = sum(part.file_size for part in archive.infolist())
+    if size > limit:
+        raise faults.error(
+            Phrase("unpacked, the workbook has more than {size} MiB; save it as CSV", size=limit >> 20)
+        )
+    with _reading(faults):
+        book = load_workbook(io.BytesIO(data), read_only=True, data_only=True, keep_links=False)
+    if len(book.worksheets) > _MOST_SHEETS:
+        raise faults.error(Phrase("the workbook has more than {most} sheets", most=_MOST_SHEETS))
+    return {one.title: _rows(one, faults) for one in book.worksheets if one.sheet_state == "visible"}
+
+
+@contextmanager
+def _reading(faults: Faults) -> Iterator[None]:
+    """Turn what the library makes of hostile bytes into one refusal; it reads from memory alone."""
+    try:
+        with warnings.catch_warnings(action="ignore"):  # of styles and extensions that it passes over
+            yield
+    except (MemoryError, ImportError):
+        raise
+    except Exception:  # noqa: BLE001 - zip, zlib, XML and the library each have their own
+        raise faults.error(UNREADABLE) from None
+
+
+def _rows(sheet: Any, faults: Faults) -> Rows:
+    sheet.reset_dimensions()  # programs state them wrongly, and rows would be lost
+    rows = sheet.iter_rows()
+    for line in range(1, _MOST_ROWS + 2):
+        with _reading(faults):
+            if (row := next(rows, None)) is None:
+                return
+            cells = [_text(cell) for cell in row[:MOST_COLUMNS]]
+        while cells and not cells[-1]:
+            cells.pop()
+        yield line, cells
+    raise faults.error(UNREADABLE)
+
+
+def _text(cell: Any) -> str:
+    value = cell.value
+    if value is None or isinstance(value, str):
+        return (value or "").replace("_x000D_", "")
+    if isinstance(value, date):
+        return value.isoformat()[:10]
+    if type(value) not in (int, float) or value % 1:
+        return str(value)
+    if value >= _EXACT:
+        return f"{value:E}"
+    shown = re.sub(r"(?<!\\)\.[0#]+$", "", cell.number_format)
+    width = len(re.findall("[0#]", shown)) if _DIGITS.fullmatch(shown) else 0  # as of postcodes and phones
+    return str(int(value)).zfill(width)

@@ -1,0 +1,138 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Observations and complaints on their way into the minutes: none is lost before the bureau has signed.
+
+Spec: MIN-2
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Final
+
+from evote.board.acts_folder import MINUTES, ActsFolder
+from evote.board.files import holds, make_folder, read_bounded, remove_file, try_lock, write_durably
+from evote.disk import is_file, printable
+from evote.encoding.characters import is_visible
+from evote.encoding.text import text_of, without_marks
+from evote.errors import EncodingError, StateError
+from evote.record.acts import MinutesAct
+
+MOST_CHARACTERS: Final = 100_000
+_MOST_BYTES: Final = 16 << 20
+
+
+def tidy_remarks(text: str) -> tuple[str, list[int]]:
+    """Return a text as it can be published, and the numbers of the lines in which a space stands for what cannot."""
+    lines = without_marks(text).replace("\t", " ").splitlines()
+    faulty = [number for number, line in enumerate(lines, 1) if not is_visible(line)]
+    for number in faulty:
+        lines[number - 1] = "".join(one if is_visible(one) else " " for one in lines[number - 1])
+    return "\n".join(lines), faulty
+
+
+def publishable(text: str) -> str:
+    """Return remarks as they are published.
+
+    Raises:
+        EncodingError: They are too long, or a line holds a control character (ENC-5).
+    """
+    tidy, faulty = tidy_remarks(text)
+    if faulty:
+        raise EncodingError(
+            "Line {line} of the remarks holds a control character.", line=faulty[0], check="ENC-5"
+        )
+    if len(tidy) > MOST_CHARACTERS:
+        raise EncodingError(
+            "The remarks have {number} characters, of {most} allowed; put the longest into an annex on paper.",
+            number=len(tidy),
+            most=MOST_CHARACTERS,
+            check="ENC-5",
+        )
+    return tidy
+
+
+class Remarks:
+    """The remarks of an election folder, in the minutes that wait and in `private/remarks/`.
+
+    Attributes:
+        file: What the bureau is writing, earlier remarks included.
+        late: What it wrote when the minutes could no longer be changed.
+    """
+
+    def __init__(self, directory: Path) -> None:
+        self._acts, self._folder = ActsFolder(directory), directory / "private" / "remarks"
+        self.file = self._folder / "observations.txt"
+        self.late = self._folder / "annex.txt"
+        self._known = self._folder / "known.txt"  # what of the minutes' remarks went into that file
+        self._withdrawn = self._folder / "withdrawn.txt"
+
+    def proposed(self) -> str:
+        """Return those of the minutes that wait, or of the last that were taken back."""
+        return (
+            self._acts.read(MINUTES, MinutesAct).remarks
+            if self._acts.has(MINUTES)
+            else _read(self._withdrawn)
+        )
+
+    def pass_on(self) -> None:
+        """Keep those of the minutes that wait for the next ones."""
+        _write(self._withdrawn, self.proposed())
+
+    def is_begun(self) -> bool:
+        """Tell whether the bureau has begun to write, and has not said that it has finished."""
+        return is_file(self.file)
+
+    @contextmanager
+    def writing(self) -> Iterator[None]:
+        """Be the only one who writes them.
+
+        Raises:
+            StateError: Somebody else does (MIN-2).
+        """
+        make_folder(self._folder, mode=0o700)
+        with try_lock(self._folder / "writing.lock") as alone:
+            if not alone:
+                raise StateError(
+                    "Observations are being entered in another window; finish there, or close it.",
+                    check="MIN-2",
+                )
+            yield
+
+    def take_up(self) -> str:
+        """Return what the bureau is writing, with whatever came into the minutes from elsewhere meanwhile."""
+        text = proposed = self.proposed()
+        if self.is_begun():
+            lines = _read(self.file).splitlines()
+            known = {*lines, *_read(self._known).splitlines()}
+            text = "\n".join([*lines, *(line for line in proposed.splitlines() if line not in known)])
+        self.keep(text)
+        _write(self._known, proposed)
+        return text
+
+    def keep(self, text: str) -> None:
+        """Save what the bureau is writing."""
+        _write(self.file, text)
+
+    def set_aside(self) -> None:
+        """Keep what the minutes lack and can no longer take."""
+        known = set(_read(self._known).splitlines())
+        if lines := [line for line in _read(self.file).splitlines() if line not in known]:
+            _write(self.late, "\n".join([*_read(self.late).splitlines(), *lines]))
+        self.finish()
+
+    def finish(self) -> None:
+        """Note that the minutes hold it all."""
+        remove_file(self.file)
+        remove_file(self._known)
+
+
+def _read(path: Path) -> str:
+    return text_of(read_bounded(path, _MOST_BYTES), printable(path), "MIN-2") if is_file(path) else ""
+
+
+def _write(path: Path, text: str) -> None:
+    if not holds(path, text.encode()):
+        make_folder(path.parent, mode=0o700)
+        write_durably(path, text.encode(), mode=0o600)

@@ -1,0 +1,256 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Sessions that forgive: what is read out is signed, what is typed is kept, and no code is shown."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+import shutil
+import sys
+from pathlib import Path
+
+import pytest
+
+from evote.box.draft import read_draft
+from evote.keys.ceremony import read_keys
+from nervous.window import Window
+from terminal import Terminal
+
+from .conftest import code_of, run, succeed
+from .test_draw import tied  # noqa: F401 - a fixture
+from .test_tally_session import choose, come
+
+QUORUM = {"garnier": "Paul Garnier", "moreau": "Philippe Moreau", "roux": "Samir Roux"}
+
+
+def sit(folder: Path, command: str = "tally", **environment: str) -> Terminal:
+    return Terminal(folder.parent, command, folder.name, environment=environment)
+
+
+def sign(folder: Path, *trustees: str) -> None:
+    for one in trustees:
+        succeed(
+            "sign",
+            folder,
+            "--share",
+            folder / f"shares/{one}.share",
+            "--code-file",
+            folder / f"shares/{one}.code",
+        )
+
+
+def remarks(folder: Path) -> list[str]:
+    return json.loads((folder / "acts" / "minutes.json").read_text())["remarks"].split("\n")
+
+
+def leave(person: Terminal) -> None:
+    choose(person, "Later")
+    assert person.end() == 1
+
+
+def deal(folder: Path, out: str) -> str:
+    codes = folder.parent / "codes"
+    codes.write_text(
+        "".join(f"{one.id}\t{one.id[::-1]} nuage cuivre\n" for one in read_keys(folder).trustees)
+    )
+    return succeed("ceremony", "deal", folder, "--out", folder.parent / out, "--codes", codes, "--again")
+
+
+@pytest.mark.parametrize("late", [False, True])
+def test_minutes_that_changed_are_read_out_anew(at, late) -> None:
+    folder = at("quorum")
+    person = sit(folder)
+    person.answer("enter in the minutes? (yes/no)", "no")
+    person.see("Who is next?")
+    if late:
+        choose(person, "Paul Garnier (")
+        person.answer("Share file of", str(folder / "shares"))
+    run("tally", "finish", folder, "--remarks", "Added next door.")
+    person.answer_hidden("(it is not shown):", code_of("garnier")) if late else choose(
+        person, "Paul Garnier ("
+    )
+    assert person.see("Added next door.", "Signed by", "Share file of") == "Added next door."
+    leave(person)
+    assert not list(folder.glob("inbox/*/sign-minutes.json"))
+
+
+def test_a_draw_from_a_hat_is_confirmed_and_corrected_openly(tied) -> None:  # noqa: F811
+    run("tally", "finish", tied)
+    by_hand = ("draw", "by-hand", tied, "--contest", "one", "--witness", "Anne", "--order")
+    person = Terminal(tied.parent, *by_hand, "c,a")
+    person.answer("came out of the hat? (yes/no)", "no")
+    assert person.end() == 1
+    succeed(*by_hand, "a,c")
+    run("tally", "finish", tied, "--signed", "--remarks", "A complaint.")
+    sign(tied, "garnier")
+    assert "--correct" in run(*by_hand, "c,a").stderr
+    succeed(*by_hand, "c,a", "--correct", "misread")
+    run("tally", "finish", tied, "--signed")
+    assert remarks(tied) == ["A complaint."]
+    sign(tied, *QUORUM)
+    assert "no longer be corrected" in run(*by_hand, "a,c", "--correct", "too late").stderr
+    assert "entered before: a, c (misread)" in " ".join(succeed("tally", "finish", tied).split())
+    outcome = json.loads((tied / "record" / "minutes" / "one.json").read_text())["outcome"]
+    assert [one["list"] for one in outcome["lists"] if one["seats"]] == ["c"]
+
+
+def test_the_order_of_lists_is_corrected_until_the_vote_is_opened(at) -> None:
+    folder = at("ready")
+    by_hand = ("draw", "by-hand", folder, "--contest", "one", "--witness", "Anne", "--order")
+    assert "[LOT-6]" in run(*by_hand, "c,b,a", "--correct", "nothing was drawn").stderr
+    succeed(*by_hand, "c,a,b")
+    succeed(*by_hand, "c,b,a", "--correct", "misread")
+    assert [one.id for one in read_draft(folder).contest("one").lists] == ["c", "b", "a"]
+    succeed("seal", folder)
+    succeed("open", folder)
+    assert "[BOX-3]" in run(*by_hand, "a,b,c", "--correct", "too late").stderr
+
+
+def test_no_complaint_is_lost(at, tmp_path) -> None:
+    folder, long = at("quorum"), "word " * 1000 + "end"
+    person = sit(folder)
+    person.answer("enter in the minutes? (yes/no)", "yes")
+    person.answer("> ", f"first\n\nsecond\x1b[A\n\uf0b7third\n{long}")
+    person.see("word end")
+    person.end_input()
+    person.see("Line 3 held a character")
+    person.see("What now?")
+    person.kill()
+    run("tally", "finish", folder, "--remarks", "from next door")
+    (editor := tmp_path / "editor.py").write_text("import sys; open(sys.argv[1], 'a').write('\\nedited')")
+    person = sit(folder, VISUAL=f"{sys.executable} {editor}")
+    choose(person, "in an editor")
+    choose(person, "complete and right")
+    come(person, folder, "garnier", "Paul Garnier")
+    choose(person, "Add or correct observations")
+    choose(person, "Type or paste more")
+    person.answer("> ", "last\n")
+    choose(person, "complete and right")
+    leave(person)
+    assert remarks(folder) == ["first", "second", " third", long, "from next door", "edited", "last"]
+
+
+def test_a_complaint_that_comes_after_the_last_signature_is_kept_as_an_annex(at) -> None:
+    folder = at("quorum")
+    person = sit(folder)
+    person.answer("enter in the minutes? (yes/no)", "yes")
+    person.answer("> ", "too late\n")
+    sign(folder, *QUORUM)
+    choose(person, "complete and right")
+    person.see("attach them to the minutes")
+    leave(person)
+    assert (folder / "private" / "remarks" / "annex.txt").read_text() == "too late"
+
+
+@pytest.mark.parametrize("command", ["ceremony check . --share", "share recode"])
+def test_a_code_is_hidden_again_after_ctrl_z(at, command) -> None:
+    window, asked = Window(at("undrilled"), "en", 0, "own"), ["Activation code of {name}:"]
+    try:
+        window.run(*command.split(), "shares/roux.share")
+        window.question(asked)
+        window.send("half\x1a")
+        window.question(())
+        window.send("fg\r")
+        window.question(asked)
+        window.send(code_of("roux") + "\r")
+        window.question(["(it is not shown):"])
+        assert "is right" in window.text or "New activation code" in window.text
+        assert "hidden words" not in window.text
+    finally:
+        window.close()
+
+
+def test_an_interrupt_right_after_a_question_is_heard(at) -> None:
+    """It may be handed to any thread, which does not wake the one that waits for a key."""
+    program = (
+        "import signal, threading, time; from evote.cli import main;"
+        "threading.Thread(target=time.sleep, args=[600], daemon=True).start();"
+        "signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT]); main()"
+    )
+    person = Terminal(at("voted"), "tally", ".", program=("-c", program))
+    person.see("(yes/no) ")
+    person.press_control_c()
+    assert person.end() == 1
+
+
+@pytest.mark.parametrize("stage", ["ready", "sealed"])
+def test_a_changed_holder_leads_to_a_new_key(at, stage) -> None:
+    folder = at(stage)
+    manifest = folder / "manifest.json"
+    manifest.write_text(manifest.read_text().replace("Samir Roux", "Samira Roux"))
+    for command in ("status", "seal"):
+        said = run(command, folder).output
+        assert "before: Samir Roux; now: Samira Roux" in said
+        assert "--again" in said
+    person = sit(folder, "ceremony")
+    person.answer("Is all of this right? (yes/no)", "yes")
+    choose(person, "Deal a new key")
+    person.answer("become useless. (yes/no)", "no")
+    leave(person)
+
+
+@pytest.mark.parametrize("doing", ["dealing", "checking"])
+def test_a_key_of_another_window_is_neither_replaced_nor_overlooked(at, doing) -> None:
+    folder = at("undrilled")
+    person = sit(folder, "ceremony")
+    if doing == "dealing":
+        choose(person, "deal a new key")
+        person.see("become useless. (yes/no)")
+    else:
+        choose(person, "Samir Roux (")
+        person.answer("Share file of", str(folder / "shares"))
+        person.see("(it is not shown):")
+    deal(folder, "new")
+    person.type("yes" if doing == "dealing" else code_of("roux"))
+    assert person.see("Another window", "is right", "Where do the share") == "Another window"
+    leave(person)
+
+
+def test_shares_in_one_folder_stay_due_until_each_is_taken(at) -> None:
+    folder = at("ready")
+    deal(folder, "all")
+    assert "lie together in" in succeed("status", folder)
+    (folder.parent / "stick").mkdir()
+    share = (folder.parent / "all" / "roux.share").read_bytes()
+    person = sit(folder, "ceremony")
+    for place in ("all", "stick"):
+        choose(person, "Samir Roux (")
+        person.answer("then press Enter.")
+        person.answer("Its folder:", place)
+        if place == "all":
+            person.answer("(yes/no)", "yes")
+            choose(person, "Try again")
+    leave(person)
+    assert (folder.parent / "stick" / "roux.share").read_bytes() == share
+    assert json.loads(succeed("status", folder, "--json"))["handover"] == [
+        "fontaine",
+        "garnier",
+        "lefevre",
+        "moreau",
+        "petit",
+    ]
+    shutil.rmtree(folder.parent / "all")
+    assert "lie together" not in succeed("status", folder)
+
+
+@pytest.mark.parametrize(("stage", "then"), [("closed", "evote tally"), ("ended", "evote minutes")])
+def test_the_ceremony_names_the_true_next_step(at, stage, then) -> None:
+    person = sit(at(stage), "ceremony")
+    assert person.end() == 0
+    assert then in person.text
+    assert "closes the vote" not in person.text
+
+
+def test_paths_are_read_as_they_are_pasted(at, tmp_path) -> None:
+    (stick := tmp_path / "clé d'Anne (2)").mkdir()
+    person = sit(at("undrilled"), "ceremony")
+    escaped = re.sub(r"([ '()])", r"\\\1", str(stick))
+    for pasted in (shlex.quote(str(stick)), f'"{stick}" ', f"«\xa0{stick}\xa0»", escaped, stick.as_uri()):
+        choose(person, "A USB stick")
+        choose(person, "Write the files")
+        person.answer("Folder on the stick:", pasted)
+        assert person.see("Nothing secret", "Make it?") == "Nothing secret"
+    person.answer("Your choice (number):")
+    person.see("Type a number")
+    leave(person)

@@ -1,0 +1,225 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Rolls and lists as an office has them: read alike however they were saved, or refused with line and cause."""
+
+from __future__ import annotations
+
+import io
+import json
+import random
+import re
+import zipfile
+from datetime import date
+from pathlib import Path
+
+import pytest
+
+from evote.box.draft import read_draft
+from evote.box.list_import import import_lists
+from evote.box.roll_import import parse_roll
+from evote.box.setup import import_roll
+from evote.errors import ParameterError
+from spreadsheets import as_csv, as_xlsx, saved
+from terminal import Terminal
+
+from .conftest import present_draft, run, succeed
+
+ROLL = [
+    ["voter_id", "name", "contests"],
+    ["0012", "Zoé Lefèvre", "one;two:x:3"],
+    ["1002", "Noël, François", "two:y"],
+    ["Ada@x.org", "", "one"],
+]
+BORN = (date(1964, 5, 31), date(1964, 6, 1), date(2001, 8, 2), date(1959, 2, 11))
+FRENCH = {2: "févr.", 5: "mai", 6: "juin", 8: "août"}
+SPELLINGS = {
+    **{
+        form: lambda day, form=form: day.strftime(form)
+        for form in (
+            "%Y-%m-%d",
+            "%Y/%m/%d",
+            "%Y%m%d",
+            "%d%m%Y",
+            "%d/%m/%Y",
+            "%d.%m.%y",
+            "%d-%b-%y",
+            "%m/%d/%Y",
+            "%A, %B %d, %Y",
+            "%d/%m/%Y 00:00",
+            "%Y-%m-%dT00:00:00Z",
+        )
+    },
+    "French": lambda day: f"{'1er' if day.day == 1 else day.day} {FRENCH[day.month]} {day.year}",
+    "day number": lambda day: str((day - date(1899, 12, 30)).days),
+    "day number with decimals": lambda day: f"{(day - date(1899, 12, 30)).days},00",
+}
+
+
+def lists(ages, last="Dan Dumas"):
+    people = (
+        ("a", "Unité", "Zoé Lefèvre"),
+        ("a", "", "Noël Benoît"),
+        ("b", "Sud", "Cyd Caron"),
+        ("b", "", last),
+    )
+    rows = (
+        ["one", one, name, "", "", person, age] for (one, name, person), age in zip(people, ages, strict=True)
+    )
+    return [["contest", "list", "name", "affiliation", "unions", "candidate", "age"], *rows]
+
+
+def load(folder: Path, what: str, table, *options: str):
+    (file := folder.parent / "table").write_bytes(
+        table if isinstance(table, bytes) else as_csv(table).encode()
+    )
+    return run(what, "import", folder, file, *options)
+
+
+def ranks(folder: Path) -> list[int]:
+    return [person.age_rank for one in read_draft(folder).contest("one").lists for person in one.candidates]
+
+
+def test_a_roll_reads_alike_however_it_was_saved(at) -> None:
+    folder, draft = at("ready"), present_draft()
+    clean = import_roll(folder, as_csv([["Title"], [], *ROLL]).encode())
+    assert [[one.id, one.name] for one in clean.entries] == [row[:2] for row in ROLL[1:]]
+    for how, data in saved(ROLL):
+        assert parse_roll(data, draft) == clean, how
+
+
+def test_lists_read_alike_however_they_were_saved(at) -> None:
+    folder, rows = at("ready"), lists(map(str, BORN))
+    clean = import_lists(folder, as_csv(rows).encode())
+    for how, data in saved(rows):
+        assert import_lists(folder, data) == clean, how
+
+
+def test_french_headings_and_columns_for_section_and_weight(at) -> None:
+    folder, table = (
+        at("ready"),
+        [
+            ["Matricule", "Nom", "Prénom", "Scrutins", "Section", "Poids"],
+            ["1", "A", "B", "ONE, Two;", "Y", "2,00"],
+        ],
+    )
+    (voter,) = import_roll(folder, as_xlsx(table)).entries
+    assert [(one.contest, one.weight) for one in voter.slots] == [("one", 2), ("two", 2)]
+    assert voter.slots[1].section == "y"
+    assert "These columns were not read: Prénom." in load(folder, "roll", table).stderr
+
+
+@pytest.mark.parametrize(
+    ("voter", "cause"),
+    [
+        ("3,36E+10", "shortened"),
+        ("1001.0", "decimals"),
+        ("1 001", "thousands"),
+        ("", "no value"),
+        ("n/a", "no value"),
+        ("#REF!", "error"),
+        ("ada@X.org", "on line 4 already"),
+        ("ZoÃ©", "garbled"),
+    ],
+)
+def test_an_id_that_cannot_be_meant_is_named(at, voter, cause) -> None:
+    done = load(at("ready"), "roll", [*ROLL, [voter, "Somebody", "one"]])
+    assert done.exit_code == 1
+    assert re.search(f"line 5: .*{cause}", done.stderr)
+
+
+def test_a_file_that_would_be_misread_is_refused_with_its_cause(at) -> None:
+    folder, head = at("ready"), "voter_id;name;contests"
+    for data, cause in (
+        (f"{head};note\n1;Ada;one;two:x;\n".encode(), "line 2: it has more cells"),
+        (f'{head}\n1;"Ada;one\n2;Bea";one\n'.encode(), "line 2: a quotation mark"),
+        (f"{head}\n1;Ada;one\nTotal : 1\n".encode(), "line 3: .*a total"),
+        (f"{head};Name\n".encode(), "name twice"),
+        (f"{head}\n1;Zoé;one\n".encode() + "2;Zoé;one\n".encode("cp1252"), "line 3: not UTF-8"),
+        (f"{head}\n1;Владимир;one\n".encode("cp1251"), "line 2: not UTF-8"),
+        (as_xlsx(ROLL, ROLL), "several sheets"),
+        (as_xlsx([*ROLL, [10**17, "Ada", "one"]]), "line 5: .*shortened"),
+        (as_xlsx(ROLL)[:-40], "damaged"),
+        (b"\xd0\xcf\x11\xe0", "save it as .xlsx"),
+    ):
+        done = load(folder, "roll", data)
+        assert done.exit_code == 1, cause
+        assert re.search(cause, done.stderr)
+
+
+def test_a_workbook_is_measured_before_it_is_unpacked(at) -> None:
+    with zipfile.ZipFile(file := io.BytesIO(as_xlsx(lists(BORN))), "a", zipfile.ZIP_DEFLATED) as book:
+        book.writestr("more", bytes(17 << 20))
+    assert "more than 16 MiB" in load(at("ready"), "lists", file.getvalue()).stderr
+
+
+def test_workbooks_with_damaged_parts_give_one_kind_of_error() -> None:
+    dice, draft, refused = random.Random(1), present_draft(), 0
+    with zipfile.ZipFile(io.BytesIO(as_xlsx(ROLL))) as book:
+        parts = {name: book.read(name) for name in book.namelist()}
+    for _ in range(150):
+        name = dice.choice(sorted(parts))
+        value = dice.choice(list(re.finditer(rb'(?<==")[^"]*|(?<=>)[^<]+', parts[name])))
+        damaged = (
+            parts[name][: value.start()]
+            + dice.choice([b"", b"-1", b"1e999", b"ZZZ9", b"<", b"&x;"])
+            + parts[name][value.end() :]
+        )
+        with zipfile.ZipFile(file := io.BytesIO(), "w") as book:
+            for part in (parts | {name: damaged}).items():
+                book.writestr(*part)
+        try:
+            parse_roll(file.getvalue(), draft)
+        except ParameterError:
+            refused += 1
+    assert refused > 20
+
+
+@pytest.mark.parametrize("spelling", [*SPELLINGS, "xlsx"])
+def test_dates_of_birth_become_ranks(at, spelling) -> None:
+    folder = at("ready")
+    done = load(
+        folder, "lists", as_xlsx(lists(BORN)) if spelling == "xlsx" else lists(map(SPELLINGS[spelling], BORN))
+    )
+    assert done.exit_code == 0, done.output
+    assert ranks(folder) == [2, 3, 4, 1]
+
+
+def test_ages_that_are_neither_ranks_nor_sure_dates_are_named(at) -> None:
+    folder = at("ready")
+    for table, status, said in (
+        (lists(["1964", "1965", "1970", "1980"]), 1, "no age rank among 4"),
+        (lists(["1", "2", "3", "5"]), 1, "line 5: 5 is no age rank"),
+        (lists(["31/05/1964", "05/31/1965", "1/1/70", "1/1/80"]), 1, "month first"),
+        (lists(["01/02/1964", "02/01/1964", "1/1/70", "1/1/80"]), 0, "read as day/month/year"),
+        (lists("1234", "Dan Dumas 31/05/1964"), 1, "name holds a date"),
+    ):
+        done = load(folder, "lists", table)
+        assert (done.exit_code, said in done.stderr) == (status, True), done.output
+    manifest = folder / "manifest.json"
+    manifest.write_text(manifest.read_text().replace('"age_rank": 4', '"age_rank": 23528'))
+    assert "looks like a date of birth" in run("seal", folder).stderr
+
+
+def test_one_person_on_two_lists_is_named_and_asked(at) -> None:
+    folder, twice = at("ready"), "LEFEVRE Zoe stands twice in one: on list a and on list b"
+    done = load(folder, "lists", lists("1234", "LEFEVRE Zoe"))
+    assert (done.exit_code, twice in done.stderr) == (1, True)
+    person = Terminal(folder.parent, "lists", "import", folder, "table")
+    person.answer("Are these two people? (yes/no)", "yes")
+    assert person.end() == 0
+    succeed("lists", "import", folder, folder.parent / "table", "--namesakes")
+    assert twice in succeed("seal", folder, "--check")
+    assert twice in succeed("seal", folder)
+
+
+def test_a_summer_offset_on_a_winter_day_is_named(at) -> None:
+    folder = at("ready")
+    fields = json.loads((folder / "manifest.json").read_text())
+    closes = "2036-10-31T17:00:00+02:00"
+    fields["timetable"] = {"opens": "2036-10-25T09:00:00+02:00", "closes": closes, "grace_ends": closes}
+    fields["publication"]["times"] = []
+    (folder / "manifest.json").write_text(json.dumps(fields))
+    assert load(folder, "lists", lists("1234")).exit_code == 0  # writes the draft anew
+    for said in (succeed("seal", folder, "--check"), succeed("seal", folder)):
+        assert "25 October 2036 09:00 CEST" in said
+        assert "31 October 2036 16:00 CET" in said
+        assert re.findall(r"\[CHECK\] (\S+) is 16:00 Paris time, not 17:00", said) == [closes]
