@@ -3,7 +3,7 @@ has() { PATH=$PATH:/usr/sbin command -v "$1" >/dev/null 2>&1; }
 has_browser() { has chromium || has google-chrome; }
 
 wanted=
-has_browser || wanted="$wanted chromium"
+has_browser || wanted="$wanted chromium chromium-headless-shell"
 has mcopy || wanted="$wanted mtools"
 has nginx || wanted="$wanted nginx-light"
 has firefox-esr || has firefox || wanted="$wanted firefox-esr"

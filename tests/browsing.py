@@ -137,7 +137,9 @@ def _wait_until_served(url: str, server: subprocess.Popen[bytes], said: Path) ->
 @contextmanager
 def chromium() -> Iterator[Browser]:
     """Start the browser of this machine, without a window."""
-    program = _program()
+    program = (
+        shutil.which("chromium-headless-shell") or _program()
+    )  # the same engine, and far quicker to open a page
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=program, args=FLAGS)
         yield browser

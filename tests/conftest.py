@@ -6,9 +6,10 @@ from __future__ import annotations
 import gc
 import signal
 from collections.abc import Iterator
-from functools import lru_cache
+from functools import cache, lru_cache
 from pathlib import Path
 
+import httpx
 import pytest
 from hypothesis import HealthCheck, settings
 
@@ -53,6 +54,14 @@ def keys_verified_once() -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         for name in ("verify_key_record", "verify_drill"):
             patch.setattr(audit, name, lru_cache(64)(getattr(audit, name)))
+        yield
+
+
+@pytest.fixture(scope="session", autouse=True)
+def certificates_loaded_once() -> Iterator[None]:
+    """Each of thousands of HTTP clients would read all root certificates, for plain HTTP too."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("httpx._transports.default.create_ssl_context", cache(httpx.create_ssl_context))
         yield
 
 

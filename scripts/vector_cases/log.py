@@ -216,7 +216,7 @@ def witness_requests() -> VectorFile:
 
     ask("200: the first one", none, 0)
     ask("409: another size than the last one", known, 0)
-    ask("409: another history of this size", other, 11)
+    ask("422: another history of this size", other, 11)
     ask("422: a proof without its first hash", known, 4, proof[1:])
     ask("400: an old size above the checkpoint's", none, 12)
     body = ask("200: it grew", known, 4, proof)

@@ -73,3 +73,12 @@ def test_what_an_installed_package_says_holds_without_a_clone() -> None:
     without = "import sys; sys.modules['fastapi'] = None; import evote.web"
     done = subprocess.run([sys.executable, "-c", without], capture_output=True, text=True, check=False)
     assert "pip install fastapi" in done.stderr.splitlines()[-1]
+
+
+@pytest.mark.slow
+def test_the_lowest_versions_that_are_allowed_work(tmp_path: Path) -> None:
+    subprocess.run(
+        [ROOT / "scripts" / "lowest.sh", "tests/released"],
+        env=os.environ | {"VENV": str(tmp_path / "lowest")},
+        check=True,
+    )

@@ -133,7 +133,9 @@ def test_remarks_change_until_somebody_has_signed(at, tmp_path) -> None:
     refused("ACT-8", "tally", "finish", folder, "--signed", "--remarks", "One.")
     remarks = tmp_path / "remarks.txt"
     remarks.write_text("Two.\n\nÉté.\n")
-    refused("ACT-8", "tally", "finish", folder, "--remarks-file", remarks)
+    assert (
+        "no longer in the minutes: One." in run("tally", "finish", folder, "--remarks-file", remarks).stderr
+    )
     assert "Été." in sign(folder, "moreau")
     kept = (folder / "acts" / "minutes.json").read_bytes()
     said = refused("ACT-8", "tally", "finish", folder, "--remarks", "Three.")

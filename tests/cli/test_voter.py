@@ -100,12 +100,12 @@ def test_a_choice_is_asked_for_and_not_shown(at, tmp_path) -> None:
     voter = Terminal(tmp_path, "vote", at("opened"), "--voter", "cyd", "--contest", "one")
     voter.see("You vote as cyd, weight 1.")
     voter.see("  a: ")
-    for typed in ("aa", "a"):
+    for typed in ("a?", "a"):
         voter.answer_hidden("Your choice (it is not shown):", typed)
     voter.see("Reference:")
     assert voter.end() == 0
     assert "This is none of the choices" in voter.text
-    assert "aa" not in voter.text.partition("Your choice")[2]
+    assert "a?" not in voter.text.partition("Your choice")[2]
 
 
 @pytest.mark.parametrize("language", ["en", "fr"])

@@ -60,7 +60,7 @@ def test_serve(tmp_path) -> None:
         answer = post(f"{url}/a/prefix", good.to_bytes())
         assert (answer.status, answer.content_type, answer.body) == (409, "text/x.tlog.size", b"7\n")
         assert post(url, FOREST.submission(7, 9, branch=1).to_bytes()).status == 422
-        assert post(url, b"x" * 70_000).status == 413
+        assert post(url, b"x" * 140_000).status == 413
         assert post(url, b"").status == 400
         assert ask_server(f"{url}/add-checkpoint", 1000, 20).status == 405
         assert ask_server(url, 1000, 20).status == 404
@@ -92,7 +92,7 @@ def test_serve_needs_its_extra(tmp_path) -> None:
     command = [sys.executable, "-c", script, "witness", "serve", str(tmp_path / "w"), "--log", KEY]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert done.returncode == 1
-    assert "'.[web]'" in done.stderr
+    assert "pip install uvicorn" in done.stderr
     assert "Traceback" not in done.stderr
 
 

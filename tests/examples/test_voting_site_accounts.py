@@ -262,6 +262,9 @@ def test_nothing_tells_when_a_voter_was_here(site: VotingSite) -> None:
     Stranger(site).ask(LINA["identifier"], LINA["number"])
     anna.post("/sign-out/")  # Hugo closes his browser
     with closing(sqlite3.connect(site.folder / "site.db")) as database:  # some hours later
+        database.execute(
+            "PRAGMA secure_delete = ON"
+        )  # as the site does; only some builds of SQLite have it by default
         database.execute("UPDATE django_session SET expire_date = datetime(expire_date, '-2 hours')")
         database.execute("UPDATE accounts_code SET made = datetime(made, '-2 hours')")
         database.execute("UPDATE accounts_trial SET hour = hour - 2")

@@ -114,12 +114,16 @@ class Database:
         """Make every commit durable, and leave as few traces as the database can."""
         if isinstance(connection, sqlite3.Connection):
             connection.isolation_level = None  # transactions begin where `transaction` says so
-        cursor = connection.cursor()
-        for setting in postgresql.SESSION if self._is_postgresql else sqlite.SESSION:
-            cursor.execute(setting)
-        cursor.close()
-        if self._is_postgresql:
-            connection.commit()
+        try:
+            cursor = connection.cursor()
+            for setting in postgresql.SESSION if self._is_postgresql else sqlite.SESSION:
+                cursor.execute(setting)
+            cursor.close()
+            if self._is_postgresql:
+                connection.commit()
+        except BaseException:
+            connection.close()  # no pool knows it yet
+            raise
 
     def _prepare(self, *, create: bool) -> None:
         if self._path is not None:

@@ -133,7 +133,7 @@ def test_without_the_extra_it_says_what_to_install() -> None:
         "from evote.ballot.qr import verify_drawable\n"
         "from evote.errors import StateError\n"
         "try: verify_drawable('code.svg', 'vote.example.org')\n"
-        "except StateError as error: print(error.check, '.[qr]' in str(error))\n"
+        "except StateError as error: print(error.check, 'pip install segno' in str(error))\n"
     )
     run = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True)
     assert run.stdout == "REF-8 True\n"

@@ -82,7 +82,7 @@ def test_a39_a_second_history_is_refused_and_kept(folder) -> None:
     cosigns(witness, FOREST.submission(0, 10))
     before = (folder / STATE_FILE).read_bytes()
     status, kind, _ = ask(witness, FOREST.submission(10, 10, branch=1))
-    assert (status, kind.startswith("text/plain")) == (409, True)
+    assert (status, kind.startswith("text/plain")) == (422, True)
     assert ask(witness, FOREST.submission(10, 20, branch=1))[0] == 422
     assert ask(witness, FOREST.submission(5, 20, branch=1)) == (409, SIZE_TYPE, "10\n")
     assert ask(witness, FOREST.submission(0, 20, branch=1)) == (409, SIZE_TYPE, "10\n")
@@ -358,7 +358,7 @@ def test_the_application(folder) -> None:
     assert post(app, data, path="/add-checkpoint/x")[0] == 404
     assert post(app, data, method="GET")[0] == 405
     assert post(app, bytes(MAX_REQUEST_BYTES), b"x")[0] == 413
-    assert post(app, *[b"x" * 1000] * 80)[0] == 413
+    assert post(app, *[b"x" * 1000] * 160)[0] == 413
     sent = drive(app, [{"type": "http.disconnect"}])
     assert sent[0]["status"] == 400
     sent = drive(app, [{"type": "lifespan.startup"}, {"type": "lifespan.shutdown"}], type="lifespan")

@@ -181,3 +181,12 @@ def test_opening_a_store_again_drops_no_lock_of_this_process(tmp_path: Path) -> 
         private_file(path)
         other = subprocess.run([sys.executable, "-c", reader, path], capture_output=True, check=False)
     assert b"database is locked" in other.stderr
+
+
+def test_the_connection_to_a_refused_file_is_closed(tmp_path: Path) -> None:
+    (path := tmp_path / "x.db").write_bytes(b"not a database" * 100)
+    connection = sqlite3.connect(path)
+    with pytest.raises(StorageError):
+        SqlRegister(create_engine(f"sqlite:///{path}", creator=lambda: connection))
+    with pytest.raises(sqlite3.ProgrammingError, match="closed"):
+        connection.cursor()

@@ -90,7 +90,7 @@ def test_changed_signatures() -> None:
         NOTE + "\u2014 x AAAAAA==\n".encode(),
         NOTE + "\u2014 x AAAAAAB=\n".encode(),
         NOTE + "\u2014 x AAAAAAA=\n".encode() * 100,
-        TEXT.encode() * 4000 + NOTE,
+        TEXT.encode() * 8000 + NOTE,
         b"",
         b"\n\n",
     ],
