@@ -7,8 +7,10 @@ import tomllib
 from pathlib import Path
 
 OF_USERS = ("cluster", "documents", "postgresql", "qr", "site", "web")
+NOT_NEEDED = ("aics-tlog", "atheris", "furo", "import-linter", "mypy", "myst", "ruff", "sphinx", "tlog")
 
 project = tomllib.loads((Path(__file__).parents[1] / "pyproject.toml").read_text())["project"]
 extras = project["optional-dependencies"]
 wanted = {*project["dependencies"], *(one for extra in OF_USERS for one in extras[extra])}
-print(*sorted(one.replace(">=", "==") for one in wanted), *extras["dev"], sep="\n")
+tools = [one for one in extras["dev"] if not one.startswith(NOT_NEEDED)]
+print(*sorted(one.replace(">=", "==") for one in wanted), *tools, sep="\n")

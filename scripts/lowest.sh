@@ -6,7 +6,8 @@ cd "$(dirname "$0")/.."
 VENV=${VENV:-.venv/lowest}
 "${PYTHON:-python3}" -m venv "$VENV"
 "$VENV/bin/python" scripts/lowest.py > "$VENV/lowest.txt"
-"$VENV/bin/python" -m pip install --quiet --disable-pip-version-check -e . -r "$VENV/lowest.txt"
+"$VENV/bin/python" -m pip install --quiet --disable-pip-version-check uv # pip searches for minutes among old versions
+"$VENV/bin/uv" pip install --quiet --python "$VENV/bin/python" -e . -r "$VENV/lowest.txt"
 "$VENV/bin/evote" demo --parameters toy-512 --voters 12
 . scripts/postgres.sh
 . scripts/browser.sh
