@@ -13,4 +13,4 @@ VENV=${VENV:-.venv/lowest}
 . scripts/browser.sh
 [ $# -gt 0 ] || set -- tests/web tests/examples tests/released tests/cli/test_tables.py tests/cli/test_documents.py tests/cluster
 unset PYTHONDONTWRITEBYTECODE
-exec "$VENV/bin/python" -m pytest -n 3 --dist worksteal "$@"
+exec "$VENV/bin/python" -m pytest -n 3 --dist worksteal -W default::DeprecationWarning "$@" # old libraries warn of each other
