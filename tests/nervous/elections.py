@@ -6,6 +6,7 @@ from __future__ import annotations
 import html
 import json
 import os
+import signal
 import subprocess
 import sys
 import tempfile
@@ -202,6 +203,12 @@ def _judge(story: Story, bureau: Bureau) -> None:
 
 
 if __name__ == "__main__":
+    for key in (
+        signal.SIGINT,
+        signal.SIGQUIT,
+        signal.SIGHUP,
+    ):  # a job in the background passes on that it ignores them
+        signal.signal(key, signal.default_int_handler)
     tried = set()
     for number in map(int, sys.argv[1:] or "123"):
         with tempfile.TemporaryDirectory() as place:
