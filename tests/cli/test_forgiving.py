@@ -136,7 +136,13 @@ def test_a_complaint_that_comes_after_the_last_signature_is_kept_as_an_annex(at)
     person = sit(folder)
     person.answer("enter in the minutes? (yes/no)", "yes")
     person.answer("> ", "too late\n")
-    sign(folder, *QUORUM)
+    person.see("What now?")
+    assert "not in the minutes yet" in succeed("status", folder)
+    assert "[MIN-2]" in run("sign", folder, "--share", folder / "shares" / "roux.share").stderr
+    succeed("export", folder, stick := folder.parent / "stick")
+    shutil.copytree(folder / "shares", stick / "shares")
+    sign(stick, *QUORUM)
+    succeed("collect", folder, stick)
     choose(person, "complete and right")
     person.see("attach them to the minutes")
     leave(person)
@@ -254,3 +260,14 @@ def test_paths_are_read_as_they_are_pasted(at, tmp_path) -> None:
     person.answer("Your choice (number):")
     person.see("Type a number")
     leave(person)
+
+
+def test_remarks_for_final_minutes_are_refused_with_a_way_on(at) -> None:
+    done = run("tally", "finish", at("ended"), "--remarks", "Too late.")
+    assert (done.exit_code, "in an annex" in done.stderr) == (1, True)
+
+
+def test_a_stick_with_a_share_is_not_sent_round_without_a_word(at) -> None:
+    folder = at("closed")
+    stick = shutil.copytree(folder / "shares", folder.parent / "stick")
+    assert "hand this stick to nobody else" in run("export", folder, stick).stderr

@@ -12,11 +12,13 @@ from datetime import date
 from pathlib import Path
 
 import pytest
+from openpyxl import Workbook
 
 from evote.box.draft import read_draft
 from evote.box.list_import import import_lists
 from evote.box.roll_import import parse_roll
 from evote.box.setup import import_roll
+from evote.cli.attendance import _compare_with_file
 from evote.errors import ParameterError
 from spreadsheets import as_csv, as_xlsx, saved
 from terminal import Terminal
@@ -97,14 +99,14 @@ def test_french_headings_and_columns_for_section_and_weight(at) -> None:
     folder, table = (
         at("ready"),
         [
-            ["Matricule", "Nom", "Prénom", "Scrutins", "Section", "Poids"],
+            ["Matricule", "Nom", "Prénom", "Scrutins", "Section", "Poids", "Ville"],
             ["1", "A", "B", "ONE, Two;", "Y", "2,00"],
         ],
     )
     (voter,) = import_roll(folder, as_xlsx(table)).entries
     assert [(one.contest, one.weight) for one in voter.slots] == [("one", 2), ("two", 2)]
-    assert voter.slots[1].section == "y"
-    assert "These columns were not read: Prénom." in load(folder, "roll", table).stderr
+    assert (voter.name, voter.slots[1].section) == ("B A", "y")
+    assert "These columns were not read: Ville." in load(folder, "roll", table).stderr
 
 
 @pytest.mark.parametrize(
@@ -148,7 +150,7 @@ def test_a_file_that_would_be_misread_is_refused_with_its_cause(at) -> None:
 def test_a_workbook_is_measured_before_it_is_unpacked(at) -> None:
     with zipfile.ZipFile(file := io.BytesIO(as_xlsx(lists(BORN))), "a", zipfile.ZIP_DEFLATED) as book:
         book.writestr("more", bytes(17 << 20))
-    assert "more than 16 MiB" in load(at("ready"), "lists", file.getvalue()).stderr
+    assert "unpacked, the workbook has more than" in load(at("ready"), "lists", file.getvalue()).stderr
 
 
 def test_workbooks_with_damaged_parts_give_one_kind_of_error() -> None:
@@ -223,3 +225,59 @@ def test_a_summer_offset_on_a_winter_day_is_named(at) -> None:
         assert "25 October 2036 09:00 CEST" in said
         assert "31 October 2036 16:00 CET" in said
         assert re.findall(r"\[CHECK\] (\S+) is 16:00 Paris time, not 17:00", said) == [closes]
+
+
+def test_cells_are_read_as_the_sheet_shows_them(at) -> None:
+    book = Workbook()
+    book.active.append(["voter\nid", "name", "contests"])
+    for line, form in enumerate(("0000;@", "00000_ ", '"M"0000', r"00\-000", "#,##0.00"), 2):
+        book.active.append([12, "Na", "one"])
+        book.active.cell(line, 1).number_format = form
+    book.save(file := io.BytesIO())
+    folder = at("ready")
+    assert [one.id for one in import_roll(folder, file.getvalue()).entries] == [
+        "0012",
+        "00012",
+        "M0012",
+        "00-012",
+        "12",
+    ]
+    table = [
+        ["voter\nid", "name", "contests", "home\naddress"],
+        ["'12.345", "None", "one", "12, rue X, bât. A,\nParis"],
+    ]
+    assert [(one.id, one.name) for one in import_roll(folder, as_csv(table).encode()).entries] == [
+        ("12.345", "None")
+    ]
+
+
+def test_no_weight_age_or_list_is_guessed(at) -> None:
+    folder, head = at("ready"), [*ROLL[0], "poids"]
+    for what, table, cause in (
+        ("roll", [head, ["1", "A", "one", "?"]], "weight is empty"),
+        ("roll", as_xlsx([head, ["1", "A", "one", "=5*10"]]), "weight is empty"),
+        ("roll", [head, ["1", "A", "one::3", "50"]], "another weight"),
+        ("roll", b'id;nom;scrutin;a;b\n1;A;one;x;"\n2;B;one;"\n', "quotation mark"),
+        ("lists", lists(["010564", "020350", "030170", "040180"]), "no age rank"),
+        ("lists", lists("1234", "Dan (né le 1er mai 1964)"), "holds a date"),
+        ("lists", [*lists("1234"), ["one", "b+", "", "", "", "Eve", "5"]], "not that of line 4"),
+    ):
+        assert cause in load(folder, what, table).stderr
+
+
+def test_a_roll_that_was_imported_letter_by_letter_is_still_that_of_its_file() -> None:
+    data = as_csv([ROLL[0], ["12.345", "Jean  Roux", "one"], ["aB", "", "one"], ["Ab", "-", "one"]]).encode()
+    roll = parse_roll(data, present_draft(), verbatim=True)
+    assert [(one.id, one.name) for one in roll.entries] == [("12.345", "Jean  Roux"), ("aB", ""), ("Ab", "-")]
+    _compare_with_file([*roll.lines(bytes(32))], data, present_draft())
+
+
+def test_candidates_as_a_secretary_lists_them(at) -> None:
+    folder, head = at("ready"), ["Scrutin", "Liste", "Rang", "Nom", "Prénom", "Né(e) le"]
+    rows = [
+        ["one", "Cœur d'été", "1", "LE GALL", "Zoé", "31/05/64"],
+        ["one", "Cœur d'été", "2", "MARTIN", "Bo", "1/1/70"],
+    ]
+    (made,) = import_lists(folder, as_xlsx([head, *rows])).contests["one"]
+    assert (made.id, made.name, made.candidates[0].name) == ("coeur-d-ete", "Cœur d'été", "Zoé LE GALL")
+    assert "sort the lines" in load(folder, "lists", [head, *rows[::-1]]).stderr

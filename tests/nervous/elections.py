@@ -162,7 +162,7 @@ def _count(story: Story, bureau: Bureau) -> None:
     if story.hat:
         bureau.drawn.reverse()
         with _choosing(bureau, CORRECT):
-            office.until("Corrected; entered before: {order} ({reason}).")
+            office.until("Corrected to {now}; entered before: {order} ({reason}).")
         office.until(SIGNED)
     with _choosing(bureau, ADD, "Add those of a text file"):  # a member objects, in another window
         other = bureau.sit("tally", FOLDER).until("Déposée par écrit.")

@@ -14,18 +14,21 @@ from django.db import transaction
 from evote.board.files import read_bounded
 from evote.notices import notice
 from evote.record.attendance import MAX_VOTER
-from evote.tables import BadLine, Column, Faults, read_id, read_rows
-from evote.tables.cells import verify_not_shortened
+from evote.tables import FIRST_NAME, BadLine, Column, Faults, read_id, read_rows
+from evote.tables.cells import tidy_cell, verify_not_shortened
 from voting_site.accounts.models import Account, sign_out_everywhere
 from voting_site.accounts.numbers import kind_of, normal_identifier, normal_number
 
 COLUMNS = (
-    Column("voter", ("voter_id", "matricule", "électeur")),
+    Column(
+        "voter", ("voter_id", "électeur", "matricule"), tidy=str.strip
+    ),  # first as it is: the roll decides
     Column("identifier", ("identifiant",)),
     Column("name", ("full name", "nom complet", "nom")),
+    FIRST_NAME,
     Column("number", ("numéro", "numéro ordinal"), optional=True),
     Column("rpps", ("numéro RPPS",), optional=True),
-    Column("phone", ("mobile", "portable", "téléphone", "tél"), optional=True),
+    Column("phone", ("mobile", "téléphone", "tél", "portable"), optional=True),
     Column("email", ("mail", "courriel"), optional=True),
     Column("openid", optional=True),
 )
@@ -53,9 +56,10 @@ class Roll:
         Raises:
             BadLine: Nobody.
         """
-        if cell in self.voters:
-            return cell
-        voter = read_id(cell, "voter", MAX_VOTER)
+        for reading in (str, tidy_cell):
+            if reading(cell) in self.voters:
+                return str(reading(cell))
+        voter = read_id(tidy_cell(cell), "voter", MAX_VOTER)
         if like := self._alike.get(self._bare(voter)):
             raise BadLine(
                 "voter {voter} is on no roll, but {like} is: leading zeros and letter case count",
@@ -103,7 +107,7 @@ def fields_of(row: dict[str, str]) -> Fields:
     """
     if not row["phone"] and not row["email"]:
         raise BadLine("it has neither phone nor email, so no code can reach this voter")
-    if len(row["name"]) > 150:
+    if len(row["first_name"] + row["name"]) > 150:
         raise BadLine("name has more than 150 characters")
     try:
         identifier = read_id(normal_identifier(row["identifier"]), "identifier", 20)
@@ -113,7 +117,9 @@ def fields_of(row: dict[str, str]) -> Fields:
     numbers = {kind_of(number): number for number in typed}
     if not numbers or len(numbers) < len(typed):
         raise BadLine("it needs a professional number, an RPPS number, or one of each")
-    first, _, last = row["name"].rpartition(" ")
+    first, _, last = (
+        (row["first_name"], "", row["name"]) if row["first_name"] else row["name"].rpartition(" ")
+    )
     return {
         "first_name": first,
         "last_name": last,

@@ -18,6 +18,7 @@ from evote.languages import Language, say_in
 from evote.manifest import Drawing, DrawingSubject, drawn_by_hand
 from evote.phrases import Phrase
 from evote.tally.draw_files import DrawingFiles
+from evote.tally.remarks import Remarks
 
 _LONGEST: Final = 1000
 
@@ -53,7 +54,10 @@ def correct_drawing(
         made = before
         if before.order != tuple(order):
             told = Phrase(
-                "Corrected; entered before: {order} ({reason}).", order=", ".join(before.order), reason=reason
+                "Corrected to {now}; entered before: {order} ({reason}).",
+                now=", ".join(order),
+                order=", ".join(before.order),
+                reason=reason,
             )
             note = _shortened(say_in(language, told))
             remark = _shortened(f"{note} {before.remark}".strip())
@@ -69,13 +73,9 @@ def correct_drawing(
 
 
 def _take_minutes_back(directory: Path, actor: str, reason: str) -> None:
-    folder = ActsFolder(directory)
-    waits = folder.has(MINUTES)
-    if folder.is_in_force(MINUTES) or (
-        waits and not folder.look(MINUTES, folder.record.election().keys).need
-    ):
+    if Remarks(directory).are_final():
         raise StateError("The minutes are adopted; their lots can no longer be corrected.", check="ACT-8")
-    if waits:
+    if ActsFolder(directory).has(MINUTES):
         withdraw_act(directory, MINUTES, actor=actor, reason=reason)
 
 

@@ -33,6 +33,8 @@ from evote.keys.ceremony import (
     keep_deal,
     superseded_keys,
 )
+from evote.keys.handover import share_files
+from evote.notices import notice
 from evote.record import layout
 from evote.record.acts import Seal
 from evote.record.keys import DrillContribution, KeyRecord
@@ -115,6 +117,12 @@ def export_election(directory: Path, folder: Path) -> Exported:
         names = list(_exported_names(directory))
         _verify_target(directory, folder)
         _verify_no_damage(directory, folder, names)
+        if owners := sorted({file.header.name for _, file in share_files(folder)}):
+            notice(
+                "{folder} also holds the share of {names}: hand this stick to nobody else.",
+                folder=printable(folder),
+                names=", ".join(owners),
+            )
         written = sum(_copy(directory / name, folder / name) for name in names)
         wanted = set(names)
         for top in _MIRRORED:

@@ -6,7 +6,6 @@ Spec: MAN-16
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -21,25 +20,25 @@ from evote.manifest import Candidate, CandidateList, Contest, Draft, Partner, ve
 from evote.manifest.candidates import namesakes
 from evote.manifest.model import MAX_PARTS
 from evote.phrases import Joined, Phrase
-from evote.tables import BadLine, Column, Faults, read_rows
-from evote.tables.dates import date_of_birth
+from evote.tables import FIRST_NAME, BadLine, Column, Faults, read_rows, whole_number
+from evote.tables.dates import date_of_birth, holds_a_date
 
 MAX_LISTS_BYTES: Final = 16 << 20
 COLUMNS: Final = (
-    Column("contest", ("scrutin",)),
-    Column("list", ("liste",)),
-    Column("name", ("list name", "nom de la liste", "nom")),
+    Column("contest", ("scrutin",), filled=True),
+    Column("list", ("liste",), filled=True),
+    Column("name", ("list name", "nom de la liste"), optional=True),
     Column("affiliation", ("appartenance",), optional=True),
     Column("unions", ("syndicats",), optional=True),
-    Column("candidate", ("candidat",)),
+    Column("candidate", ("last name", "nom", "candidat"), filled=True),
+    FIRST_NAME,
+    Column("position", ("rank", "order", "ordre", "rang"), optional=True, filled=True),
+    Column("age", ("age rank", "rang d'âge"), optional=True),
     Column(
-        "age",
-        ("age rank", "date of birth", "birth date", "born", "date de naissance", "naissance"),
-        optional=True,
+        "born", ("date of birth", "birth date", "naissance", "né(e) le", "date de naissance"), optional=True
     ),
 )
-_OF_A_LIST: Final = ("name", "affiliation", "unions")
-_DATE: Final = re.compile(r"[0-9]{1,4}([-/.])[0-9]{1,2}\1[0-9]{2,4}")
+_OF_A_LIST: Final = ("list", "name", "affiliation", "unions")
 _MOST_NAMED: Final = 10
 
 
@@ -114,13 +113,8 @@ def _read(data: bytes, draft: Draft, faults: Faults) -> tuple[dict[str, dict[str
     cells = {}
     for line, row in read_rows(data, COLUMNS, faults, MAX_LISTS_BYTES):
         try:
-            for column in ("contest", "list", "candidate"):
-                if not row[column]:
-                    raise BadLine(
-                        "{column} is empty; fill it in on every line, without merged cells", column=column
-                    )
             _enter(found.setdefault(find_contest(draft, row["contest"]).id, {}), line, row)
-            cells[line] = row["age"]
+            cells[line] = row["born"] or row["age"]
         except BadLine as fault:
             faults.add(line, fault)
     ages = Ages(cells, faults)
@@ -130,8 +124,9 @@ def _read(data: bytes, draft: Draft, faults: Faults) -> tuple[dict[str, dict[str
     return found, ages
 
 
-def _enter(lists: dict[str, _Entered], line: int, row: Mapping[str, str]) -> None:
-    list_id, name = id_from(row["list"]), row["candidate"]
+def _enter(lists: dict[str, _Entered], line: int, row: dict[str, str]) -> None:
+    row.setdefault("name", row["list"])
+    list_id, name = id_from(row["list"]), f"{row['first_name']} {row['candidate']}".strip()
     one = lists.setdefault(list_id, _Entered(line, {column: row[column] for column in _OF_A_LIST}))
     for column, before in one.texts.items():
         if row[column].casefold() not in ("", before.casefold()):
@@ -141,11 +136,18 @@ def _enter(lists: dict[str, _Entered], line: int, row: Mapping[str, str]) -> Non
                 list=list_id,
                 line=one.line,
             )
-    if _DATE.search(name) or date_of_birth(name):
-        raise BadLine(
-            "the candidate's name holds a date, which would be published; dates go into the column age"
-        )
+    if holds_a_date(name) or any(
+        date_of_birth(row[column]) for column in ("candidate", "affiliation", "unions")
+    ):
+        raise BadLine("a name holds a date, which would be published; dates go into the column age")
     one.people[line] = name
+    if row["position"] and whole_number(row["position"]) != len(one.people):
+        raise BadLine(
+            "this is candidate {place} of list {list}, but its position says {position!r}; sort the lines by position",
+            place=len(one.people),
+            list=list_id,
+            position=row["position"],
+        )
 
 
 def _built(
@@ -153,7 +155,7 @@ def _built(
 ) -> Iterator[CandidateList]:
     professions = {one.id: one.professions for one in contest.lists}
     for list_id, one in lists.items():
-        name, affiliation, unions = one.texts.values()
+        _, name, affiliation, unions = one.texts.values()
         try:
             yield CandidateList.make(
                 id=list_id,

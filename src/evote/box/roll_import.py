@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Final
 
 from evote.box.roll import RegisteredVoter, Roll
@@ -17,7 +18,8 @@ from evote.manifest import Contest, Election
 from evote.phrases import Phrase
 from evote.record.attendance import MAX_VOTER
 from evote.record.slot import Slot
-from evote.tables import BadLine, Column, Faults, UnknownName, read_id, read_rows, whole_number
+from evote.tables import FIRST_NAME, BadLine, Column, Faults, UnknownName, read_id, read_rows, whole_number
+from evote.tables.cells import Verbatim
 
 MAX_ROLL_BYTES: Final = 256 << 20
 MAX_WEIGHT: Final = 10**6
@@ -25,20 +27,33 @@ _MAX_NAME: Final = 200
 _ID: Final = re.compile("[a-z0-9-]+")
 _BETWEEN_ITEMS: Final = re.compile(";|,(?![0-9])")  # not the comma of a decimal weight
 _COLUMNS: Final = (
-    Column("voter_id", ("voter", "matricule", "id électeur", "numéro d'électeur", "identifiant", "id")),
-    Column("name", ("full name", "nom complet", "nom et prénom", "nom")),
-    Column("contests", ("contest", "scrutins", "scrutin")),
+    Column(
+        "voter_id",
+        (
+            "voter",
+            "id",
+            "n° électeur",
+            "numéro d'électeur",
+            "n° adhérent",
+            "numéro d'adhérent",
+            "identifiant",
+            "matricule",
+        ),
+    ),
+    Column("name", ("last name", "full name", "nom complet", "nom et prénom", "nom")),
+    FIRST_NAME,
     Column("section", optional=True),
-    Column("weight", ("poids",), optional=True),
+    Column("weight", ("poids",), optional=True, filled=True),
 )
 
 
-def parse_roll(data: bytes, election: Election) -> Roll:
+def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Roll:
     """Read a roll: `voter_id,name,contests`, with items `contest[:section[:weight]]` separated by `;`.
 
     Args:
         data: CSV or `.xlsx`, at most 256 MiB; untrusted.
         election: Draft or manifest whose contests and sections it may name.
+        verbatim: Take ids and names as they are, to compare them with a roll that was imported so.
 
     Returns:
         The roll; nothing of it is returned if one line is bad.
@@ -51,10 +66,18 @@ def parse_roll(data: bytes, election: Election) -> Roll:
     faults = Faults("The roll was not imported: {reason}.", "BOX-1", "roll")
     voters: list[RegisteredVoter] = []
     lines: dict[str, int] = {}
-    for line, row in read_rows(data, _COLUMNS, faults, MAX_ROLL_BYTES):
+    columns = [
+        *_COLUMNS,
+        Column(
+            "contests", ("contest", "scrutin", "scrutins"), optional=len(election.contests) == 1, filled=True
+        ),
+    ]
+    if verbatim:
+        columns = [replace(one, tidy=lambda cell: Verbatim(cell.strip())) for one in columns]
+    for line, row in read_rows(data, columns, faults, MAX_ROLL_BYTES):
         try:
             voter = _read_row(row, election)
-            first = lines.setdefault(voter.id.casefold(), line)
+            first = lines.setdefault(voter.id if verbatim else voter.id.casefold(), line)
             if first != line:
                 raise BadLine("voter {voter} stands on line {first} already", voter=voter.id, first=first)
             voters.append(voter)
@@ -68,17 +91,18 @@ def parse_roll(data: bytes, election: Election) -> Roll:
 
 def _read_row(row: Mapping[str, str], election: Election) -> RegisteredVoter:
     voter = read_id(row["voter_id"], "voter_id", MAX_VOTER)
-    if len(row["name"]) > _MAX_NAME:
+    name = f"{row['first_name']} {row['name']}".strip()
+    if len(name) > _MAX_NAME:
         raise BadLine("the name has more than {most} characters", most=_MAX_NAME)
     slots: dict[str, Slot] = {}
-    for item in filter(str.strip, _BETWEEN_ITEMS.split(row["contests"])):
+    for item in filter(str.strip, _BETWEEN_ITEMS.split(row["contests"] or election.contests[0].id)):
         slot = _read_item(item, row, election)
         if slot.contest in slots:
             raise BadLine("contest {contest} stands twice", contest=slot.contest)
         slots[slot.contest] = slot
     if not slots:
         raise BadLine("{column} has no value", column="contests")
-    return RegisteredVoter(voter, row["name"], tuple(slots.values()))
+    return RegisteredVoter(voter, name, tuple(slots.values()))
 
 
 def _read_item(item: str, row: Mapping[str, str], election: Election) -> Slot:
@@ -86,6 +110,8 @@ def _read_item(item: str, row: Mapping[str, str], election: Election) -> Slot:
         raise BadLine("{item!r} is not contest[:section[:weight]]", item=item)
     name, section, weight = [*item.split(":"), "", ""][:3]
     contest = find_contest(election, name)
+    if weight.strip() and row["weight"] and whole_number(weight.strip()) != whole_number(row["weight"]):
+        raise BadLine("{item!r} has another weight than the column weight", item=item)
     if len(contest.sections) > 1:
         section = section.strip() or row["section"]
         if not section:

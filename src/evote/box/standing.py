@@ -36,6 +36,7 @@ from evote.record.quorum import describe_need, names_at
 from evote.record.signatures import SignedAct
 from evote.record.tally import DecryptionShare, Sum
 from evote.tally.draws import DrawingTable, next_step
+from evote.tally.remarks import Remarks
 from evote.tally.ties import open_ties
 from evote.verify.sums import needs_opening
 
@@ -318,8 +319,13 @@ def with_acts(directory: Path, standing: Standing) -> Standing:
     Spec: BOX-18, ACT-8
     """
     found = [_waiting_act(ActsFolder(directory), name) for name in ActsFolder(directory).proposed()]
-    if not found:
+    if not found or any(
+        one.kind in ("key", "drill") for one in standing.waits
+    ):  # those are of an earlier key
         return standing
+    if Remarks(directory).is_begun():
+        wait = Wait("remarks", Phrase("observations that were typed, and are not in the minutes yet"))
+        found.insert(0, (wait, standing.session))
     waits, command = (*(wait for wait, _ in found), *standing.waits), found[0][1]
     if any(map(amendment_number, ActsFolder(directory).proposed())):
         return Standing(waits, command, command)

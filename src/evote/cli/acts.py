@@ -32,6 +32,7 @@ from evote.keys.share_file import open_key_share
 from evote.phrases import Phrase
 from evote.record.key_share import KeyShare
 from evote.record.quorum import describe_need, role_name
+from evote.tally.remarks import Remarks
 from evote.verify import Means
 
 
@@ -87,6 +88,7 @@ def _sign(
     means: Means,
 ) -> KeyShare:
     """Verify, show and sign one act; the code is asked for once, after what is signed was shown."""
+    Remarks(folder.directory).verify_none_waits()
     with progress_bar("Verifying what is signed") as progress:
         act, election = verify_waiting(folder, name, time.time(), means=means, progress=progress)
     say("What follows was verified with the record that is here.")
@@ -95,6 +97,7 @@ def _sign(
     if share is None:
         file = read_share_file(share_file)
         share = open_key_share(election.keys, file, ask_code(file.header.name, code_file))
+    Remarks(folder.directory).verify_none_waits()
     folder.verify_still_waits(name, act)
     path, trustee = target.post_signature(name, sign_act(election.keys, act, share)), share.trustee
     say("Signed by {name} ({role}): {path}", name=trustee.name, role=role_name(trustee.role), path=path)

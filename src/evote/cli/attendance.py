@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -17,11 +17,12 @@ from evote.box.premises import Premises
 from evote.box.roll_import import MAX_ROLL_BYTES, parse_roll
 from evote.cli.console import Commands, actor_option, folder_argument, json_option, moment, say, say_digest
 from evote.disk import is_folder, printable
-from evote.errors import StateError, VerificationError
+from evote.errors import REFUSALS, StateError, VerificationError
 from evote.manifest import verify_manifest
+from evote.manifest.model import Manifest
 from evote.phrases import Phrase
 from evote.record import layout
-from evote.record.attendance import AttendanceProof
+from evote.record.attendance import AttendanceLine, AttendanceProof
 from evote.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
 from evote.record.attendance_note import FIRST_LINE, AttendanceNote
 from evote.record.election import PublicElection
@@ -181,7 +182,7 @@ def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
         verify_roll(election.manifest, lines)
         marked = "The vote is not closed, so no mark was checked"
     if roll_file is not None:
-        verify_roll_file(lines, parse_roll(read_bounded(roll_file, MAX_ROLL_BYTES), election.manifest))
+        _compare_with_file(lines, read_bounded(roll_file, MAX_ROLL_BYTES), election.manifest)
     say("Election:")
     say_digest(election.id)
     say(
@@ -199,3 +200,11 @@ def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
             voters=Phrase("{number} voter", "{number} voters", len(marks)),
             marked=sum(marks),
         )
+
+
+def _compare_with_file(lines: Sequence[AttendanceLine], data: bytes, manifest: Manifest) -> None:
+    """A list is that of a file letter by letter, or as the import tidies it."""
+    try:
+        verify_roll_file(lines, parse_roll(data, manifest, verbatim=True))
+    except REFUSALS:
+        verify_roll_file(lines, parse_roll(data, manifest))

@@ -11,6 +11,7 @@ from evote.box.exchange import collect_posts, export_election
 from evote.cli.dialogue import BACK, Back, ask_folder, ask_path, choose, confirm, show_command, tell
 from evote.cli.exchange import say_collected
 from evote.errors import StateError
+from evote.keys.handover import share_files
 from evote.phrases import Phrase
 
 STICK: Final = Phrase("A USB stick: take files to the trustees' own machines, or bring them back")
@@ -40,6 +41,14 @@ def carry(directory: Path, trustees_command: Phrase) -> None:
         say_collected(collect_posts(directory, ask_path("Folder on the stick:")))
         return
     folder = ask_folder("Folder on the stick:")
+    if owners := sorted({file.header.name for _, file in share_files(folder)}):
+        tell(
+            "{folder} also holds the share of {names}: hand this stick to nobody else.",
+            folder=folder,
+            names=", ".join(owners),
+        )
+        if not confirm("Write the files to it all the same?"):
+            raise Back
     try:
         done = export_election(directory, folder)
     except StateError as error:

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import os
 import shutil
-from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
 from textwrap import shorten
@@ -25,7 +24,7 @@ def write_observations(remarks: Remarks) -> str:
     if remarks.is_begun():
         tell("These observations were kept from before; they are not in the minutes yet.")
     elif not remarks.proposed():
-        _type(remarks, _lines(remarks))
+        _type(remarks)
     while True:
         lines = _lines(remarks)
         tell("The observations, as they will be published:" if lines else "There are no observations.")
@@ -33,9 +32,9 @@ def write_observations(remarks: Remarks) -> str:
         complete: Way = (Phrase("They are complete and right"), partial(publishable, "\n".join(lines)))
         ways: list[Way] = [
             complete,
-            (Phrase("Type or paste more"), partial(_type, remarks, lines)),
-            (Phrase("Add those of a text file"), partial(_add_file, remarks, lines)),
-            (Phrase("Remove one"), partial(_remove, remarks, lines)),
+            (Phrase("Type or paste more"), partial(_type, remarks)),
+            (Phrase("Add those of a text file"), partial(_add_file, remarks)),
+            (Phrase("Remove one"), partial(_remove, remarks)),
             (Phrase("Correct them in an editor"), partial(_edit, remarks)),
             (LATER, leave),
         ]
@@ -55,18 +54,21 @@ def _lines(remarks: Remarks) -> list[str]:
     return list(filter(str.strip, text.splitlines()))
 
 
-def _type(remarks: Remarks, lines: Sequence[str]) -> None:
+def _type(remarks: Remarks) -> None:
+    lines = _lines(remarks)
     tell("Type or paste them; an empty line ends them. A file or an editor is offered afterwards.")
     with keyboard() as keys:
         if keys is not None:
             keys.text("> ", lambda typed: remarks.keep("\n".join([*lines, typed])))
 
 
-def _add_file(remarks: Remarks, lines: Sequence[str]) -> None:
+def _add_file(remarks: Remarks) -> None:
+    lines = _lines(remarks)
     remarks.keep("\n".join([*lines, read_text(ask_path("Text file:"))]))
 
 
-def _remove(remarks: Remarks, lines: Sequence[str]) -> None:
+def _remove(remarks: Remarks) -> None:
+    lines = _lines(remarks)
     chosen = choose(
         "Which one?", [*(Phrase("{text}", text=shorten(one, 70, placeholder="…")) for one in lines), BACK]
     )

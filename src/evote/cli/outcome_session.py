@@ -101,7 +101,7 @@ class Counted:
                 ties = open_ties(self.directory, self.election) if error.check == "SEA-6" else ()
                 if not ties:
                     raise
-                tell(error.phrase)
+                tell("Some lists are tied for a seat. Lots are drawn first; then the whole result is shown.")
             hold_drawings(self.directory, ties)
 
     def _open(self) -> Step:
@@ -141,7 +141,7 @@ class Counted:
             ):
                 self._enter_remarks()
             self.asked = True
-            if self._is_adopted():
+            if Remarks(self.directory).are_final():
                 return
             tell("Whoever objects says so now: once a quorum has signed, the minutes are final.")
             again = Phrase("Add or correct observations; who has signed already signs again")
@@ -162,16 +162,12 @@ class Counted:
             help=HELP_SHARES,
         )
 
-    def _is_adopted(self) -> bool:
-        folder = ActsFolder(self.directory)
-        return self._ended or (folder.has(MINUTES) and not folder.look(MINUTES, self.election.keys).need)
-
     def _enter_remarks(self) -> None:
         """Let the bureau write its observations, and propose minutes that hold them."""
         folder, remarks = ActsFolder(self.directory), Remarks(self.directory)
         with remarks.writing():
             text = write_observations(remarks)
-            if self._is_adopted() or any(read_destructions(self.directory, self.election)):
+            if remarks.are_final() or any(read_destructions(self.directory, self.election)):
                 remarks.set_aside()
                 self._say_late_remarks()
                 return

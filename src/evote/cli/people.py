@@ -95,7 +95,11 @@ class Visitors:
         known = self.places.get(trustee.id) or (find(self.folder) if self.folder else None)
         path = ask_path(Phrase("Share file of {name}:", name=trustee.name), known, before_a_code=True)
         if not is_folder(path):
-            return path
+            file = read_share_file(path)
+            void = file.header.trustee == trustee.id and file.header.keys != keys.digest()
+            return (
+                find(path.parent) if void else None
+            ) or path  # the share of a new key lies beside the old one
         others = [
             one for one, _ in share_files(path)
         ]  # on a stick that was mixed up: its owner is then named

@@ -20,8 +20,8 @@ from evote.box.sealing import verify_as_sealed
 from evote.box.setup import seal_election
 from evote.cli.console import moment
 from evote.cli.describing import tell_doubts
-from evote.cli.dialogue import Way, ask, confirm, offer, read_aloud, show_command, tell
-from evote.cli.guide import LATER, Leave, Step, leave
+from evote.cli.dialogue import BACK, Way, ask, confirm, offer, read_aloud, show_command, tell
+from evote.cli.guide import LATER, Step, leave
 from evote.cli.people import Visitors, everybody
 from evote.cli.signing import with_signatures
 from evote.errors import REFUSALS
@@ -145,7 +145,9 @@ class Sealing:
     def _open(self, draft: Draft, *, done: bool) -> Step:
         def open_vote() -> None:
             if not confirm("Open the vote now?"):
-                raise Leave
+                self.listed = False
+                offer("What now?", [(LATER, leave), *self.changes(draft), (BACK, lambda: None)])
+                return
             with_signatures(self.directory, self.visitors, self._open_signed)
 
         return Step(

@@ -205,7 +205,15 @@ def finish(
     if remarks_file is not None:
         remarks = read_text(remarks_file).rstrip("\n")
     remarks = remarks and publishable(remarks)
-    before = Remarks(directory).proposed()
+    before = "" if remarks is None else Remarks(directory).proposed()
+    if remarks is not None and remarks != publishable(before) and Remarks(directory).are_final():
+        raise StateError(
+            "The minutes are final. Write a late observation on the printed minutes or in an annex, and "
+            "sign it by hand.",
+            check="ACT-8",
+        )
+    if remarks is not None and remarks == publishable(before):
+        remarks = None  # as they are, with their signatures
     with local_engine(workers) as engine, progress_bar("Verifying the record first") as progress:
         means = trusting_means(engine)
         outcome = finish_tally(directory, progress, means, actor=actor, signed=signed, remarks=remarks)
@@ -236,7 +244,8 @@ def _say_what_is_left_out(directory: Path, before: str, remarks: str | None) -> 
             notice("This remark is no longer in the minutes: {line}", line=line)
     if (typed := Remarks(directory)).is_begun():
         notice(
-            "Observations that were typed in a session wait in {file}; to enter them: evote tally {directory}",
+            "Observations that were typed in a session are not in these minutes, but in {file}; see: "
+            "evote tally {directory}",
             file=printable(typed.file),
             directory=directory,
         )

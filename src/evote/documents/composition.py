@@ -131,9 +131,9 @@ class _Composition:
 
     def days(self, turnout: TurnoutByDay) -> list[Plain]:
         columns = (
-            Column(Phrase("Hours ({zone})", zone=Zone())),
-            Column(Phrase("Voters"), number=True, width=1),
-            Column(Phrase("So far"), number=True, width=1),
+            Column(Phrase("Hours ({zone})", zone=Zone()), width=1),
+            Column(Phrase("Voters"), number=True),
+            Column(Phrase("So far"), number=True),
         )
         days: dict[str, list[tuple[Cell, ...]]] = {}
         so_far = 0

@@ -8,11 +8,12 @@ from __future__ import annotations
 
 from evote.tables.cells import read_id, whole_number
 from evote.tables.faults import BadLine, Faults, UnknownName
-from evote.tables.header import Column
+from evote.tables.header import FIRST_NAME, Column
 from evote.tables.reading import read_rows
 from evote.tables.writing import write_table
 
 __all__ = [
+    "FIRST_NAME",
     "BadLine",
     "Column",
     "Faults",

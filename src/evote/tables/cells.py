@@ -10,8 +10,9 @@ from evote.encoding.characters import is_visible
 from evote.encoding.text import without_marks
 from evote.tables.faults import BadLine
 
-_AS_TEXT: Final = re.compile(r'="(.*)"|\'([-+=@0-9].*)')
-_NOTHING: Final = re.compile(r"(?i:n/[acd]|n\.a\.|néant|\(null\))|NA|NULL|null|NaN|nan|None|\\N|[-–—?]+")
+_AS_TEXT: Final = re.compile(r'="(.*)"|\'([-+=@0-9].*|[^\' ]+)')
+_NOTHING: Final = re.compile(r"(?i:n/[acd])|NULL|NaN|\\N|[-–—?]+")
+_NO_ID: Final = re.compile(r"(?i:n\.a\.|néant)|NA|null|nan|None|(19|20)[0-9]{2}-[01][0-9]-[0-3][0-9]")
 _ERROR: Final = re.compile(
     r"#(N/A|(REF|VALUE|VALEUR|NAME|NOM|NUM|NOMBRE|NULL?|DIV/0)[!?]|##+)|Err ?:5[0-9]{2}"
 )
@@ -19,6 +20,12 @@ _GARBLED: Final = re.compile("Ã[\u0080-\u00bf‰ˆ‡€]|â€|√[©®´ß]|\
 _SHORTENED: Final = re.compile(r"[0-9]([.,][0-9]+[Ee]\+?|[Ee]\+)[0-9]{1,3}")
 _FORMATTED: Final = re.compile(r"[0-9]+[.,]0+|[1-9][0-9]{0,2}([ ,.'’][0-9]{3})+([.,]0+)?")
 _WHOLE: Final = re.compile(r"([0-9]{1,15}|[1-9][0-9]{0,2}(?: [0-9]{3}){1,4})(?:[.,]00?)?")
+
+
+class Verbatim(str):
+    """A cell that is marked as text, and so is meant as it is."""
+
+    __slots__ = ()
 
 
 def tidy_cell(cell: str) -> str:
@@ -37,7 +44,7 @@ def tidy_cell(cell: str) -> str:
     if _ERROR.fullmatch(text):
         raise BadLine("{cell} is the spreadsheet's sign of an error, not a value", cell=text[:60])
     if found := _AS_TEXT.fullmatch(text):
-        text = (found[1] or found[2] or "").strip()
+        return Verbatim((found[1] or found[2] or "").strip())
     return "" if _NOTHING.fullmatch(text) else text
 
 
@@ -65,10 +72,13 @@ def read_id(text: str, column: str, most: int) -> str:
         raise BadLine("{column} has no value", column=column)
     if len(text) > most:
         raise BadLine("{column} has more than {most} characters", column=column, most=most)
+    if isinstance(text, Verbatim):
+        return str(text)
     verify_not_shortened(text, column)
-    if _FORMATTED.fullmatch(text):
+    if _NO_ID.fullmatch(text) or _FORMATTED.fullmatch(text):
         raise BadLine(
-            "{column} {cell} is formatted as a number, with decimals or thousands; make that column text",
+            "{column} {cell} looks like a number with decimals or thousands, a date, or a missing value; correct "
+            "it, or if it is right, write it with an apostrophe in front",
             column=column,
             cell=text,
         )

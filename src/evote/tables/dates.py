@@ -44,9 +44,17 @@ def date_of_birth(text: str, *, month_first: bool = False) -> date | None:
     return None
 
 
+def holds_a_date(text: str) -> bool:
+    """Tell whether some words of a text are a day with its month and year."""
+    words = plain_words(text) if any(map(str.isdigit, text)) else []
+    threes = (" ".join(words[at : at + 3]) for at in range(len(words) - 2))
+    pieces = [*threes, *(word for word in words if len(word) == 8)]
+    return any(date_of_birth(one) or date_of_birth(one, month_first=True) for one in pieces)
+
+
 def _readings(text: str, *, month_first: bool) -> Iterator[Sequence[str]]:
     """Yield what may be year, month and day, the likelier first."""
-    if (number := whole_number(text) or 0) in _DAY_NUMBERS:
+    if (number := whole_number(text) or 0) in _DAY_NUMBERS and text[0] != "0":
         text = (_DAY_ZERO + timedelta(number)).isoformat()
     parts = [
         one

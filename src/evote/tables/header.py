@@ -3,7 +3,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -20,13 +21,20 @@ class Column:
 
     Attributes:
         name: What the manual calls it.
-        also: What else people call it; the earlier name wins where a table has two.
+        also: What else people call it; last, what the manual calls it in French, which goes before the others.
         optional: Whether a table may lack it.
+        filled: Whether a table that has it must fill it in on every line.
+        tidy: What makes a text of a cell.
     """
 
     name: str
     also: tuple[str, ...] = ()
     optional: bool = False
+    filled: bool = False
+    tidy: Callable[[str], str] = tidy_cell
+
+
+FIRST_NAME: Final = Column("first_name", ("prénom", "prénoms"), optional=True)
 
 
 def _key(heading: str) -> str:
@@ -50,23 +58,31 @@ class Header:
         self.places: dict[str, int] = {}
         self.twice: list[str] = []
         for column in columns:
-            if key := next((key for key in map(_key, (column.name, *column.also)) if key in keys), None):
+            if key := next(
+                (key for key in map(_key, (column.name, *column.also[-1:], *column.also)) if key in keys),
+                None,
+            ):
                 self.places[column.name] = keys.index(key)
                 self.twice += [column.name] * (keys.count(key) > 1)
-        self.missing = [one.name for one in columns if not one.optional and one.name not in self.places]
+        self.missing = [
+            " / ".join([one.name, *one.also[-1:]])
+            for one in columns
+            if not one.optional and one.name not in self.places
+        ]
         named = [place for place, cell in enumerate(cells) if cell.strip()]
         self.unread = [
             cells[place].strip()[:_LONGEST] for place in named if place not in self.places.values()
         ]
         self._cells, self._width = cells, max(named, default=-1) + 1
-        self._empty = dict.fromkeys((one.name for one in columns), "")
+        self._read = [(one, self.places[one.name]) for one in columns if one.name in self.places]
+        self._empty = dict.fromkeys(self.places, "")
 
     def is_repeated(self, cells: Sequence[str]) -> bool:
         """Tell whether a row is this header again, as where two files were joined."""
         return cells[1:] == self._cells[1:] and _key(cells[0]) == _key(self._cells[0])
 
     def read(self, cells: Sequence[str]) -> dict[str, str]:
-        """Return a row by the names of all columns.
+        """Return a row by the names of its columns; one that the table lacks reads as empty.
 
         Raises:
             BadLine: Its cells do not stand under the headings, or one is damaged.
@@ -79,7 +95,12 @@ class Header:
                 "it has more cells than the header; give every column a heading, and put a cell that holds the "
                 "separator in quotation marks"
             )
-        row = {name: tidy_cell(cells[place]) for name, place in self.places.items() if place < len(cells)}
+        row = {one.name: one.tidy(cells[place]) for one, place in self._read if place < len(cells)}
         if sum(map(bool, row.values())) < 2:
             raise BadLine("its columns are not filled in; if it is a note or a total, delete it")
-        return self._empty | row
+        for one, _ in self._read:
+            if one.filled and not row.get(one.name):
+                raise BadLine(
+                    "{column} is empty; fill it in on every line, without merged cells", column=one.name
+                )
+        return defaultdict(str, self._empty | row)

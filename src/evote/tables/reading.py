@@ -22,7 +22,8 @@ from evote.tables.workbook import UNREADABLE, Rows, sheets_of
 
 _SEPARATORS: Final = ",;\t|"
 _TITLE_LINES: Final = 100
-_LONGEST_HEADER: Final = 1 << 14
+_HEADER_LINES: Final = 15  # headings may be wrapped
+_LONGEST_HEADER: Final = 1 << 13
 _OTHER_FORMATS: Final = (b"\xd0\xcf\x11\xe0", b"%PDF", b"{\\rtf", b"\x1f\x8b")
 
 
@@ -123,17 +124,20 @@ def _text(data: bytes, faults: Faults) -> str:
 
 
 def _in_text(text: str, columns: Sequence[Column], faults: Faults) -> tuple[Header, Rows]:
-    """Find the header with each separator. Lines above it are read one by one: a title may hold any quotation marks."""
+    """Find the header with each separator. Each line is tried as its beginning: a title may open a quotation."""
     lines = io.StringIO(text)
     top = [line[:_LONGEST_HEADER] for line in islice(lines, _TITLE_LINES)]
 
-    def header_with(separator: str) -> Header:
-        rows = (next(csv.reader([line], delimiter=separator, skipinitialspace=True)) for line in top)
-        return _find_header(enumerate(rows, 1), columns)
+    def rows_with(separator: str) -> Rows:
+        for start in range(len(top)):
+            reader = csv.reader(
+                top[start : start + _HEADER_LINES], delimiter=separator, skipinitialspace=True
+            )
+            cells = next(reader)
+            yield start + reader.line_num, cells
 
-    header, separator = max(
-        ((header_with(one), one) for one in _SEPARATORS), key=lambda found: _fit(found[0])
-    )
+    headers = {one: _find_header(rows_with(one), columns) for one in _SEPARATORS}
+    separator, header = max(headers.items(), key=lambda found: _fit(found[1]))
     lines.seek(0)
     return header, _rows_below(header, islice(lines, header.line, None), separator, faults)
 
@@ -146,7 +150,7 @@ def _rows_below(header: Header, lines: Iterable[str], separator: str, faults: Fa
     try:
         for cells in reader:
             last = header.line + reader.line_num
-            if last > line and any(_holds_a_row(cell, separator, len(cells)) for cell in cells):
+            if last > line and _holds_a_row(cells, separator, header):
                 faults.add(line, unclosed)
             else:
                 yield line, cells
@@ -155,6 +159,11 @@ def _rows_below(header: Header, lines: Iterable[str], separator: str, faults: Fa
         faults.add(line, unclosed)
 
 
-def _holds_a_row(cell: str, separator: str, width: int) -> bool:
+def _holds_a_row(cells: Sequence[str], separator: str, header: Header) -> bool:
     """Tell whether two stray quotation marks have made one cell of all that lies between them."""
-    return "\n" in cell and cell.count(separator) >= width - 1
+    read = header.places.values()
+    return any(
+        (cell if place in read else cell.partition("\n")[2]).count(separator) >= len(read) - 1
+        for place, cell in enumerate(cells)
+        if "\n" in cell
+    )

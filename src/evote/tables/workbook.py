@@ -21,9 +21,10 @@ MOST_COLUMNS: Final = 256
 _MOST_ROWS: Final = 1 << 20  # of the format
 _MOST_SHEETS: Final = 100
 _EXACT: Final = 10**15  # spreadsheets keep fifteen digits
-_DIGITS: Final = re.compile(r'0[0#" \\.-]*')
+_PACKED: Final = 100  # times smaller at most; real tables are ten to thirty
+_FORMAT: Final = re.compile(r'"([^"]*)"|\\(.)|[_*].|\[[^]]*\]|([-+ ()/])|(.)')
 UNREADABLE: Final = Phrase(
-    "the file is damaged, has a password, or is neither CSV nor .xlsx; in the spreadsheet, save it as .xlsx"
+    "the file is in another format (.ods, .xls), has a password, or is damaged; in the spreadsheet, save it as .xlsx"
 )
 
 
@@ -37,6 +38,7 @@ def sheets_of(data: bytes, faults: Faults, limit: int) -> dict[str, Rows]:
 
     with _reading(faults), ZipFile(io.BytesIO(data)) as archive:
         size = sum(part.file_size for part in archive.infolist())
+    limit = min(limit, (1 << 20) + _PACKED * len(data))
     if size > limit:
         raise faults.error(
             Phrase("unpacked, the workbook has more than {size} MiB; save it as CSV", size=limit >> 20)
@@ -84,6 +86,15 @@ def _text(cell: Any) -> str:
         return str(value)
     if value >= _EXACT:
         return f"{value:E}"
-    shown = re.sub(r"(?<!\\)\.[0#]+$", "", cell.number_format)
-    width = len(re.findall("[0#]", shown)) if _DIGITS.fullmatch(shown) else 0  # as of postcodes and phones
-    return str(int(value)).zfill(width)
+    return _as_shown(int(value), cell.number_format)
+
+
+def _as_shown(number: int, form: str) -> str:
+    """Write a number as the formats of postcodes, phones and ids show it; with any other format, plainly."""
+    parts = _FORMAT.findall(form.partition(";")[0]) if form != "General" else []
+    if not re.fullmatch("0[0#]+", places := "".join(part[3] for part in parts)):
+        return str(number)
+    digits = str(number).zfill(len(places))
+    beyond = len(digits) - len(places) + 1
+    following = iter([digits[:beyond], *digits[beyond:]])
+    return "".join(next(following) if part[3] else "".join(part) for part in parts)

@@ -17,6 +17,7 @@ from evote.disk import is_file, printable
 from evote.encoding.characters import is_visible
 from evote.encoding.text import text_of, without_marks
 from evote.errors import EncodingError, StateError
+from evote.record import layout
 from evote.record.acts import MinutesAct
 
 MOST_CHARACTERS: Final = 100_000
@@ -69,11 +70,20 @@ class Remarks:
         self._withdrawn = self._folder / "withdrawn.txt"
 
     def proposed(self) -> str:
-        """Return those of the minutes that wait, or of the last that were taken back."""
+        """Return those of the minutes that are adopted or wait, or of the last that were taken back."""
+        if self._acts.is_in_force(MINUTES):
+            return self._acts.record.read(layout.MINUTES, MinutesAct).remarks
         return (
             self._acts.read(MINUTES, MinutesAct).remarks
             if self._acts.has(MINUTES)
             else _read(self._withdrawn)
+        )
+
+    def are_final(self) -> bool:
+        """Tell whether the minutes are adopted, or a quorum has signed them."""
+        acts = self._acts
+        return acts.is_in_force(MINUTES) or (
+            acts.has(MINUTES) and not acts.look(MINUTES, acts.record.election().keys).need
         )
 
     def pass_on(self) -> None:
@@ -83,6 +93,19 @@ class Remarks:
     def is_begun(self) -> bool:
         """Tell whether the bureau has begun to write, and has not said that it has finished."""
         return is_file(self.file)
+
+    def verify_none_waits(self) -> None:
+        """Refuse to go on with minutes that lack what the bureau has begun to write.
+
+        Raises:
+            StateError: They do (MIN-2).
+        """
+        if self.is_begun():
+            raise StateError(
+                "Observations were typed that are not in the minutes yet; first: evote tally {directory}",
+                directory=self._acts.directory,
+                check="MIN-2",
+            )
 
     @contextmanager
     def writing(self) -> Iterator[None]:
