@@ -271,3 +271,11 @@ def test_a_stick_with_a_share_is_not_sent_round_without_a_word(at) -> None:
     folder = at("closed")
     stick = shutil.copytree(folder / "shares", folder.parent / "stick")
     assert "hand this stick to nobody else" in run("export", folder, stick).stderr
+
+
+def test_a_session_that_begins_after_the_last_signature_does_not_end_the_log_unasked(at) -> None:
+    folder = at("quorum")
+    run("tally", "finish", folder, "--signed")
+    sign(folder, *QUORUM)
+    leave(sit(folder))
+    assert not (folder / "record" / "end.json").exists()

@@ -120,7 +120,8 @@ class Counted:
                 "president reads the result aloud."
             ),
             present=everybody(self.election.manifest.policy),
-            done=self.shown is not None or self._ended,
+            done=self.shown is not None
+            or Remarks(self.directory).are_final(),  # to open it again would end the log
             perform=open_box,
             help=HELP_SHARES,
         )
