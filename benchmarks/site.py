@@ -46,7 +46,7 @@ def to_file(phone: str, text: str) -> None:
     """Be the provider of text messages: a file for each phone."""
     fresh = TEXTS / f".{phone}"
     fresh.write_text(text, encoding="utf-8")
-    fresh.rename(TEXTS / phone)
+    fresh.rename(TEXTS / str(int(phone[-8:])))  # the number of the voter
 
 
 @lru_cache(maxsize=1)
@@ -121,7 +121,7 @@ def measure(work: Path, voters: int, parameters: str) -> str:
     """Run everything; return a table. Raises AssertionError if a ballot was lost or doubled."""
     folder, texts = work / "election", work / "texts"
     texts.mkdir(parents=True)
-    rows = [f"{n},VOTER{n},{10_000 + n},Voter {n},{n},,,{CONTEST}" for n in range(voters)]
+    rows = [f"{n},VOTER{n},{10_000 + n},Voter {n},+336{n:08},,,{CONTEST}" for n in range(voters)]
     servers = Servers(find_programs())
     try:
         cluster = servers.new("site", max_connections="200")

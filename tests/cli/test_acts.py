@@ -146,7 +146,10 @@ def test_remarks_change_until_somebody_has_signed(at, tmp_path) -> None:
         == kept
     )
     succeed("withdraw", folder, "minutes")
-    refused("ACT-8", "tally", "finish", folder, "--signed", "--remarks", "Three.")
+    assert (
+        "no longer in the minutes: Two."
+        in run("tally", "finish", folder, "--signed", "--remarks", "Three.").stderr
+    )
     for trustee in LAWFUL:
         sign(folder, trustee)
     refused("ACT-8", "withdraw", folder, "minutes")

@@ -256,6 +256,7 @@ def test_no_weight_age_or_list_is_guessed(at) -> None:
     for what, table, cause in (
         ("roll", [head, ["1", "A", "one", "?"]], "weight is empty"),
         ("roll", as_xlsx([head, ["1", "A", "one", "=5*10"]]), "weight is empty"),
+        ("roll", as_xlsx([ROLL[0], ["1", "=D2", "one"]]), "never computed"),
         ("roll", [head, ["1", "A", "one::3", "50"]], "another weight"),
         ("roll", b'id;nom;scrutin;a;b\n1;A;one;x;"\n2;B;one;"\n', "quotation mark"),
         ("lists", lists(["010564", "020350", "030170", "040180"]), "no age rank"),

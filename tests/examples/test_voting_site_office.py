@@ -36,9 +36,12 @@ CROWD = [f"v{number}" for number in range(20)]
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
     folder = tmp_path_factory.mktemp("site") / "open"
-    rows = (f"{voter},{voter},{5000 + place},A {voter},,,{voter},cd\n" for place, voter in enumerate(CROWD))
+    rows = (
+        f"{voter},{voter},{5000 + place},A {voter},,{voter}@example.org,{voter},cd\n"
+        for place, voter in enumerate(CROWD)
+    )
     voters = VOTERS + "".join(rows)
-    make_election(folder / "election", "toy-512", voters)
+    make_election(folder / "election", "toy-512", voters + "member,,,A Voter,,,,cspm-3\n")
     (folder / "voters.csv").write_text(voters, encoding="utf-8")
     with voting_site(folder) as served:
         yield served
@@ -249,9 +252,7 @@ def test_what_is_missing_is_named_in_one_line(site: VotingSite, tmp_path: Path) 
     roll = tmp_path / "voters.csv"
     roll.write_text("voter_id,name,contests\n1001,Ada Martin,csn\n", encoding="utf-8")
     wrong = command(site, "load_accounts", str(roll))
-    assert (
-        "has no column email, identifier, number, openid, phone, voter. Nothing was loaded." in wrong.stderr
-    )
+    assert "has no column identifier / identifiant. Nothing was loaded." in wrong.stderr
     assert (site.folder / "site.db").stat().st_mode & 0o077 == 0
 
 

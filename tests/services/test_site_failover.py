@@ -43,7 +43,7 @@ def test_people_sign_in_and_vote_soon_after_the_standby_took_over(tmp_path, serv
     urls = tuple(url_of(url.username, url.database, primary, standby) for url in databases)
     folder, texts, voters = tmp_path / "election", tmp_path / "texts", tmp_path / "voters.csv"
     texts.mkdir()
-    rows = [HEADER, *(f"{n},VOTER{n},{10_000 + n},Voter {n},{n},,,{CONTEST}" for n in range(3))]
+    rows = [HEADER, *(f"{n},VOTER{n},{10_000 + n},Voter {n},+336{n:08},,,{CONTEST}" for n in range(3))]
     voters.write_text("\n".join(rows))
     make_election(folder, "toy-512", "\n".join(rows), stores=urls)
     port = free_port()

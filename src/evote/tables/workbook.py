@@ -12,6 +12,7 @@ from datetime import date
 from typing import Any, Final
 from zipfile import ZipFile
 
+from evote.notices import notice
 from evote.phrases import Phrase
 from evote.tables.faults import Faults
 
@@ -22,6 +23,7 @@ _MOST_ROWS: Final = 1 << 20  # of the format
 _MOST_SHEETS: Final = 100
 _EXACT: Final = 10**15  # spreadsheets keep fifteen digits
 _PACKED: Final = 100  # times smaller at most; real tables are ten to thirty
+_NOT_COMPUTED: Final = re.compile(rb'(?<!t="str")><f\b[^<]*</f>(<v ?/>|<v></v>)?</c>')
 _FORMAT: Final = re.compile(r'"([^"]*)"|\\(.)|[_*].|\[[^]]*\]|([-+ ()/])|(.)')
 UNREADABLE: Final = Phrase(
     "the file is in another format (.ods, .xls), has a password, or is damaged; in the spreadsheet, save it as .xlsx"
@@ -43,7 +45,15 @@ def sheets_of(data: bytes, faults: Faults, limit: int) -> dict[str, Rows]:
         raise faults.error(
             Phrase("unpacked, the workbook has more than {size} MiB; save it as CSV", size=limit >> 20)
         )
-    with _reading(faults):
+    with _reading(faults), ZipFile(io.BytesIO(data)) as archive:
+        if any(
+            _NOT_COMPUTED.search(archive.read(name))
+            for name in set(archive.namelist())
+            if "worksheets/" in name
+        ):
+            notice(
+                "Some formulas were never computed, and read as empty; open the workbook in a spreadsheet and save it."
+            )
         book = load_workbook(io.BytesIO(data), read_only=True, data_only=True, keep_links=False)
     if len(book.worksheets) > _MOST_SHEETS:
         raise faults.error(Phrase("the workbook has more than {most} sheets", most=_MOST_SHEETS))
