@@ -125,7 +125,10 @@ def test_no_complaint_is_lost(at, tmp_path) -> None:
     come(person, folder, "garnier", "Paul Garnier")
     choose(person, "Add or correct observations")
     choose(person, "Type or paste more")
-    person.answer("> ", "last\n")
+    person.answer("> ", "last")
+    person.see("last")
+    person.kill()
+    person = sit(folder)
     choose(person, "complete and right")
     leave(person)
     assert remarks(folder) == ["first", "second", " third", long, "from next door", "edited", "last"]

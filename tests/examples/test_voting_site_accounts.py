@@ -165,7 +165,7 @@ def test_what_a_spreadsheet_did_to_accounts_is_named(site: VotingSite) -> None:
         ({"voter": "12"}, "on no roll, but 0012 is"),
         ({"voter": "9"}, "on no roll"),
         ({"email": "anna at example.org"}, "not a valid email"),
-        ({"rpps": "1E+10"}, "shortened"),
+        ({"number": "1E+10"}, "shortened"),
     ]
     said = load(site, [ANNA | change for change, _ in faults])
     for (_, cause), line in zip(faults, said.split("line ")[1:], strict=True):

@@ -55,7 +55,7 @@ class Keyboard:
         self._decoder = codecs.getincrementaldecoder(sys.stdin.encoding)("replace")
         self._keys = deque[str]()
         self._last = ""
-        self._resumed = False
+        self._resumed = self._fresh = False
 
     def _set(self, modes: list[Any]) -> None:
         """Set the terminal, and forget what was typed."""
@@ -109,25 +109,27 @@ class Keyboard:
 
         Args:
             prompt: Stands before each line.
-            keep: Is given all that was typed: at every pause, and however this ends.
+            keep: Is given all that was typed, before it is shown.
         """
         self._begin()
         lines = [""]
-        try:
-            with suppress(EOFError):
-                while self._type(prompt, lines, str, lambda: keep("\n".join(lines))) or self._listen():
-                    lines.append("")
-        finally:
+
+        def save() -> None:
+            coming = [*lines]
             for key in self._keys:
-                lines[-1] = lines[-1] + "\n" if key[0] in "\r\n" else _edited(lines[-1], key)
-            keep("\n".join(lines))
+                coming[-1:] = [coming[-1], ""] if key[0] in "\r\n" else [_edited(coming[-1], key)]
+            keep("\n".join(coming))
+
+        with suppress(EOFError):
+            while self._type(prompt, lines, str, save) or self._listen():
+                lines.append("")
 
     def _begin(self) -> None:
         self._set(self._ours)
         self._keys.clear()
         self._resumed = False
 
-    def _type(self, prompt: str, lines: list[str], shown: Shown, paused: Callable[[], None]) -> str:
+    def _type(self, prompt: str, lines: list[str], shown: Shown, save: Callable[[], None]) -> str:
         """Let the last of some lines be typed."""
         self._write(prompt)
         while True:
@@ -138,7 +140,6 @@ class Keyboard:
                     lines[-1] = before = ""
                 self._write(f"\n{prompt}{before}")
             if not heard:
-                paused()
                 continue
             key = self._keys.popleft()
             if key[0] in "\r\n" or key == _END:
@@ -147,6 +148,9 @@ class Keyboard:
                     raise EOFError
                 return lines[-1]
             lines[-1] = _edited(lines[-1], key)
+            if self._fresh:  # before any of it is shown: a closing window leaves no time afterwards
+                save()
+                self._fresh = False
             self._write(_change(before, shown(lines[-1])))
 
     def _listen(self) -> bool:
@@ -161,6 +165,7 @@ class Keyboard:
             typed += more.removeprefix("\n") if self._last == "\r" else more
             self._last = more[-1:]
         self._keys += _KEYS.findall(typed)
+        self._fresh |= bool(typed)
         return bool(self._keys)
 
     def _read(self) -> bytes:
