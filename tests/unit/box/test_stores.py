@@ -114,7 +114,7 @@ def test_a_file_that_is_no_database_is_refused(tmp_path: Path) -> None:
 
 
 def test_an_empty_database_is_no_store_of_a_sealed_election(tmp_path: Path) -> None:
-    connect(sqlite_url(tmp_path / "empty.db")).connect().close()
+    (tmp_path / "empty.db").touch()
     for name in ("missing.db", "empty.db"):
         with pytest.raises(StorageError) as caught:
             SqlBox(connect(sqlite_url(tmp_path / name)), create=False)
