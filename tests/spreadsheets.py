@@ -50,7 +50,7 @@ def as_xlsx(*sheets) -> bytes:
         sheet = book.create_sheet()
         for row in rows:
             sheet.append(row)
-        for cell in (cell for row in sheet.rows for cell in row if " " in str(cell.value)):
+        for cell in (cell for row in sheet.rows for cell in row if len(str(cell.value).split()) > 1):
             cell.data_type = "s"  # words are no formula
         for cell in (cell for row in sheet.rows for cell in row if str(cell.value).isdigit()):
             cell.number_format, cell.value = "0" * len(str(cell.value)), int(cell.value)

@@ -42,7 +42,7 @@ TEXTS = {
     "Folder on the stick:": '"sticks/travelling stick"',
     "Text file:": "objection.txt",
     "Why it is sealed again (published):": "A delegate was replaced.",
-    "Who drew and who saw it (names, separated by commas):": "Anne Lefèvre; Claire Petit,",
+    "Who drew and who saw it (names, separated by commas):": "Paul Garnier; Claire Petit,",
     "How it was done (published):": "Two papers in a hat.",
     "Why it is corrected (published, with the order entered before):": "A slip of the finger",
 }
@@ -102,7 +102,7 @@ class Sitting:
             "Plug in the USB stick of {who}, then press Enter.": self._plug_in,
             "Its folder:": self._folder,
             "Name of who takes part:": lambda: (
-                "Claire Petit" if "Anne" in self._last("Committed so far: {names}.") else "Anne Lefèvre"
+                "Claire Petit" if "Paul" in self._last("Committed so far: {names}.") else "Paul Garnier"
             ),
             "Words of {name}, of any kind, to be typed again later (not shown; may be empty):": self._words,
             "Words of {name} (not shown):": lambda: self._words() + "x" * self._once("mistyped"),

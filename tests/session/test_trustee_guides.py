@@ -59,7 +59,14 @@ def test_every_command_is_one(page: Path) -> None:
 
 @pytest.mark.parametrize(("english", "french"), PAIRS)
 def test_both_languages_have_the_same_commands(english: str, french: str) -> None:
-    assert list(commands(DOCS / "how-to" / f"{english}.md")) == list(commands(DOCS / "fr" / f"{french}.md"))
+    def untranslated(page: Path) -> list[str]:
+        """Remarks and corrections are written in the page's language."""
+        return [
+            re.sub(r"(--remarks?|--correct)\0[^\0]*", r"\1", "\0".join([who, *words]))
+            for who, words in commands(page)
+        ]
+
+    assert untranslated(DOCS / "how-to" / f"{english}.md") == untranslated(DOCS / "fr" / f"{french}.md")
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)

@@ -11,6 +11,7 @@ from fastapi import FastAPI
 
 import office
 from device import Device
+from evote.board.files import write_durably
 from evote.box import BallotBox
 from evote.web import SILENT, publishing
 from website import make_app, serve
@@ -74,9 +75,10 @@ def test_it_goes_on_through_trouble_and_says_so_once(open_folders, tmp_path, cap
         async def run() -> None:
             key.write_bytes(b"nothing\n")
             async with publishing(box, every=0.02):
-                await anyio.sleep(0.5)
-                key.write_bytes(whole)
-                await anyio.sleep(1.0)
+                await anyio.to_thread.run_sync(wait_for, lambda: "Nothing could" in caplog.text)
+                await anyio.sleep(0.2)  # it tries again meanwhile
+                write_durably(key, whole, mode=0o600)
+                await anyio.to_thread.run_sync(wait_for, lambda: "works again" in caplog.text)
 
         anyio.run(run)
         assert box.find(ballot.code)
