@@ -35,7 +35,8 @@ oauth.register(
     "provider",
     client_id=settings.OPENID_CLIENT,
     client_secret=settings.OPENID_SECRET,
-    server_metadata_url=settings.OPENID_DISCOVERY,
+    server_metadata_url=settings.OPENID_DISCOVERY or f"{settings.OPENID}/.well-known/openid-configuration",
+    **({"issuer": settings.OPENID} if settings.OPENID_DISCOVERY else {}),  # else that address implies it
     client_kwargs={
         "scope": settings.OPENID_SCOPE,
         "token_endpoint_auth_method": settings.OPENID_AUTH,
