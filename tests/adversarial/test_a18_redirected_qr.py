@@ -28,7 +28,7 @@ HOST = "vote.example.org"
 
 def scan(image: bytes) -> str:
     """Return the text of a QR code."""
-    (found,) = zxingcpp.read_barcodes(Image.open(io.BytesIO(image)))
+    (found,) = zxingcpp.read_barcodes(Image.open(io.BytesIO(image)), formats=zxingcpp.BarcodeFormat.QRCode)
     return found.text
 
 

@@ -178,7 +178,7 @@ def scan(person: Person, folder: Path) -> str:
     picture = folder / "qr.png"
     person.page.locator(".qr svg").screenshot(path=picture)
     with Image.open(picture) as image:
-        return zxingcpp.read_barcodes(image)[0].text
+        return zxingcpp.read_barcodes(image, formats=zxingcpp.BarcodeFormat.QRCode)[0].text
 
 
 def ask_for_proof_of_attendance(person: Person, contest: str) -> None:

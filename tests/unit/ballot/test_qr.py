@@ -21,7 +21,7 @@ HOST = "vote.example.org"
 
 
 def decode(image: bytes) -> str:
-    (found,) = zxingcpp.read_barcodes(Image.open(io.BytesIO(image)))
+    (found,) = zxingcpp.read_barcodes(Image.open(io.BytesIO(image)), formats=zxingcpp.BarcodeFormat.QRCode)
     return found.text
 
 
@@ -70,7 +70,9 @@ def test_the_svg_has_the_modules_of_the_png() -> None:
 def test_it_is_the_smallest_of_level_m(host, side) -> None:
     image = Image.open(io.BytesIO(qr_png(REFERENCE, host, scale=1)))
     assert image.size == (side + 8, side + 8)
-    (found,) = zxingcpp.read_barcodes(Image.open(io.BytesIO(qr_png(REFERENCE, host))))
+    (found,) = zxingcpp.read_barcodes(
+        Image.open(io.BytesIO(qr_png(REFERENCE, host))), formats=zxingcpp.BarcodeFormat.QRCode
+    )
     assert found.ec_level in ("M", "Q", "H")
 
 
@@ -78,7 +80,7 @@ def test_it_is_read_with_a_stain() -> None:
     image = Image.open(io.BytesIO(qr_png(REFERENCE, HOST))).convert("L")
     middle = image.width // 2
     image.paste(255, (middle - 40, middle - 40, middle + 40, middle + 40))
-    (found,) = zxingcpp.read_barcodes(image)
+    (found,) = zxingcpp.read_barcodes(image, formats=zxingcpp.BarcodeFormat.QRCode)
     assert Reference.parse(found.text) == REFERENCE
 
 
