@@ -305,6 +305,7 @@ def real(tmp_path_factory) -> Path:
     return folder
 
 
+@pytest.mark.slow
 def test_a_real_election_is_the_bureaus_from_the_seal_to_the_minutes(real, tmp_path, monkeypatch) -> None:
     folder, home = copy(real, tmp_path / "election"), tmp_path / "stick"
     early = forged(copy(real, tmp_path / "forged"))

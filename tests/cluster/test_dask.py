@@ -127,6 +127,7 @@ def wait_until_busy(address: str) -> None:
 
 
 @pytest.mark.parametrize(("victims", "scheduler"), [(1, False), (2, False), (2, True)])
+@pytest.mark.slow
 def test_workers_killed_midway_change_no_verdict(
     world, expected, cluster, victims: int, scheduler: bool
 ) -> None:
@@ -160,6 +161,7 @@ def test_no_cluster_is_one_sentence(world) -> None:
 
 
 @pytest.mark.parametrize("who", [pytest.param("worker", marks=pytest.mark.slow), "scheduler"])
+@pytest.mark.slow
 def test_what_freezes_midway_changes_no_verdict(world, expected, cluster, who) -> None:
     running = verify(world, cluster.address)
     wait_until_busy(cluster.address)

@@ -98,6 +98,7 @@ SLOW_COMMITS = """
     ("where", "table", "fewest"),
     [("cast", "sealed", 3), ("publish", "state", 4)],
 )
+@pytest.mark.slow
 def test_a_commit_that_outlives_its_process_is_waited_for(tmp_path, postgres, where, table, fewest) -> None:
     """The server goes on with it, and may wait for its standby, while the next process takes over."""
     register, box = stores = postgres.fresh_urls()

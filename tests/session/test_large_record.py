@@ -75,6 +75,7 @@ def own() -> Certificates:
     return Certificates.of_user()
 
 
+@pytest.mark.slow
 def test_memory_is_flat_and_a_killed_run_resumes(tmp_path, own) -> None:
     small = make_record(tmp_path / "small", 9_000, 5, "toy-512", workers=1)
     large = make_record(tmp_path / "large", 27_000, 5, "toy-512", workers=1)

@@ -67,6 +67,7 @@ def check_kills(folder: Path, every: int, processes: int) -> None:
     assert set(killed) >= COMMANDS - {"close"}, killed
 
 
+@pytest.mark.slow
 def test_a35_every_command_is_killed_and_the_box_opens(tmp_path: Path) -> None:
     check_kills(tmp_path, 704, 1)
 
