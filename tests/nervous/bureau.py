@@ -91,6 +91,7 @@ class Sitting:
     def __init__(self, bureau: Bureau, command: tuple[str, ...], holder: str) -> None:
         self.bureau, self.command, self.holder = bureau, command, holder
         self.step = self.secret = ""
+        self.slip = None
         self.answers = {
             MENU: self._choose,
             OBSERVATION: self._observe,
@@ -124,7 +125,10 @@ class Sitting:
         raise AssertionError(f"They go round in circles:\n{self.window.text[-2500:]}")
 
     def go_on(self) -> None:
-        if not self._is_interrupted():
+        slip, self.slip = self.slip, None
+        if self._is_interrupted():
+            self.bureau.tried.discard(slip)  # made again, for the other keys at the question that it leads to
+        else:
             self._fumble()
             self.window.send(self.answers[self.asked]() + "\r")
             self._read()
@@ -157,7 +161,10 @@ class Sitting:
         return ["", *re.findall(pattern(self.bureau.language, template), flat(self.window.text[-1200:]))][-1]
 
     def _once(self, mishap: str) -> bool:
-        return self.bureau.first_time(self.step, f"{self.asked} {self.menu[0]}", mishap)
+        what = (self.step, f"{self.asked} {self.menu[0]}", mishap)
+        if (new := self.bureau.first_time(*what)) and mishap in ("mixed up", "mistyped"):
+            self.slip = what
+        return new
 
     # What goes wrong
 
