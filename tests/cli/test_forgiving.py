@@ -282,3 +282,18 @@ def test_a_session_that_begins_after_the_last_signature_does_not_end_the_log_una
     sign(folder, *QUORUM)
     leave(sit(folder))
     assert not (folder / "record" / "end.json").exists()
+
+
+def test_nobody_signs_while_an_objection_is_typed_in_another_window(at) -> None:
+    folder = at("quorum")
+    person = sit(folder)
+    person.answer("enter in the minutes? (yes/no)", "no")
+    person.see("Who is next?")
+    other = sit(folder)
+    other.answer("enter in the minutes? (yes/no)", "yes")
+    other.answer("> ", "I object.\n")
+    other.see("What now?")
+    choose(person, "Paul Garnier (")
+    assert person.see("being entered in another window", "Share file of") != "Share file of"
+    leave(person)
+    leave(other)

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from evote.board.acts_folder import ActsFolder
+from evote.board.acts_folder import MINUTES, ActsFolder
 from evote.cli.carrying import STICK, carry
 from evote.cli.console import progress_bar
 from evote.cli.describing import describe_act
@@ -21,7 +21,6 @@ from evote.errors import StateError
 from evote.keys.acts import sign_act, verify_waiting
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, Trustee
-from evote.record.layout import MINUTES
 from evote.record.quorum import is_wanted
 from evote.record.signatures import SignedAct
 from evote.tally.remarks import Remarks

@@ -27,7 +27,7 @@ def adopt_minutes(
         closing: The verified closing.
         now: POSIX seconds.
         signed: Whether signatures are asked for in mode TEST too.
-        remarks: What the bureau has to say; None for what the act that waits says.
+        remarks: What the bureau has to say; None for what the act says that waits or was taken back.
 
     Returns:
         The act, with a lawful quorum of signatures, or in mode TEST with none.

@@ -244,7 +244,7 @@ def finish_tally(
         means: How the record is verified.
         actor: Who finishes it, for the log of operations; published.
         signed: Whether the bureau signs the minutes in mode TEST too.
-        remarks: Observations and complaints for the minutes; None for those of the act that waits, or none.
+        remarks: Observations and complaints for the minutes; None keeps those that were proposed last.
 
     Returns:
         The outcome. `ended` is False, and `unsigned` says why, while the minutes wait for signatures.
