@@ -18,11 +18,11 @@ from pathlib import Path
 from threading import Thread
 from typing import TYPE_CHECKING
 
-from evote.cli.measures import Bench
 from evote.crypto.notes import NoteSigner
 from evote.encoding import encode_base64url
 from evote.manifest import Group, Member
 from evote.record.election import PublicElection
+from evote.trial.measures import Bench
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser

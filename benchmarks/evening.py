@@ -22,14 +22,14 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from evote.box import BallotBox
-from evote.box.sealing import seal_election
-from evote.box.setup import create_election_folder, import_roll
-from evote.cli.demo import _QUORUM, hold_ceremony
-from evote.cli.electorate import cast_all
-from evote.cli.engine import local_engine
-from evote.cli.replay import plan_2024
 from evote.manifest.template import replay_2024
+from evote.office.sealing import seal_election
+from evote.office.setup import create_election_folder, import_roll
 from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
+from evote.trial.bureau import QUORUM, hold_ceremony
+from evote.trial.electorate import cast_all
+from evote.trial.june_2024 import plan_2024
+from evote.verify.local import local_engine
 from evote.verify.report import silent
 
 _COUNTS = "counts.json"
@@ -92,7 +92,7 @@ def cast(folder: Path, parameters: str, voters: int | None) -> None:
     draft = replay_2024(int(time.time()) - 60, parameters)
     plan = plan_2024(draft, voters, random.Random(2024).shuffle)
     create_election_folder(folder, draft)
-    hold_ceremony(folder, draft)
+    hold_ceremony(folder)
     import_roll(folder, plan.roll())
     seal_election(folder)
     with BallotBox.open(folder) as box:
@@ -133,7 +133,7 @@ def count(source: Path, work: Path) -> Evening:
     shutil.copytree(source, folder)
     codes = dict(line.split("\t") for line in (folder / "shares" / "codes.tsv").read_text().splitlines())
     sticks = {}
-    for trustee in _QUORUM:
+    for trustee in QUORUM:
         machine = work / trustee
         machine.mkdir()
         shutil.copy(folder / "shares" / f"{trustee}.share", machine)
@@ -155,7 +155,7 @@ def count(source: Path, work: Path) -> Evening:
     with evening.part("the office verifies the record and makes the sums"):
         _evote(work / "office", "tally", "start", folder)
     carry("export", "record onto three sticks")
-    for trustee in _QUORUM:
+    for trustee in QUORUM:
         with evening.trustee("a trustee verifies the record and decrypts"):
             work_at(trustee, "tally", "decrypt")
     carry("collect", "decryption shares from three sticks")
@@ -164,7 +164,7 @@ def count(source: Path, work: Path) -> Evening:
             work / "office", "tally", "finish", folder, "--signed", refused=True
         )  # it waits for signatures
     carry("export", "results and minutes onto three sticks")
-    for trustee in _QUORUM:
+    for trustee in QUORUM:
         with evening.trustee("a trustee verifies the minutes and signs them"):
             work_at(trustee, "sign")
     carry("collect", "signatures from three sticks")

@@ -16,12 +16,12 @@ from benchmarks.synthetic import Machine, _made
 from sqlalchemy import Engine, insert, update
 
 from evote.board.record_folder import RecordFolder
-from evote.box.high_water import HighWater
-from evote.box.ports import Attendance, SealedBallot
 from evote.box.premises import Premises
 from evote.box.publication import publication_slot
-from evote.box.sql_box import _SEALED, SqlBox, _sealed_values
-from evote.box.sql_register import _RIGHTS, SqlRegister
+from evote.box.stores.high_water import HighWater
+from evote.box.stores.ports import Attendance, SealedBallot
+from evote.box.stores.sql_box import _SEALED, SqlBox, _sealed_values
+from evote.box.stores.sql_register import _RIGHTS, SqlRegister
 from evote.manifest import Publication, Timetable
 from evote.record.ballot import Ballot
 from evote.verify.ballots import square_digest

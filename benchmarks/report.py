@@ -27,7 +27,7 @@ from benchmarks.measures import (
     measure_worker,
 )
 
-from evote.cli.measures import Figure, machine
+from evote.trial.measures import Figure, machine
 
 PAGE = Path(__file__).resolve().parent.parent / "docs" / "explanation" / "performance.md"
 _SIZES = ("evote-3072", "evote-2048")

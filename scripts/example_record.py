@@ -15,9 +15,9 @@ import time
 from pathlib import Path
 
 from evote.cli.demo import _plan, _run
-from evote.cli.engine import local_engine
-from evote.cli.results import say_results
+from evote.cli.terminal.results import say_results
 from evote.manifest.template import demonstration
+from evote.verify.local import local_engine
 
 RECORD = Path(__file__).parents[1] / "examples" / "record"
 CONTESTS = ("cspm-2", "csn", "cd")

@@ -44,7 +44,8 @@ SERVICES = (
 """Tests of whole services: slow, and none says much of a single check."""
 UNTOUCHED = (
     "board.acts_folder", "board.bundles", "board.inbox", "board.journal", "verify.availability", "verify.certificate",
-    "verify.engine", "verify.explained", "verify.parts", "verify.proposed", "verify.software",
+    "verify.engine", "verify.explained", "verify.parts", "verify.proposed", "verify.software", "verify.local",
+    "manifest.draft",
 )  # fmt: skip
 """What carries acts about, explains, remembers what was verified, or shares the work: nothing that judges."""
 TESTS = (

@@ -12,12 +12,12 @@ from pathlib import Path
 import mishaps
 from evote import params
 from evote.board.record_folder import RecordFolder
-from evote.box import setup
 from evote.crypto.sealing import TOY_COST
 from evote.keys import ceremony
 from evote.manifest import Contest, Draft, KeyPolicy, Member, Publication, Timetable
 from evote.manifest.drawing import Drawing, drawn_by_hand
 from evote.manifest.template import bureau_policy
+from evote.office import setup
 from evote.record.keys import KeyRecord, KeyShareFile
 from evote.record.tally import Result
 from mishaps import Outcome, Preparation

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from evote.box.roll import voter_salt
+from evote.box.stores.roll import voter_salt
 from evote.crypto.merkle import EMPTY_ROOT
 from evote.crypto.notes import NoteSigner
 from evote.manifest import Draft, RollCommitment

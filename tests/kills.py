@@ -20,16 +20,17 @@ from pathlib import Path
 
 import pytest
 
-from evote.board import LogWriter, files
+from evote import files
+from evote.board import LogWriter
 from evote.board.acts_folder import ActsFolder
 from evote.board.journal import Journal, publish_events
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.box.amending import apply_amendment
-from evote.box.sealing import seal_election
 from evote.crypto.notes import NoteSigner
 from evote.errors import StateError
 from evote.manifest import DrawingSubject
+from evote.office.amending import apply_amendment
+from evote.office.sealing import seal_election
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from evote.record.reference import current_reference_key

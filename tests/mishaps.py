@@ -26,7 +26,7 @@ time.time = lambda: NOW[0]  # before it is bound anywhere: what this process tak
 
 from click.testing import CliRunner  # noqa: E402
 
-from evote.board import files  # noqa: E402
+from evote import files  # noqa: E402
 from evote.cli import _HOMES, main  # noqa: E402
 from services.crashes import Dying  # noqa: E402
 

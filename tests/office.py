@@ -10,15 +10,16 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
-from evote.board.files import write_durably
-from evote.box import BallotBox, preparation, sealing, setup
-from evote.box.amending import apply_amendment, propose_change
-from evote.box.draft import read_draft
+from evote.box import BallotBox
 from evote.box.premises import Premises
 from evote.box.service_keys import create_service_keys
-from evote.box.stores import save_places
-from evote.box.urn import Urn
+from evote.box.stores.opening import save_places
+from evote.box.stores.urn import Urn
+from evote.files import write_durably
 from evote.manifest import Draft
+from evote.manifest.draft import read_draft
+from evote.office import preparation, sealing, setup
+from evote.office.amending import apply_amendment, propose_change
 from evote.record import layout
 from evote.record.changes import Change
 from simulator import CLOSES, LAWFUL, OPENS, PROFESSION, contest, dealt, draft, signed_by

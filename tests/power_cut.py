@@ -9,7 +9,7 @@ from itertools import count
 from pathlib import Path
 
 import clock  # noqa: F401 - before everything that reads it
-from evote.board import files
+from evote import files
 from evote.cli import main
 
 _LAST = 8

@@ -15,10 +15,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from evote.box.setup import create_election_folder
 from evote.languages import Language, say_in
 from evote.manifest import Draft, Member, Publication, Timetable
 from evote.manifest.template import cspm_2024
+from evote.office.setup import create_election_folder
 from evote.phrases import Phrase
 from terminal import Terminal
 

@@ -23,7 +23,7 @@ from evote.board.entries import Entry, Kind
 from evote.board.reader import LogReader
 from evote.board.tiles import TileEdge, entries_path, pack_entries, tile_path, tile_widths
 from evote.board.witness_protocol import Submission, judge_growth
-from evote.box.roll import voter_salt
+from evote.box.stores.roll import voter_salt
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner, read_cosignatures
 from evote.crypto.fixed_base import chain_power
 from evote.crypto.group import PublicKey, verification_base

@@ -19,7 +19,7 @@ from starlette.requests import Request
 
 from evote import BallotBox
 from evote.box import ProofProcesses
-from evote.box.troubles import tell_operator
+from evote.box.stores.troubles import tell_operator
 from evote.errors import StorageError
 from evote.manifest.model import Contest
 from evote.web import BureauOnly, NotSignedIn, create_app

@@ -18,12 +18,11 @@ import time
 from pathlib import Path
 
 from evote.box import BallotBox
-from evote.box.setup import configure_stores, create_election_folder, import_roll, seal_election
-from evote.cli.console import progress_bar
-from evote.cli.demo import hold_ceremony, hold_tally
-from evote.cli.electorate import Plan, cast_all
-from evote.cli.engine import local_engine
 from evote.manifest.template import demonstration
+from evote.office.setup import configure_stores, create_election_folder, import_roll, seal_election
+from evote.trial.bureau import hold_ceremony, hold_tally
+from evote.trial.electorate import Plan, cast_all
+from evote.verify.local import local_engine
 
 from .statements import bind_professions
 
@@ -72,7 +71,7 @@ def make_election(
     if any(stores):
         configure_stores(folder, *stores, spare="")
     bind_professions(folder, draft)
-    hold_ceremony(folder, draft)
+    hold_ceremony(folder)
     rows = csv.DictReader(io.StringIO(voters))
     roll = "".join(f"{row['voter']},{row['name']},{row['contests']}\n" for row in rows)
     import_roll(folder, crowd.roll() + roll.encode())
@@ -82,8 +81,8 @@ def make_election(
     with BallotBox.open(folder) as box:
         box.open_vote()
     if crowd.ballots:
-        with local_engine(1) as engine, progress_bar("Voting") as bar:
-            cast_all(folder, crowd, engine, bar)
+        with local_engine(1) as engine:
+            cast_all(folder, crowd, engine, lambda *_: None)
 
 
 def main() -> None:
@@ -104,8 +103,7 @@ def count(folder: Path) -> None:
     """Be the bureau after the vote."""
     with BallotBox.open(folder / "election") as box:
         box.close_vote()
-    with local_engine(None) as engine:
-        hold_tally(folder / "election", engine)
+    hold_tally(folder / "election")
     configure(folder)
     from django.core.management import execute_from_command_line
 
@@ -138,6 +136,7 @@ def serve(folder: Path) -> None:
                     f"Port {port} is taken: set PORT to another one; the one after it is needed, too."
                 )
     if not (folder / "election").exists():
+        print("Making the key and casting some ballots: this takes about a minute.", flush=True)
         make_election(folder / "election", os.environ.get("PARAMETERS", "evote-3072"), crowd=CROWD)
         (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
     configure(folder)

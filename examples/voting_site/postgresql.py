@@ -8,7 +8,7 @@ from typing import Any
 
 from psycopg import pq
 
-from evote.box.postgresql import SILENCE, most_connections
+from evote.box.stores.postgresql import SILENCE, most_connections
 
 
 def database_of(service: str) -> dict[str, Any]:

@@ -6,8 +6,8 @@ from __future__ import annotations
 import tempfile
 from pathlib import Path
 
-from evote.box.lists import bind_profession
 from evote.manifest import Draft
+from evote.office.lists import bind_profession
 
 _HEAD = (
     b"<</Type/Catalog/Pages 2 0 R>>",

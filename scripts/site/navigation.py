@@ -9,7 +9,7 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
     "README": {
         "Start": "docs/README docs/glossary docs/limitations",
         "Commissioners": """
-            docs/how-to/rehearsal docs/how-to/acts docs/how-to/lots docs/how-to/trustee
+            docs/tutorial/first-election docs/how-to/rehearsal docs/how-to/acts docs/how-to/lots docs/how-to/trustee
             docs/how-to/incident docs/how-to/lost-code docs/how-to/lost-quorum docs/how-to/minutes
             docs/how-to/archive
         """,
@@ -19,17 +19,17 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/fr/proces-verbaux docs/fr/archive docs/compliance/README
         """,
         "Integrators": """
-            docs/reference/commands docs/reference/python docs/how-to/fastapi docs/how-to/flask
+            docs/tutorial/python docs/reference/commands docs/reference/python docs/how-to/fastapi docs/how-to/flask
             docs/how-to/django docs/how-to/voting-site docs/how-to/javascript clients/js/README
             docs/how-to/web-server docs/how-to/postgresql
         """,
         "Researchers": """
-            docs/spec/README tests/vectors/README tests/fuzz/README docs/adr/README docs/attacks
+            docs/tutorial/verify docs/spec/README tests/vectors/README tests/fuzz/README docs/adr/README docs/attacks
             docs/how-to/one-ballot docs/how-to/selftest docs/explanation/second-verifier docs/explanation/mutation
             docs/explanation/threat-model docs/explanation/unlinkability docs/explanation/performance
             docs/how-to/witness docs/how-to/cluster docs/bibliography
         """,
-        "Project": "CHANGELOG SECURITY docs/how-to/release",
+        "Project": "CONTRIBUTING CHANGELOG SECURITY docs/how-to/release",
     },
     "docs/spec/README": {
         "": """
@@ -50,5 +50,5 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
 }
 """Page -> heading in the list -> pages below it."""
 
-FRENCH: Final = ("docs/fr/", "docs/tutorial/", "docs/compliance/")
+FRENCH: Final = ("docs/fr/", "docs/tutorial/seance", "docs/compliance/")
 """Where the pages in French are."""

@@ -14,7 +14,7 @@ import click
 
 import evote
 from evote.cli import main
-from evote.cli.speech import localised, speaking
+from evote.cli.terminal.speech import localised, speaking
 
 _WIDTH: Final = 84
 _COLON: Final = "\N{RATIO}"

@@ -13,7 +13,7 @@ from typing import Any, Final
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.board import Entry, Kind, LogWriter
-from evote.box.roll import voter_salt
+from evote.box.stores.roll import voter_salt
 from evote.crypto.integers import mpz
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.notes import NoteSigner

@@ -36,6 +36,8 @@ if TYPE_CHECKING:
     )
     from evote.keys.dealer import Deal, deal_keys
     from evote.manifest import Draft, KeyPolicy, Manifest
+    from evote.office.office import Office
+    from evote.office.trustee import Trustee
     from evote.record.ballot import Ballot
     from evote.record.election import PublicElection
     from evote.record.keys import KeyRecord
@@ -71,6 +73,8 @@ _HOMES: Final = {
     ),
     "evote.keys.dealer": ("Deal", "deal_keys"),
     "evote.manifest": ("Draft", "KeyPolicy", "Manifest"),
+    "evote.office.office": ("Office",),
+    "evote.office.trustee": ("Trustee",),
     "evote.record.ballot": ("Ballot",),
     "evote.record.election": ("PublicElection",),
     "evote.record.keys": ("KeyRecord",),
@@ -107,6 +111,7 @@ __all__ = [
     "Manifest",
     "NotEligible",
     "NotOpen",
+    "Office",
     "ParameterError",
     "Phase",
     "ProtocolError",
@@ -119,6 +124,7 @@ __all__ = [
     "StateError",
     "StorageError",
     "TallyMismatch",
+    "Trustee",
     "VerificationError",
     "allocate_seats",
     "audit_record",

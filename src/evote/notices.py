@@ -50,7 +50,7 @@ def leave_alone(paths: Iterable[str]) -> None:
             found.left_alone.add(path)
 
 
-def notice(sentence: LiteralString, **values: object) -> None:
+def notice(sentence: LiteralString, /, **values: object) -> None:
     """Note something; where nobody gathers it, it goes to the log of the process."""
     phrase = Phrase(sentence, **values)
     for found in _gathering.get():

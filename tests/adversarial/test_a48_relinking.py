@@ -17,7 +17,7 @@ import pytest
 from benchmarks.anonymity import Anonymity
 
 from attacker import Mark, Vote, chance, hold_vote, published_order, sealed_rows, with_the_slot_key
-from evote.box.slot_key import SlotKey
+from evote.box.stores.slot_key import SlotKey
 from evote.manifest import Publication
 from polling import close, entered, polling_place
 from simulator import CLOSES, OPENS

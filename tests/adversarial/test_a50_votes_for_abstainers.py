@@ -17,10 +17,10 @@ import pytest
 from electorate import SALT, close, crowd, held, line, marked, seal
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.premises import Premises
-from evote.box.roll import voter_salt
-from evote.box.roll_import import parse_roll
+from evote.box.stores.roll import voter_salt
 from evote.crypto.merkle import inclusion_proof
 from evote.errors import VerificationError
+from evote.office.roll_import import parse_roll
 from evote.record.acts import Closing
 from evote.record.attendance import AttendanceLine, AttendanceProof, unit_trees
 from evote.record.attendance_list import read_attendance_list

@@ -30,9 +30,9 @@ from attacker import (
     sealed_rows,
     with_the_slot_key,
 )
-from evote.box import urn
-from evote.box.ports import SealedBallot
-from evote.box.slot_key import SlotKey
+from evote.box.stores import urn
+from evote.box.stores.ports import SealedBallot
+from evote.box.stores.slot_key import SlotKey
 from polling import close, entered, polling_place
 from postgres import Cluster, Servers, files_under
 from simulator import OPENS

@@ -32,8 +32,8 @@ from browsing import LARGE, Person, VotingSite, chromium, keeping, voting_site
 from device import Device
 from evote.board import Kind
 from evote.board.record_folder import RecordFolder
-from evote.box.purge import delete_due, read_purge
 from evote.crypto.merkle import leaf_hash
+from evote.office.purge import delete_due, read_purge
 from evote.record.ballot import Ballot
 from evote.record.reference import Reference
 from leftovers import Search

@@ -19,10 +19,10 @@ import pytest
 from click.testing import CliRunner
 
 import evote
-from evote.box.draft import write_draft
 from evote.cli import main
 from evote.errors import REFUSALS
 from evote.manifest import Publication, Timetable
+from evote.manifest.draft import write_draft
 from evote.manifest.template import small
 from simulator import PROFESSION, contest, draft
 from witnesses import name_witnesses

@@ -16,9 +16,9 @@ import pytest
 
 from answers.course import STEPS, Step, command, number_of
 from answers.sweep import computing_once, files
-from evote.cli import ceremony
 from evote.disk import is_leftover
 from evote.languages import translations
+from evote.office import office as dealing
 from evote.phrases import Phrase
 from evote.verify.audit import audit_record
 from second_verifier import SECOND
@@ -236,14 +236,14 @@ def test_messages_name_the_file_and_what_to_do(before) -> None:
 
 
 def test_of_two_deals_at_once_one_is_refused(before, monkeypatch) -> None:
-    step, real, second = before("ceremony deal"), ceremony.deal_sealed, []
+    step, real, second = before("ceremony deal"), dealing.deal_sealed, []
 
     def meanwhile(*given):
-        monkeypatch.setattr(ceremony, "deal_sealed", real)
+        monkeypatch.setattr(dealing, "deal_sealed", real)
         second.append(command("ceremony deal e --out others --codes codes"))
         return real(*given)
 
-    monkeypatch.setattr(ceremony, "deal_sealed", meanwhile)
+    monkeypatch.setattr(dealing, "deal_sealed", meanwhile)
     assert (step.run().status, second[0].status, Path("others").exists()) == (0, 1, False)
 
 

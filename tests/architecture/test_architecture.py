@@ -149,3 +149,14 @@ def test_texts_for_people_are_literals_that_a_catalogue_can_hold() -> None:
         check=False,
     )
     assert run.returncode == 0, run.stderr
+
+
+def test_examples_and_benchmarks_do_not_reach_into_the_command_line() -> None:
+    files = [*(ROOT / "examples").rglob("*.py"), *(ROOT / "benchmarks").rglob("*.py")]
+    assert not [path for path in files if "from evote.cli" in path.read_text(encoding="utf-8")]
+
+
+def test_every_room_is_on_the_map() -> None:
+    page, source = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8"), ROOT / "src" / "evote"
+    rooms = {door.parent.relative_to(source).as_posix() for door in source.glob("*/**/__init__.py")}
+    assert rooms == set(re.findall(r"(?m)^\| `([a-z/]+)/` \|", page))

@@ -13,10 +13,10 @@ import pytest
 
 from evote.board import Entry, Kind, LogWriter
 from evote.board.record_folder import RecordFolder
-from evote.box import sealing
-from evote.box.preparation import build_manifest
 from evote.box.service_keys import load_service_keys
 from evote.manifest import Publication, Timetable
+from evote.office import sealing
+from evote.office.preparation import build_manifest
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, UnitMarks
 from evote.record.turnout import turnout_span

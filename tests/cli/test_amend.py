@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 
 from evote.board.record_folder import RecordFolder
-from evote.box import setup
 from evote.crypto.notes import NoteSigner
 from evote.errors import StateError
+from evote.office import setup
 from evote.record.reference import current_reference_key
 from kills import SLOW, deaths
 

@@ -14,10 +14,13 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from evote.board.files import write_durably
-from evote.box.archive import ArchiveOrder, Lock, make_archive, pack_record
-from evote.box.bundle import audit_bundle, open_bundle, open_sealed_roll
-from evote.box.purge import (
+from evote.cli import main
+from evote.crypto.sealing import TOY_COST
+from evote.errors import ParameterError, StateError, StorageError, VerificationError
+from evote.files import write_durably
+from evote.office.archive import ArchiveOrder, Lock, make_archive, pack_record
+from evote.office.bundle import audit_bundle, open_bundle, open_sealed_roll
+from evote.office.purge import (
     delete_due,
     hold_purge,
     items_left,
@@ -26,10 +29,7 @@ from evote.box.purge import (
     two_years_after,
     unknown_files,
 )
-from evote.box.remains import find_ballots
-from evote.cli import main
-from evote.crypto.sealing import TOY_COST
-from evote.errors import ParameterError, StateError, StorageError, VerificationError
+from evote.office.remains import find_ballots
 from evote.record.archive import Archive
 from evote.verify import audit_record
 from office import copy, tree
@@ -260,7 +260,7 @@ def test_nothing_is_overwritten_and_nothing_half_is_left(at, tmp_path, monkeypat
     def full(*_: object) -> None:
         raise OSError(28, "No space left on device")
 
-    monkeypatch.setattr("evote.box.archive._FolderSink.add", full)
+    monkeypatch.setattr("evote.office.archive._FolderSink.add", full)
     with pytest.raises(StorageError):
         make_archive(office, tmp_path / "bundle", order())
     assert not list(tmp_path.glob(".*part")) + list(tmp_path.glob("bundle"))
@@ -400,7 +400,7 @@ def test_a_record_for_everybody_names_no_user_and_no_hour(made, tmp_path) -> Non
 
 
 def test_a_deletion_that_is_interrupted_goes_on(made, tmp_path, monkeypatch) -> None:
-    from evote.box import purge as module
+    from evote.office import purge as module
 
     folder = copy(made["folder"], tmp_path / "copy")
     due, count, remove = read_purge(folder).due, iter(range(1000)), module.remove_file

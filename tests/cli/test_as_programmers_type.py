@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Draft, EncodingError, ParameterError, audit_record
-from evote.box.setup import import_roll, read_draft, seal_election
 from evote.manifest import Timetable, verify_election
+from evote.office.setup import import_roll, read_draft, seal_election
 from office import ROLL
 
 from .conftest import present_draft, run

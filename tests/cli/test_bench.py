@@ -7,8 +7,8 @@ import json
 
 import pytest
 
-from evote.cli.measures import Bench, Figure, in_turns, table_memory
 from evote.errors import ParameterError, StateError
+from evote.trial.measures import Bench, Figure, in_turns, table_memory
 
 from .conftest import run, succeed
 

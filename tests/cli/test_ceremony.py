@@ -10,7 +10,7 @@ import shutil
 
 import pytest
 
-from evote.box.draft import read_draft
+from evote.manifest.draft import read_draft
 from evote.record.keys import DrillShares, KeyRecord
 from office import copy, tree
 from simulator import dealt

@@ -9,10 +9,10 @@ import pytest
 
 from evote.board import Phase
 from evote.box.premises import log_phase
-from evote.box.setup import create_election_folder, read_draft
 from evote.keys.ceremony import is_drilled, is_key_dealt, read_keys
 from evote.manifest import KeyPolicy, Member
 from evote.manifest.template import bureau_policy
+from evote.office.setup import create_election_folder, read_draft
 from evote.record.keys import DrillShares
 from office import ROLL
 from simulator import PROFESSION

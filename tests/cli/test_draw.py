@@ -12,8 +12,8 @@ import pexpect
 import pytest
 
 from evote.board.record_folder import RecordFolder
-from evote.box.draft import read_draft
 from evote.manifest import Drawing
+from evote.manifest.draft import read_draft
 from evote.record import layout
 from evote.record.tally import SeatsRecord
 from office import set_up

@@ -12,9 +12,9 @@ import pytest
 
 from evote.board.inbox import inbox_folder, post
 from evote.board.journal import Journal
-from evote.box import exchange
-from evote.box.exchange import collect_posts, export_election
 from evote.errors import StateError, StorageError
+from evote.office import exchange
+from evote.office.exchange import collect_posts, export_election
 from evote.record.keys import DrillContribution, DrillShares
 from evote.record.statements import ShareCheck, sign_statement
 from evote.record.tally import DecryptionShare

@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 
-from evote.box.draft import read_draft
 from evote.keys.ceremony import read_keys
+from evote.manifest.draft import read_draft
 from nervous.window import Window
 from terminal import Terminal
 

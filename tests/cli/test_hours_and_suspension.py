@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from evote.board.record_folder import RecordFolder
-from evote.cli.hour import hour_everywhere
+from evote.cli.terminal.hour import hour_everywhere
 from evote.languages import own_zone
 from evote.record.election import PublicElection
 from kills import SLOW, deaths

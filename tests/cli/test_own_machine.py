@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from apart import MachineApart, allows
-from evote.box.exchange import collect_posts, export_election
+from evote.office.exchange import collect_posts, export_election
 from office import copy, tree
 
 from .conftest import VOTES, code_of, run, succeed

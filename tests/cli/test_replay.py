@@ -14,11 +14,7 @@ from pathlib import Path
 import pytest
 
 from evote.board.record_folder import RecordFolder
-from evote.cli import electorate
 from evote.cli.demo import _close
-from evote.cli.electorate import Plan
-from evote.cli.engine import local_engine
-from evote.cli.replay import plan_2024
 from evote.errors import NotEligible, ParameterError, StateError
 from evote.manifest import verify_election
 from evote.manifest.figures_2024 import COLLEGES, FEWEST_VOTERS, VOTERS, apportion, turnout_2024
@@ -27,7 +23,11 @@ from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.tally import Result, SeatsRecord
 from evote.seats import ListTally, allocate_seats
+from evote.trial import electorate
+from evote.trial.electorate import Plan
+from evote.trial.june_2024 import plan_2024
 from evote.verify import audit_record
+from evote.verify.local import local_engine
 
 from .conftest import run, succeed
 

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from evote.box.draft import read_draft
-from evote.box.setup import create_election_folder
 from evote.manifest import Draft, Publication, Timetable
+from evote.manifest.draft import read_draft
+from evote.office.setup import create_election_folder
 from evote.verify import audit_record
 from office import set_up
 from simulator import contest, draft
@@ -22,8 +22,8 @@ from .test_tally_session import choose, come, start
 DRAWS = """
 import sys
 from pathlib import Path
-from evote.box.lists import lists_to_draw
-from evote.cli.drawing_session import hold_drawings
+from evote.office.lists import lists_to_draw
+from evote.cli.sessions.drawing import hold_drawings
 from evote.tally.draws import DrawingTable
 folder = Path(sys.argv[1])
 hold_drawings(folder, [DrawingTable(folder, one) for one in lists_to_draw(folder, ())])

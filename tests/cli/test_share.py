@@ -10,8 +10,7 @@ import shutil
 import pytest
 
 from evote.board.inbox import inbox_folder, post
-from evote.cli.console import read_share_file
-from evote.keys.share_file import open_key_share
+from evote.keys.share_file import open_key_share, read_share_file
 from evote.record.statements import ShareCheck, ShareDestruction, sign_statement
 from simulator import dealt
 from terminal import Terminal

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from evote.board.log_state import LogState
-from evote.cli.console import moment
+from evote.cli.terminal.console import moment
 from evote.crypto.merkle import EMPTY_ROOT
 from evote.record import layout
 

@@ -14,12 +14,12 @@ from pathlib import Path
 import pytest
 from openpyxl import Workbook
 
-from evote.box.draft import read_draft
-from evote.box.list_import import import_lists
-from evote.box.roll_import import parse_roll
-from evote.box.setup import import_roll
 from evote.cli.attendance import _compare_with_file
 from evote.errors import ParameterError
+from evote.manifest.draft import read_draft
+from evote.office.list_import import import_lists
+from evote.office.roll_import import parse_roll
+from evote.office.setup import import_roll
 from spreadsheets import as_csv, as_xlsx, saved
 from terminal import Terminal
 

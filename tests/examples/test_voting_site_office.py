@@ -22,9 +22,9 @@ from playwright.sync_api import Browser, Page, expect
 import office
 from browsing import Person, VotingSite, command, voting_site
 from evote.box import BallotBox
-from evote.cli.demo import hold_tally
 from evote.record.reference import Receipt
-from evote.verify import Engine, audit_record
+from evote.trial.bureau import hold_tally
+from evote.verify import audit_record
 from postgres import wait_until
 
 CONTEST = "cspm-1"
@@ -348,7 +348,7 @@ def counted(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Counted]:
         with BallotBox.open(election) as box:
             box.close_vote()
         refused = command(site, "publish_results")
-        hold_tally(election, Engine())
+        hold_tally(election, workers=1)
         yield Counted(site, kept, lost, early.content, nothing, refused.stderr, visitor.get("/results/").text)
 
 

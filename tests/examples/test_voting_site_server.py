@@ -20,7 +20,7 @@ import pytest
 
 from browsing import make_election
 from device import free_port
-from evote.board.files import hold_lock
+from evote.files import hold_lock
 from postgres import wait_until
 from website import EXAMPLES
 

@@ -18,9 +18,9 @@ from fastapi import FastAPI
 import office
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.box.setup import create_election_folder
-from evote.cli.selftest import unpack
+from evote.cli.verifying.selftest import unpack
 from evote.encoding import canonical_json
+from evote.office.setup import create_election_folder
 from evote.record.ballot import Ballot
 from evote.record.dispute import Dispute
 from evote.record.election import PublicElection

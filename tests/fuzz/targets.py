@@ -29,12 +29,9 @@ from evote.board.lookup import check_reference_in, find_code_in
 from evote.board.tiles import is_log_path, pack_ballot, pack_entries, place_of, unpack_entries
 from evote.board.witness import Witness
 from evote.board.witness_protocol import Submission
-from evote.box.bundle import audit_bundle, open_bundle
-from evote.box.list_import import import_lists
-from evote.box.roll_import import parse_roll
-from evote.cli import inspecting
-from evote.cli.console import read_codes
-from evote.cli.selftest import ARCHIVE, unpack
+from evote.cli.terminal.reading import read_codes
+from evote.cli.verifying import inspecting
+from evote.cli.verifying.selftest import ARCHIVE, unpack
 from evote.crypto.cosignatures import WitnessKey, add_cosignatures, read_cosignatures
 from evote.crypto.notes import NoteKey, open_note
 from evote.crypto.sealing import TOY_COST
@@ -43,6 +40,9 @@ from evote.errors import EvoteError
 from evote.keys.share_file import open_key_share
 from evote.manifest import Draft, verify_election
 from evote.manifest.template import small
+from evote.office.bundle import audit_bundle, open_bundle
+from evote.office.list_import import import_lists
+from evote.office.roll_import import parse_roll
 from evote.proofs.selection import verify_selection
 from evote.record.archive import Archive, ArchivedFile
 from evote.record.attendance_list import read_attendance_list, write_attendance_list

@@ -20,10 +20,10 @@ from pathlib import Path
 from openpyxl import Workbook
 
 from evote import BallotBox, Choice, RecordFolder, encrypt_ballot, verify_record
-from evote.box.setup import create_election_folder
 from evote.keys.ceremony import read_keys
 from evote.manifest import Timetable
 from evote.manifest.template import small
+from evote.office.setup import create_election_folder
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from nervous.bureau import ADD, HERE, SIGNS, STICK, Bureau
 from nervous.window import flat

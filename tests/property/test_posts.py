@@ -10,8 +10,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from evote.board.inbox import CHECKED, DESTROYED, DRILL_CONTRIBUTION, DRILL_SHARES
-from evote.box.posted import Measure
 from evote.errors import EvoteError
+from evote.office.posted import Measure
 from evote.record.keys import DrillContribution
 from evote.record.statements import ShareCheck, ShareDestruction
 from evote.verify.availability import share_availability

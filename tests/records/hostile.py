@@ -2,7 +2,7 @@
 """Whole records with one lie each. Whoever lies has every key that they could have, and makes right again all that follows.
 
 Each lie starts from an election of `honest`, whose record verifies. What is told of it to people stands in
-`evote.cli.specimens`, under the same name.
+`evote.cli.verifying.specimens`, under the same name.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from gmpy2 import isqrt, next_prime
 
 from crooked import Count, Twist, as_it_is
 from evote.board import Checkpoint, Kind
-from evote.cli.specimens import SENTENCES
+from evote.cli.verifying.specimens import SENTENCES
 from evote.crypto.cosignatures import WitnessSigner
 from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import inverse, mpz, random_bits
@@ -724,7 +724,7 @@ class Lie:
     """A record with one lie.
 
     Attributes:
-        name: Of the record; `evote.cli.specimens` has the sentence.
+        name: Of the record; `evote.cli.verifying.specimens` has the sentence.
         attack: Row of docs/attacks.md, by its beginning.
         checks: The first finding must be of one of these.
         tell: Lies in an election with all its ballots; returns what is lied about in the count, if anything.

@@ -11,9 +11,9 @@ from pathlib import Path
 
 import pytest
 
-from evote.cli.selftest import Specimen as Packed
-from evote.cli.selftest import unpack
-from evote.cli.specimens import SENTENCES
+from evote.cli.verifying.selftest import Specimen as Packed
+from evote.cli.verifying.selftest import unpack
+from evote.cli.verifying.specimens import SENTENCES
 from evote.record import layout
 from evote.verify import audit_record
 from evote.verify.report import Report

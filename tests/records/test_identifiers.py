@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from evote.board.inbox import post
-from evote.cli.selftest import ARCHIVE, INDEX
+from evote.cli.verifying.selftest import ARCHIVE, INDEX
 from evote.crypto.primes import safe_prime
 from evote.errors import ParameterError, StateError, StorageError
 from evote.record.statements import ShareCheck

@@ -11,7 +11,7 @@ from tempfile import TemporaryDirectory
 
 import pytest
 
-from evote.cli.selftest import ARCHIVE, INDEX, Specimen, unpack
+from evote.cli.verifying.selftest import ARCHIVE, INDEX, Specimen, unpack
 from evote.verify import audit_record
 
 with tarfile.open(ARCHIVE) as archive:

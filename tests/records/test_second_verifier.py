@@ -18,7 +18,7 @@ from types import ModuleType, SimpleNamespace
 
 import pytest
 
-from evote.cli.selftest import unpack
+from evote.cli.verifying.selftest import unpack
 from evote.crypto.notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.encoding import canonical_json
@@ -256,4 +256,4 @@ def test_the_example_record() -> None:
 def test_the_example_record_is_the_one_of_the_readme() -> None:
     report = audit_record(ROOT / "examples" / "record")
     assert report.verified, report.failures
-    assert f"`{report.election}`" in (ROOT / "README.md").read_text(encoding="utf-8")
+    assert f"`{report.election}`" in (ROOT / "docs" / "tutorial" / "verify.md").read_text(encoding="utf-8")

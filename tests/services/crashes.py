@@ -21,7 +21,7 @@ from pathlib import Path
 
 from sqlalchemy.engine.default import DefaultDialect
 
-from evote.board import files
+from evote import files
 from evote.box import BallotBox
 from evote.errors import AlreadyVoted, InvalidBallot
 from polling import close, encrypted, entered, name, verify_kept, verify_keys_once

@@ -8,11 +8,11 @@ from collections.abc import Iterator
 import pytest
 from sqlalchemy.engine import make_url
 
-from evote.box import setup
-from evote.box.engines import connect, read_url
-from evote.box.sql_box import SqlBox
-from evote.box.sql_register import SqlRegister
+from evote.box.stores.engines import connect, read_url
+from evote.box.stores.sql_box import SqlBox
+from evote.box.stores.sql_register import SqlRegister
 from evote.errors import ParameterError, StateError, StorageError
+from evote.office import setup
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
 from office import two_contests
 from polling import polling_place

@@ -9,8 +9,8 @@ from contextlib import ExitStack, suppress
 import psycopg
 import pytest
 
-from evote.box.engines import connect, read_url
-from evote.box.sql_register import SqlRegister
+from evote.box.stores.engines import connect, read_url
+from evote.box.stores.sql_register import SqlRegister
 from evote.errors import ParameterError, StorageError
 from polling import entered, name, polling_place
 
@@ -48,7 +48,7 @@ def test_who_is_refused_reads_which_setting_counts(servers) -> None:
 
 def test_who_waits_in_vain_for_a_connection_reads_it_too(postgres, monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_CONNECTIONS", "2")
-    monkeypatch.setattr("evote.box.engines._WAIT_SECONDS", 0.2)
+    monkeypatch.setattr("evote.box.stores.engines._WAIT_SECONDS", 0.2)
     register = SqlRegister(connect(read_url(postgres.fresh_urls()[0])))
     with (
         register._database.transaction(),

@@ -103,9 +103,9 @@ def test_a_standby_takes_over(server, servers) -> None:
 
 
 ADAPTERS = """
-from evote.box.engines import connect, sqlite_url
-from evote.box.sql_box import SqlBox
-from evote.box.sql_register import SqlRegister
+from evote.box.stores.engines import connect, sqlite_url
+from evote.box.stores.sql_box import SqlBox
+from evote.box.stores.sql_register import SqlRegister
 
 class YourRegister(SqlRegister):
     def __init__(self, folder):

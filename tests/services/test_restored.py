@@ -15,7 +15,7 @@ from sqlalchemy.engine import make_url
 from evote.box import BallotBox, restored
 from evote.box.alerts import AlertKind
 from evote.box.consistency import Numbers, count_beside_casts
-from evote.box.sql_box import SqlBox
+from evote.box.stores.sql_box import SqlBox
 from evote.errors import StateError
 from office import Clock
 from polling import CONTEST, encrypted, name, polling_place, verify_kept

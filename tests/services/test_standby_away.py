@@ -12,9 +12,9 @@ from contextlib import contextmanager
 import pytest
 from sqlalchemy.engine import make_url
 
-from evote.box import postgresql
-from evote.box.sql_box import SqlBox
-from evote.box.sql_register import SqlRegister
+from evote.box.stores import postgresql
+from evote.box.stores.sql_box import SqlBox
+from evote.box.stores.sql_register import SqlRegister
 from evote.errors import StorageError
 from polling import encrypted, entered, name, polling_place, verify_kept
 from postgres import Cluster, url_of, wait_until

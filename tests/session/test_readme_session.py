@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The README's session, typed by hand: every command a process of its own, real keys of 2048 bits."""
+"""The tutorial's session, typed by hand: every command a process of its own, real keys of 2048 bits."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from pathlib import Path
 
 import pytest
 
-README = Path(__file__).parents[2] / "README.md"
+PAGE = Path(__file__).parents[2] / "docs" / "tutorial" / "first-election.md"
 
 
 def readme_session() -> str:
-    """Return the README's session; the manifest is edited where its comment says so."""
-    found = re.search(r"<!-- session -->\n```sh\n(.*?)```", README.read_text(), re.DOTALL)
+    """Return the tutorial's session; the manifest is edited where its comment says so."""
+    found = re.search(r"<!-- session -->\n```sh\n(.*?)```", PAGE.read_text(), re.DOTALL)
     assert found is not None
     edit = "\nsed -i.old s/evote-3072/evote-2048/ election/manifest.json"
     script, edits = re.subn(

@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from device import check_receipt
-from evote.box import troubles
+from evote.box.stores import troubles
 from evote.record.ballot import Ballot
 from website import connect, head, read_all
 

@@ -11,8 +11,8 @@ from fastapi import FastAPI
 
 import office
 from device import Device
-from evote.board.files import write_durably
 from evote.box import BallotBox
+from evote.files import write_durably
 from evote.web import SILENT, publishing
 from website import make_app, serve
 

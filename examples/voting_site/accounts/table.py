@@ -11,7 +11,7 @@ from django.contrib.auth.models import User
 from django.core.exceptions import ValidationError
 from django.db import transaction
 
-from evote.board.files import read_bounded
+from evote.files import read_bounded
 from evote.notices import notice
 from evote.record.attendance import MAX_VOTER
 from evote.tables import FIRST_NAME, BadLine, Column, Faults, read_id, read_rows

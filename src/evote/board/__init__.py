@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any
 
 from evote.board.checkpoint import Checkpoint
 from evote.board.entries import Entry, Kind, Phase
-from evote.board.files import read_bounded, write_durably
 from evote.board.reader import LogItem, LogReader, read_checkpoint
+from evote.files import read_bounded, write_durably
 
 if TYPE_CHECKING:
     from evote.board.writer import LogLine, LogWriter

@@ -15,13 +15,13 @@ from itertools import count
 from pathlib import Path
 from typing import Final, TypeVar
 
-from evote.board.files import read_document, remove_file, write_durably
 from evote.board.inbox import INBOX, inbox_folder, post
 from evote.board.journal import read_chain
 from evote.board.record_folder import RecordFolder
 from evote.disk import is_file, is_folder, paths_in
 from evote.encoding import Document
 from evote.errors import REFUSALS, ParameterError, StateError
+from evote.files import read_document, remove_file, write_durably
 from evote.manifest import Manifest
 from evote.phrases import Joined, Phrase
 from evote.record import layout

@@ -13,9 +13,9 @@ from pathlib import Path
 from typing import BinaryIO, Final, LiteralString, Protocol, cast
 from urllib.request import urlopen
 
-from evote.board.files import open_plain
 from evote.board.tiles import BALLOT_LENGTH_BYTES, MAX_BALLOT_BYTES, ballots_path
 from evote.errors import BoardInconsistency, CouldNotCheck, EncodingError, WrongFile
+from evote.files import open_plain
 
 _SECONDS: Final = 60  # a web server that says nothing for so long is gone
 

@@ -11,13 +11,13 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from evote.board.checkpoint import Checkpoint
-from evote.board.files import checkpoint_lock, write_durably
 from evote.board.record_folder import RecordFolder
 from evote.board.tiles import CHECKPOINT
 from evote.crypto.cosignatures import add_cosignatures, read_cosignatures, select_cosignatures
 from evote.crypto.notes import MAX_NOTE_BYTES, split_note
 from evote.encoding.text import decode_text
 from evote.errors import EncodingError, InvalidSignature, VerificationError
+from evote.files import checkpoint_lock, write_durably
 from evote.manifest import Manifest
 from evote.phrases import Joined, Phrase
 from evote.record import layout

@@ -13,7 +13,6 @@ from typing import Final
 from evote.board.asking import ask_witnesses
 from evote.board.checkpoint import Checkpoint
 from evote.board.cosigned import Cosigned, checkpoint_files, count_cosignatures, merge_cosignatures
-from evote.board.files import read_bounded
 from evote.board.record_folder import RecordFolder, log_key
 from evote.board.tiles import CHECKPOINT
 from evote.board.witness import Witness
@@ -22,6 +21,7 @@ from evote.crypto.notes import MAX_NOTE_BYTES
 from evote.disk import exists, printable
 from evote.encoding.text import text_of
 from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, StateError
+from evote.files import read_bounded
 from evote.phrases import Joined, Phrase
 from evote.record.election import PublicElection
 

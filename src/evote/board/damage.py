@@ -14,7 +14,6 @@ from typing import Final
 
 from evote.board.bundles import FolderSource, read_ballots
 from evote.board.entries import Entry
-from evote.board.files import read_bounded, write_durably
 from evote.board.tiles import (
     MAX_BALLOT_BUNDLE_BYTES,
     MAX_ENTRY_BUNDLE_BYTES,
@@ -27,6 +26,7 @@ from evote.board.tiles import (
 from evote.crypto.merkle import leaf_hash
 from evote.disk import printable
 from evote.errors import REFUSALS, StateError, WrongFile
+from evote.files import read_bounded, write_durably
 from evote.notices import notice
 
 EVIDENCE: Final = "evidence"

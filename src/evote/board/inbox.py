@@ -9,10 +9,10 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import write_durably
 from evote.disk import is_link, printable
 from evote.encoding import Document
 from evote.errors import WrongFile
+from evote.files import write_durably
 
 INBOX: Final = "inbox"
 DRILL_CONTRIBUTION: Final = "drill-contribution.json"

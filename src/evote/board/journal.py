@@ -16,10 +16,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from evote.board.entries import Entry, Kind, Phase
-from evote.board.files import hold_lock, read_bounded, read_document, remove_temporary_files, write_durably
 from evote.board.record_folder import RecordFolder
 from evote.disk import entries_of
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError
+from evote.files import hold_lock, read_bounded, read_document, remove_temporary_files, write_durably
 from evote.record import layout
 from evote.record.events import MINUTE, ChainEnd, Event, Operation
 

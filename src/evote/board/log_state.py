@@ -11,10 +11,10 @@ import os
 from pathlib import Path
 from typing import Final, Literal
 
-from evote.board.files import make_folder
 from evote.disk import printable
 from evote.encoding import Count, Digest, Document, Text
 from evote.errors import StateError, storage_error
+from evote.files import make_folder
 from evote.owner import open_owned
 
 STATE_FILE: Final = "log.json"

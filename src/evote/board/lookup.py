@@ -17,7 +17,6 @@ from functools import partial
 from typing import ClassVar, Final, Literal
 
 from evote.board.entries import Entry, Kind
-from evote.board.files import read_bounded
 from evote.board.known_log import KnownLog, places_of
 from evote.board.reader import LogReader
 from evote.board.record_folder import RecordFolder
@@ -36,6 +35,7 @@ from evote.board.tiles import (
 )
 from evote.crypto.merkle import leaf_hash
 from evote.errors import BoardInconsistency, EncodingError, VerificationError, WrongFile
+from evote.files import read_bounded
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.ballot import Ballot

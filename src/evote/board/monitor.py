@@ -16,12 +16,12 @@ from pathlib import Path
 
 from evote.board.checkpoint import Checkpoint
 from evote.board.fetch import ask_server
-from evote.board.files import holds, read_bounded, remove_file, write_durably
 from evote.board.tiles import CHECKPOINT, TILE_BYTES, tile_nodes
 from evote.crypto.merkle import tree_consistency, tree_root, verify_consistency
 from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
 from evote.disk import exists, paths_in, printable
 from evote.errors import BoardInconsistency, CouldNotCheck, EncodingError, InvalidSignature
+from evote.files import holds, read_bounded, remove_file, write_durably
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Seal

@@ -15,7 +15,6 @@ from typing import LiteralString
 from evote.board.bundles import FolderSource, read_ballots
 from evote.board.checkpoint import Checkpoint
 from evote.board.entries import Entry, Kind, Phase, phase_after
-from evote.board.files import read_bounded
 from evote.board.tiles import (
     CHECKPOINT,
     LOG_FOLDERS,
@@ -46,6 +45,7 @@ from evote.crypto.merkle import (
 from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
 from evote.disk import exists, is_file, is_folder, is_link, printable, walk_files
 from evote.errors import BoardInconsistency, EncodingError, ParameterError, WrongFile
+from evote.files import read_bounded
 from evote.record.acts import BallotsHead
 
 

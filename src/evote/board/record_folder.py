@@ -12,13 +12,13 @@ from pathlib import Path
 from typing import TypeVar
 
 from evote.board.checkpoint import Checkpoint
-from evote.board.files import read_bounded, write_durably
 from evote.board.reader import LogReader, read_checkpoint
 from evote.board.tiles import CHECKPOINT, is_log_name, is_log_path
 from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
 from evote.disk import exists, is_file, is_folder, is_link, printable, walk_files
 from evote.encoding import Document
 from evote.errors import REFUSALS, CouldNotCheck, EncodingError, StateError, VerificationError, WrongFile
+from evote.files import read_bounded, write_durably
 from evote.manifest import Manifest
 from evote.phrases import Phrase
 from evote.record import layout

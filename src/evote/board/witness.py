@@ -17,13 +17,6 @@ from pathlib import Path
 from typing import Annotated, ClassVar, Final, Literal, Self
 
 from evote.board.checkpoint import Checkpoint
-from evote.board.files import (
-    hold_lock,
-    make_folder,
-    read_document,
-    remove_temporary_files,
-    write_durably,
-)
 from evote.board.witness_protocol import Answer, Submission, judge_growth, own_signature
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner
 from evote.crypto.notes import NoteKey, open_note, split_note
@@ -35,6 +28,13 @@ from evote.errors import (
     StateError,
     WrongFile,
     storage_error,
+)
+from evote.files import (
+    hold_lock,
+    make_folder,
+    read_document,
+    remove_temporary_files,
+    write_durably,
 )
 
 KEY_FILE: Final = "witness.key"

@@ -22,14 +22,6 @@ from typing import Self
 from evote.board.checkpoint import Checkpoint
 from evote.board.damage import sound_bundles
 from evote.board.entries import BALLOT_LINE, Entry, Kind, Phase, phase_after
-from evote.board.files import (
-    checkpoint_lock,
-    read_bounded,
-    read_document,
-    remove_file,
-    remove_temporary_files,
-    write_durably,
-)
 from evote.board.log_state import STATE_FILE, LogState, take_lock
 from evote.board.reader import read_checkpoint
 from evote.board.tiles import (
@@ -54,6 +46,14 @@ from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.notes import NoteSigner
 from evote.disk import exists, walk_files
 from evote.errors import BoardInconsistency, ParameterError, StateError, WrongFile
+from evote.files import (
+    checkpoint_lock,
+    read_bounded,
+    read_document,
+    remove_file,
+    remove_temporary_files,
+    write_durably,
+)
 from evote.phrases import Phrase
 
 LogLine = tuple[Entry, bytes]

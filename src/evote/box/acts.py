@@ -14,14 +14,13 @@ from evote.board import Checkpoint, Entry, Kind, LogWriter, write_durably
 from evote.board import Phase as LogPhase
 from evote.board.acts_folder import CLOSE, OPEN
 from evote.box.census import Census
-from evote.box.consistency import verify_log_is_held, verify_stores
+from evote.box.consistency import verify_as_sealed, verify_log_is_held, verify_stores
 from evote.box.counts import turnout_cells
 from evote.box.mending import mend_all
 from evote.box.operations import SERVICE, name_election, note_operation, publish_operations
 from evote.box.premises import Premises, log_phase
 from evote.box.publication import publish_rest
 from evote.box.roll_place import keep_trees, sealed_trees
-from evote.box.sealing import verify_as_sealed
 from evote.box.service_keys import REGISTER_KEY
 from evote.errors import REFUSALS, NotOpen, StateError, StorageError
 from evote.manifest.commitment import total_weight

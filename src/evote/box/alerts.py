@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
-from evote.box.troubles import tell_operator
+from evote.box.stores.troubles import tell_operator
 from evote.phrases import Phrase
 
 

@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from evote.box.operations import note_operation
-from evote.box.ports import Attendance
 from evote.box.premises import Phase, Premises
-from evote.box.roll import Roll
 from evote.box.roll_place import is_closed, mark_path, roll_place, sealed_trees
+from evote.box.stores.ports import Attendance
+from evote.box.stores.roll import Roll
 from evote.errors import ParameterError, StateError, VerificationError
 from evote.record import layout
 from evote.record.acts import Closing

@@ -12,12 +12,12 @@ from typing import Final
 
 from evote.board import Entry, Kind
 from evote.box.alerts import Alert, AlertKind
-from evote.box.ports import Attendance, Entitlement
 from evote.box.premises import Phase, Premises
 from evote.box.proving import verify_proof
 from evote.box.publication import publication_slot
 from evote.box.restored import verify_kept
 from evote.box.service_keys import REFERENCE_KEY
+from evote.box.stores.ports import Attendance, Entitlement
 from evote.crypto.merkle import leaf_hash
 from evote.errors import (
     REFUSALS,

@@ -10,7 +10,7 @@ import hashlib
 import json
 from collections import Counter, defaultdict
 
-from evote.box.urn import Urn
+from evote.box.stores.urn import Urn
 
 
 class Census:

@@ -9,17 +9,24 @@ from __future__ import annotations
 from collections.abc import Set as AbstractSet
 from contextlib import ExitStack
 from dataclasses import dataclass
+from pathlib import Path
 
 from evote.board import Kind, LogWriter
 from evote.board import Phase as LogPhase
 from evote.box import locks
-from evote.box.high_water import restored
-from evote.box.ports import CopiedStore, SnapshotStore
 from evote.box.premises import Premises, log_phase
 from evote.box.restored import verify_kept
-from evote.box.urn import Urn
+from evote.box.stores.high_water import restored
+from evote.box.stores.ports import CopiedStore, SnapshotStore
+from evote.box.stores.urn import Urn
+from evote.disk import is_file
 from evote.errors import BoardInconsistency, StateError
+from evote.keys.ceremony import is_dealt_anew
+from evote.manifest.draft import DRAFT_FILE, read_draft
+from evote.manifest.plan import keeps_plan
 from evote.phrases import Phrase
+from evote.record.election import PublicElection
+from evote.verify.software import software
 
 
 @dataclass(frozen=True, slots=True)
@@ -192,3 +199,35 @@ def verify_head(premises: Premises) -> None:
 
 def _lost(ballots: int) -> StateError:
     return restored(Phrase("the log holds {lost} ballots that the box does not", lost=ballots))
+
+
+def verify_as_sealed(directory: Path, sealed: PublicElection) -> None:
+    """Check that what people edit is still what was sealed, so that nobody opens what they did not mean.
+
+    Args:
+        directory: The election folder.
+        sealed: From its record.
+
+    Raises:
+        StateError: `manifest.json`, the ceremony or the software was changed after sealing (ACT-2).
+
+    Spec: ACT-2
+    """
+    if software() != sealed.software:
+        raise StateError(
+            "The software here is not the one that was sealed; install that one, or seal again with --reason.",
+            check="ACT-2",
+            subject="software",
+        )
+    if is_file(directory / DRAFT_FILE):
+        draft = read_draft(directory)
+        names = set(type(draft).model_fields) - {"type", "version", "counting"}
+        same = all(getattr(draft, name) == getattr(sealed.manifest, name) for name in names)
+        if not same or not keeps_plan(sealed.manifest, draft):
+            raise StateError(
+                "manifest.json was changed after sealing; restore it, or seal again with --reason.",
+                check="ACT-2",
+                subject=DRAFT_FILE,
+            )
+    if is_dealt_anew(directory, sealed.keys):
+        raise StateError("The key was dealt anew after sealing; drill and seal again.", check="ACT-2")

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from evote.box.ports import MarkCount
+from evote.box.stores.ports import MarkCount
 from evote.manifest import Election
 from evote.record.turnout import ContestTurnout, merge_hours
 

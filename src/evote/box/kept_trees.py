@@ -16,7 +16,6 @@ from itertools import accumulate
 from pathlib import Path
 from typing import Final, Self
 
-from evote.board.files import make_folder, remove_file, write_durably
 from evote.board.tiles import split_hashes
 from evote.crypto.merkle import (
     HASH_BYTES,
@@ -28,6 +27,7 @@ from evote.crypto.merkle import (
 )
 from evote.disk import entries_of, printable
 from evote.errors import BoardInconsistency, StorageError, storage_error
+from evote.files import make_folder, remove_file, write_durably
 
 FOLDER: Final = "trees"
 

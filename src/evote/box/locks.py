@@ -15,7 +15,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import hold_lock, lock_file
+from evote.files import hold_lock, lock_file
 
 _GATE: Final = "gate.lock"
 _SEQUENCER: Final = "sequencer.lock"

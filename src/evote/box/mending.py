@@ -14,7 +14,6 @@ from pathlib import Path
 from evote.board import Entry, Kind, LogWriter, Phase
 from evote.board.checkpoint import Checkpoint
 from evote.board.damage import damaged, sound_ballots, sound_entries, write_again
-from evote.board.files import checkpoint_lock, read_bounded, read_document, remove_file
 from evote.board.journal import read_chain
 from evote.board.log_state import STATE_FILE, LogState
 from evote.board.reader import LogReader, read_checkpoint
@@ -36,11 +35,12 @@ from evote.board.tiles import (
     tile_widths,
     unpack_entries,
 )
-from evote.box.urn import Urn
+from evote.box.stores.urn import Urn
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.notes import NoteSigner
 from evote.disk import exists
 from evote.errors import REFUSALS, EncodingError, VerificationError, WrongFile
+from evote.files import checkpoint_lock, read_bounded, read_document, remove_file
 from evote.record import layout
 
 

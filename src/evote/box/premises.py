@@ -21,26 +21,26 @@ from evote.board import Phase as LogPhase
 from evote.board.acts_folder import CLOSE, ActsFolder
 from evote.board.cosigned import count_cosignatures
 from evote.board.cosigning import CosignResult, cosign_published, verify_newest
-from evote.board.files import read_document
 from evote.board.journal import Journal
 from evote.board.log_state import STATE_FILE, LogState
 from evote.board.record_folder import RecordFolder
 from evote.board.tiles import CHECKPOINT
 from evote.box import locks
 from evote.box.alerts import Alert, log_alert
-from evote.box.high_water import HighWater
 from evote.box.mending import mend_end, mend_tree
-from evote.box.places import Places, owner_mark, private_folder
-from evote.box.ports import Entitlement, InFlight, RegisterStore
 from evote.box.proving import lasting
 from evote.box.restored import Recount, guard_stores, verify_kept
-from evote.box.roll import RegisteredVoter, Roll
 from evote.box.service_keys import LOG_KEY, REFERENCE_KEY, load_service_key
-from evote.box.slot_key import SlotKeyFiles, mark_spare
-from evote.box.urn import Urn
+from evote.box.stores.high_water import HighWater
+from evote.box.stores.places import Places, owner_mark, private_folder
+from evote.box.stores.ports import Entitlement, InFlight, RegisterStore
+from evote.box.stores.roll import RegisteredVoter, Roll
+from evote.box.stores.slot_key import SlotKeyFiles, mark_spare
+from evote.box.stores.urn import Urn
 from evote.crypto.notes import NoteSigner
 from evote.disk import exists
 from evote.errors import REFUSALS, NotEligible, ParameterError, StateError, StorageError
+from evote.files import read_document
 from evote.manifest import Election, Manifest
 from evote.record import layout
 from evote.record.attendance import units_by_section
@@ -128,7 +128,7 @@ class Premises:
             ParameterError: An unsupported URL, or one database for both (BOX-2).
             StorageError: A database cannot be opened.
         """
-        from evote.box.stores import open_box, open_register, read_places
+        from evote.box.stores.opening import open_box, open_register, read_places
 
         private = private_folder(directory)
         known = read_places(private, places or Places())

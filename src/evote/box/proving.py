@@ -12,7 +12,7 @@ from functools import lru_cache
 from typing import Final
 
 from evote.board.record_folder import RecordFolder
-from evote.box.troubles import tell_operator
+from evote.box.stores.troubles import tell_operator
 from evote.crypto.fixed_base import service_power
 from evote.errors import (
     CouldNotCheck,

@@ -15,7 +15,7 @@ from evote.board.checkpoint import Checkpoint
 from evote.board.tiles import TILE_WIDTH
 from evote.box.operations import note_publication, publish_operations
 from evote.box.premises import Phase, Premises
-from evote.box.urn import sharing_python
+from evote.box.stores.urn import sharing_python
 from evote.crypto.merkle import HASH_BYTES, leaf_hash
 from evote.errors import StateError
 from evote.record.election import PublicElection

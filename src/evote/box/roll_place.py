@@ -12,10 +12,9 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Final, NamedTuple, TypeVar
 
-from evote.board.files import hold_lock
 from evote.box.kept_trees import FOLDER, KeptTree, keep_only, keep_tree
 from evote.box.premises import Phase, Premises
-from evote.box.roll import voter_salt
+from evote.box.stores.roll import voter_salt
 from evote.encoding import encode_base64url
 from evote.errors import (
     BoardInconsistency,
@@ -24,6 +23,7 @@ from evote.errors import (
     StateError,
     VerificationError,
 )
+from evote.files import hold_lock
 from evote.manifest import RollCommitment
 from evote.record import layout
 from evote.record.acts import Closing

@@ -24,12 +24,12 @@ from evote.box.casting import minute
 from evote.box.consistency import verify_at_start
 from evote.box.counts import turnout, turnout_by_hour
 from evote.box.integrity import check_integrity
-from evote.box.places import Places
-from evote.box.ports import Attendance, BoxStore, RegisterStore
 from evote.box.premises import Phase, Premises
 from evote.box.roll_place import keep_trees, shown_slot
 from evote.box.service_keys import REGISTER_KEY
-from evote.box.urn import sharing_python
+from evote.box.stores.places import Places
+from evote.box.stores.ports import Attendance, BoxStore, RegisterStore
+from evote.box.stores.urn import sharing_python
 from evote.errors import EvoteError, NotEligible, StateError
 from evote.record.acts import Closing, Opening
 from evote.record.attendance import AttendanceProof

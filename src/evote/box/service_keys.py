@@ -10,10 +10,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import make_folder, remove_file
 from evote.crypto.notes import NoteSigner
 from evote.disk import exists, printable
 from evote.errors import StateError, storage_error
+from evote.files import make_folder, remove_file
 
 LOG_KEY: Final = "log.key"
 REFERENCE_KEY: Final = "reference.key"

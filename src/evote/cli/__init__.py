@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command line: one module a role; parse, call one function, print.
+"""The command line: commands, above the guided `sessions` and the `terminal` that both speak through.
 
 A command's module is loaded when the command is run, so that each loads only what it needs.
 """
@@ -14,9 +14,10 @@ from typing import Any, Final
 
 import click
 
-from evote.cli.console import Commands, say, spoken
-from evote.cli.ending import answering, in_one_sentence
-from evote.cli.speech import localised, speaking
+from evote.cli.terminal.console import say, spoken
+from evote.cli.terminal.ending import answering, in_one_sentence
+from evote.cli.terminal.options import Commands
+from evote.cli.terminal.speech import localised, speaking
 
 _HOMES: Final = {
     "new": "office",
@@ -47,9 +48,9 @@ _HOMES: Final = {
     "purge": "archive",
     "minutes": "documents",
     "results": "documents",
-    "verify": "verifier",
-    "inspect": "inspecting",
-    "selftest": "selftest",
+    "verify": "verifying.verifier",
+    "inspect": "verifying.inspecting",
+    "selftest": "verifying.selftest",
     "events": "events",
     "board": "board",
     "witness": "witness",

@@ -10,30 +10,28 @@ from pathlib import Path
 import click
 
 from evote.board.acts_folder import SEAL, ActsFolder
-from evote.board.files import make_folder
-from evote.box.proposals import office_command, withdraw_act
-from evote.cli.console import (
+from evote.cli.terminal.console import progress_bar, say, verify_is_no_record
+from evote.cli.terminal.describing import describe_act
+from evote.cli.terminal.options import (
     actor_option,
-    ask_code,
     code_file_option,
     folder_argument,
-    progress_bar,
-    read_share_file,
-    say,
     share_option,
-    verify_is_no_record,
+    workers_option,
 )
-from evote.cli.describing import describe_act
-from evote.cli.engine import local_engine, trusting_means, workers_option
+from evote.cli.terminal.reading import ask_code
 from evote.disk import is_folder
 from evote.errors import CouldNotCheck, StateError
+from evote.files import make_folder
 from evote.keys.acts import sign_act, verify_waiting
-from evote.keys.share_file import open_key_share
+from evote.keys.share_file import open_key_share, read_share_file
+from evote.office.proposals import office_command, withdraw_act
 from evote.phrases import Phrase
 from evote.record.key_share import KeyShare
 from evote.record.quorum import describe_need, role_name
 from evote.tally.remarks import Remarks
 from evote.verify import Means
+from evote.verify.local import local_engine, trusting_means
 
 
 @click.command(short_help="Sign the acts of the bureau that wait, as a trustee.")

@@ -10,10 +10,11 @@ from typing import cast
 import click
 
 from evote.board.record_folder import RecordFolder
-from evote.box.amending import apply_amendment, propose_change, propose_reference_key
-from evote.cli.console import Commands, actor_option, folder_argument, say
-from evote.cli.describing import describe_act, name_contests
-from evote.cli.hour import Hour, hour_everywhere
+from evote.cli.terminal.console import say
+from evote.cli.terminal.describing import describe_act, name_contests
+from evote.cli.terminal.hour import Hour, hour_everywhere
+from evote.cli.terminal.options import Commands, actor_option, folder_argument
+from evote.office.amending import apply_amendment, propose_change, propose_reference_key
 from evote.record.amendments import Amendment
 from evote.record.changes import (
     Cause,

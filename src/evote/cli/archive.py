@@ -11,11 +11,29 @@ from pathlib import Path
 
 import click
 
-from evote.board.files import create_file
 from evote.board.record_folder import RecordFolder
-from evote.box.archive import ArchiveOrder, Lock, make_archive
-from evote.box.bundle import audit_bundle, open_bundle, open_sealed_roll
-from evote.box.purge import (
+from evote.cli.sessions.guide import SessionCommands
+from evote.cli.terminal.console import moment, progress_bar, say, say_digest, sentence_of, spoken_text
+from evote.cli.terminal.dialogue import confirm
+from evote.cli.terminal.new_codes import ask_new_code
+from evote.cli.terminal.options import (
+    actor_option,
+    code_file_option,
+    folder_argument,
+    json_option,
+    workers_option,
+)
+from evote.cli.terminal.reading import ask_code, ask_unseen, read_codes
+from evote.crypto.sealing import STANDARD_COST, TOY_COST
+from evote.disk import is_file, is_folder, printable
+from evote.documents.whole import all_documents
+from evote.errors import ParameterError
+from evote.files import create_file
+from evote.keys.codes import verify_new_code
+from evote.manifest import Mode
+from evote.office.archive import ArchiveOrder, Lock, make_archive
+from evote.office.bundle import audit_bundle, open_bundle, open_sealed_roll
+from evote.office.purge import (
     ITEMS,
     delete_due,
     hold_purge,
@@ -25,31 +43,7 @@ from evote.box.purge import (
     unknown_files,
     verify_due,
 )
-from evote.box.remains import find_ballots
-from evote.cli.console import (
-    actor_option,
-    ask_code,
-    ask_unseen,
-    code_file_option,
-    folder_argument,
-    json_option,
-    moment,
-    read_codes,
-    say,
-    say_digest,
-    sentence_of,
-    spoken_text,
-)
-from evote.cli.dialogue import confirm
-from evote.cli.documents import all_documents
-from evote.cli.engine import workers_option
-from evote.cli.guide import SessionCommands
-from evote.cli.new_codes import ask_new_code
-from evote.crypto.sealing import STANDARD_COST, TOY_COST
-from evote.disk import is_file, is_folder, printable
-from evote.errors import ParameterError
-from evote.keys.codes import verify_new_code
-from evote.manifest import Mode
+from evote.office.remains import find_ballots
 from evote.phrases import Phrase
 from evote.record.archive import Purge
 
@@ -96,7 +90,8 @@ def make(
             "Name at least two people who can open the roll: if one code is lost, the other opens it.",
             check="ARC-2",
         )
-    documents, verified = all_documents(directory, workers)
+    with progress_bar("Verifying the record first") as progress:
+        documents, verified = all_documents(directory, workers, progress)
     order = ArchiveOrder(
         actor=actor,
         reason=reason or "archive",

@@ -10,16 +10,17 @@ from pathlib import Path
 
 import click
 
-from evote.board.files import read_bounded, write_durably
 from evote.board.record_folder import RecordFolder
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.premises import Premises
-from evote.box.roll_import import MAX_ROLL_BYTES, parse_roll
-from evote.cli.console import Commands, actor_option, folder_argument, json_option, moment, say, say_digest
+from evote.cli.terminal.console import moment, say, say_digest
+from evote.cli.terminal.options import Commands, actor_option, folder_argument, json_option
 from evote.disk import is_folder, printable
 from evote.errors import REFUSALS, StateError, VerificationError
+from evote.files import read_bounded, write_durably
 from evote.manifest import verify_manifest
 from evote.manifest.model import Manifest
+from evote.office.roll_import import MAX_ROLL_BYTES, parse_roll
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.attendance import AttendanceLine, AttendanceProof

@@ -8,20 +8,14 @@ from pathlib import Path
 import click
 
 from evote.board.cosigned import count_cosignatures, import_cosignatures
-from evote.board.files import read_bounded
 from evote.board.monitor import open_place, sealed_log_key, watch_log
 from evote.board.record_folder import RecordFolder
-from evote.cli.console import (
-    Commands,
-    Refusal,
-    folder_argument,
-    say,
-    say_digest,
-    verify_is_no_record,
-)
-from evote.cli.ending import in_one_sentence
+from evote.cli.terminal.console import Refusal, say, say_digest, verify_is_no_record
+from evote.cli.terminal.ending import in_one_sentence
+from evote.cli.terminal.options import Commands, folder_argument
 from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
 from evote.errors import StateError
+from evote.files import read_bounded
 from evote.phrases import Joined, Phrase
 from evote.record import layout
 

@@ -3,41 +3,25 @@
 
 from __future__ import annotations
 
+from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
 
 import click
 
-from evote.board.files import create_file, make_folder, remove_file
 from evote.board.record_folder import RecordFolder
-from evote.box.draft import read_draft
-from evote.cli.console import (
-    actor_option,
-    ask_code,
-    ask_unseen,
-    code_file_option,
-    folder_argument,
-    read_codes,
-    read_share_file,
-    say,
-    share_option,
-    waiting,
-)
-from evote.cli.dealing import say_fingerprint
-from evote.cli.guide import SessionCommands
-from evote.cli.new_codes import ask_new_code
-from evote.cli.people import named
-from evote.cli.share import check_sealed_share, out_option
-from evote.disk import exists
-from evote.errors import ParameterError, StateError, WrongFile
+from evote.cli.sessions.dealing import say_fingerprint
+from evote.cli.sessions.guide import SessionCommands
+from evote.cli.sessions.own_share import check_sealed_share
+from evote.cli.share import out_option
+from evote.cli.terminal.console import say, waiting
+from evote.cli.terminal.new_codes import ask_new_code
+from evote.cli.terminal.options import actor_option, code_file_option, folder_argument, share_option
+from evote.cli.terminal.people import named
+from evote.cli.terminal.reading import ask_code, ask_unseen, read_codes
+from evote.errors import ParameterError, StateError
 from evote.keys.ceremony import (
-    SealedDeal,
-    deal_sealed,
-    dealing,
-    hold_drill,
     is_dealt_anew,
-    is_key_dealt,
-    keep_deal,
     read_keys,
     read_verified_keys,
     take_part_in_drill,
@@ -45,10 +29,11 @@ from evote.keys.ceremony import (
 )
 from evote.keys.codes import random_code
 from evote.keys.drill_progress import read_drill_progress
-from evote.keys.handover import note_common_folder
-from evote.keys.share_file import open_key_share
+from evote.keys.share_file import open_key_share, read_share_file
 from evote.manifest import Draft
+from evote.manifest.draft import read_draft
 from evote.notices import notice
+from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.quorum import names_at
@@ -74,7 +59,7 @@ def session(directory: Path, actor: str) -> None:
 
     Example: evote ceremony election
     """
-    from evote.cli.ceremony_session import hold_ceremony
+    from evote.cli.sessions.ceremony import hold_ceremony
 
     hold_ceremony(directory, actor)
 
@@ -94,45 +79,21 @@ def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again
 
     Example: evote ceremony deal election --out /media/usb/shares
     """
-    draft = read_draft(directory)
-    with dealing(directory, again=again):
-        _verify_free(draft, shares)
-        chosen = _choose_codes(draft, codes)
-        title = Phrase("Searching two safe primes of {bits} bits", bits=draft.sizes.modulus_bits // 2)
-        with waiting(title) as progress:
-            dealt = deal_sealed(draft, chosen, progress)
-        _hand_out(directory, dealt, shares, actor)
-    for trustee in dealt.files:
+    office = Office.open(directory, actor=actor)
+    with ExitStack() as shown:
+
+        def chosen() -> dict[str, str]:
+            found = _choose_codes(office.draft, codes)
+            bits = office.draft.sizes.modulus_bits // 2
+            shown.enter_context(waiting(Phrase("Searching two safe primes of {bits} bits", bits=bits)))
+            return found
+
+        files = office.deal_keys(chosen, shares, again=again)
+    for trustee in files:
         say("Wrote {path}.share", path=shares / trustee)
-    say_fingerprint(dealt.record)
+    say_fingerprint(read_keys(directory))
     say("Each holder takes their own file; then destroy those in {folder}.", folder=shares)
     say("Next: each trustee runs, twice: evote ceremony check {directory} --share FILE", directory=directory)
-
-
-def _hand_out(directory: Path, dealt: SealedDeal, shares: Path, actor: str) -> None:
-    """Write all share files, then keep the deal; of one that is not kept, no file stays."""
-    make_folder(shares)
-    note_common_folder(directory, shares)
-    written = []
-    try:
-        for trustee, file in dealt.files.items():
-            create_file(shares / f"{trustee}.share", file.to_bytes(), mode=0o600)
-            written.append(shares / f"{trustee}.share")
-        keep_deal(directory, dealt.record, actor=actor)
-    except BaseException:
-        if not is_key_dealt(directory) or read_keys(directory) != dealt.record:
-            for path in written:
-                remove_file(path)
-        raise
-
-
-def _verify_free(draft: Draft, shares: Path) -> None:
-    """Refuse a folder that holds share files: those of another key would be lost."""
-    for _, member in draft.policy.members:
-        if exists(path := shares / f"{member.id}.share"):
-            raise WrongFile(
-                "{path} exists and may be needed; name an empty folder.", path=path, check="KEY-9"
-            )
 
 
 def _choose_codes(draft: Draft, path: Path | None) -> dict[str, str]:
@@ -223,7 +184,6 @@ def drill(directory: Path, actor: str) -> None:
 
     Example: evote ceremony drill election
     """
-    keys = read_verified_keys(directory, read_draft(directory))
     with waiting(Phrase("Opening the drill values with every required quorum")):
-        hold_drill(directory, keys, actor=actor)
+        Office.open(directory, actor=actor).drill()
     say("The key opens with every required quorum. Next: evote seal {directory}", directory=directory)

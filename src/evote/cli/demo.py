@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import random
-import secrets
 import sys
 import tempfile
 import time
@@ -16,33 +15,30 @@ from typing import LiteralString
 
 import click
 
-from evote.board.files import write_durably
 from evote.box import BallotBox
-from evote.box.setup import ceremony_folder, create_election_folder, import_roll, seal_election
-from evote.cli.console import moment, progress_bar, say, spoken, spoken_text, waiting
-from evote.cli.electorate import FIRST_VOTER, Plan, cast_all
-from evote.cli.engine import local_engine, trusting_means
-from evote.cli.findings import print_report
-from evote.cli.replay import MADE_UP, REPLAYS, plan_2024, print_replay
-from evote.cli.results import say_results
-from evote.crypto.sealing import STANDARD_COST, TOY_COST
+from evote.cli.replay import MADE_UP, REPLAYS, print_replay
+from evote.cli.terminal.console import moment, progress_bar, say, spoken, spoken_text, waiting
+from evote.cli.terminal.findings import print_report
+from evote.cli.terminal.results import say_results
 from evote.disk import exists
 from evote.errors import StateError, TallyMismatch
-from evote.keys.dealer import deal_keys
-from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
-from evote.keys.share_file import open_key_share, seal_key_share
+from evote.keys.ceremony import read_keys
+from evote.keys.share_file import open_key_share
 from evote.manifest import Draft
 from evote.manifest.template import demonstration, replay_2024
+from evote.office.setup import create_election_folder, import_roll, seal_election
 from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
 from evote.phrases import Phrase
 from evote.record.keys import KeyShareFile
 from evote.record.quorum import role_name
 from evote.tally.memory import ServedElections
 from evote.tally.session import Outcome, finish_tally, post_decryption_shares, start_tally
+from evote.trial.bureau import QUORUM, hold_ceremony
+from evote.trial.electorate import FIRST_VOTER, Plan, cast_all
+from evote.trial.june_2024 import plan_2024
 from evote.verify import Engine, Means, audit_record, verify_closing
+from evote.verify.local import local_engine, trusting_means
 from evote.verify.report import silent
-
-_QUORUM = ("garnier", "moreau", "roux")  # the secretary and two delegates
 
 
 def _plan(draft: Draft, voters: int, source: random.Random) -> Plan:
@@ -134,7 +130,7 @@ def _run(
     start = time.monotonic()
     with _chapter("Key ceremony: (president or secretary) and two of four delegates"):
         create_election_folder(folder, draft)
-        hold_ceremony(folder, draft)
+        _deal(folder)
     with _chapter("A roll of {electors:,} electors", electors=plan.electors):
         import_roll(folder, plan.roll())
     with _chapter("Seal and open"):
@@ -151,8 +147,8 @@ def _run(
         references = cast_all(folder, plan, engine, bar)
     with _chapter("Close"):
         _close(folder, references)
-    with _chapter("Tally by the secretary and two delegates: {names}", names=", ".join(_QUORUM)):
-        outcome = hold_tally(folder, engine)
+    with _chapter("Tally by the secretary and two delegates: {names}", names=", ".join(QUORUM)):
+        outcome = _count(folder, engine)
         _verify_counts(draft, plan, outcome)
     right = show(draft, outcome) is not False
     with _chapter("Verification from the record alone"), progress_bar("Verifying") as bar:
@@ -181,31 +177,16 @@ def _own_command() -> str:
     return str(program) if program.name == "evote" else f"{sys.executable} -m evote"
 
 
-def hold_ceremony(folder: Path, draft: Draft) -> None:
-    """Deal, let every trustee check and drill, and open the drill values; share files and codes lie in `shares/`."""
-    with waiting("Searching two safe primes") as progress:
-        dealt = deal_keys(draft, progress)
-    keys, cost = dealt.record, TOY_COST if draft.sizes.toy else STANDARD_COST
-    codes = {trustee: secrets.token_hex(8) for trustee in dealt.secrets}
-    shares = {}
-    for trustee, secret in dealt.secrets.items():
-        file = seal_key_share(keys, trustee, secret, codes[trustee], cost)
-        write_durably(folder / "shares" / f"{trustee}.share", file.to_bytes(), mode=0o600)
-        shares[trustee] = open_key_share(keys, file, codes[trustee])
-    lines = "".join(f"{trustee}\t{code}\n" for trustee, code in codes.items())
-    write_durably(folder / "shares" / "codes.tsv", lines.encode(), mode=0o600)
+def _deal(folder: Path) -> None:
+    with waiting("Searching two safe primes"):
+        hold_ceremony(folder)
+    keys = read_keys(folder)
     say(
         "   {parameters}: key {fingerprint} …, {shares} shares",
         parameters=keys.parameters,
         fingerprint=spoken(keys.digest()[:8]),
-        shares=len(shares),
+        shares=len(keys.trustees),
     )
-    contributions = [contribute_to_drill(keys, share) for share in shares.values()]
-    with waiting("Drill: every required quorum opens 48 values"):
-        drilled = [make_drill_shares(keys, share, contributions) for share in shares.values()]
-        drill = finish_drill(keys, contributions, drilled)
-    write_durably(ceremony_folder(folder) / "keys.json", keys.to_bytes())
-    write_durably(ceremony_folder(folder) / "drill.json", drill.to_bytes())
     say("   The drill shows that the key opens with every required quorum.")
 
 
@@ -226,7 +207,7 @@ def _close(folder: Path, references: Sequence[str]) -> None:
                 raise StateError("A reference was not found in the published log.", check="REF-4")
 
 
-def hold_tally(folder: Path, engine: Engine) -> Outcome:
+def _count(folder: Path, engine: Engine) -> Outcome:
     """Let each trustee of the quorum post their shares, and open the sums.
 
     All of them trust this machine: a ballot is verified once and not five times.
@@ -235,7 +216,7 @@ def hold_tally(folder: Path, engine: Engine) -> Outcome:
     with progress_bar("Verifying the record") as progress:
         start_tally(folder, progress, means)
     codes = dict(line.split("\t") for line in (folder / "shares" / "codes.tsv").read_text().splitlines())
-    for trustee in _QUORUM:
+    for trustee in QUORUM:
         closing = verify_closing(folder / "record", means=means)
         path = folder / "shares" / f"{trustee}.share"
         share = open_key_share(

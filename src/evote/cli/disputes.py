@@ -8,10 +8,10 @@ from pathlib import Path
 
 import click
 
-from evote.board.files import read_document, write_durably
 from evote.board.record_folder import RecordFolder
 from evote.board.tiles import CHECKPOINT
-from evote.cli.console import say, say_json, spoken_text
+from evote.cli.terminal.console import say, say_json, spoken_text
+from evote.files import read_document, write_durably
 from evote.record import layout
 from evote.record.ballot import Ballot
 from evote.record.dispute import Dispute

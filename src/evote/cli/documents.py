@@ -5,30 +5,24 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Sequence
-from contextlib import suppress
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
 import click
 
-from evote.board.files import write_durably
 from evote.board.record_folder import RecordFolder
-from evote.cli.console import language_chosen, progress_bar, say, spoken_text
-from evote.cli.engine import local_engine, workers_option
-from evote.disk import is_file, printable
+from evote.cli.terminal.console import language_chosen, progress_bar, say, spoken_text
+from evote.cli.terminal.options import workers_option
 from evote.documents.blocks import Paper
-from evote.documents.composition import Plain, compose
+from evote.documents.composition import compose
 from evote.documents.lists import lists_paper
 from evote.documents.minutes import minutes_paper
-from evote.documents.page import render_html
-from evote.documents.paper import PIXELS_PER_INCH, render_pdf, render_png
-from evote.documents.reading import Reading, read_record, verify_so_far
+from evote.documents.reading import Reading
 from evote.documents.results import results_csv, results_json
+from evote.documents.whole import read_verified, record_in, render
 from evote.documents.wording import Wording
-from evote.errors import StateError
-from evote.languages import DEFAULT_ZONE, Language, own_zone, zone_of
-from evote.record import layout
-from evote.verify import Means
+from evote.files import write_durably
+from evote.languages import DEFAULT_ZONE, Language, zone_of
 
 record_argument = click.argument(
     "folder", metavar="RECORD|DIR", type=click.Path(file_okay=False, path_type=Path)
@@ -55,44 +49,9 @@ def _form_options(command: Callable[..., None]) -> Callable[..., None]:
     return command
 
 
-def _record_in(folder: Path) -> Path:
-    """Return the record that a folder is, or holds.
-
-    Raises:
-        StateError: Neither (ACT-1).
-    """
-    for place in (folder, folder / "record"):
-        if is_file(place / layout.SEAL):
-            return place
-    raise StateError("{folder} holds no sealed election.", folder=printable(folder), check="ACT-1")
-
-
 def _read(folder: Path, workers: int | None) -> Reading:
-    record = _record_in(folder)
-    with local_engine(workers) as engine, progress_bar("Verifying the record first") as progress:
-        report = verify_so_far(record, progress, Means(engine))
-    return read_record(record, report)
-
-
-def all_documents(folder: Path, workers: int | None) -> tuple[dict[str, bytes], bool]:
-    """Return the minutes in all languages of the election, as PDF too if that can be made here, and the results.
-
-    Args:
-        folder: A record, or an election folder.
-        workers: Processes that verify ballots.
-
-    Returns:
-        Name -> bytes, and whether the record is verified; if not, the documents say so.
-    """
-    reading = _read(folder, workers)
-    paper, found = minutes_paper(reading), dict[str, bytes]()
-    for language in reading.election.manifest.languages:
-        document = compose(paper, Wording(language, own_zone()))
-        found |= _render(document, "html", f"minutes-{language}")
-        with suppress(StateError):  # typst is not here
-            found |= _render(document, "pdf", f"minutes-{language}")
-    found |= {"results.csv": results_csv(reading), "results.json": results_json(reading)}
-    return found, reading.report.verified
+    with progress_bar("Verifying the record first") as progress:
+        return read_verified(folder, workers, progress)
 
 
 def _leave(reading: Reading) -> None:
@@ -150,18 +109,9 @@ def _write(
     documents = {one: compose(paper, Wording(one, hours)) for one in ((chosen,) if chosen else languages)}
     for form in sorted(forms or ("html", "pdf")):  # HTML first: it needs nothing that can be missing
         for language, document in documents.items():
-            for file, data in _render(document, form, f"{name}-{language}"):
+            for file, data in render(document, form, f"{name}-{language}"):
                 write_durably(out / file, data)
                 say("Wrote {path}", path=str(out / file))
-
-
-def _render(document: Plain, form: str, name: str) -> list[tuple[str, bytes]]:
-    if form == "html":
-        return [(f"{name}.html", render_html(document))]
-    if form == "pdf":
-        return [(f"{name}.pdf", render_pdf(document))]
-    pages = render_png(document, PIXELS_PER_INCH)
-    return [(f"{name}-{number:0{len(str(len(pages)))}}.png", page) for number, page in enumerate(pages, 1)]
 
 
 @click.command(name="print", short_help="Make the lists as HTML, PDF and PNG, to put them up.")
@@ -181,7 +131,7 @@ def print_lists(
     Example: evote lists print election --out lists
     """
     hours = zone_of(zone)
-    election = RecordFolder(_record_in(folder)).election()
+    election = RecordFolder(record_in(folder)).election()
     _write(lists_paper(election, contests or None), "lists", election.manifest.languages, hours, forms, out)
 
 

@@ -7,26 +7,19 @@ from pathlib import Path
 
 import click
 
-from evote.board.files import read_bounded
 from evote.board.record_folder import RecordFolder
-from evote.box.corrections import correct_drawing
-from evote.box.lists import lists_to_draw, put_in_drawn_order
-from evote.cli.console import (
-    Commands,
-    Refusal,
-    actor_option,
-    ask_phrase,
-    folder_argument,
-    language_in_use,
-    say,
-    say_digest,
-)
-from evote.cli.dialogue import confirm
-from evote.cli.drawing_session import confirm_order
-from evote.cli.keyboard import is_attended
+from evote.cli.sessions.drawing import confirm_order
+from evote.cli.terminal.console import Refusal, language_in_use, say, say_digest
+from evote.cli.terminal.dialogue import confirm
+from evote.cli.terminal.keyboard import is_attended
+from evote.cli.terminal.options import Commands, actor_option, folder_argument
+from evote.cli.terminal.reading import ask_phrase
 from evote.errors import ParameterError, StateError
+from evote.files import read_bounded
 from evote.manifest import Drawing
 from evote.manifest.drawing import announcements_digest, tidy_name
+from evote.office.corrections import correct_drawing
+from evote.office.lists import lists_to_draw, put_in_drawn_order
 from evote.record import layout
 from evote.tally.draw_files import Announcement, Revelation, parse_step
 from evote.tally.draws import DrawingTable, next_step

@@ -9,7 +9,8 @@ from pathlib import Path
 import click
 
 from evote.board.journal import Journal, read_chain
-from evote.cli.console import console, json_option, moment, say_json, spoken_text
+from evote.cli.terminal.console import console, moment, say_json, spoken_text
+from evote.cli.terminal.options import json_option
 from evote.disk import is_file, is_folder, printable
 from evote.errors import StateError
 from evote.phrases import Phrase

@@ -7,9 +7,10 @@ from pathlib import Path
 
 import click
 
-from evote.box.exchange import Collected, collect_posts, export_election
-from evote.cli.console import actor_option, folder_argument, say, sentence_of
-from evote.cli.dialogue import tell
+from evote.cli.sessions.carrying import say_collected
+from evote.cli.terminal.console import say
+from evote.cli.terminal.options import actor_option, folder_argument
+from evote.office.exchange import collect_posts, export_election
 from evote.phrases import Phrase
 
 medium_argument = click.argument("folder", metavar="FOLDER", type=click.Path(file_okay=False, path_type=Path))
@@ -62,24 +63,3 @@ def collect(directory: Path, folder: Path, actor: str, *, new_key: bool) -> None
     say_collected(found)
     if found.refused:
         raise SystemExit(1)
-
-
-def say_collected(found: Collected) -> None:
-    """Say what was brought from a medium, what was here already, and what was refused."""
-    for name, file in found.brought:
-        if name:
-            tell("Brought: {file} of {name}.", file=file, name=name)
-        else:
-            tell("Brought: {file}.", file=file)
-    if found.kept:
-        tell(
-            Phrase(
-                "{number} file was here already, the same or as good.",
-                "{number} files were here already, the same or as good.",
-                len(found.kept),
-            )
-        )
-    for file, error in found.refused:
-        tell("Refused: {file}: {reason}", file=file, reason=sentence_of(error))
-    if not found.brought:
-        tell("Nothing new was brought.")

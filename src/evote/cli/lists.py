@@ -7,13 +7,14 @@ from pathlib import Path
 
 import click
 
-from evote.board.files import read_bounded
-from evote.box.list_import import MAX_LISTS_BYTES, import_lists
-from evote.box.lists import bind_profession
-from evote.cli.console import Commands, folder_argument, say, say_digest
-from evote.cli.dialogue import confirm
 from evote.cli.documents import print_lists
-from evote.cli.keyboard import is_attended
+from evote.cli.terminal.console import say, say_digest
+from evote.cli.terminal.dialogue import confirm
+from evote.cli.terminal.keyboard import is_attended
+from evote.cli.terminal.options import Commands, folder_argument
+from evote.files import read_bounded
+from evote.office.list_import import MAX_LISTS_BYTES, import_lists
+from evote.office.lists import bind_profession
 from evote.phrases import Phrase
 
 

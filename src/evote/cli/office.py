@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands of the election office: new, roll, seal, open, publish, close, status."""
+"""Commands of the election office: new, stores, seal, open, close."""
 
 from __future__ import annotations
 
@@ -11,30 +11,24 @@ import click
 
 from evote.board.acts_folder import CLOSE, OPEN, SEAL
 from evote.box import BallotBox, Phase
-from evote.box.checklist import check_set_up
-from evote.box.draft import odd_hours, read_draft
-from evote.box.rehearsal import create_from_rehearsal
-from evote.box.setup import (
+from evote.cli.service import say_cosigned
+from evote.cli.sessions.sealing import say_check_list
+from evote.cli.terminal.console import moment, say, say_digest
+from evote.cli.terminal.describing import saying_what_waits, tell_doubts, tell_hours, tell_minimum
+from evote.cli.terminal.dialogue import confirm
+from evote.cli.terminal.options import actor_option, folder_argument, signed_option
+from evote.manifest import roll_digest
+from evote.manifest.candidates import namesakes
+from evote.manifest.company import name_unsure
+from evote.manifest.draft import odd_hours, read_draft
+from evote.manifest.template import cspm_2024, small
+from evote.office.checklist import check_set_up
+from evote.office.rehearsal import create_from_rehearsal
+from evote.office.setup import (
     configure_stores,
     create_election_folder,
     seal_election,
 )
-from evote.cli.console import (
-    actor_option,
-    folder_argument,
-    moment,
-    say,
-    say_digest,
-    signed_option,
-)
-from evote.cli.describing import saying_what_waits, tell_doubts, tell_hours, tell_minimum
-from evote.cli.dialogue import confirm
-from evote.cli.sealing_session import say_check_list
-from evote.cli.service import say_cosigned
-from evote.manifest import roll_digest
-from evote.manifest.candidates import namesakes
-from evote.manifest.company import name_unsure
-from evote.manifest.template import cspm_2024, small
 from evote.phrases import Phrase
 
 _HOUR = 3600

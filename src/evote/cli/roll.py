@@ -7,14 +7,14 @@ from pathlib import Path
 
 import click
 
-from evote.board.files import read_bounded
-from evote.box.roll_import import MAX_ROLL_BYTES
-from evote.box.rolls import roll_commitments
-from evote.box.setup import import_roll
-from evote.cli.console import Commands, actor_option, folder_argument, json_option, say, say_digest, say_json
+from evote.cli.terminal.console import say, say_digest, say_json
+from evote.cli.terminal.options import Commands, actor_option, folder_argument, json_option
 from evote.disk import is_file
+from evote.files import read_bounded
 from evote.keys.ceremony import is_key_dealt
 from evote.manifest import roll_digest
+from evote.office.roll_import import MAX_ROLL_BYTES
+from evote.office.setup import import_roll, roll_commitments
 from evote.phrases import Phrase
 
 

@@ -9,8 +9,9 @@ from pathlib import Path
 import click
 
 from evote.box import BallotBox, Phase
-from evote.box.troubles import ClockWatch
-from evote.cli.console import actor_option, folder_argument, json_option, say, say_json, spoken_text
+from evote.box.stores.troubles import ClockWatch
+from evote.cli.terminal.console import say, say_json, spoken_text
+from evote.cli.terminal.options import actor_option, folder_argument, json_option
 from evote.errors import StateError, StorageError
 
 _LOOK_AGAIN = 5

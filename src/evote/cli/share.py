@@ -4,47 +4,37 @@
 from __future__ import annotations
 
 import json
-import time
 from functools import partial
 from pathlib import Path
-from typing import Literal
 
 import click
 
-from evote.board.inbox import CHECKED, DESTROYED, post
 from evote.board.record_folder import RecordFolder
-from evote.box.posted import read_statements
-from evote.cli.console import (
+from evote.cli.sessions.own_share import check_sealed_share, destroy_opened_share
+from evote.cli.terminal.console import moment, say, say_digest
+from evote.cli.terminal.new_codes import ask_new_code
+from evote.cli.terminal.options import (
     Commands,
-    ask_code,
-    ask_unseen,
     code_file_option,
     folder_argument,
     json_option,
-    moment,
-    progress_bar,
-    read_share_file,
-    say,
-    say_digest,
     share_option,
+    workers_option,
 )
-from evote.cli.dialogue import tell
-from evote.cli.engine import local_engine, trusting_means, workers_option
-from evote.cli.new_codes import ask_new_code
+from evote.cli.terminal.reading import ask_code, ask_unseen
 from evote.crypto.sealing import TOY_COST
 from evote.disk import is_file
 from evote.keys.ceremony import is_dealt_anew
 from evote.keys.codes import verify_new_code
-from evote.keys.share_file import open_key_share
+from evote.keys.share_file import open_key_share, read_share_file
 from evote.keys.share_medium import (
-    begin_destruction,
     destroy_share_file,
     finish_destruction,
     is_half_destroyed,
     kept_statement,
     recode_share_file,
 )
-from evote.keys.statements import state_destruction, state_share_opens, verify_not_needed
+from evote.office.posted import read_statements
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
@@ -133,19 +123,6 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
     check_sealed_share(directory, election, opened, out)
 
 
-def check_sealed_share(directory: Path, election: PublicElection, opened: KeyShare, out: Path | None) -> None:
-    """Post a trustee's statement that the share, just opened, is the sealed one, and say so."""
-    statement = state_share_opens(election, opened, time.time())
-    path = post(out or directory, opened.trustee.id, CHECKED, statement)
-    say(
-        "The share of {name} ({role}) opens and is the sealed one: {time}.",
-        name=opened.trustee.name,
-        role=role_name(opened.trustee.role),
-        time=moment(statement.time),
-    )
-    say("The statement is in {path}; from a machine of your own, evote collect brings it.", path=path)
-
-
 @share.command()
 @folder_argument
 @click.option("--share", "share_file", required=True, type=click.Path(dir_okay=False, path_type=Path),
@@ -179,43 +156,6 @@ def destroy(
         return
     election, opened = _open(directory, share_file, code_file)
     destroy_opened_share(directory, election, opened, share_file, out=out, workers=workers, by_hand=by_hand)
-
-
-def destroy_opened_share(
-    directory: Path,
-    election: PublicElection,
-    opened: KeyShare,
-    share_file: Path,
-    *,
-    out: Path | None = None,
-    workers: int | None = None,
-    by_hand: bool = False,
-) -> None:
-    """Destroy a share that was just opened, once nothing needs it any more, and post its holder's statement.
-
-    Raises:
-        StateError: The share may still be needed (KEY-12).
-        VerificationError: The record is wrong.
-        StorageError: The medium cannot be overwritten (KEY-12).
-
-    Spec: KEY-12
-    """
-    with local_engine(workers) as engine, progress_bar("Verifying the record first") as progress:
-        verify_not_needed(directory, election, opened, progress, trusting_means(engine))
-    how: Literal["overwritten", "by-hand"] = "by-hand" if by_hand else "overwritten"
-    statement = state_destruction(election, opened, time.time(), how)
-    if by_hand:
-        path = post(out or directory, opened.trustee.id, DESTROYED, statement)
-        tell("Destroy the medium now, before the bureau: the statement says that it is destroyed.")
-    else:
-        begin_destruction(share_file, statement, out or directory)
-        path = finish_destruction(share_file, out or directory)
-        tell("The share of {name} is overwritten and removed.", name=opened.trustee.name)
-    tell("The statement is in {path}; from a machine of your own, evote collect brings it.", path=path)
-    tell(
-        "USB sticks and solid-state disks may keep old copies of what is overwritten, which the activation code still "
-        "seals: destroy the stick itself, and its envelope with the code. Destroy other copies of the file too."
-    )
 
 
 @share.command()

@@ -17,34 +17,26 @@ from evote.board.record_folder import RecordFolder
 from evote.board.tiles import CHECKPOINT
 from evote.board.writer import LogWriter
 from evote.box import BallotBox, Phase, locks
-from evote.box.draft import read_draft
-from evote.box.posted import read_statements
 from evote.box.service_keys import LOG_KEY
-from evote.box.setup import count_roll
-from evote.box.standing import (
-    Standing,
-    standing_of_count,
-    standing_of_set_up,
-    standing_of_vote,
-    standing_without_service,
-    with_acts,
-)
-from evote.cli.console import (
-    folder_argument,
-    json_option,
-    moment,
-    say,
-    say_json,
-    spoken_text,
-    verify_is_no_record,
-)
-from evote.cli.dealing import remind_of_handover
-from evote.cli.dialogue import say_mode, show_command, tell
+from evote.cli.sessions.dealing import remind_of_handover
+from evote.cli.terminal.console import moment, say, say_json, spoken_text, verify_is_no_record
+from evote.cli.terminal.dialogue import say_mode, show_command, tell
+from evote.cli.terminal.options import folder_argument, json_option
 from evote.crypto.notes import NoteSigner
 from evote.disk import is_file, is_folder
 from evote.errors import REFUSALS, ParameterError, StateError
 from evote.keys.ceremony import is_dealt_anew, is_drilled, is_key_dealt, read_keys
 from evote.keys.handover import not_handed_over
+from evote.manifest.draft import read_draft
+from evote.office.agenda import (
+    Agenda,
+    standing_of_set_up,
+    standing_of_vote,
+    standing_without_service,
+    with_acts,
+)
+from evote.office.posted import read_statements
+from evote.office.setup import count_roll
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Closing
@@ -79,7 +71,7 @@ _NAMES = {
 """Facts that `evote status` says, as JSON names them -> for people."""
 
 
-def _set_up_state(directory: Path) -> tuple[dict[str, Any], Standing]:
+def _set_up_state(directory: Path) -> tuple[dict[str, Any], Agenda]:
     """Say what of the set-up is done; a manifest that breaks a rule is refused."""
     draft, standing = read_draft(directory), standing_of_set_up(directory)
     key = is_key_dealt(directory)
@@ -95,7 +87,7 @@ def _set_up_state(directory: Path) -> tuple[dict[str, Any], Standing]:
     return state, standing
 
 
-def _sealed_state(box: BallotBox, directory: Path) -> tuple[dict[str, Any], Standing]:
+def _sealed_state(box: BallotBox, directory: Path) -> tuple[dict[str, Any], Agenda]:
     """Say what has come of a sealed election."""
     public, phase, record = box.public, box.phase, RecordFolder(directory / "record")
     manifest = public.manifest
@@ -123,10 +115,7 @@ def _sealed_state(box: BallotBox, directory: Path) -> tuple[dict[str, Any], Stan
     closed = phase == Phase.CLOSED and record.has(layout.CLOSING_CHECKPOINT)
     if closed and manifest.witness_quorum:
         state["witnesses"] = count_cosignatures(record, manifest, layout.CLOSING_CHECKPOINT).phrase
-    counting = phase in (Phase.CLOSED, Phase.TALLIED)
-    if not counting:
-        return state, standing_of_vote(directory, public, phase)
-    return state, standing_of_count(directory, public, ended=phase == Phase.TALLIED)
+    return state, standing_of_vote(directory, public, phase)
 
 
 def _closing_hours(public: PublicElection, record: RecordFolder) -> dict[str, int]:
@@ -135,7 +124,7 @@ def _closing_hours(public: PublicElection, record: RecordFolder) -> dict[str, in
     return {"closes": public.timetable.closes, **closed}
 
 
-def _state_without_service(directory: Path) -> tuple[dict[str, Any], Standing]:
+def _state_without_service(directory: Path) -> tuple[dict[str, Any], Agenda]:
     """Say what the record alone shows, where the server is lost, or on a trustee's copy."""
     record = RecordFolder(directory / "record")
     public = record.election()
@@ -189,7 +178,7 @@ def status(directory: Path, *, as_json: bool) -> None:
         _say_standing(standing)
 
 
-def _state(directory: Path) -> tuple[dict[str, Any], Standing]:
+def _state(directory: Path) -> tuple[dict[str, Any], Agenda]:
     begun = RecordFolder(directory / "record").has(CHECKPOINT)
     if begun and not is_file(directory / "private" / STATE_FILE):
         return _state_without_service(directory)
@@ -227,7 +216,7 @@ def _say_state(state: dict[str, Any]) -> None:
             _say_fact(_NAMES[name], moment(value) if isinstance(value, int) else value)
 
 
-def _say_standing(standing: Standing) -> None:
+def _say_standing(standing: Agenda) -> None:
     for one in standing.waits:
         tell("Still missing: {what}", what=one.text)
     tell("At the closing ({time}):", time=moment(standing.closes)) if standing.closes else tell("Next:")

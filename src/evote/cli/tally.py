@@ -10,37 +10,37 @@ import click
 
 from evote.board.inbox import inbox_folder
 from evote.board.record_folder import RecordFolder
-from evote.cli.console import (
-    actor_option,
-    ask_code,
-    code_file_option,
-    folder_argument,
+from evote.cli.sessions.guide import SessionCommands
+from evote.cli.terminal.console import (
     moment,
     progress_bar,
-    read_share_file,
-    read_text,
     say,
     say_digest,
-    share_option,
-    signed_option,
     spoken_text,
     verify_is_no_record,
     waiting,
 )
-from evote.cli.engine import local_engine, trusting_means, workers_option
-from evote.cli.findings import print_report
-from evote.cli.guide import SessionCommands
-from evote.cli.results import say_results
+from evote.cli.terminal.findings import print_report
+from evote.cli.terminal.options import (
+    actor_option,
+    code_file_option,
+    folder_argument,
+    share_option,
+    signed_option,
+    workers_option,
+)
+from evote.cli.terminal.reading import ask_code, read_text
+from evote.cli.terminal.results import say_results
 from evote.disk import is_file, is_folder, printable
 from evote.errors import StateError
-from evote.keys.share_file import open_key_share
+from evote.keys.share_file import open_key_share, read_share_file
 from evote.notices import notice
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.quorum import describe_need, role_name
 from evote.tally.memory import ServedElections
 from evote.tally.posted_shares import posted_trustees
-from evote.tally.remarks import Remarks, publishable
+from evote.tally.remarks import Remarks
 from evote.tally.session import (
     finish_tally,
     post_decryption_shares,
@@ -48,6 +48,7 @@ from evote.tally.session import (
 )
 from evote.tally.shares import machine_in_use
 from evote.verify import Means, VerifiedClosing, audit_record, verify_closing
+from evote.verify.local import local_engine, trusting_means
 from evote.verify.sums import needs_opening
 
 
@@ -71,7 +72,7 @@ def session(directory: Path, actor: str) -> None:
 
     Example: evote tally election
     """
-    from evote.cli.tally_session import hold_tally
+    from evote.cli.sessions.tally import hold_tally
 
     hold_tally(directory, actor)
 
@@ -204,16 +205,8 @@ def finish(
         raise click.UsageError(spoken_text("Use --remarks or --remarks-file, not both."))
     if remarks_file is not None:
         remarks = read_text(remarks_file).rstrip("\n")
-    remarks = remarks and publishable(remarks)
+    remarks = Remarks(directory).changed_to(remarks)
     before = "" if remarks is None else Remarks(directory).proposed()
-    if remarks is not None and remarks != publishable(before) and Remarks(directory).are_final():
-        raise StateError(
-            "The minutes are final. Write a late observation on the printed minutes or in an annex, and "
-            "sign it by hand.",
-            check="ACT-8",
-        )
-    if remarks is not None and remarks == publishable(before):
-        remarks = None  # as they are, with their signatures
     with local_engine(workers) as engine, progress_bar("Verifying the record first") as progress:
         means = trusting_means(engine)
         outcome = finish_tally(directory, progress, means, actor=actor, signed=signed, remarks=remarks)

@@ -16,25 +16,18 @@ import click
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.ballot.qr import draw_qr, verify_drawable
-from evote.board.files import read_document, write_durably
 from evote.board.lookup import FoundBallot, check_reference_in, find_code_in
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase
-from evote.cli.console import (
-    Unchecked,
-    ask_unseen,
-    folder_argument,
-    json_option,
-    moment,
-    say,
-    say_json,
-    spoken_text,
-)
-from evote.cli.dialogue import ask
 from evote.cli.disputes import complain, settle
+from evote.cli.terminal.console import Unchecked, moment, say, say_json, spoken_text
+from evote.cli.terminal.dialogue import ask
+from evote.cli.terminal.options import folder_argument, json_option
+from evote.cli.terminal.reading import ask_unseen
 from evote.disk import exists
 from evote.encoding.text import decode_text
 from evote.errors import AlreadyVoted, InvalidBallot, ParameterError, StateError
+from evote.files import read_document, write_durably
 from evote.manifest.company import FEW
 from evote.manifest.model import Contest
 from evote.phrases import Phrase

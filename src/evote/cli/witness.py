@@ -9,13 +9,14 @@ from pathlib import Path
 import click
 
 from evote.board.cosigning import cosign_record
-from evote.board.files import write_durably
 from evote.board.record_folder import RecordFolder, log_key
 from evote.board.witness import KEY_FILE, Witness
-from evote.cli.console import Commands, Refusal, say, say_digest
+from evote.cli.terminal.console import Refusal, say, say_digest
+from evote.cli.terminal.options import Commands
 from evote.crypto.notes import NoteKey
 from evote.disk import is_file, is_folder, printable
 from evote.errors import EncodingError, ParameterError, WrongFile, reason_of
+from evote.files import write_durably
 
 _MOST_REQUESTS = 64
 folder_of_witness = click.argument("folder", type=click.Path(file_okay=False, path_type=Path))

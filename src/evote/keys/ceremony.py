@@ -13,15 +13,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import (
-    make_folder,
-    read_bounded,
-    read_document,
-    remove_file,
-    remove_tree,
-    try_lock,
-    write_durably,
-)
 from evote.board.inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder, post
 from evote.board.journal import Journal
 from evote.crypto.sealing import STANDARD_COST, TOY_COST
@@ -31,6 +22,15 @@ from evote.errors import (
     ParameterError,
     StateError,
     VerificationError,
+)
+from evote.files import (
+    make_folder,
+    read_bounded,
+    read_document,
+    remove_file,
+    remove_tree,
+    try_lock,
+    write_durably,
 )
 from evote.keys.codes import verify_new_code
 from evote.keys.dealer import Deal, deal_keys

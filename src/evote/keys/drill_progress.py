@@ -12,10 +12,10 @@ from itertools import product
 from pathlib import Path
 from typing import TypeVar
 
-from evote.board.files import read_document
 from evote.board.inbox import DRILL_CONTRIBUTION, DRILL_SHARES, inbox_folder
 from evote.disk import is_file
 from evote.errors import REFUSALS, EncodingError, WrongFile
+from evote.files import read_document
 from evote.record.keys import DrillContribution, DrillShares, KeyRecord
 from evote.verify.drill import drill_contexts, drill_seed, verify_drill_shares
 

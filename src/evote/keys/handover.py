@@ -9,11 +9,20 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import holds, read_bounded, read_document, write_durably
 from evote.disk import exists, is_file, is_folder, paths_in, printable
-from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError
-from evote.keys.ceremony import ceremony_folder, is_key_dealt, read_keys
+from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError, WrongFile
+from evote.files import (
+    create_file,
+    holds,
+    make_folder,
+    read_bounded,
+    read_document,
+    remove_file,
+    write_durably,
+)
+from evote.keys.ceremony import SealedDeal, ceremony_folder, is_key_dealt, keep_deal, read_keys
 from evote.keys.share_medium import destroy_share_file
+from evote.manifest import Draft
 from evote.notices import notice
 from evote.record.keys import KeyShareFile
 
@@ -81,3 +90,29 @@ def hand_over(source: Path, file: KeyShareFile, folder: Path) -> Path:
     path = write_share(file, folder)
     destroy_share_file(source)
     return path
+
+
+def hand_out_together(directory: Path, dealt: SealedDeal, shares: Path, actor: str) -> None:
+    """Write all share files, then keep the deal; of one that is not kept, no file stays."""
+    make_folder(shares)
+    note_common_folder(directory, shares)
+    written = []
+    try:
+        for trustee, file in dealt.files.items():
+            create_file(shares / f"{trustee}.share", file.to_bytes(), mode=0o600)
+            written.append(shares / f"{trustee}.share")
+        keep_deal(directory, dealt.record, actor=actor)
+    except BaseException:
+        if not is_key_dealt(directory) or read_keys(directory) != dealt.record:
+            for path in written:
+                remove_file(path)
+        raise
+
+
+def verify_free(draft: Draft, shares: Path) -> None:
+    """Refuse a folder that holds share files: those of another key would be lost."""
+    for _, member in draft.policy.members:
+        if exists(path := shares / f"{member.id}.share"):
+            raise WrongFile(
+                "{path} exists and may be needed; name an empty folder.", path=path, check="KEY-9"
+            )

@@ -6,11 +6,14 @@ Spec: KEY-5, KEY-9
 
 from __future__ import annotations
 
+from pathlib import Path
+
 from evote.crypto.group import verification_base
 from evote.crypto.integers import secret_power
 from evote.crypto.sealing import SealedBox, SealingCost, seal, unseal
 from evote.crypto.signing import SigningKey
 from evote.errors import EncodingError, FaultyTrustee, ParameterError
+from evote.files import read_document
 from evote.record.key_share import KeyShare
 from evote.record.keys import (
     KeyRecord,
@@ -116,3 +119,19 @@ def verify_key_share(keys: KeyRecord, share: KeyShare) -> None:
             check="KEY-5",
             subject=share.trustee.id,
         )
+
+
+def read_share_file(path: Path) -> KeyShareFile:
+    """Read a trustee's share file.
+
+    Raises:
+        ParameterError: It is none, or damaged (KEY-9).
+    """
+    try:
+        return read_document(path, KeyShareFile)
+    except EncodingError:
+        raise ParameterError(
+            "{path} is not a share file, or it is damaged; use the file that the ceremony wrote.",
+            path=path,
+            check="KEY-9",
+        ) from None

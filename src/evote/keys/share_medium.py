@@ -15,17 +15,17 @@ from glob import escape
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import (
+from evote.board.inbox import DESTROYED, inbox_folder, post
+from evote.crypto.sealing import SealedBox, seal, unseal
+from evote.disk import exists, is_file, is_link, paths_in, printable
+from evote.errors import CouldNotCheck, StorageError, WrongFile, reason_of, storage_error
+from evote.files import (
     create_file,
     read_document,
     remove_file,
     sync_folder,
     write_durably,
 )
-from evote.board.inbox import DESTROYED, inbox_folder, post
-from evote.crypto.sealing import SealedBox, seal, unseal
-from evote.disk import exists, is_file, is_link, paths_in, printable
-from evote.errors import CouldNotCheck, StorageError, WrongFile, reason_of, storage_error
 from evote.notices import notice
 from evote.record.keys import KeyShareFile, SealedSecret
 from evote.record.statements import ShareDestruction

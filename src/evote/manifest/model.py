@@ -9,10 +9,12 @@ Spec: MAN-1
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Annotated, Any, ClassVar, Literal
+from itertools import count
+from typing import Annotated, Any, ClassVar, Literal, Self
 
 from evote.crypto.cosignatures import WitnessKey
 from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
+from evote.encoding.text import plain_words
 from evote.errors import ParameterError
 from evote.manifest.commitment import RollCommitment
 from evote.manifest.drawing import Drawing, DrawingSubject, Origin
@@ -97,6 +99,25 @@ class Contest(Part):
         named = dict.fromkeys(("body", "college"), fields.get("title"))
         sections = [{"id": "all", "name": fields.get("title")}]
         return named | {"ballot": "list", "drawing": (), "sections": sections, "accept_small": False}
+
+    @classmethod
+    def of_lists(cls, title: str, lists: Mapping[str, Sequence[str]], *, seats: int) -> Self:
+        """Make a contest from the names of lists and candidates; «List A» gets the id `list-a`.
+
+        Seats go by the highest average, ties by votes and then by lot; seats that a list cannot fill stay vacant.
+        No ages are known, so the age ranks only number the candidates.
+        """
+        ranks = count(1)
+        made = [
+            CandidateList.make(
+                id="-".join(plain_words(name)),
+                name=name,
+                candidates=[{"name": one, "age_rank": next(ranks)} for one in people],
+            )
+            for name, people in lists.items()
+        ]
+        rules = {"method": "highest-average", "tie_rule": ("most-votes", "lot"), "incomplete": "vacant"}
+        return cls.make(id="-".join(plain_words(title)), title=title, lists=made, seats=seats, **rules)
 
     @property
     def options(self) -> int:

@@ -7,7 +7,7 @@ Spec: MAN
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Annotated, Any, Literal
+from typing import Annotated, Any, Literal, Self
 
 from evote.encoding import Field, Identifier, Part, Text
 from evote.errors import ParameterError
@@ -58,6 +58,17 @@ class KeyPolicy(Part):
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
         """No rule of shape, and no two quorums without a common member."""
         return {"shape_rules": (), "accept_disjoint_quorums": False}
+
+    @classmethod
+    def of(cls, trustees: Mapping[str, str], *, threshold: int) -> Self:
+        """Make a policy of one group: of these trustees (id -> name), so many open the box."""
+        members = [
+            {"index": index, "id": one, "name": name, "role": "trustee"}
+            for index, (one, name) in enumerate(trustees.items(), 1)
+        ]
+        return cls.make(
+            groups=[{"id": "bureau", "name": "Bureau", "threshold": threshold, "members": members}]
+        )
 
     def find(self, trustee: str) -> tuple[int, Member]:
         """Return group index (from 1) and member of a trustee id.

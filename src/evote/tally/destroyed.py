@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote.board.files import read_document
 from evote.board.inbox import DESTROYED, inbox_folder
 from evote.disk import is_file
 from evote.errors import REFUSALS, StateError
+from evote.files import read_document
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
 from evote.record.statements import ShareDestruction, verify_statement

@@ -14,10 +14,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Annotated, Final, Literal, TypeVar
 
-from evote.board.files import hold_lock, make_folder, read_document, write_durably
 from evote.disk import is_file, is_folder, paths_in, printable
 from evote.encoding import Count, Digest, Document, Field, Text
 from evote.errors import EncodingError, ParameterError, StateError, storage_error
+from evote.files import hold_lock, make_folder, read_document, write_durably
 from evote.manifest import Drawing, DrawingSubject
 from evote.manifest.drawing import MAX_ATTEMPTS, MAX_PARTICIPANTS, Attempt, DrawingSecret, Participant
 from evote.notices import leave_alone

@@ -11,10 +11,10 @@ from contextlib import ExitStack, suppress
 from pathlib import Path
 from typing import Literal
 
-from evote.board.files import hold_lock, read_document, write_durably
 from evote.disk import exists
 from evote.encoding import Digest, Document
 from evote.errors import CouldNotCheck, EncodingError, StateError, WrongFile
+from evote.files import hold_lock, read_document, write_durably
 from evote.verify.certificate import state_folder
 
 

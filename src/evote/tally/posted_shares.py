@@ -10,10 +10,10 @@ from contextlib import suppress
 from pathlib import Path
 
 from evote.board.damage import damaged
-from evote.board.files import read_document
 from evote.board.inbox import inbox_folder, share_name
 from evote.disk import exists, is_file
 from evote.errors import REFUSALS, EvoteError, StateError
+from evote.files import read_document
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.tally import DecryptionShare

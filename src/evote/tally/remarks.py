@@ -12,11 +12,11 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.acts_folder import MINUTES, ActsFolder
-from evote.board.files import holds, make_folder, read_bounded, remove_file, try_lock, write_durably
 from evote.disk import is_file, printable
 from evote.encoding.characters import is_visible
 from evote.encoding.text import text_of, without_marks
 from evote.errors import EncodingError, StateError
+from evote.files import holds, make_folder, read_bounded, remove_file, try_lock, write_durably
 from evote.record import layout
 from evote.record.acts import MinutesAct
 
@@ -85,6 +85,22 @@ class Remarks:
         return acts.is_in_force(MINUTES) or (
             acts.has(MINUTES) and not acts.look(MINUTES, acts.record.election().keys).need
         )
+
+    def changed_to(self, text: str | None) -> str | None:
+        """Return new remarks as they are published; None if the minutes stay as they are, with their signatures.
+
+        Raises:
+            StateError: They come too late (ACT-8).
+        """
+        if text is None or publishable(text) == publishable(self.proposed()):
+            return None
+        if self.are_final():
+            raise StateError(
+                "The minutes are final. Write a late observation on the printed minutes or in an annex, and "
+                "sign it by hand.",
+                check="ACT-8",
+            )
+        return publishable(text)
 
     def pass_on(self) -> None:
         """Keep those of the minutes that wait for the next ones."""

@@ -19,13 +19,13 @@ from evote.board import Entry, Kind, LogWriter, write_durably
 from evote.board.acts_folder import MINUTES, ActsFolder
 from evote.board.cosigning import cosign_published
 from evote.board.damage import write_again
-from evote.board.files import checkpoint_lock, remove_tree
 from evote.board.inbox import post, share_name
 from evote.board.journal import Journal, publish_events
 from evote.board.record_folder import RecordFolder
 from evote.crypto.notes import NoteSigner
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError
+from evote.files import checkpoint_lock, remove_tree
 from evote.notices import notice
 from evote.owner import protect
 from evote.phrases import Joined, Phrase

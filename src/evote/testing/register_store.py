@@ -9,8 +9,8 @@ from __future__ import annotations
 from functools import partial
 from typing import Final
 
-from evote.box.ports import Attendance, Attendee, InFlight, MarkCount, RegisterStore
-from evote.box.roll import RegisteredVoter
+from evote.box.stores.ports import Attendance, Attendee, InFlight, MarkCount, RegisterStore
+from evote.box.stores.roll import RegisteredVoter
 from evote.errors import StateError
 from evote.manifest import Unit
 from evote.record.slot import Slot

@@ -23,7 +23,6 @@ from pathlib import Path
 from typing import Annotated, ClassVar, Final, Literal, NamedTuple, TypeVar
 
 from evote.board.entries import Kind, Phase
-from evote.board.files import create_file, make_folder, read_bounded, remove_file, try_lock, write_durably
 from evote.board.reader import LogPrefix, LogReader
 from evote.crypto.integers import encode_number, mpz
 from evote.disk import exists, paths_in
@@ -38,6 +37,7 @@ from evote.errors import (
     WrongFile,
     storage_error,
 )
+from evote.files import create_file, make_folder, read_bounded, remove_file, try_lock, write_durably
 from evote.manifest.commitment import Weights, count_weights, weight_counter
 from evote.verify.ballots import Tallies, UnitTally
 from evote.verify.parts import Part, PartResult

@@ -10,11 +10,11 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
-from evote.board.files import holds
 from evote.board.record_folder import RecordFolder
 from evote.board.tiles import is_log_name
 from evote.disk import is_folder, is_link
 from evote.errors import CouldNotCheck, VerificationError
+from evote.files import holds
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.verify.report import Finding, Report

@@ -12,9 +12,9 @@ from importlib import metadata
 from pathlib import Path
 from typing import Final
 
-from evote.board.files import read_bounded
 from evote.crypto.transcript import framed_digest
 from evote.disk import is_folder, walk_files
+from evote.files import read_bounded
 from evote.manifest import Software
 
 _PACKAGE: Final = Path(__file__).parents[1]

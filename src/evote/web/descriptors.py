@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from errno import EMFILE, ENFILE
 from typing import Any
 
-from evote.box.troubles import tell_operator
+from evote.box.stores.troubles import tell_operator
 
 
 @contextmanager

@@ -18,11 +18,11 @@ from starlette.requests import Request
 from starlette.responses import Response, StreamingResponse
 
 from evote.board.checkpoint import Checkpoint
-from evote.board.files import open_plain
 from evote.board.record_folder import RecordFolder
 from evote.board.tiles import CHECKPOINT, MAX_ENTRY_BUNDLE_BYTES, narrowed, widened
 from evote.encoding import Document, encode_base64url
 from evote.errors import WrongFile
+from evote.files import open_plain
 from evote.record import layout
 from evote.verify.files import is_known_file
 from evote.web.answers import refusals

@@ -15,7 +15,7 @@ import anyio
 from anyio.to_thread import run_sync
 
 from evote.box import BallotBox
-from evote.box.troubles import ClockWatch, tell_operator, told_after
+from evote.box.stores.troubles import ClockWatch, tell_operator, told_after
 from evote.errors import EvoteError, StorageError
 from evote.web.descriptors import told_once
 

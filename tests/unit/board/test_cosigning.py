@@ -14,7 +14,6 @@ from evote.board import Kind, LogWriter
 from evote.board.asking import ask_witnesses
 from evote.board.cosigned import count_cosignatures, import_cosignatures, verify_cosigned
 from evote.board.cosigning import CosignResult, cosign_published, cosign_record, verify_newest
-from evote.board.files import write_durably
 from evote.board.record_folder import RecordFolder
 from evote.board.witness import Witness
 from evote.board.witness_protocol import SIZE_TYPE, Submission
@@ -28,6 +27,7 @@ from evote.errors import (
     StateError,
     VerificationError,
 )
+from evote.files import write_durably
 from evote.manifest import Manifest
 from evote.record import layout
 from evote.verify import audit_record

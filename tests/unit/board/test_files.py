@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.board import files
+from evote import files
 from evote.disk import walk_files
 from evote.errors import StorageError
 

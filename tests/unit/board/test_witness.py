@@ -14,7 +14,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.board import files
+from evote import files
 from evote.board.checkpoint import Checkpoint
 from evote.board.witness import CONFLICTS, KEY_FILE, STATE_FILE, Witness, WitnessState
 from evote.board.witness_app import WitnessApp
@@ -296,7 +296,7 @@ def test_new_folders(tmp_path) -> None:
 DYING = """
 import os, sys
 from pathlib import Path
-from evote.board import files
+from evote import files
 from evote.board.witness import Witness
 from evote.crypto.notes import NoteKey
 

@@ -13,11 +13,12 @@ import pytest
 import simulator
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.board import write_durably
-from evote.box import BallotBox, setup
+from evote.box import BallotBox
 from evote.box.premises import Premises
 from evote.keys.dealer import Deal
 from evote.manifest import CountingPlan, Draft, Publication, Section, Timetable, Unit
 from evote.manifest.template import demonstration
+from evote.office import setup
 from evote.record.keys import Drill
 from office import seal_past_the_rules
 

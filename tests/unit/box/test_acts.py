@@ -9,14 +9,15 @@ import pytest
 
 from evote.board import Entry, Kind
 from evote.board.record_folder import RecordFolder
-from evote.box import BallotBox, Phase, acts, setup
+from evote.box import BallotBox, Phase, acts
 from evote.box.attendance import sealed_trees
 from evote.box.casting import minute
 from evote.box.operations import note_operation
-from evote.box.ports import PublishedBallot
 from evote.box.publication import publish_rest
+from evote.box.stores.ports import PublishedBallot
 from evote.crypto.notes import NoteKey, open_note
 from evote.errors import EvoteError, NotOpen, StateError, StorageError
+from evote.office import setup
 from evote.record import layout
 from evote.record.acts import Closing, Opening
 from evote.verify import audit_record

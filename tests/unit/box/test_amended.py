@@ -10,12 +10,12 @@ import pytest
 import office
 from evote.board.journal import Journal
 from evote.board.record_folder import RecordFolder
-from evote.box import BallotBox, Phase, integrity, sealing
+from evote.box import BallotBox, Phase, integrity
 from evote.box.alerts import AlertKind
-from evote.box.amending import apply_amendment, propose_change, propose_reference_key
-from evote.box.proposals import withdraw_act
 from evote.errors import AlreadyVoted, FaultyBoard, NotOpen, StateError, StorageError, VerificationError
 from evote.manifest import Software
+from evote.office.amending import apply_amendment, propose_change, propose_reference_key
+from evote.office.proposals import withdraw_act
 from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.changes import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
@@ -186,7 +186,7 @@ def test_what_a_crash_has_left_is_finished_after_the_hour(world, monkeypatch) ->
         raise StorageError("crash")
 
     with monkeypatch.context() as patch:
-        patch.setattr("evote.box.amending._note", crash)
+        patch.setattr("evote.office.amending._note", crash)
         with pytest.raises(StorageError, match="crash"):
             apply_amendment(world.directory, actor="bea", now=CLOSES - 1)
     world.clock.now = CLOSES + 60
@@ -320,7 +320,7 @@ def test_other_software_is_accepted(world, monkeypatch) -> None:
 def test_the_vote_opens_with_the_software_in_force(world_of, sealed, monkeypatch) -> None:
     world = world_of(sealed)
     other = Software.make(name="evote", release="next", digest=b"t" * 32)
-    monkeypatch.setattr(sealing, "software", lambda: other)
+    monkeypatch.setattr("evote.box.consistency.software", lambda: other)
     with refused(StateError, "ACT-2"):
         world.enter().open_vote()
     amend(world, SoftwareChange.make(software=other))

@@ -10,11 +10,12 @@ from pathlib import Path
 import pytest
 
 from evote.board.journal import Journal
-from evote.box import BallotBox, setup
+from evote.box import BallotBox
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.premises import Premises
-from evote.box.roll_import import parse_roll
 from evote.errors import EvoteError, NotEligible, ParameterError, StateError, VerificationError
+from evote.office import setup
+from evote.office.roll_import import parse_roll
 from evote.record.acts import Closing
 from evote.record.attendance_list import read_attendance_list
 from evote.verify.attendance import read_closing, verify_attendance, verify_attendance_list, verify_roll

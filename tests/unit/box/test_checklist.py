@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from evote.box import setup
-from evote.box.checklist import check_set_up
-from evote.box.draft import read_draft, write_draft
-from evote.box.rehearsal import create_from_rehearsal
 from evote.errors import StateError, VerificationError
 from evote.keys.ceremony import read_keys
 from evote.manifest import Contest
+from evote.manifest.draft import read_draft, write_draft
+from evote.office import setup
+from evote.office.checklist import check_set_up
+from evote.office.rehearsal import create_from_rehearsal
 from evote.verify.keys import verify_key_record
 from office import set_up
 

@@ -7,9 +7,9 @@ import logging
 
 import pytest
 
-from evote.box import troubles
 from evote.box.alerts import AlertKind
-from evote.box.troubles import ClockWatch
+from evote.box.stores import troubles
+from evote.box.stores.troubles import ClockWatch
 from evote.errors import NotOpen
 from evote.verify import audit_record
 

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from evote.box import sealing, setup
 from evote.box.premises import Premises
-from evote.box.preparation import build_manifest
-from evote.box.rolls import roll_commitments
 from evote.manifest import Manifest
+from evote.office import sealing, setup
+from evote.office.preparation import build_manifest
+from evote.office.setup import roll_commitments
 from evote.verify import audit_record
 
 from .conftest import World, encrypt

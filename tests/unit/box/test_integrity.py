@@ -17,9 +17,9 @@ from evote.board.witness import Witness
 from evote.box import BallotBox
 from evote.box.alerts import Alert, AlertKind
 from evote.box.integrity import check_integrity
-from evote.box.ports import PublishedBallot
 from evote.box.premises import Premises
-from evote.box.slot_key import mark_spare
+from evote.box.stores.ports import PublishedBallot
+from evote.box.stores.slot_key import mark_spare
 from evote.cli import main
 from evote.errors import InvalidBallot, StateError
 from evote.manifest import Witness as Named

@@ -10,12 +10,12 @@ from pathlib import Path
 
 import pytest
 
-from evote.box import setup
-from evote.box.draft import read_draft, write_draft
-from evote.box.list_import import import_lists
-from evote.box.lists import bind_profession, put_in_drawn_order
 from evote.errors import EvoteError, ParameterError, StateError, StorageError
 from evote.manifest import Contest, Partner, drawn_by_hand
+from evote.manifest.draft import read_draft, write_draft
+from evote.office import setup
+from evote.office.list_import import import_lists
+from evote.office.lists import bind_profession, put_in_drawn_order
 from forgery import refused
 from office import open_office, two_contests
 

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from evote.ballot import Choice, encrypt_ballot
-from evote.box.setup import seal_election
 from evote.errors import VerificationError
+from evote.office.setup import seal_election
 from evote.record.slot import Slot
 from office import ROLL, enter, set_up
 

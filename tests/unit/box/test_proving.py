@@ -14,8 +14,9 @@ from pathlib import Path
 import pytest
 
 from evote.board.record_folder import RecordFolder
-from evote.box import BallotBox, ProofProcesses, troubles
+from evote.box import BallotBox, ProofProcesses
 from evote.box.proving import verify_proof
+from evote.box.stores import troubles
 from evote.errors import InvalidBallot, StorageError
 
 from .conftest import World, encrypt

@@ -9,8 +9,7 @@ import shutil
 
 import pytest
 
-from evote.box import sealing
-from evote.box.sql_register import SqlRegister
+from evote.box.stores.sql_register import SqlRegister
 from evote.errors import NotEligible, StateError, StorageError
 
 from .conftest import CLOSES, OPENS, encrypt
@@ -88,7 +87,9 @@ def test_nothing_is_opened_that_was_changed_after_sealing(world_of, sealed) -> N
 def test_another_software_than_the_sealed_one_does_not_open(world_of, sealed, monkeypatch) -> None:
     world = world_of(sealed)
     box = world.enter()
-    monkeypatch.setattr(sealing, "software", lambda: box.public.manifest.software.replace(release="other"))
+    monkeypatch.setattr(
+        "evote.box.consistency.software", lambda: box.public.manifest.software.replace(release="other")
+    )
     with pytest.raises(StateError) as caught:
         box.open_vote()
     assert (caught.value.check, caught.value.subject) == ("ACT-2", "software")

@@ -9,9 +9,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.box.roll import Roll
-from evote.box.roll_import import parse_roll
+from evote.box.stores.roll import Roll
 from evote.errors import ParameterError
+from evote.office.roll_import import parse_roll
 from evote.record.slot import Slot
 from evote.tables import faults
 

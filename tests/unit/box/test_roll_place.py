@@ -12,12 +12,13 @@ from pathlib import Path
 
 import pytest
 
-from evote.box import BallotBox, setup
+from evote.box import BallotBox
 from evote.box.kept_trees import KeptTree, keep_tree
 from evote.box.premises import Premises
 from evote.box.roll_place import keep_trees, roll_place
 from evote.crypto.merkle import inclusion_proof, leaf_hash, root_of, verify_inclusion
 from evote.errors import BoardInconsistency, NotEligible, StateError, StorageError
+from evote.office import setup
 from evote.record.attendance import roll_entry
 
 from .conftest import CLOSES, ROLL, World, encrypt
@@ -41,7 +42,7 @@ def _read_no_roll(monkeypatch: pytest.MonkeyPatch) -> None:
     def read(_: object) -> Iterator[object]:
         raise AssertionError("the whole roll was read for one voter")
 
-    monkeypatch.setattr("evote.box.sql_register.SqlRegister.voters", read)
+    monkeypatch.setattr("evote.box.stores.sql_register.SqlRegister.voters", read)
 
 
 @pytest.mark.parametrize("stage", ["sealed", "opened"])

@@ -9,13 +9,14 @@ from pathlib import Path
 
 import pytest
 
-from evote.box import Phase, resealing, setup
-from evote.box.draft import read_draft, write_draft
-from evote.box.ports import PublishedBallot
+from evote.box import Phase
 from evote.box.service_keys import create_service_keys, load_service_keys
+from evote.box.stores.ports import PublishedBallot
 from evote.crypto.notes import NoteKey
 from evote.errors import EncodingError, EvoteError, ParameterError, StateError, VerificationError
 from evote.manifest import Draft, Manifest, Profession
+from evote.manifest.draft import read_draft, write_draft
+from evote.office import resealing, setup
 from evote.verify import audit_record
 from evote.verify.software import software_digest
 

@@ -11,11 +11,12 @@ import pytest
 
 from evote.board.acts_folder import ActsFolder
 from evote.board.record_folder import RecordFolder
-from evote.box import Phase, setup
-from evote.box.amending import apply_amendment, propose_change
-from evote.box.proposals import withdraw_act
+from evote.box import Phase
 from evote.errors import NotOpen, ParameterError, StateError, StorageError
 from evote.manifest import Software
+from evote.office import setup
+from evote.office.amending import apply_amendment, propose_change
+from evote.office.proposals import withdraw_act
 from evote.record import layout
 from evote.record.acts import Closing, Opening, Seal
 from evote.record.changes import HoursChange, SoftwareChange, SuspendChange

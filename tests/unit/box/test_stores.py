@@ -15,14 +15,15 @@ from pathlib import Path
 import pytest
 from sqlalchemy import create_engine
 
-from evote.box import BallotBox, setup
-from evote.box.engines import connect, read_url, sqlite_url
-from evote.box.places import Places
-from evote.box.sql_box import SqlBox
-from evote.box.sql_register import SqlRegister
-from evote.box.sqlite import private_file
-from evote.box.stores import open_register, read_places, save_places
+from evote.box import BallotBox
+from evote.box.stores.engines import connect, read_url, sqlite_url
+from evote.box.stores.opening import open_register, read_places, save_places
+from evote.box.stores.places import Places
+from evote.box.stores.sql_box import SqlBox
+from evote.box.stores.sql_register import SqlRegister
+from evote.box.stores.sqlite import private_file
 from evote.errors import ParameterError, StorageError
+from evote.office import setup
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
 from office import ROLL, two_contests
 

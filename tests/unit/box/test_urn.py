@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 
 from evote.board.checkpoint import Checkpoint
-from evote.box.engines import connect, sqlite_url
-from evote.box.ports import BoxState, SealedBallot
-from evote.box.slot_key import SlotKeyFiles
-from evote.box.sql_box import SqlBox
-from evote.box.urn import Urn
+from evote.box.stores.engines import connect, sqlite_url
+from evote.box.stores.ports import BoxState, SealedBallot
+from evote.box.stores.slot_key import SlotKeyFiles
+from evote.box.stores.sql_box import SqlBox
+from evote.box.stores.urn import Urn
 from evote.errors import StateError
 from office import put
 

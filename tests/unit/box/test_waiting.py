@@ -12,11 +12,12 @@ from pathlib import Path
 
 import pytest
 
-from evote.box import BallotBox, locks, sql_register
+from evote.box import BallotBox, locks
 from evote.box.casting import minute
-from evote.box.slot_key import SlotKey
-from evote.box.sql_box import SqlBox
-from evote.box.urn import Urn
+from evote.box.stores import sql_register
+from evote.box.stores.slot_key import SlotKey
+from evote.box.stores.sql_box import SqlBox
+from evote.box.stores.urn import Urn
 from evote.errors import StateError
 
 from .conftest import FIRST, World, encrypt

@@ -8,9 +8,9 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from evote.box.purge import two_years_after
 from evote.encoding import Count, Digest, Identifier, Part, PublicKeyBytes, Remark, SignatureBytes, Text, Time
 from evote.errors import EncodingError
+from evote.office.purge import two_years_after
 
 
 class Fields(Part):

@@ -19,8 +19,8 @@ import pytest
 from click.testing import CliRunner
 
 from evote.cli import main
-from evote.cli.console import moment
-from evote.cli.speech import speaking
+from evote.cli.terminal.console import moment
+from evote.cli.terminal.speech import speaking
 from evote.documents.blocks import Moment
 from evote.documents.wording import Wording
 from evote.languages import own_zone
@@ -208,7 +208,7 @@ def test_progress_on_a_terminal_obeys_it(environment: dict[str, str], moves: boo
     """LNG-7: a dumb terminal is told in plain lines what goes on; colours are left out where they are not wanted."""
     script = (
         "import time\n"
-        "from evote.cli.console import progress_bar, waiting\n"
+        "from evote.cli.terminal.console import progress_bar, waiting\n"
         "with progress_bar('Verifying') as done:\n"
         "    done('x', 1, 2); time.sleep(0.3)\n"
         "with waiting('Decrypting'):\n"

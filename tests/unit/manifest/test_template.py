@@ -5,9 +5,9 @@ from __future__ import annotations
 
 import pytest
 
-from evote.box.setup import create_election_folder
 from evote.manifest import Draft, verify_election
 from evote.manifest.template import bureau_policy, cspm_2024, demonstration, small
+from evote.office.setup import create_election_folder
 from evote.params import DEFAULT_PARAMETERS
 
 OPENS = 1_717_484_400  # 4 June 2024, 9:00 in Paris

@@ -12,7 +12,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from electorate import SALT, crowd, held, line, plan
-from evote.box.roll import voter_salt
+from evote.box.stores.roll import voter_salt
 from evote.crypto.merkle import EMPTY_ROOT
 from evote.errors import EncodingError, NotEligible, VerificationError
 from evote.record.attendance import AttendanceLine, AttendanceProof, attendance_mark, roll_entry, unit_trees

@@ -12,7 +12,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from electorate import SALT, crowd, held, line, marked, seal
-from evote.box.roll import voter_salt
+from evote.box.stores.roll import voter_salt
 from evote.crypto.merkle import root_of
 from evote.errors import VerificationError
 from evote.manifest import count_weights

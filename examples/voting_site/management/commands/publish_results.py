@@ -3,9 +3,9 @@ from __future__ import annotations
 
 from django.core.management.base import BaseCommand, CommandError
 
-from evote.board.files import write_durably
-from evote.box.archive import pack_record
-from evote.cli.documents import all_documents
+from evote.documents.whole import all_documents
+from evote.files import write_durably
+from evote.office.archive import pack_record
 from voting_site.box import places
 from voting_site.context import phase
 

@@ -7,9 +7,9 @@ from pathlib import Path
 from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
-from evote.box.setup import voter_ids
 from evote.errors import EvoteError
 from evote.notices import gathered
+from evote.office.setup import voter_ids
 from voting_site.accounts.models import Account
 from voting_site.accounts.table import Refused, Roll, hold, read_table
 

@@ -6,8 +6,8 @@ from pathlib import Path
 
 from django.core.management.base import BaseCommand, CommandError
 
-from evote.board.files import write_durably
 from evote.errors import StorageError
+from evote.files import write_durably
 from evote.tables import write_table
 from voting_site.accounts.models import Account
 

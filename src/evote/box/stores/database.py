@@ -1,0 +1,347 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One database of the two: an SQLite file or a PostgreSQL database, through SQLAlchemy Core.
+
+In SQLite there is no `rowid`, no write-ahead log, freed pages are overwritten and `rebuild` writes all pages
+anew. In PostgreSQL `rebuild` writes every table anew, so that neither place nor transaction of a row tells when
+it came.
+
+Spec: BOX-2, BOX-10
+"""
+
+from __future__ import annotations
+
+import sqlite3
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import AbstractContextManager, contextmanager, nullcontext
+from pathlib import Path
+from typing import Any, Final, LiteralString
+
+from sqlalchemy import (
+    Column,
+    Connection,
+    Engine,
+    Executable,
+    MetaData,
+    String,
+    Table,
+    Text,
+    event,
+    insert,
+    inspect,
+    select,
+    text,
+)
+from sqlalchemy.dialects.postgresql import TEXT
+from sqlalchemy.engine import Row
+from sqlalchemy.exc import SQLAlchemyError
+from sqlalchemy.exc import TimeoutError as PoolTimeout
+
+from evote.box.stores import postgresql, sqlite
+from evote.disk import is_file, printable
+from evote.errors import CouldNotCheck, StorageError, WrongFile, storage_error
+from evote.files import hold_lock, make_folder
+
+_POSTGRESQL: Final = "postgresql"
+_LOCK: Final = 0x65766F7465  # "evote"
+_KNOWN: Final = "evote_known"
+_KIND: Final = Table(
+    "evote_store",
+    MetaData(),
+    Column("kind", String(20), primary_key=True),
+    Column("owner", String(64), nullable=False),
+)
+CODE_POINTS: Final = Text().with_variant(TEXT(collation="C"), _POSTGRESQL)
+"""Text that sorts by code points, whatever the server's locale."""
+
+
+class Database:
+    """One of the two databases; safe for several threads and several processes.
+
+    Attributes:
+        engine: How it is reached; private.
+        name: What messages call it; no secret.
+    """
+
+    def __init__(
+        self,
+        engine: Engine,
+        kind: str,
+        tables: MetaData,
+        owner: str = "",
+        *,
+        counted: Executable,
+        create: bool = True,
+    ) -> None:
+        """Open the database; make its tables where they are missing.
+
+        Args:
+            engine: Used for this database alone; its new connections are configured here.
+            kind: Tells kinds of stores apart.
+            tables: What it holds.
+            owner: Tells elections apart: kept with the tables, and compared from then on.
+            counted: Gives the number of marks or ballots, which does not fall.
+            create: Whether an empty database may be taken.
+
+        Raises:
+            StorageError: It cannot be opened, is another kind of store, or is empty and must not be (BOX-2).
+        """
+        self.engine = engine
+        self._tables = tables
+        self._kind, self._owner = kind, owner
+        self._counted = counted
+        self._counted_in = ""  # of which server and database the guard has counted
+        self._is_postgresql = engine.dialect.name == _POSTGRESQL
+        self._path = None if self._is_postgresql else Path(engine.url.database or "")
+        self.name = printable(self._path or engine.url.database or kind)
+        self._readers = (
+            engine.execution_options(isolation_level="AUTOCOMMIT") if self._is_postgresql else engine
+        )
+        self.guard: Callable[[Callable[[], int]], None] | None = None
+        if self._path is None:
+            postgresql.watch_connections(engine)
+        else:
+            sqlite.follow_file(engine, self._path)
+            self._mark = sqlite.FileMark(self._path, self._lock)
+        event.listen(engine, "connect", self._configure)
+        try:
+            with self._trouble():
+                self._prepare(create=create)
+        except BaseException:
+            self.close()
+            raise
+
+    def _configure(self, connection: Any, _: object) -> None:
+        """Make every commit durable, and leave as few traces as the database can."""
+        if isinstance(connection, sqlite3.Connection):
+            connection.isolation_level = None  # transactions begin where `transaction` says so
+        try:
+            cursor = connection.cursor()
+            for setting in postgresql.SESSION if self._is_postgresql else sqlite.SESSION:
+                cursor.execute(setting)
+            cursor.close()
+            if self._is_postgresql:
+                connection.commit()
+        except BaseException:
+            connection.close()  # no pool knows it yet
+            raise
+
+    def _prepare(self, *, create: bool) -> None:
+        if self._path is not None:
+            self._make_file(self._path, create=create)
+        with self.transaction() as connection:
+            if self._is_postgresql:  # two processes at once
+                connection.execute(text(f"SELECT pg_advisory_xact_lock({_LOCK + 1})"))
+            if inspect(connection).has_table(_KIND.name):
+                found = [tuple(row) for row in connection.execute(select(_KIND)).all()]
+                if [kind for kind, _ in found] != [self._kind]:
+                    raise self._refuse("{name}: is another store than the one expected here.")
+                if found != [(self._kind, self._owner)]:
+                    raise self._refuse(
+                        "{name}: belongs to another election's folder; give each election databases of its own."
+                    )
+                return
+            if not create:
+                raise self._refuse(
+                    "{name}: is empty, but the election is sealed and has a store: bring it back."
+                )
+            _KIND.create(connection)
+            connection.execute(insert(_KIND).values(kind=self._kind, owner=self._owner))
+            self._tables.create_all(connection)
+
+    def _make_file(self, path: Path, *, create: bool) -> None:
+        if not create and not is_file(path):
+            raise self._refuse("{name}: is missing; the election is sealed and has one: bring it back.")
+        try:
+            make_folder(path.parent, mode=0o700)
+            sqlite.private_file(path)
+        except OSError as error:
+            raise self._of_system(error) from None
+
+    def _refuse(self, sentence: LiteralString, /, **values: object) -> StorageError:
+        return WrongFile(sentence, name=self.name, check="BOX-2", subject=self.name, **values)
+
+    def _unanswered(self, sentence: LiteralString, /, **values: object) -> StorageError:
+        return CouldNotCheck(sentence, name=self.name, check="BOX-2", subject=self.name, **values)
+
+    def _of_system(self, error: OSError) -> StorageError:
+        return storage_error(error, "{name}: {reason}.", name=self.name, check="BOX-2", subject=self.name)
+
+    @contextmanager
+    def _trouble(self) -> Iterator[None]:
+        """Turn the database's errors into this library's; what they quote of a statement stays behind."""
+        try:
+            yield
+        except SQLAlchemyError as error:
+            raise self._failed(error) from None
+        except StorageError:
+            raise
+        except OSError as error:
+            raise self._of_system(error) from None
+
+    def _failed(self, error: SQLAlchemyError) -> StorageError:
+        cause = getattr(error, "orig", None)
+        if isinstance(cause, sqlite3.Error):
+            return self._unanswered("{name}: {reason}.", reason=str(cause))
+        if isinstance(error, PoolTimeout):
+            return self._unanswered(
+                "{name}: all connections of this process are busy. A commit that waits for its standby keeps one; "
+                "{setting} is how many there are.",
+                setting=postgresql.SETTING,
+            )
+        if cause is not None and getattr(error, "statement", None) is None:  # while connecting
+            if postgresql.is_full(str(cause)):
+                return self._unanswered(
+                    "{name}: the server takes no more connections. Lower {setting}, which counts for each process and "
+                    "database, or raise the server's max_connections.",
+                    setting=postgresql.SETTING,
+                )
+            return self._unanswered(
+                "{name}: {reason}.", reason=str(cause).strip().partition("\n")[0].rstrip(".")
+            )
+        state = getattr(cause, "sqlstate", None) or type(cause or error).__name__
+        return self._unanswered("{name}: the database failed ({state}); try again.", state=state)
+
+    @property
+    def role(self) -> str:
+        """The database user and server, or "" for a file."""
+        url = self.engine.url
+        hosts = url.normalized_query.get("host", (f"{url.host or ''}:{url.port or ''}",))
+        return f"{url.username or ''}@{','.join(hosts)}" if self._is_postgresql else ""
+
+    @contextmanager
+    def transaction(self) -> Iterator[Connection]:
+        """Hold a connection for writing; commit at the end, or undo everything on any exception.
+
+        Raises:
+            StorageError: The database fails, or is held by another process for a minute. Whether a commit
+                that failed was done is not known.
+        """
+        with self._trouble(), self._turn(), self.engine.connect() as connection:
+            if not self._is_postgresql:
+                connection.exec_driver_sql("BEGIN IMMEDIATE")
+            is_known = self._verify_kept(connection)
+            yield connection
+            self._commit(connection)
+            if is_known and self._path is not None:
+                self._mark.renew()
+
+    def _verify_kept(self, connection: Connection) -> bool:
+        """Return whether the database holds what it should; the guard counts if others may have written it.
+
+        A new connection may lead to another server, or to one that was started over a restored folder.
+        """
+        is_known = self._mark.is_right() if self._path is not None else _KNOWN in connection.info
+        if not is_known and self.guard is not None:
+            where = postgresql.identity(connection) if self._is_postgresql else ""
+            if not where or where != self._counted_in:
+                self.guard(lambda: int(connection.execute(self._counted).scalar_one()))
+                self._counted_in = where
+            connection.info[_KNOWN] = is_known = True
+        return is_known
+
+    def _commit(self, connection: Connection) -> None:
+        if not self._is_postgresql:
+            connection.commit()
+        elif not postgresql.commit(connection, self.name):
+            raise self._unanswered(
+                "{name}: it is not known whether the standby has what was written: somebody cancelled the wait for "
+                "it; try again."
+            )
+
+    def _turn(self) -> AbstractContextManager[None]:
+        """Wait for one's turn to write: SQLite's own waiting is neither fair nor quick."""
+        return nullcontext() if self._path is None else hold_lock(self._lock)
+
+    @property
+    def _lock(self) -> Path:
+        return Path(f"{self._path}.lock")
+
+    def count(self) -> int:
+        """Return the number of marks or ballots."""
+        with self._trouble(), self._readers.connect() as connection:
+            return int(connection.execute(self._counted).scalar_one())
+
+    @contextmanager
+    def snapshot(self) -> Iterator[Callable[[], int]]:
+        """Yield what tells the number of this moment. A server counts later, while others write; a file at once."""
+        if not self._is_postgresql:
+            number = self.count()
+            yield lambda: number
+            return
+        with self._trouble(), self.engine.connect() as connection:
+            connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY"))
+            connection.execute(select(1))  # the first query fixes the moment
+            yield self._trouble()(lambda: int(connection.execute(self._counted).scalar_one()))
+
+    def rows(self, statement: Executable) -> Sequence[Row[Any]]:
+        """Return all rows of a query."""
+        with self._trouble(), self._readers.connect() as connection:
+            return connection.execute(statement).all()
+
+    def one(self, statement: Executable) -> Row[Any] | None:
+        """Return the first row of a query, or None."""
+        with self._trouble(), self._readers.connect() as connection:
+            return connection.execute(statement).first()
+
+    @contextmanager
+    def alone(self) -> Iterator[None]:
+        """Keep out every other machine that asks for this; one machine alone has an SQLite file.
+
+        Raises:
+            StorageError: Another one held it for a minute, or the database fails.
+        """
+        if not self._is_postgresql:
+            yield
+            return
+        with self._trouble():
+            connection = self._readers.connect()
+        try:
+            with self._trouble():
+                connection.execute(text(f"SELECT pg_advisory_lock({_LOCK})"))
+            yield
+        finally:
+            postgresql.give_back(connection, _LOCK)
+
+    def wait_for_others(self) -> None:
+        """Wait until every transaction that has written one of the tables is committed or undone.
+
+        A PostgreSQL server goes on with the commit of a process that died, and may wait for a standby with it. What is
+        to be seen there may still be on its way, if a wait was cancelled or the server started again: it is waited for.
+
+        Raises:
+            StorageError: One took a minute, or the database fails.
+        """
+        if self._is_postgresql:
+            with self.transaction() as connection:
+                if not postgresql.wait_for_writers(connection, self._tables.tables):
+                    raise self._unanswered(
+                        "{name}: another transaction has been under way for a minute; try again."
+                    )
+                postgresql.write_something(connection)
+
+    def wait_for_copy(self) -> None:
+        """Wait until the standby, if there is one, has everything that can be read here; nobody waits for this."""
+        if self._is_postgresql:
+            with self.transaction() as connection:
+                postgresql.write_something(connection)
+
+    def rebuild(self, *, on_disk: bool = False) -> None:
+        """Write everything anew in key order; the order of arrival is gone.
+
+        Args:
+            on_disk: Let SQLite's copy be a temporary file, where it may be large and is public.
+
+        Spec: BOX-10
+        """
+        if self._is_postgresql:
+            with self.transaction() as connection:
+                for table in self._tables.sorted_tables:
+                    postgresql.rewrite(connection, table)
+            return
+        with self._trouble(), self._turn(), self.engine.connect() as connection:
+            connection.exec_driver_sql(f"PRAGMA temp_store={'FILE' if on_disk else 'MEMORY'}")
+            connection.exec_driver_sql("VACUUM")
+
+    def close(self) -> None:
+        """Close all connections."""
+        self.engine.dispose()

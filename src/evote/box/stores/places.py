@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where the two stores of an election are.
+
+Spec: BOX-2
+"""
+
+from __future__ import annotations
+
+import re
+import secrets
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Final, Literal
+
+from evote.board.damage import damaged
+from evote.box.stores.local_disk import warn_if_remote
+from evote.box.stores.ports import BoxStore, RegisterStore
+from evote.disk import exists, is_file, is_folder, printable
+from evote.encoding import Document, Field
+from evote.errors import StateError
+from evote.files import read_bounded, write_durably
+from evote.owner import protect
+
+if TYPE_CHECKING:  # a command that opens no database starts without it
+    from sqlalchemy import Engine
+
+PLACES_FILE: Final = "stores.json"
+_PLACE_FILE: Final = "place"
+_MAX_URL: Final = 2000
+
+
+class StoresFile(Document):
+    """`private/stores.json`: where register and box are, if they are not SQLite files beside it; secret."""
+
+    type: Literal["evote/stores"] = "evote/stores"
+    version: Literal[1] = 1
+    register_url: Annotated[str, Field(max_length=_MAX_URL)]
+    box_url: Annotated[str, Field(max_length=_MAX_URL)]
+    spare_folder: Annotated[str, Field(max_length=_MAX_URL)]
+
+
+@dataclass(frozen=True, slots=True)
+class Places:
+    """Where the stores are; secret where a URL holds a password.
+
+    Attributes:
+        register: Database URL, an engine for this database alone, or an adapter; "" for what is configured.
+        box: Likewise.
+        spare: A folder on another disk for a second copy of the slot key; "" for none.
+    """
+
+    register: str | Engine | RegisterStore = ""
+    box: str | Engine | BoxStore = ""
+    spare: str = ""
+
+
+def places_configured(private: Path) -> bool:
+    """Tell whether an election has stores of its own choice."""
+    return is_file(private / PLACES_FILE)
+
+
+def private_folder(directory: Path) -> Path:
+    """Return the private folder of an office, closed to others.
+
+    Raises:
+        StateError: There is none: this is a record, a trustee's copy, or a mistyped name (BOX-12).
+
+    Spec: ANS-5
+    """
+    private = directory / "private"
+    if not is_folder(private):
+        raise StateError(
+            "{directory} is not an election folder of an office: it has no private/. Nothing was written.",
+            directory=printable(directory),
+            check="BOX-12",
+        )
+    protect(private)
+    warn_if_remote(private)
+    return private
+
+
+def owner_mark(private: Path, *, create: bool) -> str:
+    """Return what tells this election's databases from another's; made with them."""
+    path = private / _PLACE_FILE
+    if not exists(path):
+        if not create:
+            raise StateError(
+                "private/{file} is missing; bring it back.",
+                file=_PLACE_FILE,
+                check="BOX-2",
+                subject=_PLACE_FILE,
+            )
+        write_durably(path, secrets.token_hex(16).encode(), mode=0o600)
+    if not re.fullmatch(rb"[0-9a-f]{32}", mark := read_bounded(path, 64)):
+        raise damaged(path)
+    return mark.decode()

@@ -1,0 +1,185 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Connections to PostgreSQL: few, soon given up when a server falls silent, and doubted when a commit is.
+
+Spec: BOX-2
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import time
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
+from typing import Any, Final
+
+from sqlalchemy import Connection, Engine, Table, event, text
+from sqlalchemy.exc import SQLAlchemyError
+
+from evote.box.stores.troubles import told_after
+from evote.errors import ParameterError
+
+SETTING: Final = "EVOTE_CONNECTIONS"
+_CONNECTIONS: Final = 4
+_FEWEST: Final = 2  # who is alone holds one for it
+_SLOW_SECONDS: Final = 10
+_PATIENCE: Final = 60  # seconds
+_LOOK: Final = 0.005
+_ROWS_AT_ONCE: Final = 512
+SESSION: Final = (
+    """SELECT set_config('synchronous_commit', 'on', false)
+        WHERE current_setting('synchronous_commit') NOT IN ('on', 'remote_apply')""",
+    f"SET lock_timeout = '{_PATIENCE}s'",
+    "SET max_parallel_workers_per_gather = 0",  # a count leaves the other cores to the casts
+    "SET plan_cache_mode = force_custom_plan",  # a plan made for an empty table would read all of a full one
+    "SET jit = off",
+    """SELECT set_config(name, least(32, max_val::int)::text, false) FROM pg_settings
+        WHERE name = 'backend_flush_after'""",  # pages go to the disk as they come, not in a heap before a commit
+)
+"""What every new connection is told."""
+SILENCE: Final = {  # seconds, but for the last: milliseconds
+    "connect_timeout": 5,
+    "keepalives": 1,
+    "keepalives_idle": 3,
+    "keepalives_interval": 2,
+    "keepalives_count": 2,
+    "tcp_user_timeout": 6000,
+}
+"""What libpq must be told, so that a server whose machine is gone is given up within seconds."""
+_NONE_LEFT: Final = re.compile(
+    "too many (clients|connections)|connection slots|trop de (clients|connexions)|emplacements de connexion"
+)
+_WARNINGS: Final = "evote_warnings"
+_answered: Final[
+    dict[tuple[str, str], float]
+] = {}  # host and port, and when; of all databases of this process
+
+
+def most_connections() -> int:
+    """Return how many connections a process keeps to each database.
+
+    Raises:
+        ParameterError: The setting is no such number (BOX-2).
+    """
+    given = os.environ.get(SETTING) or str(_CONNECTIONS)
+    if not (given.isascii() and given.isdigit() and _FEWEST <= int(given) <= 1000):
+        raise ParameterError(
+            "{setting} is how many connections a process keeps to each database: {fewest} or more.",
+            setting=SETTING,
+            fewest=_FEWEST,
+            check="BOX-2",
+        )
+    return int(given)
+
+
+def is_full(reason: str) -> bool:
+    """Tell whether a server refused a connection because it has too many; it says so in its own language."""
+    return bool(_NONE_LEFT.search(reason))
+
+
+def watch_connections(engine: Engine) -> None:
+    """See to it that a server that falls silent is given up within seconds, and that its standby is found.
+
+    What the engine's own URL says of it stays.
+    """
+    if engine.driver != "psycopg":
+        return
+
+    @event.listens_for(engine, "do_connect")
+    def prepare(_: object, __: object, ___: object, options: dict[str, Any]) -> None:
+        for name, value in SILENCE.items():
+            options.setdefault(name, value)
+        hosts, ports = (str(options.get(name, "")).split(",") for name in ("host", "port"))
+        if len(hosts) == len(ports) > 1:  # who answered last comes first: the others may be silent
+            order = sorted(zip(hosts, ports, strict=True), key=lambda one: -_answered.get(one, 0.0))
+            options["host"], options["port"] = (",".join(part) for part in zip(*order, strict=True))
+
+    @event.listens_for(engine, "connect")
+    def listen(connection: Any, record: Any) -> None:
+        _answered[connection.info.host, str(connection.info.port)] = time.monotonic()
+        warnings = record.info[_WARNINGS] = []
+        connection.add_notice_handler(lambda notice: warnings.append(notice.severity_nonlocalized))
+
+
+def commit(connection: Connection, name: str) -> bool:
+    """Commit; return False if the server warns: somebody cancelled its wait for the standby.
+
+    The server then says that it has committed, though what was written may be lost with it.
+
+    Args:
+        connection: With a transaction.
+        name: What messages call the database.
+    """
+    warnings = connection.info.get(_WARNINGS, [])
+    warnings.clear()
+    slow = f"{name}: a commit takes more than {_SLOW_SECONDS} s. Is the standby away? Voters wait."
+    with told_after(_SLOW_SECONDS, slow):
+        connection.commit()
+    return "WARNING" not in warnings
+
+
+def give_back(connection: Connection, lock: int) -> None:
+    """Give an advisory lock back with its connection, which is kept if it can be: casts would wait for a new one."""
+    is_free = False
+    try:
+        with suppress(SQLAlchemyError):
+            is_free = bool(connection.execute(text(f"SELECT pg_advisory_unlock({lock})")).scalar_one())
+    finally:
+        if not is_free:
+            connection.invalidate()  # a closed one has unlocked
+        connection.close()
+
+
+def identity(connection: Connection) -> str:
+    """Return what changes if another server answers, the server was started anew, or the database made anew."""
+    asked = "SELECT pg_postmaster_start_time()::text || ' ' || oid FROM pg_database WHERE datname = current_database()"
+    return str(connection.execute(text(asked)).scalar_one())
+
+
+def wait_for_writers(connection: Connection, tables: Iterable[str]) -> bool:
+    """Wait until no other transaction has written one of the tables and is under way; return False after a minute.
+
+    A lock on the tables would wait for every vacuum, too, and keep all who write behind it.
+    """
+    names = ", ".join(f"'{table}'::regclass::oid" for table in tables)
+    writers = text(
+        f"SELECT count(*) FROM pg_locks WHERE relation IN ({names}) AND pid IS DISTINCT FROM pg_backend_pid() "  # noqa: S608 - names of our own
+        "AND mode IN ('RowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock') AND granted AND database = "
+        "(SELECT oid FROM pg_database WHERE datname = current_database())"
+    )
+    end = time.monotonic() + _PATIENCE
+    while connection.execute(writers).scalar_one():
+        if time.monotonic() > end:
+            return False
+        time.sleep(_LOOK)
+    return True
+
+
+def write_something(connection: Connection) -> None:
+    """Write to the log of the server alone, so that the commit waits for the standby with all before it."""
+    connection.execute(text("SELECT pg_logical_emit_message(true, 'evote', '')"))
+
+
+def replace_rows(connection: Connection, table: Table, rows: Sequence[Mapping[str, object]]) -> None:
+    """Replace all rows of a table whose key is bytes, in a time that rows which were deleted before do not add to."""
+    (key,) = table.primary_key
+    for scan in ("seqscan", "bitmapscan"):  # they read the pages of deleted rows; the index knows better
+        connection.execute(text(f"SET LOCAL enable_{scan} = off"))
+    connection.execute(table.delete().where(key >= b""))
+    names = table.columns.keys()
+    arrays = ", ".join(f"%b::{column.type.compile(connection.dialect)}[]" for column in table.columns)
+    statement = f"INSERT INTO {table.name} ({', '.join(names)}) SELECT * FROM unnest({arrays})"  # noqa: S608 - names of our own
+    for first in range(0, len(rows), _ROWS_AT_ONCE):
+        some = rows[first : first + _ROWS_AT_ONCE]
+        connection.exec_driver_sql(statement, [tuple([row[name] for row in some] for name in names)])
+
+
+def rewrite(connection: Connection, table: Table) -> None:
+    """Write a table anew in key order, into new files; its name and grants stay."""
+    name, keys = table.name, ", ".join(column.name for column in table.primary_key)
+    for statement in (
+        f"CREATE TEMPORARY TABLE {name}_old ON COMMIT DROP AS SELECT * FROM {name}",  # noqa: S608 - names of our own
+        f"TRUNCATE {name}",
+        f"INSERT INTO {name} SELECT * FROM {name}_old ORDER BY {keys}",  # noqa: S608
+    ):
+        connection.execute(text(statement))

@@ -1,0 +1,330 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The ballots in the box, sealed or published, as casting and publication see them.
+
+Spec: BOX-4, BOX-9
+"""
+
+from __future__ import annotations
+
+import hashlib
+import heapq
+import sys
+import time
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Set as AbstractSet
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from itertools import islice
+from typing import Final
+
+from evote.board.checkpoint import Checkpoint
+from evote.box.stores.ports import (
+    BoxState,
+    BoxStore,
+    CopiedStore,
+    ForgettingBox,
+    PublishedBallot,
+    PutResult,
+    SealedBallot,
+)
+from evote.box.stores.slot_key import SlotKey, SlotKeyFiles
+from evote.errors import StateError
+
+_AT_ONCE: Final = 64  # ballots read or written at once
+_RUN: Final = 512  # sorted at once
+_TURN: Final = 0.0005  # seconds
+
+
+@dataclass(frozen=True, slots=True)
+class StoredBallot:
+    """A ballot in the box and the time at which it is published; 0 once the box was rebuilt."""
+
+    slot: int
+    body: bytes = field(repr=False)
+
+
+@dataclass(frozen=True, slots=True)
+class SealedName:
+    """A ballot that is not published: its SHA-256, its name in the box and its slot; secret."""
+
+    digest: bytes = field(repr=False)
+    key: bytes = field(repr=False)
+    slot: int
+
+
+@dataclass(frozen=True, slots=True)
+class Resealed:
+    """What stays in the box, under the next slot key: name under the present one -> the ballot."""
+
+    key: SlotKey
+    ballots: dict[bytes, SealedBallot] = field(repr=False)
+
+
+class Urn:
+    """The box's store together with the slot key.
+
+    Attributes:
+        store: The box's database.
+        keys: The slot key's files.
+        pause: Called with seconds between one of many things and the next, while casts go on.
+    """
+
+    def __init__(
+        self, store: BoxStore, keys: SlotKeyFiles, pause: Callable[[float], None] = time.sleep
+    ) -> None:
+        self.store = store
+        self.keys = keys
+        self.pause = pause
+
+    # Casting
+
+    def put(self, key: SlotKey, ballot: SealedBallot, body: bytes, square: bytes) -> PutResult:
+        """Store a ballot durably; see `BoxStore.put`.
+
+        Spec: BAL-4, BOX-4
+        """
+        return self.store.put(ballot, hashlib.sha256(body).digest(), square, key.mark)
+
+    def get(self, digest: bytes) -> StoredBallot | None:
+        """Return a ballot by the SHA-256 of its bytes, or None."""
+        if (published := self.store.published(digest)) is not None:
+            return StoredBallot(published.slot, published.body)
+        if not self.store.state().slot_key:
+            return None
+        key = self.keys.current()
+        found = self.store.sealed([key.name(digest)])
+        if found and isinstance(self.store, CopiedStore):
+            self.store.wait_for_copy()  # it is to be seen, but a standby may not have it yet
+        return StoredBallot(found[0].slot, key.open(found[0])[1]) if found else None
+
+    # For who is alone
+
+    def is_settled(self) -> bool:
+        """Tell whether `slot.key` is the key that the box's state names, if it names one."""
+        mark, key = self.store.state().slot_key, self.keys.find()
+        return not mark or (key is not None and key.mark == mark)
+
+    def settle(self) -> None:
+        """Make the slot key that the box's state names the only one.
+
+        Raises:
+            StateError: It is gone (BOX-6).
+        """
+        if mark := self.store.state().slot_key:
+            self.keys.settle(mark)
+
+    def tickets(self) -> set[bytes]:
+        """Return the tickets of all ballots that are not published."""
+        if not self.store.state().slot_key:
+            return set()
+        key = self.keys.current()
+        return {key.ticket(head) for head in self.store.sealed_heads()}
+
+    def sealed(self, known: AbstractSet[bytes] = frozenset()) -> Iterator[tuple[SealedName, PublishedBallot]]:
+        """Yield every sealed ballot, opened; no more memory than their names.
+
+        Args:
+            known: Names of those that are left out.
+
+        Raises:
+            StateError: One was altered (BOX-4).
+        """
+        slots = {head.key: head.slot for head in self.store.sealed_heads() if head.key not in known}
+        for name, ballot in self._opened(list(slots)):
+            yield SealedName(ballot.digest, name, slots[name]), ballot
+
+    def _opened(
+        self, names: Sequence[bytes], *, pausing: bool = False
+    ) -> Iterator[tuple[bytes, PublishedBallot]]:
+        for some in self._bites(names, pausing=pausing):
+            yield from zip(some, self.open(some), strict=True)
+
+    def find(self, digests: Collection[bytes]) -> Iterator[bytes]:
+        """Yield those of some digests whose ballots lie sealed in the box."""
+        key = self.keys.current()
+        names = {key.name(digest): digest for digest in digests}
+        for some in self._bites(list(names)):
+            yield from (names[one.key] for one in self.store.sealed(some))
+
+    def open(self, names: Sequence[bytes]) -> list[PublishedBallot]:
+        """Open some sealed ballots, in the order of their names.
+
+        Raises:
+            StateError: One was altered or is gone (BOX-4).
+        """
+        key = self.keys.current()
+        found = {one.key: one for one in self.store.sealed(names)}
+        opened = []
+        for name in names:
+            square, body = key.open(found[name]) if name in found else (b"", b"")
+            digest = hashlib.sha256(body).digest()
+            if key.name(digest) != name:
+                raise StateError(
+                    "A ballot in the box was altered or removed.", check="BOX-4", subject=name.hex()
+                )
+            opened.append(PublishedBallot(digest, square, found[name].slot, body))
+        return opened
+
+    def close_slots(self, until: int) -> None:
+        """Take no more ballots for the slots up to a time; none is being cast.
+
+        Raises:
+            StateError: Another machine has written the box meanwhile (BOX-4).
+
+        Spec: BOX-9
+        """
+        old = self.store.state()
+        if until > old.closed_until and not self.store.set_state(old, replace(old, closed_until=until)):
+            raise _written_by_another()
+
+    def due(self, until: int, *, pausing: bool = True) -> dict[bytes, bytes]:
+        """Return digest and name of every sealed ballot of the slots up to a time.
+
+        Args:
+            until: That time.
+            pausing: Whether casts go on.
+
+        Raises:
+            StateError: One was altered (BOX-4).
+        """
+        keys = (head.key for head in self.store.sealed_heads() if head.slot <= until)
+        names = [name for some in self._bites(keys, _RUN, pausing=pausing) for name in some]
+        return {ballot.digest: name for name, ballot in self._opened(names, pausing=pausing)}
+
+    def add(self, due: Mapping[bytes, bytes], *, pausing: bool = True) -> None:
+        """Add ballots that are in the log to the published ones, in the order of their digests.
+
+        Args:
+            due: Digest and name of each.
+            pausing: Whether casts go on.
+
+        Raises:
+            StateError: One was altered (BOX-4).
+
+        Spec: BOX-9
+        """
+        for some in self._bites(self.in_order(due, pausing=pausing), pausing=pausing):
+            self.store.add(self.open([due[digest] for digest in some]))
+
+    def forget(self, names: Collection[bytes]) -> None:
+        """Remove the sealed form of published ballots, some at a time, in the order of their names; casts go on.
+
+        The casts of these ballots are settled.
+
+        Spec: BOX-9
+        """
+        if not isinstance(self.store, ForgettingBox):
+            return  # `turn` does it
+        for some in self._bites(self.in_order(names), pausing=True):
+            self.store.forget(some)
+
+    def reseal(self, published: AbstractSet[bytes], done: Resealed | None = None) -> Resealed:
+        """Seal what stays under the next slot key, so that `turn` has less to do; casts go on.
+
+        Args:
+            published: Names of ballots that do not stay.
+            done: What was sealed before; by default nothing, and a new key is drawn.
+
+        Raises:
+            StateError: A ballot was altered (BOX-4).
+        """
+        done = done or Resealed(SlotKey.generate(), {})
+        names = [head.key for head in self.store.sealed_heads() if head.key not in published]
+        fresh = self._opened([name for name in names if name not in done.ballots], pausing=True)
+        sealed = {name: done.key.seal(one.body, one.square, one.slot) for name, one in fresh}
+        return Resealed(done.key, done.ballots | sealed)
+
+    def turn(
+        self, published: AbstractSet[bytes], until: int, head: Checkpoint, ready: Resealed | None = None
+    ) -> None:
+        """Forget the sealed form of published ballots, and replace the slot key; none is being cast.
+
+        Ballots that stay are sealed anew under the next key; then the old one is erased. Can be interrupted
+        anywhere and done again.
+
+        Args:
+            published: Names of sealed ballots that are in the log and among the published ones.
+            until: The last publication time that is done.
+            head: What the log has come to.
+            ready: What `reseal` has done before.
+
+        Raises:
+            StateError: Another machine has written the box meanwhile (BOX-4).
+
+        Spec: BOX-9
+        """
+        old, rest = self.store.state(), self.reseal(published, ready)
+        self.keys.prepare(rest.key)
+        done = max(until, old.published_until)
+        new = BoxState(rest.key.mark, max(done, old.closed_until), done, head.size, head.root)
+        if not self.store.turn(old, new, list(rest.ballots.values())):
+            raise _written_by_another()
+        self.keys.settle(rest.key.mark)
+
+    def begin_anew(self) -> None:
+        """Forget the log of an election that is sealed again: its opening may have been interrupted; the box is empty.
+
+        Raises:
+            StateError: Another machine has written the box meanwhile (BOX-4).
+
+        Spec: BOX-12
+        """
+        if not self.store.set_state(self.store.state(), BoxState()):
+            raise _written_by_another()
+
+    def finish(self, head: Checkpoint) -> None:
+        """After closing, with every ballot published: erase slots, traces of arrival, and the slot key.
+
+        Raises:
+            StateError: A ballot is not published (BOX-9).
+
+        Spec: BOX-10
+        """
+        if next(self.store.sealed_heads(), None) is not None:
+            raise StateError("A ballot in the box is not published.", check="BOX-9")
+        old = self.store.state()
+        new = replace(old, slot_key=b"", log_size=head.size, log_root=head.root)
+        if not self.store.set_state(old, new):
+            raise _written_by_another()
+        self.store.rebuild()
+        self.keys.destroy()
+
+    def in_order(self, items: Iterable[bytes], *, pausing: bool = True) -> Iterator[bytes]:
+        """Sort in short runs, which are merged as they are read: `sorted` would keep Python's lock from every cast."""
+        return heapq.merge(*map(sorted, self._bites(items, _RUN, pausing=pausing)))
+
+    def _bites(
+        self, items: Iterable[bytes], size: int = _AT_ONCE, *, pausing: bool = False
+    ) -> Iterator[Sequence[bytes]]:
+        """Yield some items at a time; with pauses, where casts go on."""
+        rest = iter(items)
+        for first in rest:
+            with self.breathing(pausing=pausing):
+                yield [first, *islice(rest, size - 1)]
+
+    @contextmanager
+    def breathing(self, *, pausing: bool = True) -> Iterator[None]:
+        """Do one of many things, then pause: whoever casts has database, disk and processor meanwhile."""
+        began = time.monotonic()
+        yield
+        if pausing:
+            self.pause((time.monotonic() - began) / 2)
+
+
+@contextmanager
+def sharing_python() -> Iterator[None]:
+    """Give Python's lock away ten times as often: a cast in another thread asks for it at each of its many steps."""
+    usual = sys.getswitchinterval()
+    sys.setswitchinterval(min(usual, _TURN))
+    try:
+        yield
+    finally:
+        if usual > _TURN:  # else another thread has set it, and sets it back
+            sys.setswitchinterval(usual)
+
+
+def _written_by_another() -> StateError:
+    return StateError(
+        "Register and box were written by another machine meanwhile: one machine alone serves an election.",
+        check="BOX-4",
+    )

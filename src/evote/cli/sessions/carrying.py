@@ -1,0 +1,91 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A USB stick in a guided session: files go to the trustees' own machines, and what they posted comes back."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Final
+
+from evote.board.inbox import INBOX
+from evote.cli.terminal.console import sentence_of
+from evote.cli.terminal.dialogue import BACK, Back, ask_folder, ask_path, choose, confirm, show_command, tell
+from evote.errors import StateError
+from evote.keys.handover import share_files
+from evote.office.exchange import Collected, collect_posts, export_election
+from evote.phrases import Phrase
+
+STICK: Final = Phrase("A USB stick: take files to the trustees' own machines, or bring them back")
+
+
+def carry(directory: Path, trustees_command: Phrase) -> None:
+    """Write files for trustees to a stick, or bring back what they posted.
+
+    Args:
+        directory: The election folder.
+        trustees_command: What a trustee types on their own machine.
+
+    Raises:
+        Back: Nothing is to be carried.
+        StateError: The folder on the stick is not one for this (EXC-4).
+        StorageError: It cannot be read or written.
+    """
+    ways = (
+        Phrase("Write the files for the trustees to a stick"),
+        Phrase("Bring back what they posted"),
+        BACK,
+    )
+    chosen = choose("What is to be done?", ways)
+    if ways[chosen] is BACK:
+        raise Back
+    if chosen == 1:
+        say_collected(collect_posts(directory, ask_path("Folder on the stick:")))
+        return
+    folder = ask_folder("Folder on the stick:")
+    if owners := sorted({file.header.name for _, file in share_files(folder)}):
+        tell(
+            "{folder} also holds the share of {names}: hand this stick to nobody else.",
+            folder=folder,
+            names=", ".join(owners),
+        )
+        if not confirm("Write the files to it all the same?"):
+            raise Back
+    try:
+        done = export_election(directory, folder)
+    except StateError as error:
+        if error.subject != INBOX:
+            raise
+        if not confirm(
+            "This stick holds what trustees posted, and that is not here yet. Bring it back first?"
+        ):
+            raise Back from None
+        say_collected(collect_posts(directory, folder))
+        done = export_election(directory, folder)
+    tell(
+        "{folder} holds {number} files of the election. Nothing secret is among them.",
+        folder=folder,
+        number=done.files,
+    )
+    tell("Each trustee types on their own machine, with this stick and their own share:")
+    show_command(trustees_command)
+    tell("Then the stick comes back here.")
+
+
+def say_collected(found: Collected) -> None:
+    """Say what was brought from a medium, what was here already, and what was refused."""
+    for name, file in found.brought:
+        if name:
+            tell("Brought: {file} of {name}.", file=file, name=name)
+        else:
+            tell("Brought: {file}.", file=file)
+    if found.kept:
+        tell(
+            Phrase(
+                "{number} file was here already, the same or as good.",
+                "{number} files were here already, the same or as good.",
+                len(found.kept),
+            )
+        )
+    for file, error in found.refused:
+        tell("Refused: {file}: {reason}", file=file, reason=sentence_of(error))
+    if not found.brought:
+        tell("Nothing new was brought.")

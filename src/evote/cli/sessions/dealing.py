@@ -1,0 +1,197 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The dealing in a guided session: codes, the key, and each holder's share on a medium of their own."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+from typing import Final
+
+from evote.cli.sessions.guide import LATER, Leave, attempt
+from evote.cli.terminal.console import waiting
+from evote.cli.terminal.dialogue import Back, ask_folder, choose, confirm, press_enter, read_aloud, tell
+from evote.cli.terminal.new_codes import ask_new_code
+from evote.cli.terminal.people import Visitors, named
+from evote.disk import printable
+from evote.errors import EvoteError
+from evote.files import make_folder, remove_file
+from evote.keys.ceremony import (
+    SealedDeal,
+    deal_sealed,
+    dealing,
+    is_key_dealt,
+    keep_deal,
+    read_keys,
+    verify_code_of,
+)
+from evote.keys.handover import hand_over, not_handed_over, note_common_folder, share_files, write_share
+from evote.keys.share_file import read_share_file
+from evote.manifest import Draft, Member
+from evote.phrases import Phrase
+from evote.record.keys import KeyRecord, KeyShareFile
+
+_NO_KEY: Final = Phrase("There is no key yet: every holder will choose a code again.")
+_OLD_KEY: Final = Phrase("No new key was made: the key from before stays, with its share files and codes.")
+
+
+def deal_guided(
+    directory: Path, draft: Draft, visitors: Visitors, actor: str, before: KeyRecord | None
+) -> None:
+    """Lead the bureau through a deal, in the place of an earlier one if there is one.
+
+    Args:
+        directory: The election folder.
+        draft: Checked.
+        visitors: Told where each share file is.
+        actor: Who does it, for the log of operations; published.
+        before: The key that the bureau has agreed to give up; no other is replaced.
+
+    Raises:
+        StateError: The vote was opened (KEY-8).
+        Leave: The bureau goes on later; it says what becomes of the deal.
+    """
+    try:
+        with dealing(directory, again=True):
+            if key_here(directory) != before:
+                tell("Another window has dealt a key meanwhile; the session goes on with that one.")
+                return
+            _deal(directory, draft, visitors, actor)
+    except (KeyboardInterrupt, EOFError):
+        if key_here(directory) != before:
+            raise
+        raise Leave(_OLD_KEY if before else _NO_KEY) from None
+    say_fingerprint(read_keys(directory))
+
+
+def key_here(directory: Path) -> KeyRecord | None:
+    """Return the key that was dealt, if one was."""
+    return read_keys(directory) if is_key_dealt(directory) else None
+
+
+def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None:
+    """Ask for the codes, make the key, hand out the shares, and keep the deal once everybody has theirs."""
+    separate = Phrase("To a USB stick or folder of each holder, one after the other (recommended)")
+    together = Phrase("All into one folder, to be handed out afterwards")
+    common = None
+    if choose("Where do the share files go?", (separate, together)) == 1:
+        common = ask_folder("Folder for all share files:")
+        make_folder(common)  # before anybody types a code
+        note_common_folder(directory, common)
+    codes = _ask_codes(draft)
+    title = Phrase("Searching two safe primes of {bits} bits", bits=draft.sizes.modulus_bits // 2)
+    tell("The key is being made. This can take a minute or two.")
+    with waiting(title) as progress:
+        dealt = deal_sealed(draft, codes, progress)
+    try:
+        for _, member in draft.policy.members:
+            _hand_out(dealt, member, common, visitors)
+        keep_deal(directory, dealt.record, actor=actor)
+    finally:
+        if key_here(directory) != dealt.record:
+            _remove_shares(dealt, visitors)
+            tell(
+                "This deal is void. Its share files are useless, and are removed where their sticks are still here."
+            )
+
+
+def _remove_shares(void: SealedDeal, visitors: Visitors) -> None:
+    """Remove the share files of a void deal that are still to be found; no other file."""
+    for trustee, path in list(visitors.places.items()):
+        with suppress(EvoteError, OSError):  # its stick may have gone
+            if read_share_file(path) == void.files[trustee]:
+                remove_file(path)
+                del visitors.places[trustee]
+
+
+def _ask_codes(draft: Draft) -> dict[str, str]:
+    tell(
+        "Each holder now chooses an activation code. The others look away; nobody else ever learns it. Without it "
+        "the share is worthless, so it is kept in a sealed envelope."
+    )
+    chosen: dict[str, str] = {}
+    for _, member in draft.policy.members:
+        tell("The turn of {who}.", who=named(member))
+        chosen[member.id] = ask_new_code(
+            member.name, partial(verify_code_of, member, others=chosen, draft=draft)
+        )
+    return chosen
+
+
+def _hand_out(dealt: SealedDeal, member: Member, common: Path | None, visitors: Visitors) -> None:
+    """Write one holder's share file; ask again as long as it cannot be written."""
+
+    def write() -> None:
+        folder = common or _ask_folder_of(member)
+        path = write_share(dealt.files[member.id], folder)
+        visitors.folder, visitors.places[member.id] = folder, path
+        tell("Written for {who}: {path}", who=named(member), path=printable(path))
+
+    attempt(
+        write,
+        help_text=Phrase("Take another stick, or name another folder that can be written."),
+        later=Phrase("Leave now: this deal is void"),
+    )
+
+
+def _ask_folder_of(member: Member) -> Path:
+    """Ask a holder for a folder of their own; that of another one only if they insist."""
+    press_enter(Phrase("Plug in the USB stick of {who}, then press Enter.", who=named(member)))
+    while True:
+        folder = ask_folder("Its folder:")
+        others = {file.header.name for _, file in share_files(folder) if file.header.trustee != member.id}
+        if not others or confirm(
+            Phrase(
+                "{folder} holds the share of {others}. Write the share of {name} beside it all the same?",
+                folder=printable(folder),
+                others=", ".join(sorted(others)),
+                name=member.name,
+            )
+        ):
+            return folder
+
+
+def hand_over_guided(directory: Path, draft: Draft, visitors: Visitors) -> bool:
+    """Let one holder take their share file from the common folder; return False if the bureau puts that off."""
+    left = [
+        (draft.policy.find(file.header.trustee)[1], path, file)
+        for path, file in not_handed_over(directory).items()
+    ]
+    not_now = Phrase("Not now: go on, and be reminded of it")
+    ways = [*(Phrase("{who} takes their share", who=named(one)) for one, _, _ in left), not_now, LATER]
+    chosen = choose("Who is next?", ways)
+    if ways[chosen] is LATER:
+        raise Leave
+    if ways[chosen] is not_now:
+        return False
+    member, source, file = left[chosen]
+    with suppress(Back):
+        visitors.places[member.id] = path = hand_over(source, file, _ask_folder_of(member))
+        tell("Written for {who}: {path}", who=named(member), path=printable(path))
+    if not not_handed_over(directory):
+        tell(
+            "Every holder has their share, and those in {folder} are overwritten. Destroy any copy of that folder.",
+            folder=printable(source.parent),
+        )
+    return True
+
+
+def remind_of_handover(left: Mapping[Path, KeyShareFile]) -> None:
+    """Say whose share files still lie together."""
+    if left:
+        tell(
+            "Still due: the share files of {names} lie together in {folder}. Each holder takes their "
+            "own; then destroy the files there.",
+            names=", ".join(file.header.name for file in left.values()),
+            folder=printable(next(iter(left)).parent),
+        )
+
+
+def say_fingerprint(keys: KeyRecord) -> None:
+    """Show the fingerprint of the public key for comparison."""
+    read_aloud(
+        "Fingerprint of the public key",
+        keys.digest(),
+        "Everybody writes it down. It must be the same on every machine on which a share is checked.",
+    )

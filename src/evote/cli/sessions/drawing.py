@@ -1,0 +1,206 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A drawing of lots in a guided session: everybody commits, all commitments are read aloud, everybody reveals.
+
+Or the bureau draws from a hat, and says what was drawn.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+
+from evote.board.record_folder import RecordFolder
+from evote.cli.sessions.guide import LATER, Leave
+from evote.cli.terminal.console import language_in_use
+from evote.cli.terminal.dialogue import (
+    BACK,
+    Way,
+    ask,
+    ask_hidden,
+    ask_new_secret,
+    choose,
+    confirm,
+    read_aloud,
+    tell,
+    tell_each,
+)
+from evote.disk import printable
+from evote.manifest import DrawingSubject
+from evote.manifest.draft import read_draft
+from evote.manifest.drawing import announcements_digest, tidy_name
+from evote.office.corrections import correct_drawing
+from evote.office.lists import put_in_drawn_order
+from evote.phrases import Phrase
+from evote.tally.draws import DrawingTable
+
+
+def hold_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
+    """Hold drawings until they are finished, from wherever they are; those that stand alike are held together.
+
+    Args:
+        directory: The election folder.
+        tables: The drawings.
+
+    Raises:
+        Leave: The bureau goes on later.
+    """
+    for table in tables:
+        if table.drawn():
+            tell(
+                "Lots were drawn before between these very lists of {contest}; that order stands.",
+                contest=table.subject.contest,
+            )
+    while left := [table for table in tables if table.drawn() is None]:
+        state = left[0].state()
+        _go_on(directory, [table for table in left if table.state() == state])
+    for drawing in filter(None, (table.drawn() for table in tables)):
+        if drawing.subject.purpose == "lists":
+            put_in_drawn_order(directory, drawing)
+        tell("The order drawn by lot for {contest}:", contest=drawing.subject.contest)
+        tell_each(f"{place}. {name}" for place, name in enumerate(drawing.order, 1))
+
+
+def _say_subject(table: DrawingTable) -> None:
+    tell("Lots decide between: {items}, in {contest}.", items=", ".join(table.subject.items),
+         contest=table.subject.contest)  # fmt: skip
+
+
+def _go_on(directory: Path, tables: Sequence[DrawingTable]) -> None:
+    """Take the next step of drawings that all stand alike."""
+    for table in tables:
+        _say_subject(table)
+    state = tables[0].state()
+    if state.announced:
+        _reveal(tables, state.missing)
+        return
+    if state.committed:
+        tell("Committed so far: {names}.", names=", ".join(state.committed))
+    another = Phrase("Somebody commits to secret words")
+    announce = Phrase("All have committed: read the commitments aloud")
+    by_hand = Phrase("Lots were drawn by hand, from a hat: enter what was drawn")
+    ways = [another, *((announce,) if len(state.committed) > 1 else ()), by_hand, LATER]
+    chosen = ways[choose("How are lots drawn?", ways)]
+    if chosen is another:
+        _commit(tables)
+    elif chosen is announce:
+        _announce(tables)
+    elif chosen is by_hand:
+        _enter(directory, tables)
+    else:
+        raise Leave
+
+
+def _commit(tables: Sequence[DrawingTable]) -> None:
+    name = tidy_name(ask("Name of who takes part:"))
+    for table in tables:
+        table.verify_open(name)
+    words = ask_new_secret(
+        Phrase("Words of {name}, of any kind, to be typed again later (not shown; may be empty):", name=name),
+    )
+    for table in tables:
+        table.commit(name, tidy_name(words))
+    tell("{name} has committed.", name=name)
+
+
+def _announce(tables: Sequence[DrawingTable]) -> None:
+    announced = [table.announce()[0].announced_digest() for table in tables]
+    read_aloud(
+        "All commitments together",
+        announcements_digest(announced),
+        "Everybody notes it. From now on nobody can change their secret, and nobody knows the outcome.",
+    )
+
+
+def _reveal(tables: Sequence[DrawingTable], missing: Sequence[str]) -> None:
+    if not missing:
+        for table in tables:
+            table.finish()
+        return
+    never = Phrase("Somebody will not reveal: this attempt is void, and a new one begins")
+    ways = [*(Phrase("{name} reveals", name=name) for name in missing), never, LATER]
+    chosen = choose("Who reveals?", ways)
+    if chosen < len(missing):
+        name = missing[chosen]
+        words = ask_hidden(Phrase("Words of {name} (not shown):", name=name))
+        for table in tables:
+            table.reveal(name, tidy_name(words))
+        tell("{name} has revealed.", name=name)
+    elif ways[chosen] is never:
+        if not confirm(
+            Phrase(
+                "The record will say that {names} did not reveal. Void this attempt?",
+                names=", ".join(missing),
+            )
+        ):
+            return
+        for table in tables:
+            table.declare_void()
+        tell("Void: {names} did not reveal. This stays recorded.", names=", ".join(missing))
+    else:
+        raise Leave
+
+
+def _enter(directory: Path, tables: Sequence[DrawingTable]) -> None:
+    names: list[str] = []
+    while not names:
+        typed = ask("Who drew and who saw it (names, separated by commas):")
+        names = list(dict.fromkeys(filter(None, map(tidy_name, re.split("[,;]", typed)))))
+    remark = ask("How it was done (published):")
+    for table in tables:
+        if len(tables) > 1:
+            _say_subject(table)
+        table.draw_by_hand(_ask_order(directory, table.subject), names, remark)
+
+
+def _named(directory: Path, subject: DrawingSubject, items: Iterable[str]) -> list[Phrase]:
+    """Return lists by their names, as they stand on the papers in the hat."""
+    election = (
+        read_draft(directory)
+        if subject.purpose == "lists"
+        else RecordFolder(directory / "record").election().manifest
+    )
+    names = {one.id: one.name for one in election.contest(subject.contest).lists}
+    return [Phrase("{text}", text=f"{names.get(item, '?')} ({printable(item)})") for item in items]
+
+
+def _ask_order(directory: Path, subject: DrawingSubject) -> list[str]:
+    """Ask what came out of the hat, until the bureau confirms it. A list keeps its number from question to question."""
+    lists = _named(directory, subject, subject.items)
+    while True:
+        order: list[str] = []
+        while len(order) < len(lists) - 1:
+            item = subject.items[choose(Phrase("Drawn in place {place}:", place=len(order) + 1), lists)]
+            if item in order:
+                tell("This list was entered already; begin again.")
+            order = [] if item in order else [*order, item]
+        order += [item for item in subject.items if item not in order]
+        if confirm_order(directory, subject, order):
+            return order
+
+
+def confirm_order(directory: Path, subject: DrawingSubject, order: Sequence[str]) -> bool:
+    """Show an order as it was entered, and ask whether it is the one that was drawn."""
+    tell("This order was entered for {contest}:", contest=subject.contest)
+    tell_each(f"({place}) {name}" for place, name in enumerate(_named(directory, subject, order), 1))
+    if subject.purpose == "tie":
+        tell("Where lists are equal, the seat goes to the one that was drawn first.")
+    return confirm("Is this what came out of the hat?")
+
+
+def corrections(directory: Path, subjects: Iterable[DrawingSubject], actor: str) -> list[Way]:
+    """Return the line of a menu that corrects a draw from a hat; none if there is no such draw."""
+    drawings = filter(None, (DrawingTable(directory, subject).drawn() for subject in subjects))
+    by_hand = [one for one in drawings if one.method == "by-hand"]
+
+    def correct() -> None:
+        entered = [
+            Phrase("{text}", text=f"{one.subject.contest} ({', '.join(one.order)})") for one in by_hand
+        ]
+        if (chosen := choose("Which one?", [*entered, BACK])) < len(by_hand):
+            subject = by_hand[chosen].subject
+            reason = ask("Why it is corrected (published, with the order entered before):")
+            order = _ask_order(directory, subject)
+            correct_drawing(directory, subject, order, reason, actor=actor, language=language_in_use())
+
+    return [(Phrase("A draw from a hat was entered wrongly: correct it"), correct)] if by_hand else []

@@ -1,0 +1,203 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The last steps of the ceremony: check list, sealing, opening; and the sealing's check list for a command."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+
+from evote.board import Phase
+from evote.board.acts_folder import CLOSE, SEAL, ActsFolder
+from evote.board.record_folder import RecordFolder
+from evote.box import BallotBox
+from evote.box.consistency import verify_as_sealed
+from evote.box.premises import log_phase
+from evote.cli.sessions.guide import LATER, Step, leave
+from evote.cli.sessions.signing import with_signatures
+from evote.cli.terminal.console import moment
+from evote.cli.terminal.describing import tell_doubts
+from evote.cli.terminal.dialogue import BACK, Way, ask, confirm, offer, read_aloud, show_command, tell
+from evote.cli.terminal.people import Visitors, everybody
+from evote.errors import REFUSALS
+from evote.manifest import Draft
+from evote.office.checklist import CheckItem, check_set_up
+from evote.office.setup import roll_commitments, seal_election
+from evote.phrases import Phrase
+from evote.record.election import PublicElection
+
+
+def say_check_list(items: Iterable[CheckItem]) -> None:
+    """Say every item of the check list: right, or what is wrong."""
+    for item in items:
+        if item.failure is None:
+            tell("  [ok]    {item}: {found}", item=item.name, found=item.found)
+        else:
+            tell("  [WRONG] {item}: {reason}", item=item.name, reason=item.failure)
+        tell_doubts(item.doubts)
+
+
+@dataclass(slots=True)
+class Sealing:
+    """The steps from the check list to the open vote.
+
+    Attributes:
+        directory: The election folder.
+        actor: Who does it, for the log of operations.
+        visitors: Where share files are.
+        changes: What the bureau can still change.
+        listed: Whether the bureau has heard the check list in this session, and agreed.
+    """
+
+    directory: Path
+    actor: str
+    visitors: Visitors
+    changes: Callable[[Draft], Sequence[Way]]
+    listed: bool = False
+
+    def steps(self, draft: Draft) -> tuple[Step, ...]:
+        """Return the steps as the folder stands now."""
+        sealed = self._was_sealed() and self._is_as_sealed()
+        due = draft.mode == "TEST" or time.time() >= draft.timetable.opens
+        proposed = ActsFolder(self.directory).has(SEAL)
+        return (
+            self._list(draft, done=sealed or self.listed or proposed),
+            self._seal(draft, done=sealed),
+            self._open(draft, done=sealed and not due),
+        )
+
+    def _was_sealed(self) -> bool:
+        return log_phase(self.directory / "private") != Phase.EMPTY
+
+    def _is_as_sealed(self) -> bool:
+        try:
+            election = RecordFolder(self.directory / "record").election()
+            verify_as_sealed(self.directory, election)
+            return (
+                not election.manifest.seals_weights
+                or roll_commitments(self.directory) == election.manifest.roll
+            )
+        except REFUSALS:
+            return False
+
+    def _list(self, draft: Draft, *, done: bool) -> Step:
+        def read_out() -> None:
+            items = check_set_up(self.directory)
+            say_check_list(items)
+            if not all(item.right for item in items):
+                tell("Not everything is right yet; it is not sealed.")
+            elif confirm("Does the bureau agree that this is sealed?"):
+                self.listed = True
+                return
+            again = Phrase("Something was corrected in manifest.json: look again")
+            offer("What now?", [(again, lambda: None), *self.changes(draft), (LATER, leave)])
+
+        return Step(
+            title=Phrase("The check list of the sealing"),
+            does=Phrase(
+                "The president reads every item aloud: lists, roll, hours, key, drill, counting plan, software, empty "
+                "box. Nothing is sealed as long as one of them is wrong."
+            ),
+            present=everybody(draft.policy),
+            done=done,
+            perform=read_out,
+            help=Phrase("Mend what is named as wrong, then look at the list again."),
+        )
+
+    def _seal(self, draft: Draft, *, done: bool) -> Step:
+        def seal() -> None:
+            reason, folder = "", ActsFolder(self.directory)
+            if self._was_sealed() and SEAL not in folder.proposed() and not self._is_as_sealed():
+                tell(
+                    "Manifest, roll, key or software have changed since the sealing. A new seal gives a "
+                    "new election id."
+                )
+                reason = ask("Why it is sealed again (published):")
+            with_signatures(
+                self.directory, self.visitors, partial(self._seal_signed, reason), self.changes(draft)
+            )
+
+        return Step(
+            title=Phrase("The sealing"),
+            does=Phrase(
+                "Lists, roll, hours, key and counting plan get one fingerprint, the election id. The bureau signs it: "
+                "as many as it takes to open the box. From now on none of them can change without everybody seeing it."
+            ),
+            present=everybody(draft.policy),
+            done=done,
+            perform=seal,
+            help=Phrase(
+                "Nothing was sealed yet, or the sealing goes on where it was interrupted: try again."
+            ),
+        )
+
+    def _seal_signed(self, reason: str) -> None:
+        say_election_id(seal_election(self.directory, reason=reason, actor=self.actor, signed=True))
+
+    def _open_signed(self) -> None:
+        with BallotBox.open(self.directory) as box:
+            act = box.open_vote(actor=self.actor, signed=True)
+        tell("The vote is open since {time}: 0 ballots, 0 attendance marks.", time=moment(act.time))
+
+    def _open(self, draft: Draft, *, done: bool) -> Step:
+        def open_vote() -> None:
+            if not confirm("Open the vote now?"):
+                self.listed = False
+                offer("What now?", [(LATER, leave), *self.changes(draft), (BACK, lambda: None)])
+                return
+            with_signatures(self.directory, self.visitors, self._open_signed)
+
+        return Step(
+            title=Phrase("The opening of the vote"),
+            does=Phrase(
+                "The box and the attendance list are empty; the bureau signs that. From then on voters can vote until "
+                "{time}.",
+                time=moment(draft.timetable.closes),
+            ),
+            present=everybody(draft.policy),
+            done=done,
+            perform=open_vote,
+            help=Phrase("In a real election the vote opens at the sealed hour, not before."),
+        )
+
+
+def say_election_id(election: PublicElection) -> None:
+    """Show the election id for comparison."""
+    read_aloud(
+        "Election id",
+        election.id,
+        "Everybody writes it down. Each voter's acknowledgement and every copy of the record carry it: whoever sees "
+        "another one is in another election.",
+    )
+
+
+def say_end_of_ceremony(directory: Path) -> None:
+    """Say what was achieved, and what is to be done next and by when."""
+    election = RecordFolder(directory / "record").election()
+    phase = log_phase(directory / "private")
+    if phase == Phase.ENDED:
+        tell("This election is counted. Next, print the minutes and let others verify the record:")
+        show_command("evote minutes {directory} --out minutes", directory=directory)
+        show_command("evote verify {record}", record=directory / "record")
+        return
+    if phase == Phase.CLOSED or ActsFolder(directory).has(CLOSE):
+        tell("The vote is over. Next, the bureau goes on with the count:")
+        show_command("evote tally {directory}", directory=directory)
+        return
+    if phase == Phase.SEALED:
+        verify_as_sealed(directory, election)
+        tell("Done: the election is sealed.")
+        say_election_id(election)
+        tell("Next, on {time}, the bureau opens the vote:", time=moment(election.timetable.opens))
+        show_command("evote ceremony {directory}", directory=directory)
+        tell("If something must change before that, correct it and type the same command: it seals again.")
+        return
+    tell("Done: the vote was opened.")
+    tell("Next, on {time}, the bureau closes the vote and counts:", time=moment(election.timetable.closes))
+    show_command("evote tally {directory}", directory=directory)
+    tell("Each holder can show at any time that their share opens:")
+    show_command("evote share check {directory} --share FILE", directory=directory)
+    tell("Where the election is, at any time:")
+    show_command("evote status {directory}", directory=directory)

@@ -1,0 +1,280 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What is said and asked on a terminal: paragraphs, fingerprints, questions, menus, secrets.
+
+Everything is plain text in reading order: no colour, frame or cursor movement carries a meaning, so a dumb terminal
+and a screen reader tell as much as any other. A text is broken between words.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
+from pathlib import Path
+from textwrap import wrap
+from typing import Final, LiteralString
+from urllib.parse import unquote
+
+from rich.text import Text
+
+from evote.cli.terminal.console import console, say, say_digest, sentence_of, spoken_text
+from evote.cli.terminal.keyboard import Shown, keyboard
+from evote.disk import exists, printable
+from evote.encoding.characters import is_visible
+from evote.encoding.text import without_marks
+from evote.errors import EvoteError, StorageError, reason_of
+from evote.manifest import Mode
+from evote.phrases import Phrase
+
+_WIDTH: Final = 78
+_LONGEST: Final = 500
+_YES: Final = ("y", "yes", "o", "oui")
+_NO: Final = ("n", "no", "non")
+_NUMBER: Final = re.compile(r"[0-9]{1,4}\.?")
+Way = tuple[Phrase, Callable[[], object]]
+"""A line of a menu, and what it does."""
+_BACK: Final = "0"
+BACK: Final = Phrase("Back")
+
+
+class Back(Exception):
+    """Whoever was asked for a file goes back to where they came from."""
+
+
+def say_failure(error: EvoteError | OSError) -> None:
+    """Say in one sentence why something did not work."""
+    say()
+    if isinstance(error, EvoteError):
+        reason: Phrase | str = sentence_of(error)
+    else:
+        reason = Phrase("{path}: {reason}.", path=str(error.filename or ""), reason=reason_of(error))
+    tell("It did not work: {reason}", reason=reason)
+
+
+def heading(title: LiteralString | Phrase, mode: Mode) -> None:
+    """Open a screen: the mode, and a title between two lines."""
+    line = "-" * _WIDTH
+    say()
+    say(line)
+    say_mode(mode)
+    for part in _broken(spoken_text(title)):
+        console.print(Text(part, style="bold"), markup=False)
+    say(line)
+
+
+def say_mode(mode: Mode) -> None:
+    """Say, so that nobody can overlook it, whether this counts."""
+    if mode == "TEST":
+        line = spoken_text("*** REHEARSAL / TEST: THIS DOES NOT COUNT ***")
+    else:
+        line = spoken_text("REAL ELECTION")
+    console.print(Text(line, style="bold"), markup=False)
+
+
+def tell(text: LiteralString | Phrase, **values: object) -> None:
+    """Say a paragraph; on a terminal it is broken between words, and each line indented as far as the first."""
+    body = spoken_text(text, **values)
+    for line in _broken(body):
+        console.print(line, markup=False)
+
+
+def _broken(body: str) -> list[str]:
+    """Break a text between words, on a terminal."""
+    lines = body.splitlines() or [""]
+    if not console.is_terminal:
+        return lines
+    width = min(_WIDTH, console.width)
+    broken = []
+    for line in lines:
+        inner = " " * (len(line) - len(line.lstrip()))
+        broken += wrap(
+            line, width, subsequent_indent=inner, break_long_words=False, break_on_hyphens=False
+        ) or [""]
+    return broken
+
+
+def show_command(text: LiteralString | Phrase, **values: object) -> None:
+    """Show a command to type, on a line of its own, unbroken."""
+    console.print("    " + spoken_text(text, **values), markup=False)
+
+
+def tell_each(items: Iterable[Phrase | str]) -> None:
+    """Say a list, an item a line."""
+    for item in items:
+        tell("    {item}", item=item)
+
+
+def read_aloud(what: LiteralString | Phrase, digest: bytes, compare: LiteralString | Phrase) -> None:
+    """Show a fingerprint for reading aloud: groups of four, four groups a line.
+
+    Args:
+        what: What it is the fingerprint of.
+        digest: Bytes.
+        compare: With whom or what it is compared.
+    """
+    tell("{what}, to be read aloud:", what=_phrase(what))
+    say_digest(digest)
+    tell(compare)
+
+
+def ask(question: LiteralString | Phrase, default: str = "") -> str:
+    """Ask for a line of text; an empty one is the default."""
+    while True:
+        found = " ".join(without_marks(ask_line(_with_default(question, default))).split()) or default
+        if not found:
+            tell("Type an answer, then press Enter; Ctrl-C leaves.")
+        elif not is_visible(found) or len(found) > _LONGEST:
+            tell(
+                "This holds an invisible character or more than {most} characters; type it again.",
+                most=_LONGEST,
+            )
+        else:
+            return found
+
+
+def _with_default(question: LiteralString | Phrase, default: object) -> str:
+    return spoken_text(question) + (f" [{default}]" if default else "")
+
+
+def ask_line(prompt: str, fits: Callable[[str], object] = bool) -> str:
+    """Ask for a line that may be empty.
+
+    Args:
+        prompt: What is asked, in the reader's language.
+        fits: Whether a text may be the beginning of an answer. Any other is shown as stars: it may be a code.
+    """
+    return _read(prompt, lambda typed: typed if fits(typed.strip()) else "*" * len(typed)).strip()
+
+
+def _read(prompt: str, shown: Shown) -> str:
+    while True:
+        with keyboard() as keys, suppress(UnicodeDecodeError):
+            found = keys.line(_unbroken_words(prompt), shown) if keys else input(_unbroken_words(prompt))
+            if "\ufffd" not in found:
+                return found
+        tell("This cannot be read; type it again.")
+
+
+def _unbroken_words(prompt: str) -> str:
+    return "\n".join(_broken(prompt)) + " "
+
+
+def ask_path(
+    question: LiteralString | Phrase, default: Path | None = None, *, before_a_code: bool = False
+) -> Path:
+    """Ask for a file or folder, typed or as a file manager pastes it.
+
+    Args:
+        question: What is asked.
+        default: What an empty line means.
+        before_a_code: Whoever is asked may type a code instead; what looks like no path is not shown.
+
+    Raises:
+        Back: Neither is wanted.
+    """
+    prompt = _with_default(
+        Phrase("{question} (0 = back)", question=_phrase(question)), default and printable(default)
+    )
+    fits: Callable[[str], bool] = _looks_like_a_path if before_a_code else bool
+    while (typed := ask_line(prompt, fits)) != _BACK:
+        if typed and fits(typed):
+            return pasted_path(typed)
+        if default and not typed:
+            return default
+        tell("Type the path of the file or folder, or drag it into this window; 0 goes back.")
+    raise Back
+
+
+def _looks_like_a_path(typed: str) -> bool:
+    path = pasted_path(typed)
+    first = Path(*path.parts[: 1 + path.is_absolute()])
+    return typed == _BACK or path.suffix == ".share" or _is_there(first)
+
+
+def _is_there(path: Path) -> bool:
+    try:
+        return exists(path)
+    except StorageError:  # opening it will say why
+        return True
+
+
+def pasted_path(typed: str) -> Path:
+    """Return the path that is meant: of all readings the first that exists, else the likeliest."""
+    bare = typed.strip("'\"«»“”‘’ \u00a0\u202f\u202a\u202c")
+    if bare.startswith("file://"):
+        bare = unquote(bare.removeprefix("file://").removeprefix("localhost"))
+    readings = [typed, bare]
+    with suppress(ValueError):  # not one word of a shell
+        (word,) = shlex.split(typed)
+        readings += [word] if re.search(r"""\\\W|'"'""", typed) else []
+    paths = [Path(os.path.expanduser(one)) for one in readings]  # noqa: PTH111 - leaves an unknown user as it is
+    return next(filter(_is_there, paths), paths[-1])
+
+
+def ask_folder(question: LiteralString | Phrase) -> Path:
+    """Ask for a folder to write to; one that does not exist is asked for again, unless it is to be made.
+
+    Raises:
+        Back: None is wanted.
+    """
+    while True:
+        folder = ask_path(question)
+        missing = Phrase(
+            "There is no folder {folder}. If the stick is not plugged in, it would be made on this computer. Make it?",
+            folder=printable(folder),
+        )
+        if exists(folder) or confirm(missing):
+            return folder
+
+
+def confirm(question: LiteralString | Phrase) -> bool:
+    """Ask a question of yes or no; there is no default."""
+    while True:
+        prompt = spoken_text("{question} (yes/no)", question=_phrase(question))
+        found = ask_line(
+            prompt, lambda typed: any(one.startswith(typed.lower()) for one in _YES + _NO)
+        ).lower()
+        if found in _YES + _NO:
+            return found in _YES
+        tell("Type yes or no.")
+
+
+def choose(question: LiteralString | Phrase, ways: Sequence[Phrase]) -> int:
+    """Show a small numbered menu and return the place of what was chosen, from 0."""
+    say()
+    tell(question)
+    for number, way in enumerate(ways, 1):
+        tell("  {number}. {way}", number=number, way=way)
+    while True:
+        found = ask_line(spoken_text("Your choice (number):"), _NUMBER.fullmatch).removesuffix(".")
+        if found.isdecimal() and _NUMBER.fullmatch(found) and 1 <= int(found) <= len(ways):
+            return int(found) - 1
+        tell("Type a number from 1 to {most}.", most=len(ways))
+
+
+def offer(question: LiteralString | Phrase, ways: Sequence[Way]) -> object:
+    """Show a menu, do what is chosen, and return what comes of it."""
+    return ways[choose(question, [words for words, _ in ways])][1]()
+
+
+def ask_hidden(question: LiteralString | Phrase) -> str:
+    """Ask for a secret, which is not shown while it is typed."""
+    return _read(spoken_text(question), lambda _: "")
+
+
+def ask_new_secret(question: LiteralString | Phrase) -> str:
+    """Ask for a new secret twice, without showing it, until both are the same."""
+    while (first := ask_hidden(question)) != ask_hidden("The same once more:"):
+        tell("The two are not the same; type both again.")
+    return first
+
+
+def _phrase(text: LiteralString | Phrase) -> Phrase:
+    return Phrase(text) if isinstance(text, str) else text
+
+
+def press_enter(what: LiteralString | Phrase) -> None:
+    """Wait for the Enter key."""
+    ask_line(spoken_text(what), lambda _: False)

@@ -1,0 +1,111 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How every command ends: with one of three answers, in one sentence, and with what it noticed on its way.
+
+Spec: ANS-2
+"""
+
+from __future__ import annotations
+
+import gc
+import os
+import sys
+import traceback
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from typing import Final
+
+import click
+
+from evote.cli.terminal.console import Refusal, Unchecked, say_json, spoken_text, visible
+from evote.cli.terminal.options import WANTS_JSON
+from evote.disk import printable
+from evote.errors import REFUSALS, EvoteError, storage_error
+from evote.interrupts import interrupts
+from evote.notices import Notices, gathered
+from evote.phrases import Phrase
+
+_INTERRUPTED: Final = Phrase("Interrupted; run the command again, it goes on from where it was.")
+_MOST_NAMED: Final = 1000
+
+
+@contextmanager
+def in_one_sentence() -> Iterator[None]:
+    """Turn whatever ends a command early into a refusal, or into the third answer."""
+    try:
+        yield
+    except (click.ClickException, click.exceptions.Exit):
+        raise
+    except BrokenPipeError:  # nobody reads any more
+        raise SystemExit(Unchecked.exit_code) from None
+    except (KeyboardInterrupt, Exception) as error:
+        if (answer := _answer(error)) is None:
+            raise
+        raise answer from error
+
+
+def _answer(error: BaseException) -> Refusal | None:
+    if interrupts.came or any(isinstance(one, KeyboardInterrupt) for one in (error, error.__context__)):
+        return Unchecked(_INTERRUPTED)
+    if isinstance(error, OSError) and not isinstance(error, EvoteError):
+        error = storage_error(error, "{path}: {reason}.", path=printable(str(error.filename or "output")))
+    if isinstance(error, EvoteError):
+        return Refusal(error) if isinstance(error, REFUSALS) else Unchecked(error)
+    if isinstance(error, MemoryError):
+        return Unchecked("There is not enough memory; close other programs, and run the command again.")
+    if isinstance(error, ImportError):
+        return Unchecked("A part of the program cannot be loaded ({error}).", error=error)
+    return Refusal(_INTERRUPTED) if isinstance(error, click.Abort | EOFError) else None
+
+
+@contextmanager
+def answering(context: click.Context) -> Iterator[None]:
+    """Run a command, and tell a program that asked for JSON of the third answer too."""
+    with gathered() as noticed:
+        try:
+            with in_one_sentence(), interrupts:
+                yield
+        except Unchecked as answer:
+            if context.meta.get(WANTS_JSON):
+                with suppress(OSError):  # standard output may be what failed
+                    say_json({"unchecked": answer.reason, "verified": None})
+            raise
+        finally:
+            _tell(noticed)
+
+
+def _tell(noticed: Notices) -> None:
+    lines = [spoken_text("Note: {note}", note=one) for one in noticed.sentences.values()]
+    if names := sorted(noticed.left_alone):
+        lines.append(
+            spoken_text("Left alone and not checked, as leftovers of a system or an editor, or copies:")
+        )
+        lines += [f"  {name}" for name in names[:_MOST_NAMED]]
+    if len(names) > _MOST_NAMED:
+        lines.append(spoken_text("and {number} more", number=len(names) - _MOST_NAMED))
+    for line in lines:
+        click.echo(visible(line), err=True)
+
+
+@contextmanager
+def own_process() -> Iterator[None]:
+    """See to the streams of a process, and that no fault of this program ends it with the status of «wrong»."""
+    for name in ("stdin", "stdout", "stderr"):
+        if getattr(sys, name) is None:  # closed: the next file that is opened would take its place
+            descriptor = os.open(os.devnull, os.O_RDWR)
+            os.set_inheritable(descriptor, True)
+            setattr(sys, name, os.fdopen(descriptor, "r" if name == "stdin" else "w", encoding="utf-8"))
+    gc.freeze()  # what is loaded stays; and at the end nothing is worth a collection
+    try:
+        yield
+    except Exception:  # noqa: BLE001 - nobody foresaw it, and a report needs the traceback
+        with suppress(OSError):  # standard error may be what failed
+            traceback.print_exc()
+        raise SystemExit(Unchecked.exit_code) from None
+    finally:
+        interrupts.ignore()
+        gc.freeze()
+        for stream in (sys.stdout, sys.stderr):
+            try:
+                stream.flush()
+            except OSError:  # it was said already, and Python would say it again
+                os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())

@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hours as people type them at the command line, and read them back."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+from typing import Any
+
+import click
+
+from evote.cli.terminal.console import moment, spoken_text
+from evote.languages import odd_offset, own_zone
+from evote.notices import notice
+
+
+class Hour(click.ParamType[int]):
+    """An hour: `2024-06-18 18:00` in the zone in which hours are told, or with an offset, `2024-06-18T18:00+02:00`."""
+
+    name = "HOUR"
+
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
+        """Return POSIX seconds; an hour that comes twice or never, because clocks change, is refused."""
+        if isinstance(value, int):
+            return value
+        try:
+            found = datetime.fromisoformat(str(value).strip())
+        except ValueError:
+            found = None
+        if found is None or ":" not in str(value):
+            self.fail(spoken_text("Write day and hour as in 2024-06-18 18:00."), param, ctx)
+        if found.tzinfo is not None:
+            if 1 < found.year < 9999 and (doubt := odd_offset(found)):
+                notice("{doubt}.", doubt=doubt)
+            return int(found.timestamp())
+        found = found.replace(tzinfo=own_zone())
+        if len({found.replace(fold=fold).timestamp() for fold in (0, 1)}) > 1:
+            self.fail(
+                spoken_text(
+                    "Clocks change in that hour; write its offset too, as in 2024-10-27T02:30+01:00."
+                ),
+                param,
+                ctx,
+            )
+        return int(found.timestamp())
+
+
+def hour_everywhere(seconds: int) -> str:
+    """Write POSIX seconds as hours are told here, and in UTC, so that nobody reads another hour."""
+    return f"{moment(seconds)} ({datetime.fromtimestamp(seconds, tz=UTC):%Y-%m-%d %H:%M} UTC)"

@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A new activation code: a random one is offered first, shown to its holder alone; or one that the holder chooses."""
+
+from __future__ import annotations
+
+import signal
+from collections.abc import Callable
+
+from evote.cli.terminal.console import console
+from evote.cli.terminal.dialogue import ask_hidden, confirm, press_enter, tell
+from evote.cli.terminal.keyboard import handling
+from evote.errors import REFUSALS
+from evote.keys.codes import random_code
+from evote.phrases import Phrase
+
+
+def ask_new_code(
+    name: str | Phrase, verify: Callable[[str], None], ask: Callable[[Phrase], str] = ask_hidden
+) -> str:
+    """Let a holder take a random code or choose one; it is typed until it is good enough and twice the same.
+
+    Args:
+        name: Of the holder.
+        verify: Raises an `EvoteError` whose sentence says why a code is not good enough.
+        ask: Asks for a line that is not shown while it is typed.
+
+    Returns:
+        The code; secret.
+
+    Spec: KEY-13
+    """
+    can_hide = console.is_terminal and not console.is_dumb_terminal
+    if can_hide:
+        tell("Best is a random code: press Enter alone, and one is shown to be written down.")
+    else:
+        tell("Best is a random code, as this command prints them: evote ceremony codes")
+    while True:
+        code = ask(Phrase("New activation code of {name} (it is not shown):", name=name))
+        if can_hide and not code:
+            if not confirm(
+                Phrase("Is the projector off, and can nobody but {name} see the screen?", name=name)
+            ):
+                continue
+            code = random_code()
+            _show_once(name, code)
+        try:
+            verify(code)
+        except REFUSALS as error:
+            tell(error.phrase)
+            continue
+        if ask(Phrase("The same once more:")) == code:
+            return code
+        tell("The two are not the same; type both again.")
+
+
+def _show_once(name: str | Phrase, code: str) -> None:
+    """Show a code on a screen of its own, which is gone afterwards, also from what can be scrolled back to."""
+    with (
+        handling(signal.SIGTSTP, signal.SIG_IGN),
+        console.screen(hide_cursor=False),
+    ):  # Ctrl-Z would leave it there
+        try:
+            tell("The code of {name}:", name=name)
+            tell("    {code}", code=code)
+            press_enter(
+                Phrase("Write it down, with its spaces. Then press Enter: it is shown to nobody again.")
+            )
+        finally:
+            console.clear()

@@ -1,0 +1,104 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Codes and texts that a command is given: typed unseen, or in a file."""
+
+from __future__ import annotations
+
+import warnings
+from getpass import GetPassWarning
+from pathlib import Path
+
+import click
+
+from evote.cli.terminal.console import Refusal, spoken_text
+from evote.cli.terminal.keyboard import keyboard
+from evote.disk import printable
+from evote.encoding.text import text_of
+from evote.errors import ParameterError
+from evote.files import read_bounded
+from evote.phrases import Phrase
+
+_MAX_TEXT_FILE = 512 << 10
+
+
+def ask_code(name: str | Phrase, code_file: Path | None) -> str:
+    """Return an activation code: the only line of a file, or typed without echo."""
+    if code_file is not None:
+        return read_text(code_file).strip("\r\n")
+    return _ask(Phrase("Activation code of {name}:", name=name), "--code-file", twice=False)
+
+
+def ask_unseen(question: Phrase, option: str) -> str:
+    """Ask for a line without echo; it may be empty.
+
+    Args:
+        question: What is asked.
+        option: What to use where there is no terminal.
+    """
+    return _ask(question, option, twice=False, empty=True)
+
+
+def _ask(question: Phrase, option: str, *, twice: bool, empty: bool = False) -> str:
+    while True:
+        answer = _ask_once(spoken_text(question), option)
+        if not answer and not empty:
+            click.echo(spoken_text("Type an answer, then press Enter; Ctrl-C leaves."), err=True)
+        elif not twice or _ask_once(spoken_text("The same once more:"), option) == answer:
+            return answer
+        else:
+            click.echo(spoken_text("The two are not the same; type both again."), err=True)
+
+
+def _ask_once(question: str, option: str) -> str:
+    """Ask without echo; the terminal stays silent until the command ends."""
+    keys = click.get_current_context().find_root().with_resource(keyboard(even_if_piped=True))
+    if keys is not None:
+        return keys.line(f"{question} ", lambda _: "")
+    try:
+        with warnings.catch_warnings(action="error", category=GetPassWarning):
+            return str(
+                click.prompt(question, "", hide_input=True, prompt_suffix=" ", show_default=False, err=True)
+            )
+    except GetPassWarning:
+        raise Refusal(
+            "There is no terminal to type a code on without echo; use {option}.", option=option
+        ) from None
+
+
+def ask_phrase(name: str, phrase_file: Path | None, *, twice: bool) -> str:
+    """Return somebody's words for a drawing of lots, read from a file or typed without echo; "" for none."""
+    if phrase_file is not None:
+        return read_text(phrase_file)
+    question = Phrase(
+        "Words of {name} for the drawing (not shown now, published later; may be empty):", name=name
+    )
+    return _ask(question, "--phrase-file", twice=twice, empty=True)
+
+
+def read_codes(path: Path) -> dict[str, str]:
+    """Read `name<TAB>code` lines.
+
+    Raises:
+        ParameterError: A line has another shape (KEY-9).
+    """
+    codes = {}
+    for number, line in enumerate(read_text(path).splitlines(), 1):
+        name, tab, code = line.partition("\t")
+        if line.strip():
+            if not tab:
+                raise ParameterError(
+                    "{path}, line {number}: write trustee, TAB, code.",
+                    path=path,
+                    number=number,
+                    check="KEY-9",
+                )
+            codes[name.strip()] = code
+    return codes
+
+
+def read_text(path: Path) -> str:
+    """Read a text that somebody wrote for this command.
+
+    Raises:
+        ParameterError: It is in no encoding that can be told.
+    """
+    return text_of(read_bounded(path, _MAX_TEXT_FILE), printable(path), "KEY-9")

@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Results in lines that can be read aloud."""
+
+from __future__ import annotations
+
+from evote.cli.terminal.console import say
+from evote.cli.terminal.dialogue import tell, tell_each
+from evote.manifest import Contest, Election
+from evote.phrases import Phrase
+from evote.record.tally import SeatsRecord
+from evote.tally.session import Outcome
+
+
+def say_results(election: Election, outcome: Outcome) -> None:
+    """Say votes and seats of every contest.
+
+    Args:
+        election: The manifest, or its draft.
+        outcome: Of its tally.
+    """
+    for contest in election.contests:
+        say_result(contest, outcome.seats[contest.id])
+    say()
+
+
+def say_result(contest: Contest, seats: SeatsRecord) -> None:
+    """Say votes and seats of one contest, list by list, and who is elected; blank apart."""
+    say()
+    tell("{title}, {college}", title=contest.title, college=contest.college)
+    if seats.withheld:
+        tell("  Too few ballots to open, in all or of one weight, as sealed.")
+        return
+    tell("  Votes cast: {cast}. Blank: {blank}.", cast=seats.votes_cast, blank=seats.blank)
+    for party, one in zip(contest.lists, seats.lists, strict=True):
+        tell(
+            "  {list}: {votes}, {seats}",
+            list=party.name,
+            votes=Phrase("{number} vote", "{number} votes", one.votes),
+            seats=Phrase("{number} seat", "{number} seats", one.seats),
+        )
+        tell_each(one.elected)
+    if seats.vacant:
+        tell("  Vacant: {seats}", seats=Phrase("{number} seat", "{number} seats", seats.vacant))

@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`evote verify --explain`: a check in the specification's words, and what it compares in a record."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from evote.cli.terminal.console import console, progress_bar, say, say_json, spoken_text, visible
+from evote.cli.terminal.findings import tell_finding
+from evote.errors import REFUSALS
+from evote.phrases import Phrase
+from evote.verify import Means
+from evote.verify.audit import examine
+from evote.verify.explained import values_seen
+from evote.verify.local import local_engine
+from evote.verify.report import Report, Stage
+from evote.verify.rules import rule_text
+
+_SHOWN_DIGITS = 24
+
+
+def explain(rule: str, record: Path | None, until: Stage, workers: int | None, *, as_json: bool) -> int:
+    """Print a rule, and of a record the values that it compares; return the exit status of `evote verify`.
+
+    Args:
+        rule: Identifier, as `SEL-4`, or that of a family, as `SEL`; in letters of any size.
+        record: None for the rule alone.
+        until: Up to which stage the record is verified.
+        workers: As for `evote verify`.
+        as_json: Whole numbers, for programs.
+
+    Spec: REC-6
+    """
+    rule = rule.upper()
+    text, values, report = rule_text(rule), [], Report(until)
+    if record is not None:
+        with local_engine(workers) as engine, progress_bar("Verifying") as progress:
+            report, state = examine(record, until, Means(engine), progress)
+        try:
+            values = list(values_seen(rule, report, state)) if state is not None else []
+        except REFUSALS:  # the example is what is wrong; the finding says how
+            values = []
+    wrong = [one for one in report.failures if rule in (one.check, one.check.partition("-")[0])]
+    if as_json:
+        say_json(
+            {
+                "rule": rule,
+                "text": text,
+                "values": [{"name": name, "value": _whole(value)} for name, value in values],
+                "failures": [{"subject": one.subject, "detail": one.detail} for one in wrong],
+            }
+        )
+        return int(record is not None and not report.verified)
+    console.print(text, markup=False)
+    if record is not None:
+        say()
+        say("In this record:" if values else "This check has no values of its own to show in this record.")
+        for name, value in values:
+            console.print(f"  {name} = {_short(value)}", markup=False)
+        for one in wrong:
+            tell_finding(one)
+        if not wrong:
+            say("Nothing was found against {rule}.", rule=rule)
+        if others := {one.check for one in report.failures if one not in wrong}:
+            say("The record fails other checks: {checks}.", checks=", ".join(sorted(others)))
+    return int(record is not None and not report.verified)
+
+
+def _whole(value: object) -> object:
+    """Write a number of any size, or a digest, in whole hexadecimal bytes; text as it is."""
+    if isinstance(value, str):
+        return value
+    digits = value.hex() if isinstance(value, bytes) else f"{value:x}"
+    return digits.zfill(len(digits) + len(digits) % 2)
+
+
+def _short(value: object) -> str:
+    """Write beginning and end of a long number, and its length."""
+    if isinstance(value, int):
+        return str(value)
+    text = str(_whole(value))
+    if isinstance(value, str) or len(text) <= 2 * _SHOWN_DIGITS + 16:
+        return visible(text)
+    shown = f"{text[:_SHOWN_DIGITS]}…{text[-_SHOWN_DIGITS:]}"
+    return spoken_text(Phrase("{shown} ({bits} bits)", shown=shown, bits=int(text, 16).bit_length()))

@@ -1,0 +1,125 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The command of everybody: verify."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import cast
+
+import click
+
+from evote.cli.terminal.console import progress_bar, say_json, spoken_text
+from evote.cli.terminal.findings import print_report, report_data
+from evote.cli.terminal.options import json_option, workers_option
+from evote.cli.verifying.cluster import cluster_engine
+from evote.cli.verifying.explaining import explain
+from evote.verify import Certificates, Means, audit_record, audit_since
+from evote.verify.local import local_engine
+from evote.verify.report import STAGES, Stage
+
+ELECTION_ID_BYTES = 32
+
+
+@click.command()
+@click.argument("record", required=False, type=click.Path(path_type=Path))
+@click.option("--until", type=click.Choice(STAGES[1:]), default="end", show_default=True,
+              help="Verify a record that is under way, up to this stage.")  # fmt: skip
+@click.option(
+    "--election", "expected", default=None, metavar="HEX", help="Election id that the record must have."
+)
+@workers_option
+@click.option(
+    "--dask", "cluster", metavar="ADDRESS", help="Let a dask.distributed cluster verify the ballots."
+)
+@click.option(
+    "--bundles-from",
+    "source",
+    default="",
+    metavar="PLACE",
+    help="Where the cluster's workers find the record: a folder or an http address; by default RECORD.",
+)
+@click.option(
+    "--since",
+    type=click.Path(path_type=Path),
+    metavar="OLDER",
+    help="Verify only what came after an older copy of the record, and that the log only grew.",
+)
+@click.option(
+    "--explain",
+    "rule",
+    metavar="CHECK",
+    help="Print what the specification says of a check, as SEL-4, or of a family, as SEL; and what the check "
+    "compares in RECORD.",
+)
+@json_option
+def verify(
+    record: Path | None,
+    until: str,
+    expected: str | None,
+    workers: int | None,
+    cluster: str | None,
+    source: str,
+    since: Path | None,
+    rule: str | None,
+    *,
+    as_json: bool,
+) -> None:
+    """Verify a record from its files alone. Exit status 0: right; 1: wrong; 3: could not be checked.
+
+    A run that was interrupted goes on from where it was. Only --since relies on earlier verifications, and only
+    on your own: an older record that you have not verified on this machine is verified first.
+
+    Example: evote verify election/record
+    """
+    if rule is not None:
+        if expected is not None or cluster or since is not None:
+            raise click.UsageError(spoken_text("--explain goes with --until, --workers and --json alone."))
+        raise SystemExit(explain(rule, record, cast("Stage", until), workers, as_json=as_json))
+    if record is None:
+        raise click.UsageError(spoken_text("Name the folder of the record."))
+    if str(record).startswith(("http:", "https:")):
+        raise click.UsageError(
+            spoken_text(
+                "RECORD is a folder. tools/verify_record.py of the sources verifies one behind an address."
+            )
+        )
+    election = _election_id(expected)
+    if cluster and since is not None:
+        raise click.UsageError(
+            spoken_text("--since goes by what this machine has verified itself: give it without --dask.")
+        )
+    if source and not cluster:
+        raise click.UsageError(
+            spoken_text("--bundles-from is for the workers of a cluster: give --dask too.")
+        )
+    chosen = cluster_engine(cluster, source or str(record.resolve())) if cluster else local_engine(workers)
+    certificates = None if cluster else Certificates.of_user()  # what a cluster says is not kept
+    with chosen as engine, progress_bar("Verifying") as progress:
+        stage = cast("Stage", until)
+        if since is not None:
+            report = audit_since(
+                record,
+                since,
+                until=stage,
+                election=election,
+                progress=progress,
+                means=Means(engine, certificates),
+            )
+        else:
+            means = Means(engine, certificates)
+            report = audit_record(record, until=stage, election=election, progress=progress, means=means)
+    if as_json:
+        say_json(report_data(report))
+    else:
+        print_report(report)
+    raise SystemExit(0 if report.verified else 1)
+
+
+def _election_id(expected: str | None) -> bytes:
+    try:
+        election = bytes.fromhex("".join((expected or "").split()))
+    except ValueError:
+        election = b""
+    if expected is not None and len(election) != ELECTION_ID_BYTES:
+        raise click.UsageError(spoken_text("An election id is 64 hexadecimal digits."))
+    return election

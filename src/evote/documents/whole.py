@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""From a record to finished files: minutes in every form and language, and results."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from pathlib import Path
+
+from evote.disk import is_file, printable
+from evote.documents.composition import Plain, compose
+from evote.documents.minutes import minutes_paper
+from evote.documents.page import render_html
+from evote.documents.paper import PIXELS_PER_INCH, render_pdf, render_png
+from evote.documents.reading import Reading, read_record, verify_so_far
+from evote.documents.results import results_csv, results_json
+from evote.documents.wording import Wording
+from evote.errors import StateError
+from evote.languages import own_zone
+from evote.record import layout
+from evote.verify.local import local_engine
+from evote.verify.log import Progress
+from evote.verify.report import silent
+from evote.verify.state import Means
+
+
+def record_in(folder: Path) -> Path:
+    """Return the record that a folder is, or holds.
+
+    Raises:
+        StateError: Neither (ACT-1).
+    """
+    for place in (folder, folder / "record"):
+        if is_file(place / layout.SEAL):
+            return place
+    raise StateError("{folder} holds no sealed election.", folder=printable(folder), check="ACT-1")
+
+
+def read_verified(folder: Path, workers: int | None = None, progress: Progress = silent) -> Reading:
+    """Verify the record that a folder is or holds, and return what documents say of it."""
+    record = record_in(folder)
+    with local_engine(workers) as engine:
+        return read_record(record, verify_so_far(record, progress, Means(engine)))
+
+
+def all_documents(
+    folder: Path, workers: int | None, progress: Progress = silent
+) -> tuple[dict[str, bytes], bool]:
+    """Return the minutes in all languages of the election, as PDF too if that can be made here, and the results.
+
+    Args:
+        folder: A record, or an election folder.
+        workers: Processes that verify ballots.
+        progress: Told about the ballots.
+
+    Returns:
+        Name -> bytes, and whether the record is verified; if not, the documents say so.
+    """
+    reading = read_verified(folder, workers, progress)
+    paper, found = minutes_paper(reading), dict[str, bytes]()
+    for language in reading.election.manifest.languages:
+        document = compose(paper, Wording(language, own_zone()))
+        found |= render(document, "html", f"minutes-{language}")
+        with suppress(StateError):  # typst is not here
+            found |= render(document, "pdf", f"minutes-{language}")
+    found |= {"results.csv": results_csv(reading), "results.json": results_json(reading)}
+    return found, reading.report.verified
+
+
+def render(document: Plain, form: str, name: str) -> list[tuple[str, bytes]]:
+    """Return a document as «html», «pdf» or «png»: the name and the bytes of each file."""
+    if form == "html":
+        return [(f"{name}.html", render_html(document))]
+    if form == "pdf":
+        return [(f"{name}.pdf", render_pdf(document))]
+    pages = render_png(document, PIXELS_PER_INCH)
+    return [(f"{name}-{number:0{len(str(len(pages)))}}.png", page) for number, page in enumerate(pages, 1)]

@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The manifest while people edit it.
+
+Spec: BOX-12
+"""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime
+from pathlib import Path
+from typing import Any, Final
+
+from evote.disk import is_file, printable
+from evote.encoding.text import decode_text, text_of
+from evote.errors import EncodingError, StateError, WrongFile
+from evote.files import read_bounded, write_durably
+from evote.languages import odd_offset, own_zone
+from evote.manifest import Draft, Manifest, verify_election
+from evote.phrases import Phrase
+
+DRAFT_FILE: Final = "manifest.json"
+_BYTES_OF_A_ROLL: Final = 256  # of a counting unit's roll, which the sealing adds
+_HOURS: Final = ("opens", "closes", "grace_ends")
+
+
+def _written_hours(directory: Path) -> list[datetime]:
+    """Return the hours of the draft with the offsets that people wrote; none if there is no such draft."""
+    try:
+        fields = json.loads(decode_text(read_bounded(directory / DRAFT_FILE, Draft.max_bytes)))
+        texts = [*(fields["timetable"][name] for name in _HOURS), *fields["publication"]["times"]]
+        return [
+            hour for one in texts if isinstance(one, str) and (hour := datetime.fromisoformat(one)).tzinfo
+        ]
+    except (WrongFile, LookupError, RecursionError, TypeError, ValueError):
+        return []
+
+
+def odd_hours(directory: Path) -> list[Phrase]:
+    """Name the hours of the draft whose offset is not that of this place on that day.
+
+    Spec: BOX-17
+    """
+    return [doubt for one in dict.fromkeys(_written_hours(directory)) if (doubt := odd_offset(one))]
+
+
+def write_draft(directory: Path | str, draft: Draft) -> None:
+    """Write `manifest.json` as people edit it: indented, hours in ISO 8601 with their offset.
+
+    Raises:
+        EncodingError: It is too long to be sealed (ENC-6).
+        StorageError: It cannot be written.
+    """
+    directory = Path(directory)
+    _verify_size(draft)
+    fields: dict[str, Any] = draft.model_dump(mode="json")
+    written = {
+        int(one.timestamp()): one for one in _written_hours(directory)
+    }  # an odd offset stays to be seen
+
+    def iso(moment: int) -> str:
+        return (written.get(moment) or datetime.fromtimestamp(moment, own_zone())).isoformat()
+
+    fields["timetable"] = {name: iso(fields["timetable"][name]) for name in _HOURS}
+    fields["publication"]["times"] = [iso(moment) for moment in fields["publication"]["times"]]
+    text = json.dumps(fields, indent=2, ensure_ascii=False) + "\n"
+    write_durably(directory / DRAFT_FILE, text.encode())
+
+
+def read_draft(directory: Path | str) -> Draft:
+    """Read and check `manifest.json`.
+
+    Raises:
+        StateError: There is none: this is no election folder (BOX-12).
+        EncodingError: A key is unknown or missing, a value has a wrong type or range (ENC-5), or it is too long to be
+            sealed (ENC-6).
+        ParameterError: It breaks a rule of manifests (MAN).
+
+    Spec: BOX-12, MAN
+    """
+    directory = Path(directory)
+    path = directory / DRAFT_FILE
+    if not is_file(path):
+        raise StateError(
+            "{directory} is not an election folder; make one first.",
+            directory=printable(directory),
+            check="BOX-12",
+            subject=DRAFT_FILE,
+        )
+    text = text_of(read_bounded(path, Draft.max_bytes), printable(path), "ENC-5")
+    try:
+        draft = Draft.from_edited_text(text.encode())
+    except EncodingError as error:
+        raise EncodingError(
+            "{path}: {error}", path=printable(path), error=error, check=error.check, subject=DRAFT_FILE
+        ) from None
+    _verify_size(draft)
+    verify_election(draft)
+    return draft
+
+
+def _verify_size(draft: Draft) -> None:
+    """Refuse a draft at once whose manifest would be refused at the sealing.
+
+    Spec: ENC-6
+    """
+    size = len(draft.to_bytes()) + _BYTES_OF_A_ROLL * len(draft.counting.units)
+    if size > Manifest.max_bytes:
+        raise EncodingError(
+            "{file} is too long to be sealed: {size} KiB, of {most} allowed.",
+            file=DRAFT_FILE,
+            size=size >> 10,
+            most=Manifest.max_bytes >> 10,
+            check="ENC-6",
+            subject=DRAFT_FILE,
+        )

@@ -1,0 +1,19 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The election office: from the draft to the seal, amendments, and the archive."""
+
+from __future__ import annotations
+
+from importlib import import_module
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from evote.office.agenda import Agenda, Wait
+
+__all__ = ["Agenda", "Wait"]
+
+
+def __getattr__(name: str) -> Any:
+    """Load a public name on first use, so that a command loads only what it needs."""
+    if name not in __all__:
+        raise AttributeError(name)
+    return getattr(import_module("evote.office.agenda"), name)

@@ -1,0 +1,336 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Amending a sealed election: proposed here, signed by the bureau, put into force here.
+
+Every step can be interrupted anywhere and done again.
+
+Spec: BOX-14, ACT-7, AMD
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Final
+
+from evote.board import Entry, Kind, LogWriter
+from evote.board import Phase as LogPhase
+from evote.board.acts_folder import CLOSE, ActsFolder, amendment_name
+from evote.board.journal import Journal, publish_events
+from evote.board.record_folder import RecordFolder
+from evote.box import locks
+from evote.box.premises import log_phase
+from evote.box.service_keys import LOG_KEY, REFERENCE_KEY
+from evote.crypto.notes import NoteSigner
+from evote.disk import exists, printable
+from evote.errors import EncodingError, StateError, VerificationError, storage_error
+from evote.files import sync_folder
+from evote.phrases import Phrase
+from evote.record import layout
+from evote.record.amendments import Amendment
+from evote.record.changes import (
+    BEFORE_CLOSING,
+    Cause,
+    Change,
+    HoursChange,
+    ReferenceKeyChange,
+    ResumeChange,
+    SoftwareChange,
+    SuspendChange,
+)
+from evote.record.election import PublicElection
+from evote.record.reference import current_reference_key
+
+NEW_KEY_FILE: Final = "reference.key.new"
+_MOST_NAMED: Final = 800  # characters of an event's detail
+_AMENDABLE: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
+
+
+def propose_reference_key(directory: Path, *, cause: Cause, reason: str, now: float) -> Amendment:
+    """Make a new reference key and write the act that puts it into use, for the bureau to sign.
+
+    Done again, it takes the key that was made before; an act that is the same keeps its signatures.
+
+    Args:
+        directory: The election folder.
+        cause: Why the key in use is withdrawn.
+        reason: What happened, in words; published.
+        now: POSIX seconds.
+
+    Returns:
+        The act, as it waits.
+
+    Raises:
+        StateError: Not sealed, or ended (ACT-7); another that is signed waits (ACT-7).
+        VerificationError: The election's amendments are not right (ACT-7).
+        StorageError: Something cannot be written.
+
+    Spec: BOX-14
+    """
+
+    def make(election: PublicElection) -> Change:
+        return ReferenceKeyChange.make(key=_new_key(directory / "private", election), cause=cause)
+
+    return _propose(directory, make, reason, now)
+
+
+def propose_change(directory: Path, change: Change, *, reason: str, now: float) -> Amendment:
+    """Write an act that changes hours, software or suspension, for the bureau to sign.
+
+    Done again, an act that is the same keeps its signatures.
+
+    Args:
+        directory: The election folder.
+        change: What is to change.
+        reason: Why, in words; published, and told to voters of a contest that is suspended.
+        now: POSIX seconds.
+
+    Returns:
+        The act, as it waits.
+
+    Raises:
+        StateError: Not sealed, closed or ended (ACT-7, AMD-1, AMD-4); another that is signed waits (ACT-7).
+        VerificationError: The change cannot follow what holds now (AMD-1 to AMD-3).
+        StorageError: Something cannot be written.
+
+    Spec: BOX-14, AMD
+    """
+    return _propose(directory, lambda _: change, reason, now)
+
+
+def _propose(directory: Path, make: Callable[[PublicElection], Change], reason: str, now: float) -> Amendment:
+    private, record = directory / "private", RecordFolder(directory / "record")
+    with locks.sequencing(private):
+        _verify_amendable(private)
+        election = record.election()
+        _ = election.in_force
+        with LogWriter(record.path, private, NoteSigner.load(private / LOG_KEY)) as log:
+            amended = sum(entry.kind == Kind.AMEND for entry in log.acts())
+        if amended != len(election.amendments):
+            raise StateError(
+                "Amendment {next} was not finished; apply it again.", next=amended + 1, check="ACT-7"
+            )
+        number = amended + 1
+        folder, name = ActsFolder(directory), amendment_name(number)
+        act = Amendment.make(
+            election=election.id,
+            number=number,
+            time=int(now),
+            reason=reason,
+            change=make(election),
+            signatures=(),
+        )
+        act = folder.renew(name, lambda time: act.replace(time=time), int(now))
+        _verify_in_time(folder, election, act.change, now)
+        election.verify_proposed(act)
+        if folder.has(name):
+            waiting = folder.read(name, Amendment)
+            if waiting.replace(time=act.time, signatures=()) == act:
+                return waiting
+            kept = waiting.change.what != act.change.what or folder.is_signed(name, election.keys)
+            if waiting.election == election.id and kept:
+                raise StateError(
+                    "Another amendment waits for the bureau. Apply it, or take it back first: "
+                    "evote withdraw DIR {name}",
+                    name=name,
+                    check="ACT-7",
+                )
+        folder.propose(name, act)
+        return act
+
+
+def _verify_in_time(folder: ActsFolder, election: PublicElection, change: Change, now: float) -> None:
+    """Check that what is to change can still be changed.
+
+    Raises:
+        StateError: The result is published (AMD-4), the vote is closed or its closing waits for signatures (AMD-4),
+            or its hour of closing has come (AMD-1).
+
+    Spec: AMD-1, AMD-4
+    """
+    record = folder.record
+    if record.names_in("results"):
+        raise StateError("The result is published; nothing is amended any more.", check="AMD-4")
+    if change.what in BEFORE_CLOSING and record.has(layout.CLOSE):
+        raise StateError("The vote is closed; neither hours nor suspensions can change now.", check="AMD-4")
+    if change.what in BEFORE_CLOSING and folder.has(CLOSE):
+        raise StateError(
+            "The closing waits for signatures; to change hours or suspensions, take it back first: "
+            "evote withdraw DIR close",
+            check="AMD-4",
+        )
+    if change.what == "hours" and now >= election.timetable.closes:
+        raise StateError("The hour of closing has come; it cannot be put off any more.", check="AMD-1")
+
+
+def _verify_amendable(private: Path) -> None:
+    phase = log_phase(private)
+    if phase not in _AMENDABLE:
+        state = Phrase("not sealed yet") if phase == LogPhase.EMPTY else Phrase("ended")
+        raise StateError("The election is {state}; there is nothing to amend.", state=state, check="ACT-7")
+
+
+def _new_key(private: Path, election: PublicElection) -> str:
+    """Return the text of the key that waits for its act; made if there is none."""
+    path = private / NEW_KEY_FILE
+    if not exists(path):
+        NoteSigner.generate(f"{election.manifest.origin}/reference").save(path)
+    return NoteSigner.load(path).note_key.to_text()
+
+
+def apply_amendment(directory: Path, *, actor: str, now: float) -> Amendment:
+    """Put the amendment that waits into force: record, log, and then the key if it is a new one.
+
+    Args:
+        directory: The election folder.
+        actor: Who does it, for the log of operations; published.
+        now: POSIX seconds.
+
+    Returns:
+        The act as it stands in the record.
+
+    Raises:
+        StateError: None waits, or it is too late for it (ACT-7, AMD-1, AMD-4); the new key is not here (ACT-7); no
+            lawful quorum has signed it yet (ACT-8).
+        VerificationError: The act is not right (ACT-7, AMD-1 to AMD-3).
+        StorageError: Something cannot be written.
+
+    Spec: BOX-14, ACT-7, ACT-8, AMD
+    """
+    private, folder = directory / "private", ActsFolder(directory)
+    with locks.sequencing(private):
+        _verify_amendable(private)
+        election, record = folder.record.election(), folder.record
+        with LogWriter(record.path, private, NoteSigner.load(private / LOG_KEY)) as log:
+            publish_events(record, Journal(private), log)  # a damaged journal refuses here
+            logged = sum(entry.kind == Kind.AMEND for entry in log.acts())
+            begun = len(election.amendments) > logged
+            number = logged + (begun or folder.has(amendment_name(logged + 1)))
+            if not (begun or folder.has(amendment_name(number or 1))):
+                raise StateError("No amendment waits to be put into force; propose one first.", check="ACT-7")
+            act = None
+            if number > logged:
+                act = election.amendments[logged] if begun else _signed(folder, election, number)
+                before = replace(election, amendments=election.amendments[:logged])
+                _verify_appliable(private, before, act)
+                if not begun:  # what a crash has left is finished at any hour
+                    _verify_in_time(folder, before, act.change, now)
+            with locks.alone(private):  # a cast sees all of it, or nothing
+                if act is not None:
+                    data = record.write(layout.amendment_path(number), act)
+                    _note(Journal(private), act, actor, now)
+                    publish_events(record, Journal(private), log)
+                    log.append([(Entry.of(Kind.AMEND, data), b"")])
+                place_reference_key(private, record.election())
+        folder.clear(amendment_name(number))
+        return record.election().amendments[number - 1]
+
+
+def _signed(folder: ActsFolder, election: PublicElection, number: int) -> Amendment:
+    """Return the amendment that waits, if those have signed it who must: in mode TEST nobody, or a quorum."""
+    name = amendment_name(number)
+    folder.verify_not_withdrawn(name)
+    if election.manifest.mode == "REAL" or folder.is_signed(name, election.keys):
+        folder.require(name, election.keys)
+    return folder.read(name, Amendment)
+
+
+def _verify_appliable(private: Path, before: PublicElection, act: Amendment) -> None:
+    """Check an act that is to be put into force, signatures and all.
+
+    Raises:
+        StateError: The new key is not here (ACT-7).
+        VerificationError: It is not right (ACT-7, AMD-1 to AMD-3, ACT-8).
+    """
+    amended = replace(before, amendments=(*before.amendments, act))
+    _ = amended.in_force
+    if act.change.what == "reference-key":
+        _verify_key_is_here(private, amended)
+
+
+def is_appliable(directory: Path, name: str, now: float) -> bool:
+    """Tell whether an amendment that waits can still be put into force once it is signed; the caller is alone.
+
+    Args:
+        directory: The election folder.
+        name: Under which it waits, as `amend-2`.
+        now: POSIX seconds.
+
+    Raises:
+        StorageError: The record cannot be read.
+
+    Spec: BOX-14
+    """
+    private, folder = directory / "private", ActsFolder(directory)
+    election, act = folder.record.election(), folder.read(name, Amendment)
+    try:
+        _verify_amendable(private)
+        _verify_appliable(private, election, act)
+        _verify_in_time(folder, election, act.change, now)
+    except (StateError, VerificationError, EncodingError):
+        return False
+    return True
+
+
+def _note(journal: Journal, act: Amendment, actor: str, now: float) -> None:
+    digest = act.signed_bytes().hex()[:16]
+    detail = f"Amendment {act.number}: {_detail(act.change)}. Act {digest}."
+    journal.record("amended", actor=actor, now=now, reason=act.reason, detail=detail, once=True)
+
+
+def _detail(change: Change) -> str:
+    """Say what changes, for the log of operations."""
+    match change:
+        case ReferenceKeyChange():
+            return f"reference key {change.cause}"
+        case HoursChange():
+            closes, grace_ends = (_utc(hour) for hour in (change.closes, change.grace_ends))
+            return f"closes {closes}, grace ends {grace_ends}"
+        case SoftwareChange():
+            return f"software {change.software.release} {change.software.digest.hex()[:16]}"
+        case SuspendChange() | ResumeChange():
+            named = ", ".join(change.contests) or "all"
+            return (
+                f"{change.what} {named if len(named) < _MOST_NAMED else f'{len(change.contests)} contests'}"
+            )
+
+
+def _utc(hour: int) -> str:
+    return f"{datetime.fromtimestamp(hour, tz=UTC):%Y-%m-%dT%H:%M:%SZ}"
+
+
+def _verify_key_is_here(private: Path, amended: PublicElection) -> None:
+    """Check that the service can sign with the key that the amendments lead to."""
+    wanted = current_reference_key(amended)
+    for name in (NEW_KEY_FILE, REFERENCE_KEY):
+        if exists(private / name) and NoteSigner.load(private / name).note_key == wanted:
+            return
+    raise StateError(
+        "The new key is not in private/{file}; propose the amendment again.", file=NEW_KEY_FILE, check="ACT-7"
+    )
+
+
+def place_reference_key(private: Path, election: PublicElection) -> None:
+    """Put the key that waits into the place of the one that was withdrawn, if the election's amendments say so.
+
+    Args:
+        private: The private folder.
+        election: As in the record, with its amendments.
+
+    Raises:
+        VerificationError: An amendment is not right (ACT-7).
+        StorageError: The key cannot be read or moved.
+
+    Spec: BOX-14
+    """
+    waiting = private / NEW_KEY_FILE
+    if not exists(waiting) or NoteSigner.load(waiting).note_key != current_reference_key(election):
+        return
+    try:
+        waiting.replace(private / REFERENCE_KEY)
+        sync_folder(private)
+    except OSError as error:
+        raise storage_error(
+            error, "{path}: {reason}.", path=printable(waiting), subject=printable(waiting)
+        ) from None

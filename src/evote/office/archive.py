@@ -1,0 +1,325 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Making the bundle that is kept after an election: everything public in clear, roll and attendance sealed apart.
+
+Spec: ARC-1 to ARC-4
+"""
+
+from __future__ import annotations
+
+import hashlib
+import io
+import secrets
+import tarfile
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from evote.board.inbox import CHECKED, DESTROYED
+from evote.board.record_folder import MAX_FILE_BYTES, RecordFolder
+from evote.box.attendance import export_attendance
+from evote.box.premises import Phase, Premises
+from evote.box.service_keys import LOG_KEY, REGISTER_KEY, load_service_key
+from evote.box.stores.places import Places
+from evote.crypto.notes import NoteSigner
+from evote.crypto.sealing import SealingCost, seal, seal_under
+from evote.disk import exists, is_file, is_folder, paths_in, printable, walk_files
+from evote.errors import (
+    REFUSALS,
+    ParameterError,
+    StateError,
+    StorageError,
+    WrongFile,
+    storage_error,
+)
+from evote.files import make_folder, read_bounded, remove_file, remove_tree, sync_folder, write_durably
+from evote.keys.ceremony import CEREMONY_FILES
+from evote.manifest.draft import DRAFT_FILE
+from evote.office.posted import Measure
+from evote.record import layout
+from evote.record.acts import Closing
+from evote.record.archive import (
+    ARCHIVE_README,
+    CONTENTS,
+    ROLL_DATA,
+    ROLL_HEADER,
+    Archive,
+    ArchivedFile,
+    RollLock,
+    SealedRoll,
+)
+from evote.record.keys import SealedSecret
+
+_KEY_BYTES: Final = 32
+_README: Final = """\
+This is what is kept of one election until two years after its closing.
+
+record/      the public record: anybody can verify it (evote verify record)
+documents/   the minutes as printed, if they were made
+statements/  what the trustees signed of their key shares
+operations/  the log of operations, with what came after the end of the record
+election/    the election's folder as people edited it, and the key ceremony
+sealed/      the roll with the attendance marks, under the codes of those whom sealed/roll.json names
+contents.json  SHA-256 of every file, signed
+
+evote archive verify BUNDLE compares every file with the list. evote purge BUNDLE says what must be destroyed when.
+
+Ceci est ce qui est conserv\u00e9 d'une \u00e9lection pendant deux ans apr\u00e8s sa cl\u00f4ture. evote archive verify
+compare chaque fichier \u00e0 la liste sign\u00e9e ; evote purge dit ce qui doit \u00eatre d\u00e9truit, et quand.
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Lock:
+    """Who can open the sealed roll, and with what.
+
+    Attributes:
+        holder: Name.
+        code: Secret.
+    """
+
+    holder: str
+    code: str
+
+    def __repr__(self) -> str:
+        return f"Lock({self.holder!r})"
+
+
+@dataclass(frozen=True, slots=True)
+class ArchiveOrder:
+    """Who makes a bundle, why, when, and what goes into it beside the folder.
+
+    Attributes:
+        actor: For the log of operations.
+        reason: Likewise: roll and attendance are exported.
+        now: POSIX seconds.
+        locks: Who can open the sealed roll; any one of them.
+        cost: What one guess of a code costs.
+        documents: Name -> bytes of documents for people.
+    """
+
+    actor: str
+    reason: str
+    now: float
+    locks: tuple[Lock, ...]
+    cost: SealingCost
+    documents: Mapping[str, bytes]
+
+
+def make_archive(directory: Path, out: Path, order: ArchiveOrder, *, places: Places | None = None) -> Archive:
+    """Make the bundle of an election that has ended.
+
+    Args:
+        directory: The election folder; it is not changed, but for an event in its log of operations.
+        out: A folder or, if the name ends in .tar, a tar file, that is not there yet.
+        order: By whom, for whom, when.
+        places: Where the stores are, if not where the election's folder says.
+
+    Returns:
+        The contents list.
+
+    Raises:
+        StateError: The record has no end (ARC-4).
+        ParameterError: No code for the roll, or it is too short (KEY-9).
+        StorageError: The target is there already, or cannot be written.
+
+    Spec: ARC-1 to ARC-4
+    """
+    if exists(out):
+        raise WrongFile("{path} is there already; name another one.", path=printable(out), check="ARC-4")
+    if not order.locks:
+        raise ParameterError("Say who can open the sealed roll.", check="ARC-2")
+    try:
+        make_folder(out.parent)
+    except OSError as error:
+        raise _cannot_write(error) from None
+    premises = Premises.enter(directory, places)
+    try:
+        if not premises.record.has(layout.SEAL) or premises.phase != Phase.TALLIED:
+            raise StateError("The election has no end yet; finish the tally first.", check="ARC-4")
+        sealed = _seal_roll(premises, order)
+        closed = premises.record.read(layout.CLOSE, Closing).time
+        sink = _TarSink(out, out.stem, closed) if out.suffix == ".tar" else _FolderSink(out)
+        return _fill(premises, sink, {**_clear_files(premises, order), **sealed}, order)
+    finally:
+        premises.close()
+
+
+def pack_record(directory: Path, out: Path) -> None:
+    """Pack the public record into a tar file for everybody, in the place of an earlier one.
+
+    It tells nothing of the machine: no user, and no hour but that of the closing.
+
+    Args:
+        directory: The election folder; the vote is closed.
+        out: The tar file.
+
+    Raises:
+        StorageError: The record cannot be read, or the file not written.
+
+    Spec: ARC-4
+    """
+    record = RecordFolder(directory / "record")
+    closed = record.read(layout.CLOSE, Closing).time
+    try:
+        make_folder(out.parent)
+        sink = _TarSink(out, "record", closed)
+    except OSError as error:
+        raise _cannot_write(error) from None
+    with _whole_or_nothing(sink):
+        for name, path in sorted(_plain_files(record.path)):
+            sink.add(name, read_bounded(path, MAX_FILE_BYTES))
+        sink.finish()
+
+
+def _plain_files(top: Path) -> Iterator[tuple[str, Path]]:
+    """Yield path below a folder, and path, of its plain files; what interrupted writes left is none."""
+    for entry in walk_files(top):
+        if not entry.name.startswith(".") and entry.is_file(follow_symlinks=False):
+            yield Path(entry.path).relative_to(top).as_posix(), Path(entry.path)
+
+
+def _seal_roll(premises: Premises, order: ArchiveOrder) -> dict[str, bytes]:
+    election, key = premises.election.id, secrets.token_bytes(_KEY_BYTES)
+    locks = []
+    for one in order.locks:
+        box = seal(key, one.code, SealedRoll.associated(election, "key"), cost=order.cost)
+        sealed = SealedSecret.make(
+            salt=box.salt,
+            memory_kib=box.memory_kib,
+            passes=box.passes,
+            lanes=box.lanes,
+            nonce=box.nonce,
+            ciphertext=box.ciphertext,
+        )
+        locks.append(RollLock.make(holder=one.holder, sealed=sealed))
+    roll = export_attendance(premises, actor=order.actor, reason=order.reason)
+    return {
+        ROLL_HEADER: SealedRoll.make(election=election, locks=tuple(locks)).to_bytes(),
+        ROLL_DATA: seal_under(key, roll, SealedRoll.associated(election, "list")),
+    }
+
+
+def _clear_files(premises: Premises, order: ArchiveOrder) -> dict[str, Path | bytes]:
+    """Return everything that is kept in clear: path in the bundle -> file, or its bytes."""
+    directory, found = premises.directory, dict[str, Path | bytes]()
+    tops = {"record": "record", "private/events": "operations"}
+    tops |= {path.name: f"superseded/{path.name}" for path in paths_in(directory, "record-????????")}
+    for top, name in tops.items():
+        if is_folder(directory / top):
+            found |= {f"{name}/{below}": path for below, path in _plain_files(directory / top)}
+    for name in (DRAFT_FILE, *(f"ceremony/{name}" for name in CEREMONY_FILES)):
+        if is_file(directory / name):
+            found[f"election/{name}"] = directory / name
+    measure = Measure.of(directory)
+    for trustee in premises.election.keys.trustees:
+        for name in (CHECKED, DESTROYED):
+            statement = measure.posted(directory, trustee.id, name)
+            if statement is not None:
+                found[f"statements/{trustee.id}/{name}"] = statement.to_bytes()
+    found |= {f"documents/{name}": data for name, data in order.documents.items()}
+    found[ARCHIVE_README] = _README.encode()
+    return found
+
+
+def _signer(premises: Premises) -> tuple[str, NoteSigner | None]:
+    """Return the key that signs the contents list: the register's, else the log's, else none."""
+    origin = premises.manifest.origin
+    for name, file in (("register", REGISTER_KEY), ("log", LOG_KEY)):
+        try:
+            return name, load_service_key(premises.private, file, origin)
+        except REFUSALS:
+            continue  # lost with the server; the list is as good without
+    return "nobody", None
+
+
+class _FolderSink:
+    """Writes a bundle as a folder, which has its name once it is whole."""
+
+    def __init__(self, out: Path) -> None:
+        self._out, self._part = out, out.with_name(f".{out.name}.part")
+        remove_tree(self._part)
+
+    def add(self, name: str, data: bytes) -> None:
+        write_durably(self._part / name, data)
+
+    def finish(self) -> None:
+        self._part.replace(self._out)
+        sync_folder(self._out.parent)
+
+    def abort(self) -> None:
+        remove_tree(self._part)
+
+
+class _TarSink:
+    """Writes a bundle as a tar file, the same bytes for the same files, which has its name once it is whole."""
+
+    def __init__(self, out: Path, top: str, time: int) -> None:
+        self._out, self._part = out, out.with_name(f".{out.name}.part")
+        self._top, self._time = top, time
+        self._file = self._part.open("wb")
+        self._tar = tarfile.open(fileobj=self._file, mode="w", format=tarfile.USTAR_FORMAT)  # noqa: SIM115
+
+    def add(self, name: str, data: bytes) -> None:
+        member = tarfile.TarInfo(f"{self._top}/{name}")
+        member.size, member.mtime, member.mode = len(data), self._time, 0o644
+        self._tar.addfile(member, io.BytesIO(data))
+
+    def finish(self) -> None:
+        self._tar.close()
+        self._file.flush()
+        self._file.close()
+        self._part.replace(self._out)
+        sync_folder(self._out.parent)
+
+    def abort(self) -> None:
+        self._file.close()
+        remove_file(self._part)
+
+
+def _fill(
+    premises: Premises,
+    sink: _FolderSink | _TarSink,
+    files: Mapping[str, Path | bytes],
+    order: ArchiveOrder,
+) -> Archive:
+    listed = []
+    with _whole_or_nothing(sink):
+        for name, source in sorted(files.items()):
+            data = read_bounded(source, MAX_FILE_BYTES) if isinstance(source, Path) else source
+            listed.append(ArchivedFile.make(path=name, size=len(data), digest=hashlib.sha256(data).digest()))
+            sink.add(name, data)
+        name, signer = _signer(premises)
+        archive = Archive.make(
+            election=premises.election.id,
+            closed=RecordFolder(premises.record.path).read(layout.CLOSE, Closing).time,
+            made=int(order.now),
+            files=tuple(listed),
+            signer=name,
+            signature=b"",
+        )
+        if signer is not None:
+            archive = archive.replace(signature=signer.key.sign(archive.signed_bytes()))
+        sink.add(CONTENTS, archive.to_bytes())
+        sink.finish()
+    return archive
+
+
+@contextmanager
+def _whole_or_nothing(sink: _FolderSink | _TarSink) -> Iterator[None]:
+    """Leave nothing of what was not written to its end."""
+    try:
+        yield
+    except OSError as error:
+        sink.abort()
+        raise _cannot_write(error) from None
+    except BaseException:
+        sink.abort()
+        raise
+
+
+def _cannot_write(error: OSError) -> StorageError:
+    return storage_error(
+        error, "The bundle cannot be written ({reason}); nothing is left of it.", check="ARC-4"
+    )

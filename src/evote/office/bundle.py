@@ -1,0 +1,253 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reading an archive bundle, a folder or a tar file: every file against the contents list, and the sealed roll.
+
+Spec: ARC-1 to ARC-3
+"""
+
+from __future__ import annotations
+
+import hashlib
+import tarfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import IO, Final, Protocol
+
+from evote.crypto.notes import NoteKey
+from evote.crypto.sealing import SealedBox, open_under, unseal
+from evote.crypto.signing import verify_signature
+from evote.disk import is_folder, is_leftover, printable, unreadable, walk_files
+from evote.errors import REFUSALS, EvoteError, StateError, StorageError, VerificationError, WrongFile
+from evote.files import open_plain
+from evote.notices import leave_alone
+from evote.record import layout
+from evote.record.acts import Seal
+from evote.record.archive import CONTENTS, ROLL_DATA, ROLL_HEADER, Archive, ArchivedFile, SealedRoll
+from evote.record.attendance_list import MAX_LIST_BYTES
+
+PURGE_FILE: Final = "purge.json"
+_CHUNK: Final = 1 << 20
+_MOST_MEMBERS: Final = 1_000_001
+_USTAR_TYPES: Final = (b"\0", b"0", b"1", b"2", b"3", b"4", b"5", b"6")
+_LONGEST: Final = 8**11
+
+
+class Bundle(Protocol):
+    """A bundle, wherever it is; what it holds is untrusted."""
+
+    def names(self) -> set[str]:
+        """Return the paths of all files.
+
+        Raises:
+            VerificationError: Something is no plain file, or stands twice (ARC-1).
+        """
+        ...
+
+    def open(self, name: str) -> IO[bytes]:
+        """Open a file.
+
+        Raises:
+            StorageError: It is not there or cannot be read.
+        """
+        ...
+
+
+class _FolderBundle:
+    def __init__(self, path: Path) -> None:
+        self._path = path
+
+    def names(self) -> set[str]:
+        found = set()
+        for entry in walk_files(self._path, leftovers=True):
+            name = Path(entry.path).relative_to(self._path).as_posix()
+            if not entry.is_file(follow_symlinks=False) and not is_leftover(name):
+                raise _wrong("{name} is not a plain file.", name)
+            if name != PURGE_FILE:
+                found.add(name)
+        return found
+
+    def open(self, name: str) -> IO[bytes]:
+        return open_plain(self._path / name)
+
+
+class _Member(tarfile.TarInfo):
+    """A member as ustar has them, which bundles are made of; extensions of the format can take any memory."""
+
+    def _proc_member(self, tar: tarfile.TarFile) -> tarfile.TarInfo:
+        if self.type not in _USTAR_TYPES or not 0 <= self.size < _LONGEST:
+            raise tarfile.ReadError
+        found: tarfile.TarInfo = super()._proc_member(tar)  # type: ignore[misc]
+        return found
+
+
+class _TarBundle:
+    def __init__(self, tar: tarfile.TarFile) -> None:
+        self._tar = tar
+        self._members: dict[str, tarfile.TarInfo] = {}
+        for count, member in enumerate(tar):
+            _, _, name = member.name.partition("/")
+            if count >= _MOST_MEMBERS or not name or name in self._members or not member.isreg():
+                raise _wrong("{name} is not a plain file, or stands twice.", printable(member.name))
+            self._members[name] = member
+
+    def names(self) -> set[str]:
+        return set(self._members)
+
+    def open(self, name: str) -> IO[bytes]:
+        found = self._tar.extractfile(self._members[name]) if name in self._members else None
+        if found is None:
+            raise WrongFile("{name} is not in the bundle.", name=printable(name), check="ARC-1")
+        return found
+
+
+def _wrong(sentence: str, name: str) -> VerificationError:
+    return VerificationError(sentence, name=printable(name), check="ARC-1", subject=printable(name))
+
+
+@contextmanager
+def open_bundle(path: Path) -> Iterator[Bundle]:
+    """Open a bundle for reading.
+
+    Args:
+        path: A folder, or a tar file that is not compressed; untrusted.
+
+    Raises:
+        StorageError: It is not there, or is no tar file.
+        VerificationError: A tar file holds what is no plain file, or one twice (ARC-1).
+    """
+    if is_folder(path):
+        yield _FolderBundle(path)
+        return
+    with open_plain(path) as file:
+        try:
+            bundle = _TarBundle(tarfile.open(fileobj=file, mode="r:", tarinfo=_Member))  # noqa: SIM115 - it opens nothing
+        except (EvoteError, MemoryError):
+            raise
+        except OSError as error:
+            raise unreadable(path, error) from None
+        except Exception:  # noqa: BLE001 - Python's reader has many for sizes and headers that cannot be
+            raise _damaged(path) from None
+        try:
+            yield bundle
+        except (tarfile.TarError, EOFError):
+            raise _damaged(path) from None
+
+
+def _damaged(path: Path) -> StorageError:
+    return WrongFile("{path} is no archive bundle, or is damaged.", path=printable(path), check="ARC-1")
+
+
+def read_bundle_file(bundle: Bundle, name: str, limit: int) -> bytes:
+    """Read a file of a bundle, of at most `limit` bytes.
+
+    Raises:
+        StorageError: It is not there, too long, or cannot be read.
+    """
+    with bundle.open(name) as file:
+        data = file.read(limit + 1)
+    if len(data) > limit:
+        raise WrongFile(
+            "{name} is longer than the {limit} bytes allowed.", name=name, limit=limit, check="ARC-1"
+        )
+    return data
+
+
+def read_contents(bundle: Bundle) -> Archive:
+    """Read the contents list.
+
+    Raises:
+        StorageError: There is none.
+        EncodingError: It is damaged.
+    """
+    return Archive.from_bytes(read_bundle_file(bundle, CONTENTS, Archive.max_bytes))
+
+
+def audit_bundle(bundle: Bundle) -> tuple[Archive, list[EvoteError]]:
+    """Compare every file with the contents list, and the list with the sealed election.
+
+    Args:
+        bundle: Untrusted. The record in it is not verified here: unpack it and verify it.
+
+    Returns:
+        The contents list, and what is wrong: nothing for a bundle as it was made.
+
+    Raises:
+        StorageError: There is no contents list, or the bundle cannot be read.
+        EncodingError: The contents list is damaged.
+
+    Spec: ARC-1, ARC-3
+    """
+    archive = read_contents(bundle)
+    wrong: list[EvoteError] = []
+    listed = {one.path: one for one in archive.files}
+    names = bundle.names() - {CONTENTS}
+    left = set(filter(is_leftover, names - set(listed)))
+    leave_alone(map(printable, left))
+    names -= left
+    wrong += [_wrong("{name} is not in the contents list.", name) for name in sorted(names - set(listed))]
+    wrong += [_wrong("{name} is missing.", name) for name in sorted(set(listed) - names)]
+    if len(listed) != len(archive.files):
+        wrong.append(_wrong("The contents list names a file twice.", CONTENTS))
+    for name in sorted(names & set(listed)):
+        if _digest_of(bundle, listed[name]) != listed[name].digest:
+            wrong.append(_wrong("{name} is not the file that was archived.", name))
+    try:
+        _verify_origin(bundle, archive)
+    except REFUSALS as error:
+        wrong.append(error)
+    return archive, wrong
+
+
+def _digest_of(bundle: Bundle, listed: ArchivedFile) -> bytes:
+    """Return the digest of a file of the listed size; b"" for another size."""
+    digest, size = hashlib.sha256(), 0
+    with bundle.open(listed.path) as file:
+        while size <= listed.size and (data := file.read(_CHUNK)):
+            digest.update(data)
+            size += len(data)
+    return digest.digest() if size == listed.size else b""
+
+
+def _verify_origin(bundle: Bundle, archive: Archive) -> None:
+    seal = Seal.from_bytes(read_bundle_file(bundle, f"record/{layout.SEAL}", Seal.max_bytes))
+    if seal.digest() != archive.election:
+        raise VerificationError("The bundle is of another election than its record.", check="ARC-3")
+    if archive.signer == "nobody":
+        return
+    text = seal.register_key if archive.signer == "register" else seal.log_key
+    key = NoteKey.from_text(text).public
+    verify_signature(key, archive.signed_bytes(), archive.signature, check="ARC-3", subject=CONTENTS)
+
+
+def open_sealed_roll(bundle: Bundle, code: str) -> bytes:
+    """Open the sealed roll with the attendance marks: the bureau's list of ATT-7.
+
+    Args:
+        bundle: Untrusted.
+        code: Of one of those who can open it; secret.
+
+    Raises:
+        StateError: The code opens none of its locks (KEY-9), or the list was altered (ARC-2).
+        StorageError: There is no sealed roll here: it was never archived, or was destroyed.
+
+    Spec: ARC-2
+    """
+    roll = SealedRoll.from_bytes(read_bundle_file(bundle, ROLL_HEADER, SealedRoll.max_bytes))
+    key = _open_lock(roll, code)
+    data = read_bundle_file(bundle, ROLL_DATA, MAX_LIST_BYTES + _CHUNK)
+    try:
+        return open_under(key, data, SealedRoll.associated(roll.election, "list"))
+    except StateError:
+        raise StateError("The sealed roll was altered.", check="ARC-2", subject=ROLL_DATA) from None
+
+
+def _open_lock(roll: SealedRoll, code: str) -> bytes:
+    associated = SealedRoll.associated(roll.election, "key")
+    for lock in roll.locks:
+        one = lock.sealed
+        box = SealedBox(one.salt, one.memory_kib, one.passes, one.lanes, one.nonce, one.ciphertext)
+        try:
+            return unseal(box, code, associated)
+        except StateError:
+            continue
+    raise StateError("The code opens none of the locks of the roll.", check="KEY-9", subject=ROLL_HEADER)

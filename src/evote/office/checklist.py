@@ -1,0 +1,255 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The check list of the sealing: every item at once, each with what was found, instead of the first that is wrong.
+
+Spec: BOX-17
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from evote.box import locks
+from evote.box.premises import Premises
+from evote.box.stores.places import Places
+from evote.errors import REFUSALS, EvoteError, StateError
+from evote.keys.ceremony import DRILL_FILE, KEYS_FILE
+from evote.keys.holders import verify_same_holders
+from evote.languages import hour_in_words
+from evote.manifest import Draft, Manifest, roll_digest, verify_drawn
+from evote.manifest.candidates import namesakes, verify_no_birth_dates
+from evote.manifest.company import FEW, name_few, name_unsure
+from evote.manifest.draft import odd_hours, read_draft
+from evote.manifest.policy_rules import waived_rules
+from evote.office.preparation import (
+    build_manifest,
+    plan_with_roll,
+    read_ceremony,
+    read_professions,
+    verify_empty,
+    verify_hours,
+    verify_two_roles,
+)
+from evote.phrases import Joined, Phrase
+from evote.record.keys import Drill, KeyRecord
+from evote.verify.drill import required_quorums, verify_drill
+from evote.verify.keys import verify_key_record
+from evote.verify.software import software
+
+Finding = Callable[[], Phrase]
+
+
+@dataclass(frozen=True, slots=True)
+class CheckItem:
+    """One line of the check list.
+
+    Attributes:
+        name: What is looked at.
+        found: What was found, in a few words; None if it is wrong.
+        failure: What is wrong; None if it is right.
+        doubts: What is allowed, and may be a mistake.
+    """
+
+    name: Phrase
+    found: Phrase | None = None
+    failure: EvoteError | None = None
+    doubts: tuple[Phrase, ...] = ()
+
+    @property
+    def right(self) -> bool:
+        """Whether nothing is wrong."""
+        return self.failure is None
+
+
+def check_set_up(directory: Path, places: Places | None = None) -> tuple[CheckItem, ...]:
+    """Look at everything that is sealed, and change nothing.
+
+    Args:
+        directory: The election folder.
+        places: Where the stores are, if not where the election's folder says.
+
+    Returns:
+        All items, in the order in which the bureau reads them out.
+
+    Raises:
+        StateError: There is no election folder here (BOX-12).
+        StorageError: A store cannot be opened.
+
+    Spec: BOX-17
+    """
+    try:
+        draft = read_draft(directory)
+    except StateError:
+        raise
+    except REFUSALS as error:
+        return (CheckItem(Phrase("Manifest"), failure=error),)
+    premises = Premises.enter(directory, places)
+    try:
+        with locks.sequencing(premises.private), locks.alone(premises.private):
+            return tuple(_items(premises, draft))
+    finally:
+        premises.close()
+
+
+def _item(name: Phrase, look: Finding, doubts: Iterable[Phrase] = ()) -> CheckItem:
+    try:
+        return CheckItem(name, look(), doubts=tuple(doubts))
+    except REFUSALS as error:
+        return CheckItem(name, failure=error)
+
+
+def _items(premises: Premises, draft: Draft) -> Iterator[CheckItem]:
+    ceremony = _Ceremony(premises.directory, draft)
+    yield _item(Phrase("Lists and candidates"), lambda: _lists(premises, draft), namesakes(draft.contests))
+    yield _item(Phrase("Order of the lists"), lambda: _order(draft))
+    yield _item(Phrase("Electoral roll"), lambda: _roll(build_manifest(premises)))
+    yield _item(Phrase("Hours"), lambda: _hours(premises, draft), odd_hours(premises.directory))
+    yield _item(Phrase("Key"), ceremony.key)
+    yield _item(Phrase("Drill"), ceremony.drill)
+    yield _item(Phrase("Counting plan"), lambda: _plan(premises, draft))
+    yield _item(Phrase("Software"), lambda: Phrase("digest {digest}", digest=software().digest.hex()[:16]))
+    yield _item(Phrase("Box and attendance list"), lambda: _empty(premises))
+    yield _item(Phrase("Register and box apart"), lambda: _apart(premises))
+
+
+@dataclass(frozen=True, slots=True)
+class _Ceremony:
+    directory: Path
+    draft: Draft
+
+    def _keys(self) -> KeyRecord:
+        keys = read_ceremony(self.directory, KEYS_FILE, KeyRecord)
+        verify_same_holders(self.directory, keys, self.draft)
+        verify_key_record(keys, self.draft)
+        return keys
+
+    def key(self) -> Phrase:
+        keys = self._keys()
+        certified = Phrase("certified; {number} shares", number=len(keys.trustees))
+        waived = waived_rules(self.draft.policy)
+        if not waived:
+            return certified
+        return Phrase("{certified}. NOT KEPT: {rules}", certified=certified, rules=Joined("; ", waived))
+
+    def drill(self) -> Phrase:
+        keys = self._keys()
+        verify_drill(keys, read_ceremony(self.directory, DRILL_FILE, Drill))
+        opens = Phrase("opens with {number} quorums", number=sum(1 for _ in required_quorums(keys)))
+        substitutes = [one.name for one in keys.trustees if one.role == "substitute"]
+        if not substitutes:
+            return opens
+        return Phrase(
+            "{opens}; not with the share files of {names}, to be checked apart: evote ceremony check",
+            opens=opens,
+            names=", ".join(substitutes),
+        )
+
+
+def _lists(premises: Premises, draft: Draft) -> Phrase:
+    verify_no_birth_dates(draft.contests)
+    professions = read_professions(premises.directory, draft)
+    lists = sum(len(contest.lists) for contest in draft.contests)
+    return Phrase(
+        "{contests}, {lists}, {files}",
+        contests=Phrase("{number} contest", "{number} contests", len(draft.contests)),
+        lists=Phrase("{number} list", "{number} lists", lists),
+        files=Phrase("{number} profession de foi", "{number} professions de foi", len(professions)),
+    )
+
+
+def _order(draft: Draft) -> Phrase:
+    verify_drawn(draft)
+    contests = [contest for contest in draft.contests if len(contest.lists) > 1]
+    drawn = sum(bool(contest.drawing) for contest in contests)
+    return Phrase("drawn by lot in {drawn} of {number} contests", drawn=drawn, number=len(contests))
+
+
+def _roll(manifest: Manifest) -> Phrase:
+    most = sum(entry.voters for entry in manifest.roll)
+    return Phrase(
+        "{number} ballot to cast at most; digest {digest}",
+        "{number} ballots to cast at most; digest {digest}",
+        most,
+        digest=roll_digest(manifest.roll).hex()[:16],
+    )
+
+
+def _hours(premises: Premises, draft: Draft) -> Phrase:
+    verify_hours(premises, draft)
+    hours = draft.timetable
+    return Phrase(
+        "from {opens} to {closes}: {hours} hours of voting",
+        opens=hour_in_words(hours.opens),
+        closes=hour_in_words(hours.closes),
+        hours=(hours.closes - hours.opens) // 3600,
+    )
+
+
+def _plan(premises: Premises, draft: Draft) -> Phrase:
+    """Say the minimum, and every contest whose result is opened even if it has fewer ballots."""
+    units = Phrase("{number} unit", "{number} units", len(draft.counting.units))
+    least = Phrase("{number} ballot", "{number} ballots", draft.counting.minimum)
+    small = [one for one in draft.contests if one.accept_small and draft.counting.minimum > 1]
+    if not small:
+        return Phrase(
+            "{units}, results of at least {least}{few}", units=units, least=least, few=_few(premises, draft)
+        )
+    voters = Counter(slot.contest for voter in premises.register.voters() for slot in voter.slots)
+    return Phrase(
+        "{units}. A result of fewer than {least} will be opened all the same: {contests}{few}",
+        units=units,
+        few=_few(premises, draft),
+        least=least,
+        contests=Joined(
+            "; ",
+            (
+                Phrase("{contest}, {number} on the roll", contest=one.title, number=voters[one.id])
+                for one in small
+            ),
+        ),
+    )
+
+
+def _few(premises: Premises, draft: Draft) -> Phrase:
+    """Say which units are joined before the sealing, and what comes of few voters all the same.
+
+    Spec: WGT
+    """
+    if not premises.register.roll_salt():
+        return Phrase("")
+    planned, roll = plan_with_roll(premises)
+    minimum = planned.counting.minimum
+    joined = {one.id for one in draft.counting.units} - {one.id for one in planned.counting.units}
+    unsure = name_unsure(planned, roll, 4 * minimum)
+    opened = [
+        (unit, people)
+        for unit, people in zip(planned.counting.units, roll, strict=True)
+        if minimum < FEW or planned.contest(unit.contest).accept_small
+    ]
+    few = name_few([unit for unit, _ in opened], [people for _, people in opened], 4 * minimum)
+    told = (
+        Phrase(
+            ". Counted with others, since few are on their rolls: {units}", units=", ".join(sorted(joined))
+        )
+        if joined
+        else "",
+        Phrase(
+            ". PERHAPS NO RESULT, if fewer than {minimum} of these vote: {few}", minimum=minimum, few=unsure
+        )
+        if unsure
+        else "",
+        Phrase(". FEW VOTERS, so that the result may tell how they voted: {few}", few=few) if few else "",
+    )
+    return Joined("", told)
+
+
+def _empty(premises: Premises) -> Phrase:
+    verify_empty(premises)
+    return Phrase("empty: 0 ballots, 0 marks")
+
+
+def _apart(premises: Premises) -> Phrase:
+    verify_two_roles(premises)
+    return Phrase("two databases")

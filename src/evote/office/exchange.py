@@ -1,0 +1,342 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Between the office and the trustees' own machines by a medium that is carried: out goes what is public, back
+comes what trustees post.
+
+The medium is hostile: nothing of it is believed, followed or run, and what is good here is never lost to it.
+
+Spec: EXC
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from os import DirEntry
+from pathlib import Path
+from typing import Final
+
+from evote.board.damage import damaged
+from evote.board.inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder
+from evote.board.record_folder import MAX_FILE_BYTES, RecordFolder
+from evote.box import locks
+from evote.disk import entries_of, exists, is_file, is_folder, is_link, printable, walk_files
+from evote.encoding import Document
+from evote.errors import REFUSALS, EvoteError, StateError, WrongFile
+from evote.files import holds, read_bounded, remove_file, write_durably
+from evote.keys.ceremony import (
+    CEREMONY_FILES,
+    SERVICE,
+    dealing,
+    keep_deal,
+    superseded_keys,
+)
+from evote.keys.handover import share_files
+from evote.manifest.draft import DRAFT_FILE, read_draft
+from evote.notices import notice
+from evote.office.posted import KEYS_FILE, Measure
+from evote.record import layout
+from evote.record.acts import Seal
+from evote.record.keys import DrillContribution, KeyRecord
+from evote.tally.draw_files import FOLDER as DRAWS
+from evote.verify.keys import verify_key_record
+
+_MIRRORED: Final = ("record", "acts")
+_ADDED: Final = ("ceremony", DRAWS, INBOX)
+_MOST_NAMES: Final = 10_000
+
+
+@dataclass(slots=True)
+class Collected:
+    """What was found on a medium.
+
+    Attributes:
+        brought: Trustee's name, file: taken in.
+        kept: Trustee's name, file: what was here stays, since it is the same or as good.
+        refused: File, what is wrong with it.
+    """
+
+    brought: list[tuple[str, str]] = field(default_factory=list)
+    kept: list[tuple[str, str]] = field(default_factory=list)
+    refused: list[tuple[str, EvoteError]] = field(default_factory=list)
+
+
+@dataclass(frozen=True, slots=True)
+class Exported:
+    """What a medium holds after an export: how many files, and how many of them were new or different."""
+
+    files: int
+    written: int
+
+
+def collect_posts(directory: Path, folder: Path, *, new_key: bool = False, actor: str = SERVICE) -> Collected:
+    """Bring what trustees posted, and a key that was dealt, from a medium into the election folder.
+
+    Args:
+        directory: The election folder.
+        folder: A folder that `export_election` wrote, or that commands wrote with `--out`; untrusted.
+        new_key: Take a key from there in the place of the one that is here.
+        actor: Who does it, for the log of operations; published.
+
+    Returns:
+        What was brought, kept and refused.
+
+    Raises:
+        StateError: No election folder (BOX-12), or the vote was opened with the key that is here (KEY-8).
+        StorageError: The medium holds nothing of an election, or cannot be read, or the folder not written.
+
+    Spec: EXC-2, EXC-3, EXC-5
+    """
+    found = Collected()
+    _verify_is_election(directory)
+    _verify_holds_something(folder)
+    key = _look_for_key(directory, folder, found, new_key=new_key)
+    if key is not None:
+        with dealing(directory, again=True):
+            keep_deal(directory, key, actor=actor)
+        found.brought.append(("", KEYS_FILE))
+    for path, document in _look(directory, folder, found):
+        write_durably(path, document.to_bytes())
+    return found
+
+
+def export_election(directory: Path, folder: Path) -> Exported:
+    """Copy what trustees need to work on machines of their own; done again, it copies only what changed.
+
+    Args:
+        directory: The election folder; nothing of its `private/` is read.
+        folder: On the medium; made if it is not there.
+
+    Raises:
+        StateError: It is an office's own folder, holds another election, or what is not collected yet (EXC-4).
+        StorageError: It cannot be written, or holds a symbolic link.
+
+    Spec: EXC-4
+    """
+    with _quiet(directory):
+        names = list(_exported_names(directory))
+        _verify_target(directory, folder)
+        _verify_no_damage(directory, folder, names)
+        if owners := sorted({file.header.name for _, file in share_files(folder)}):
+            notice(
+                "{folder} also holds the share of {names}: hand this stick to nobody else.",
+                folder=printable(folder),
+                names=", ".join(owners),
+            )
+        written = sum(_copy(directory / name, folder / name) for name in names)
+        wanted = set(names)
+        for top in _MIRRORED:
+            for name in list(_names_below(folder, top)):
+                if name not in wanted:
+                    remove_file(folder / name)
+        for name in list(_names_below(folder, INBOX)):  # of an earlier key
+            if name not in wanted and name.endswith((f"/{DRILL_CONTRIBUTION}", f"/{DRILL_SHARES}")):
+                remove_file(folder / name)
+    return Exported(len(names), written)
+
+
+@contextmanager
+def _quiet(directory: Path) -> Iterator[None]:
+    """Copy between two publications and not during one, where this is the office's folder."""
+    if is_folder(directory / "private"):
+        with locks.sequencing(directory / "private"):
+            yield
+    else:
+        yield
+
+
+def _names_below(folder: Path, top: str) -> Iterator[str]:
+    for entry in walk_files(folder / top):
+        yield Path(entry.path).relative_to(folder).as_posix()
+
+
+def _verify_is_election(directory: Path) -> None:
+    if not is_file(directory / DRAFT_FILE) and not is_file(directory / "record" / layout.SEAL):
+        read_draft(directory)  # says that this is no election folder
+
+
+def _exported_names(directory: Path) -> Iterator[str]:
+    _verify_is_election(directory)
+    if is_file(directory / DRAFT_FILE):
+        yield DRAFT_FILE
+    measure = Measure.of(directory)
+    for top in _MIRRORED:
+        yield from _names_below(directory, top)
+    known = {f"ceremony/{name}" for name in CEREMONY_FILES}
+    yield from (name for name in _names_below(directory, "ceremony") if name in known)
+    yield from (name for name in _names_below(directory, DRAWS) if name.endswith(".json"))
+    for trustee in measure.trustees:
+        for name in _names_below(directory, f"{INBOX}/{trustee}"):
+            kind = measure.kind(Path(name).name)
+            if kind is not None and kind.__name__ != "DecryptionShare":
+                yield name
+
+
+def _verify_target(directory: Path, folder: Path) -> None:
+    """Refuse a folder in which an export would destroy something, or be led elsewhere."""
+    where, home = folder.resolve(), directory.resolve()
+    if where == home or home in where.parents or exists(folder / "private"):
+        raise StateError(
+            "{folder} is an office's own folder; name a folder on the medium that is carried.",
+            folder=printable(folder),
+            check="EXC-4",
+        )
+    for top in (DRAFT_FILE, *_MIRRORED, *_ADDED):
+        path = folder / top
+        links = [entry.path for entry in walk_files(path) if is_link(Path(entry.path))]
+        if is_link(path) or links:
+            raise WrongFile(
+                "{path} is a symbolic link; use another medium.",
+                path=printable(links[0] if links else path),
+                check="EXC-4",
+            )
+    if is_file(folder / "record" / layout.SEAL) and not _is_of(directory, folder):
+        raise StateError(
+            "{folder} holds another election; name an empty folder.", folder=printable(folder), check="EXC-4"
+        )
+    waiting = Collected()
+    key = _look_for_key(directory, folder, waiting, new_key=False) if is_folder(folder) else None
+    posts = list(_look(directory, folder, waiting)) if is_folder(folder) else []
+    if key is not None or posts or any(error.check == "EXC-5" for _, error in waiting.refused):
+        raise StateError(
+            "{folder} holds what is not collected yet; first run: evote collect {directory} {folder}",
+            folder=printable(folder),
+            directory=printable(directory),
+            check="EXC-4",
+            subject=INBOX,
+        )
+
+
+def _verify_no_damage(directory: Path, folder: Path, names: list[str]) -> None:
+    """Copy no damaged record over what may be its last good copy.
+
+    Spec: ANS-4
+    """
+    if not is_file(folder / "record" / layout.SEAL):
+        return
+    for name in (one for one in names if one.startswith("record/")):
+        data = read_bounded(directory / name, MAX_FILE_BYTES)
+        there = read_bounded(folder / name, MAX_FILE_BYTES) if is_file(folder / name) else data
+        is_cut = (
+            data != there and there.startswith(data) and "checkpoint" not in name
+        )  # which gains cosignatures
+        if is_cut or not data:
+            raise damaged(directory / name)
+    record = RecordFolder(directory / "record")
+    record.log(record.election()).verify_log()
+
+
+def _is_of(directory: Path, folder: Path) -> bool:
+    """Tell whether a medium holds this election, or one that it superseded."""
+    try:
+        there = RecordFolder(folder / "record").read(layout.SEAL, Seal).digest()
+    except REFUSALS:  # half of a copy: not to be told from another election
+        return False
+    record = RecordFolder(directory / "record")
+    here = record.has(layout.SEAL) and record.read(layout.SEAL, Seal).digest() == there
+    return here or is_folder(directory / f"record-{there.hex()[:8]}")
+
+
+def _copy(source: Path, target: Path) -> bool:
+    """Copy a file durably; tell whether the target was another one or none."""
+    data = read_bounded(source, MAX_FILE_BYTES)
+    if holds(target, data):
+        return False
+    write_durably(target, data)
+    return True
+
+
+def _verify_holds_something(folder: Path) -> None:
+    if not is_folder(folder / INBOX) and not is_file(folder / KEYS_FILE):
+        raise WrongFile(
+            "{folder} holds nothing that trustees posted; is it the right folder, and is the medium plugged in?",
+            folder=printable(folder),
+            check="EXC-2",
+        )
+
+
+def _look_for_key(directory: Path, folder: Path, found: Collected, *, new_key: bool) -> KeyRecord | None:
+    """Return a key to be taken in; note one that is not."""
+    source, here = folder / KEYS_FILE, directory / KEYS_FILE
+    if not is_file(source) and not is_link(source):
+        return None
+    try:
+        if is_link(source) or is_link(source.parent):
+            raise WrongFile("It is a symbolic link.", check="EXC-2")
+        data = read_bounded(source, KeyRecord.max_bytes)
+        if holds(here, data):
+            return None
+        keys, draft = KeyRecord.from_bytes(data), read_draft(directory)
+        if not new_key and keys.digest().hex() in superseded_keys(directory):
+            return None  # it went out with an earlier export
+        verify_key_record(keys, draft)
+        if is_file(here) and not new_key:
+            raise StateError(
+                "Another key is here already; if this one was dealt in its place, add --new-key.",
+                check="EXC-5",
+            )
+    except REFUSALS as error:
+        found.refused.append((KEYS_FILE, error))
+        return None
+    return keys
+
+
+def _look(directory: Path, folder: Path, found: Collected) -> Iterator[tuple[Path, Document]]:
+    """Yield where each file that is to be taken in goes, with what it holds; note every other one."""
+    measure = Measure.of(directory)
+    contributions: dict[str, DrillContribution] = {}
+    for trustee in measure.trustees:
+        posted = measure.posted(directory, trustee, DRILL_CONTRIBUTION)
+        if isinstance(posted, DrillContribution):
+            contributions[trustee] = posted
+    for trustee, name in _posts(measure, folder, found):
+        shown, path = f"{INBOX}/{trustee}/{name}", inbox_folder(directory, trustee) / name
+        kind = measure.kind(name)
+        if measure.is_settled(name):
+            found.kept.append((measure.trustees[trustee], name))
+            continue
+        try:
+            if kind is None:
+                raise StateError("Nothing that is posted has this name.", check="EXC-2")
+            data = read_bounded(folder / shown, kind.max_bytes)
+            if holds(path, data):
+                found.kept.append((measure.trustees[trustee], name))
+                continue
+            new = measure.judge(trustee, name, data)
+        except REFUSALS as error:
+            found.refused.append((shown, error))
+            continue
+        old = measure.posted(directory, trustee, name)
+        if old is not None and not measure.prefers(new, old, contributions):
+            found.kept.append((measure.trustees[trustee], name))
+            continue
+        if isinstance(new, DrillContribution):
+            contributions[trustee] = new
+        found.brought.append((measure.trustees[trustee], name))
+        yield path, new
+
+
+def _posts(measure: Measure, folder: Path, found: Collected) -> list[tuple[str, str]]:
+    """Return (trustee, name) of all plain files of trustees on a medium, contributions to the drill first.
+
+    Names that begin with a dot are left by operating systems and by interrupted writes; they are not looked at.
+    """
+    posts = []
+    for trustee in _entries(folder / INBOX):
+        shown = f"{INBOX}/{printable(trustee.name)}"
+        if trustee.name not in measure.trustees or not trustee.is_dir(follow_symlinks=False):
+            found.refused.append((shown, StateError("It is no folder of a trustee.", check="EXC-2")))
+            continue
+        for entry in _entries(Path(trustee.path)):
+            if entry.is_file(follow_symlinks=False):
+                posts.append((trustee.name, entry.name))
+            else:
+                name = f"{shown}/{printable(entry.name)}"
+                found.refused.append((name, StateError("It is not a plain file.", check="EXC-2")))
+    return sorted(posts, key=lambda one: (one[1] != DRILL_CONTRIBUTION, one))
+
+
+def _entries(folder: Path) -> list[DirEntry[str]]:
+    """Return what a folder of the medium holds, within reason."""
+    found = [] if is_link(folder) else entries_of(folder, most=_MOST_NAMES)
+    return [one for one in found if not one.name.startswith(".")]

@@ -1,0 +1,198 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lists of candidates from a spreadsheet: all of them or none, every bad line named.
+
+Spec: MAN-16
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Final
+
+from evote.errors import EncodingError
+from evote.manifest import Candidate, CandidateList, Contest, Draft, Partner, verify_election
+from evote.manifest.candidates import namesakes
+from evote.manifest.draft import read_draft, write_draft
+from evote.manifest.model import MAX_PARTS
+from evote.office.ages import Ages
+from evote.office.lists import in_drawn_order, replace_contest, verify_lists_open
+from evote.office.roll_import import find_contest, id_from
+from evote.phrases import Joined, Phrase
+from evote.tables import FIRST_NAME, BadLine, Column, Faults, read_rows, whole_number
+from evote.tables.dates import date_of_birth, holds_a_date
+
+MAX_LISTS_BYTES: Final = 16 << 20
+COLUMNS: Final = (
+    Column("contest", ("scrutin",), filled=True),
+    Column("list", ("liste",), filled=True),
+    Column("name", ("list name", "nom de la liste"), optional=True),
+    Column("affiliation", ("appartenance",), optional=True),
+    Column("unions", ("syndicats",), optional=True),
+    Column("candidate", ("last name", "nom", "candidat"), filled=True),
+    FIRST_NAME,
+    Column("position", ("rank", "order", "ordre", "rang"), optional=True, filled=True),
+    Column("age", ("age rank", "rang d'âge"), optional=True),
+    Column(
+        "born", ("date of birth", "birth date", "naissance", "né(e) le", "date de naissance"), optional=True
+    ),
+)
+_OF_A_LIST: Final = ("list", "name", "affiliation", "unions")
+_MOST_NAMED: Final = 10
+
+
+@dataclass(slots=True)
+class _Entered:
+    """A list as it was entered, from its first line on; its people by their lines."""
+
+    line: int
+    texts: dict[str, str]
+    people: dict[int, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class ImportedLists:
+    """What was imported.
+
+    Attributes:
+        contests: Contest id -> its lists, in the order in which they stand now.
+        to_draw: Contests whose order of lists has to be drawn (again).
+    """
+
+    contests: Mapping[str, tuple[CandidateList, ...]]
+    to_draw: tuple[str, ...]
+
+
+def import_lists(
+    directory: Path | str, data: bytes, *, two_people: Callable[[Phrase], bool] = lambda _: False
+) -> ImportedLists:
+    """Put the lists of a file in the place of those of the contests that it names.
+
+    A list that had a profession de foi keeps it. Where the lists are the same as before, by id, they stay in the order
+    that was drawn.
+
+    Args:
+        directory: The election folder.
+        data: CSV or `.xlsx` with the columns of `COLUMNS`, at most 16 MiB; untrusted.
+        two_people: Told of a name that stands twice in a contest; says whether these are two people.
+
+    Raises:
+        ParameterError: One sentence that names up to ten bad lines (MAN-16), or the draft breaks a rule with these
+            lists (MAN); nothing was imported.
+        StateError: The vote was opened (BOX-3).
+
+    Spec: MAN-16
+    """
+    directory = Path(directory)
+    verify_lists_open(directory)
+    draft = read_draft(directory)
+    faults = Faults("The lists were not imported: {reason}.", "MAN-16", "lists")
+    entered, ages = _read(data, draft, faults)
+    contests = {}
+    for contest_id, lists in entered.items():
+        contest = draft.contest(contest_id)
+        ranks = ages.ranks(contest, [line for one in lists.values() for line in one.people])
+        built = tuple(_built(contest, lists, ranks, faults))
+        faults.refuse_if_any()
+        contests[contest_id] = _replaced(contest, built)
+    for contest in contests.values():
+        draft = replace_contest(draft, contest)
+    verify_election(draft)
+    if twice := [one for one in namesakes(contests.values()) if not two_people(one)]:
+        named = Joined("; ", twice[:_MOST_NAMED])
+        raise faults.error(Phrase("{named}; if these are different people, add --namesakes", named=named))
+    write_draft(directory, draft)
+    undrawn = tuple(one.id for one in contests.values() if len(one.lists) > 1 and not one.drawing)
+    return ImportedLists({name: one.lists for name, one in contests.items()}, undrawn)
+
+
+def _read(data: bytes, draft: Draft, faults: Faults) -> tuple[dict[str, dict[str, _Entered]], Ages]:
+    """Return contest id -> list id -> what was entered, in the order of the file; and everybody's age."""
+    found: dict[str, dict[str, _Entered]] = {}
+    cells = {}
+    for line, row in read_rows(data, COLUMNS, faults, MAX_LISTS_BYTES):
+        try:
+            _enter(found.setdefault(find_contest(draft, row["contest"]).id, {}), line, row)
+            cells[line] = row["born"] or row["age"]
+        except BadLine as fault:
+            faults.add(line, fault)
+    ages = Ages(cells, faults)
+    faults.refuse_if_any()
+    if not found:
+        raise faults.error(Phrase("it names no candidate"))
+    return found, ages
+
+
+def _enter(lists: dict[str, _Entered], line: int, row: dict[str, str]) -> None:
+    row.setdefault("name", row["list"])
+    list_id, name = id_from(row["list"]), f"{row['first_name']} {row['candidate']}".strip()
+    one = lists.setdefault(list_id, _Entered(line, {column: row[column] for column in _OF_A_LIST}))
+    for column, before in one.texts.items():
+        if row[column].casefold() not in ("", before.casefold()):
+            raise BadLine(
+                "the {column} of list {list} is not that of line {line}",
+                column=column,
+                list=list_id,
+                line=one.line,
+            )
+    if holds_a_date(name) or any(
+        date_of_birth(row[column]) for column in ("candidate", "affiliation", "unions")
+    ):
+        raise BadLine("a name holds a date, which would be published; dates go into the column age")
+    one.people[line] = name
+    if row["position"] and whole_number(row["position"]) != len(one.people):
+        raise BadLine(
+            "this is candidate {place} of list {list}, but its position says {position!r}; sort the lines by position",
+            place=len(one.people),
+            list=list_id,
+            position=row["position"],
+        )
+
+
+def _built(
+    contest: Contest, lists: Mapping[str, _Entered], ranks: Mapping[int, int], faults: Faults
+) -> Iterator[CandidateList]:
+    professions = {one.id: one.professions for one in contest.lists}
+    for list_id, one in lists.items():
+        _, name, affiliation, unions = one.texts.values()
+        try:
+            yield CandidateList.make(
+                id=list_id,
+                name=name,
+                affiliation=affiliation or name,
+                unions=_unions(unions),
+                candidates=tuple(
+                    Candidate.make(name=person, age_rank=ranks[line]) for line, person in one.people.items()
+                ),
+                professions=professions.get(list_id, ()),
+            )
+        except EncodingError as error:
+            faults.add(one.line, BadLine("list {list}: {problem}", list=list_id, problem=error))
+        except BadLine as fault:
+            faults.add(one.line, fault)
+
+
+def _unions(text: str) -> tuple[Partner, ...]:
+    """Read `name[:parts]` items separated by semicolons; without parts they share equally."""
+    if not text:
+        return ()
+    found = []
+    for item in filter(str.strip, text.split(";")):
+        name, colon, parts = item.strip().rpartition(":")
+        digits = parts.strip()
+        if not colon:
+            name, digits = digits, "1"
+        if not (digits.isascii() and digits.isdigit() and 1 <= int(digits[:9]) <= MAX_PARTS):
+            raise BadLine("{item!r} is not the name of a union, a colon and its parts", item=item.strip())
+        found.append(Partner.make(name=name.strip(), parts=int(digits)))
+    return tuple(found)
+
+
+def _replaced(contest: Contest, lists: Sequence[CandidateList]) -> Contest:
+    """Return the contest with these lists: in the order drawn before, if they are the same ones."""
+    changed = contest.replace(lists=tuple(lists), drawing=())
+    for drawing in contest.drawing:
+        if sorted(one.id for one in lists) == list(drawing.subject.items):
+            return in_drawn_order(changed, drawing)
+    return changed

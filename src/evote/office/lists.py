@@ -1,0 +1,127 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lists of a draft: the order drawn by lot, and professions de foi.
+
+Spec: MAN-14, REC-4
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Final
+
+from evote.disk import is_file
+from evote.errors import ParameterError, StateError
+from evote.files import read_bounded, write_durably
+from evote.manifest import CandidateList, Contest, Draft, Drawing, DrawingSubject, Profession, verify_election
+from evote.manifest.draft import read_draft, write_draft
+from evote.record import layout
+
+MAX_PROFESSION_BYTES: Final = 64 << 20
+_SUFFIX: Final = re.compile(r"\.[a-z0-9]{1,8}", re.ASCII)
+
+
+def verify_lists_open(directory: Path) -> None:
+    """Check that lists can still be changed.
+
+    Raises:
+        StateError: The vote was opened (BOX-3).
+    """
+    if is_file(directory / "record" / layout.OPEN):
+        raise StateError("The vote was opened; its lists stay as they are.", check="BOX-3", subject="lists")
+
+
+def replace_contest(draft: Draft, contest: Contest) -> Draft:
+    """Return the draft with another contest of the same id."""
+    return draft.replace(contests=tuple(contest if one.id == contest.id else one for one in draft.contests))
+
+
+def lists_to_draw(directory: Path, contests: Sequence[str]) -> list[DrawingSubject]:
+    """Return what the drawings of the order of lists are about.
+
+    Args:
+        directory: The election folder.
+        contests: Ids of contests; empty for all of two lists or more whose order is not drawn.
+
+    Raises:
+        StateError: The vote was opened (BOX-3).
+        ParameterError: There is no such contest, or it has one list only (MAN-1, MAN-14).
+
+    Spec: MAN-14
+    """
+    verify_lists_open(directory)
+    draft = read_draft(directory)
+    chosen = [draft.contest(name) for name in contests]
+    for contest in chosen:
+        if len(contest.lists) < 2:
+            raise ParameterError(
+                "{contest} has one list; there is nothing to draw.", contest=contest.id, check="MAN-14"
+            )
+    chosen = chosen or [one for one in draft.contests if len(one.lists) > 1 and not one.drawing]
+    return [contest.list_drawing(draft.origin) for contest in chosen]
+
+
+def put_in_drawn_order(directory: Path, drawing: Drawing) -> Contest:
+    """Put the lists of a contest into the order that was drawn, and the drawing into the draft.
+
+    Args:
+        directory: The election folder.
+        drawing: Of the order of a contest's lists, finished.
+
+    Raises:
+        StateError: The vote was opened (BOX-3).
+        ParameterError: The draft breaks a rule now (MAN).
+
+    Spec: MAN-14
+    """
+    verify_lists_open(directory)
+    draft = read_draft(directory)
+    contest = in_drawn_order(draft.contest(drawing.subject.contest), drawing)
+    changed = replace_contest(draft, contest)
+    verify_election(changed)
+    write_draft(directory, changed)
+    return contest
+
+
+def in_drawn_order(contest: Contest, drawing: Drawing) -> Contest:
+    """Return a contest with its lists, which are those of the drawing, in the drawn order."""
+    by_id = {one.id: one for one in contest.lists}
+    return contest.replace(lists=tuple(by_id[name] for name in drawing.order), drawing=(drawing,))
+
+
+def bind_profession(directory: Path | str, contest_id: str, list_id: str, file: Path | str) -> Profession:
+    """Copy a list's profession de foi into the election folder, and name its digest in the draft.
+
+    Args:
+        directory: The election folder.
+        contest_id: The contest.
+        list_id: The list.
+        file: The profession de foi, at most 64 MiB; untrusted.
+
+    Raises:
+        StateError: The vote was opened (BOX-3).
+        ParameterError: There is no such contest or list (MAN-1).
+        StorageError: The file cannot be read.
+
+    Spec: REC-4
+    """
+    directory, file = Path(directory), Path(file)
+    verify_lists_open(directory)
+    draft = read_draft(directory)
+    contest = draft.contest(contest_id)
+    if list_id not in [one.id for one in contest.lists]:
+        raise ParameterError("{contest} has no list {list}.", contest=contest_id, list=list_id, check="MAN-1")
+    data = read_bounded(file, MAX_PROFESSION_BYTES)
+    digest = hashlib.sha256(data).digest()
+    suffix = file.suffix.lower()
+    name = f"{list_id}-{digest.hex()[:8]}{suffix if _SUFFIX.fullmatch(suffix) else ''}"
+    profession = Profession.make(file=name, digest=digest)
+    write_durably(directory / "professions" / name, data)
+
+    def bound(one: CandidateList) -> CandidateList:
+        return one.replace(professions=(profession,)) if one.id == list_id else one
+
+    write_draft(directory, replace_contest(draft, contest.replace(lists=tuple(map(bound, contest.lists)))))
+    return profession

@@ -1,0 +1,140 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What is prepared for the sealing: each part read and checked by a function of its own.
+
+Spec: BOX-12, ACT-1
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter
+from pathlib import Path
+from typing import Final, TypeVar
+
+from evote.board import read_bounded
+from evote.box.premises import Premises
+from evote.disk import is_file
+from evote.encoding import Document, encode_base64url
+from evote.errors import StateError
+from evote.files import read_document
+from evote.keys.ceremony import ceremony_folder
+from evote.manifest import Draft, Election, Manifest, RollCommitment, verify_manifest
+from evote.manifest.candidates import verify_no_birth_dates
+from evote.manifest.draft import read_draft
+from evote.manifest.plan import join_small_rolls
+from evote.record import layout
+from evote.verify.software import software
+
+_MAX_PROFESSION_BYTES: Final = 64 << 20
+AnyDocument = TypeVar("AnyDocument", bound=Document)
+
+
+def build_manifest(premises: Premises) -> Manifest:
+    """Add the roll's commitments and the software's digest to the draft, and check the whole."""
+    draft, roll = plan_with_roll(premises)
+    verify_no_birth_dates(draft.contests)
+    fields = {
+        name: getattr(draft, name) for name in type(draft).model_fields if name not in ("type", "version")
+    }
+    made = Manifest.make(**fields, version=2, roll=roll, software=software())
+    manifest = Manifest.from_bytes(made.to_bytes())
+    verify_manifest(manifest)
+    return manifest
+
+
+def plan_with_roll(premises: Premises) -> tuple[Draft, tuple[RollCommitment, ...]]:
+    """Return the draft with the counting plan that is sealed, and what the roll commits to.
+
+    Raises:
+        StateError: There is no roll yet (BOX-1).
+
+    Spec: ATT-2, WGT-7
+    """
+    draft, salt = read_draft(premises.directory), premises.register.roll_salt()
+    if not salt:
+        raise StateError("There is no roll yet; import it first.", check="BOX-1", subject="roll")
+    roll = premises.roll(draft)
+    voters = Counter(slot.unit for voter in roll.entries for slot in voter.slots)
+    planned = draft.replace(counting=join_small_rolls(draft, voters))
+    return planned, roll.commitments(planned, salt)
+
+
+def read_ceremony(directory: Path, name: str, kind: type[AnyDocument]) -> AnyDocument:
+    """Read a document that the ceremony left.
+
+    Raises:
+        StateError: It is not there (ACT-1).
+        EncodingError: It is damaged.
+
+    Spec: ACT-1
+    """
+    path = ceremony_folder(directory) / name
+    if not is_file(path):
+        raise StateError(
+            "There is no ceremony/{name}; hold the key ceremony first.",
+            name=name,
+            check="ACT-1",
+            subject=name,
+        )
+    return read_document(path, kind)
+
+
+def read_professions(directory: Path, manifest: Election) -> dict[str, bytes]:
+    """Return the professions de foi by their path in the record, compared with the manifest's digests."""
+    found: dict[str, bytes] = {}
+    for profession in (
+        one for contest in manifest.contests for item in contest.lists for one in item.professions
+    ):
+        data = read_bounded(directory / "professions" / profession.file, _MAX_PROFESSION_BYTES)
+        digest = hashlib.sha256(data).digest()
+        if digest != profession.digest:
+            raise StateError(
+                "professions/{file} is not the file that manifest.json names; its digest is {digest}.",
+                file=profession.file,
+                digest=encode_base64url(digest),
+                check="REC-4",
+                subject=profession.file,
+            )
+        found[layout.profession_path(profession.file)] = data
+    return found
+
+
+def verify_two_roles(premises: Premises) -> None:
+    """Check that no database user can read both register and box.
+
+    Raises:
+        StateError: One can (BOX-2).
+
+    Spec: BOX-2
+    """
+    role = premises.register.role()
+    if role and role == premises.urn.store.role():
+        raise StateError(
+            "Register and box are reached as one database user, {role}: give each a role of its own.",
+            role=role,
+            check="BOX-2",
+        )
+
+
+def verify_empty(premises: Premises) -> None:
+    """Check that nobody has voted.
+
+    Raises:
+        StateError: Box or attendance list is not empty (ACT-1).
+
+    Spec: ACT-1
+    """
+    if not premises.register.untouched() or premises.urn.store.count():
+        raise StateError("Box and attendance list are not empty.", check="ACT-1")
+
+
+def verify_hours(premises: Premises, election: Election) -> None:
+    """Check that a real election is not over before it is sealed.
+
+    Raises:
+        StateError: The closing hour is past (ACT-1).
+
+    Spec: ACT-1
+    """
+    if election.mode == "REAL" and election.timetable.closes <= premises.clock():
+        raise StateError("The closing hour is past; set hours to come.", check="ACT-1", subject="timetable")

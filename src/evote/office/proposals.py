@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Proposals of acts in an election folder: what puts them into force, and taking one back.
+
+Spec: ACT-8
+"""
+
+from __future__ import annotations
+
+import time
+from pathlib import Path
+from typing import Final
+
+from evote.board.acts_folder import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, amendment_number
+from evote.board.journal import Journal
+from evote.box import locks
+from evote.box.acts import is_closing_right
+from evote.box.operations import SERVICE
+from evote.box.premises import Premises
+from evote.errors import StateError
+from evote.files import remove_tree
+from evote.office.amending import is_appliable
+from evote.office.resealing import PROPOSED_KEYS
+from evote.record.events import withdrawal
+from evote.record.keys import KeyRecord
+from evote.tally.destroyed import read_destructions
+from evote.tally.remarks import Remarks
+
+_COMMANDS: Final = {SEAL: "seal", OPEN: "open", CLOSE: "close", MINUTES: "tally finish"}
+
+
+def withdraw_act(
+    directory: Path, name: str, *, actor: str = SERVICE, reason: str = "", now: float | None = None
+) -> None:
+    """Take back an act that waits for signatures, with the signatures that it has.
+
+    Args:
+        directory: The election folder.
+        name: Of the act.
+        actor: Who takes it back, for the log of operations; published.
+        reason: Why; published.
+        now: POSIX seconds; by default the machine's clock.
+
+    Raises:
+        StateError: No such act waits, it is in force, or a lawful quorum has signed it and it can still be put into
+            force (ACT-8); a share with which the minutes were signed is destroyed, so that its holder could not sign
+            others (ACT-8).
+        ParameterError: No act has this name (ACT-8).
+
+    Spec: ACT-8, ACT-11
+    """
+    folder, private = ActsFolder(directory), directory / "private"
+    moment = time.time() if now is None else now
+    with locks.sequencing(private), locks.alone(private):
+        detail = withdrawal(name, folder.read_any(name))
+        if folder.is_in_force(name):
+            raise StateError("The act {name} is in force; it stays.", name=name, check="ACT-8", subject=name)
+        signed = not folder.collect(name, _keys(folder, name)).need
+        if signed and not folder.is_withdrawn(name) and _can_be_put_into_force(directory, name, moment):
+            raise StateError(
+                "A lawful quorum has signed the act {name}; put it into force.",
+                name=name,
+                check="ACT-8",
+                subject=name,
+            )
+        destroyed, unread = (
+            read_destructions(directory, folder.record.election()) if name == MINUTES else ([], [])
+        )
+        if unread:
+            raise StateError(
+                "A share may have been destroyed, so the minutes stay until this statement is explained: {sentence}",
+                sentence=unread[0],
+                check="ACT-8",
+                subject=name,
+            )
+        if destroyed:
+            raise StateError(
+                "{trustee} has destroyed the share after signing the minutes and could not sign others; they stay.",
+                trustee=destroyed[0].trustee,
+                check="ACT-8",
+                subject=name,
+            )
+        if name == MINUTES:
+            Remarks(directory).pass_on()
+        Journal(private).record(
+            "act-withdrawn",
+            actor=actor,
+            now=moment,
+            reason=reason,
+            detail=detail,
+            once=True,
+        )
+        folder.clear(name)
+        if name == SEAL:
+            remove_tree(private / PROPOSED_KEYS)
+
+
+def _can_be_put_into_force(directory: Path, name: str, now: float) -> bool:
+    """Tell whether an act that is signed can still enter the record; else nothing but taking it back leads on."""
+    if amendment_number(name):
+        return is_appliable(directory, name, now)
+    if name != CLOSE:
+        return True
+    premises = Premises.enter(directory, clock=lambda: now)
+    try:
+        return is_closing_right(premises)
+    finally:
+        premises.close()
+
+
+def _keys(folder: ActsFolder, name: str) -> KeyRecord:
+    return folder.proposed_election()[0].keys if name == SEAL else folder.record.election().keys
+
+
+def office_command(name: str) -> str:
+    """Return the command of the office that puts an act into force."""
+    return _COMMANDS.get(name, "amend apply")

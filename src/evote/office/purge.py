@@ -1,0 +1,309 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What must be destroyed when, what was, and destroying it: two years after the closing, unless it is contested.
+
+Lists of candidates, minutes and seats are kept; everything else goes.
+
+Spec: ARC-5
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Final
+
+from evote.board.record_folder import RecordFolder
+from evote.disk import entries_of, is_file, is_folder, paths_in, printable, walk_files
+from evote.errors import ParameterError, StateError, storage_error
+from evote.files import read_document, remove_file, write_durably
+from evote.manifest.draft import DRAFT_FILE
+from evote.office.bundle import PURGE_FILE, open_bundle, read_contents
+from evote.phrases import Phrase
+from evote.record import layout
+from evote.record.acts import Closing, Seal
+from evote.record.archive import ARCHIVE_README, CONTENTS, Purge, PurgeEntry
+from evote.verify.certificate import certificates_folder
+
+YEARS: Final = 2
+_CERTIFICATES: Final = "certificates"
+_KEPT: Final = (
+    f"record/{layout.SEAL}",
+    f"record/{layout.MANIFEST}",
+    f"record/{layout.README}",
+    "record/professions/",
+    "record/lots/",
+    "record/seats/",
+    "record/minutes",  # the folder, and the bureau's act
+    "documents/",
+    "published/minutes",
+    "published/results",
+    CONTENTS,
+    ARCHIVE_README,
+    DRAFT_FILE,
+    PURGE_FILE,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class PurgeItem:
+    """Something that must be destroyed.
+
+    Attributes:
+        id: How commands name it.
+        what: In words.
+        folders: What of it lies in the folder.
+        who: Who destroys it, if it lies elsewhere.
+    """
+
+    id: str
+    what: Phrase
+    folders: tuple[str, ...] = ()
+    who: Phrase | None = None
+
+
+_HERE: Final = (
+    PurgeItem(
+        "ballots",
+        Phrase("ballots, log and proof of the count, in this folder"),
+        ("record", layout.OPENED),
+    ),
+    PurgeItem("published", Phrase("the archive of the record that the voting site offers"), ("published",)),
+    PurgeItem("roll", Phrase("roll and attendance, sealed"), ("sealed",)),
+    PurgeItem(
+        "service",
+        Phrase("the service's private folder: its keys, its log, and register and box if they are files"),
+        ("private",),
+    ),
+    PurgeItem("operations", Phrase("log of operations"), ("operations",)),
+    PurgeItem("posts", Phrase("what trustees posted and stated"), ("inbox", "acts", "statements")),
+    PurgeItem(
+        "set-up",
+        Phrase("what was made before the sealing: professions de foi, drawings of lots, the ceremony"),
+        ("ceremony", "professions", "election", "draws"),
+    ),
+    PurgeItem("superseded", Phrase("records that were sealed again"), ("superseded",)),
+    PurgeItem(_CERTIFICATES, Phrase("certificates of verifications by this user, with digests of ballots")),
+)
+_OPERATOR: Final = Phrase("whoever runs the servers")
+_BUREAU: Final = Phrase("the bureau")
+_BY_HAND: Final = (
+    PurgeItem(
+        "share-media",
+        Phrase("key shares with their envelopes and codes, if any was kept"),
+        who=Phrase("each trustee"),
+    ),
+    PurgeItem(
+        "stores",
+        Phrase("register and box in database servers, with standby and write-ahead logs"),
+        who=_OPERATOR,
+    ),
+    PurgeItem(
+        "site",
+        Phrase("accounts, sessions and SECRET of the voting site: python -m django forget_voters"),
+        who=_OPERATOR,
+    ),
+    PurgeItem("web", Phrase("the record on other web servers and mirrors"), who=_OPERATOR),
+    PurgeItem("backups", Phrase("backups of server and folder, and logs of web servers"), who=_OPERATOR),
+    PurgeItem("roll-files", Phrase("files of the roll, exported attendance lists, mail merges"), who=_BUREAU),
+    PurgeItem(
+        "copies",
+        Phrase(
+            "other copies of record and bundle: archive media, sticks of evote export, and state folders of "
+            "others who verified"
+        ),
+        who=_BUREAU,
+    ),
+)
+ITEMS: Final = {one.id: one for one in (*_HERE, *_BY_HAND)}
+
+
+def two_years_after(moment: int) -> int:
+    """Return the same day and hour two years later; of 29 February, 1 March."""
+    then = datetime.fromtimestamp(moment, UTC)
+    try:
+        return int(then.replace(year=then.year + YEARS).timestamp())
+    except ValueError:
+        return int(then.replace(year=then.year + YEARS, month=3, day=1).timestamp())
+
+
+def read_purge(folder: Path) -> Purge:
+    """Read what must be destroyed when, and what was.
+
+    Args:
+        folder: An election folder whose vote is closed, or a bundle.
+
+    Raises:
+        StateError: Neither, or the vote is not closed (ARC-5).
+        StorageError: It cannot be read.
+
+    Spec: ARC-5
+    """
+    path = folder / PURGE_FILE
+    if is_file(path):
+        return read_document(path, Purge)
+    if is_file(folder) or is_file(folder / CONTENTS):
+        with open_bundle(folder) as bundle:
+            archive = read_contents(bundle)
+        election, closed = archive.election, archive.closed
+    else:
+        record = RecordFolder(folder / "record")
+        if not record.has(layout.CLOSE):
+            raise StateError(
+                "{folder} is no archive bundle, and no election whose vote is closed.",
+                folder=printable(folder),
+                check="ARC-5",
+            )
+        election, closed = record.read(layout.SEAL, Seal).digest(), record.read(layout.CLOSE, Closing).time
+    return Purge.make(election=election, closed=closed, due=two_years_after(closed), hold="", done=())
+
+
+def items_left(folder: Path, purge: Purge) -> tuple[PurgeItem, ...]:
+    """Return what is still to be destroyed: what lies here, and what only people can destroy.
+
+    Args:
+        folder: An election folder, or a bundle.
+        purge: Its list.
+
+    Spec: ARC-5
+    """
+    done = {one.item for one in purge.done}
+    here = [one for one in _HERE if any(True for _ in _files(folder, one, purge))]
+    return (*here, *(one for one in _BY_HAND if one.id not in done))
+
+
+def unknown_files(folder: Path, purge: Purge) -> list[str]:
+    """Return the names of files in the folder that are neither kept nor of any item: somebody else put them there.
+
+    Spec: ARC-5
+    """
+    known = {path for item in _HERE for path in _files(folder, item, purge)}
+    found = (Path(entry.path) for entry in walk_files(folder, leftovers=True))
+    names = (path.relative_to(folder).as_posix() for path in found if path not in known)
+    return sorted(name for name in names if not name.startswith(_KEPT))
+
+
+def note_destroyed(folder: Path, item: str, *, by: str, now: float, remark: str = "") -> Purge:
+    """Note that people destroyed something.
+
+    Raises:
+        ParameterError: There is no such item (ARC-5).
+        StateError: It is still here: delete it (ARC-5); or the list is that of a tar file.
+
+    Spec: ARC-5
+    """
+    purge = _changeable(folder)
+    if item not in ITEMS:
+        raise ParameterError(
+            "There is no item {item}; an item is {items}.", item=item, items=", ".join(ITEMS), check="ARC-5"
+        )
+    if any(True for _ in _files(folder, ITEMS[item], purge)):
+        raise StateError(
+            "{item} is still in {folder}; destroy it with --delete.",
+            item=item,
+            folder=printable(folder),
+            check="ARC-5",
+        )
+    entry = PurgeEntry.make(item=item, time=int(now), by=by, how="by-hand", remark=remark)
+    return _save(folder, purge.replace(done=(*purge.done, entry)))
+
+
+def hold_purge(folder: Path, reason: str) -> Purge:
+    """Let everything wait, as long as the election is contested; "" for not any more.
+
+    Spec: ARC-5
+    """
+    return _save(folder, _changeable(folder).replace(hold=reason))
+
+
+def verify_due(folder: Path, now: float) -> Purge:
+    """Check that what lies here may be deleted now, and return its list.
+
+    Raises:
+        StateError: It is not due yet, waits, or is a tar file (ARC-5).
+
+    Spec: ARC-5
+    """
+    purge = _changeable(folder)
+    if purge.hold:
+        raise StateError("Nothing is destroyed while it waits: {reason}", reason=purge.hold, check="ARC-5")
+    if now < purge.due:
+        day = datetime.fromtimestamp(purge.due, UTC).date()
+        raise StateError("Nothing is due before {day}.", day=day, check="ARC-5")
+    return purge
+
+
+def delete_due(folder: Path, *, by: str, now: float) -> Purge:
+    """Delete what lies here and is due, and note it; done again after a crash, it goes on.
+
+    Args:
+        folder: An election folder, or a bundle in a folder.
+        by: Who does it.
+        now: This machine's clock.
+
+    Raises:
+        StateError: It is not due yet, waits, or is a tar file (ARC-5).
+        StorageError: A file cannot be removed.
+
+    Spec: ARC-5
+    """
+    purge = _save(folder, verify_due(folder, now))  # its dates outlast the closing
+    for item in _HERE:
+        if not any(True for _ in _files(folder, item, purge)):
+            continue
+        _delete(folder, item, purge)
+        entry = PurgeEntry.make(item=item.id, time=int(now), by=by, how="deleted", remark="")
+        purge = _save(folder, purge.replace(done=(*purge.done, entry)))
+    return purge
+
+
+def _changeable(folder: Path) -> Purge:
+    if is_file(folder):
+        raise StateError(
+            "A tar file is destroyed as a whole; to keep minutes and lists, unpack it first.", check="ARC-5"
+        )
+    return read_purge(folder)
+
+
+def _save(folder: Path, purge: Purge) -> Purge:
+    write_durably(folder / PURGE_FILE, purge.to_bytes())
+    return purge
+
+
+def _tops(folder: Path, item: PurgeItem, purge: Purge) -> list[Path]:
+    """Return the folders of an item that are there."""
+    tops = [folder / top for top in item.folders]
+    if item.id == "superseded":
+        tops += paths_in(folder, "record-????????")
+    if item.id == _CERTIFICATES and is_folder(folder):  # with a tar file nothing is deleted
+        tops.append(certificates_folder(purge.election))
+    return [top for top in tops if is_folder(top)]
+
+
+def _files(folder: Path, item: PurgeItem, purge: Purge) -> Iterator[Path]:
+    """Yield the files of an item that are there and not kept."""
+    for top in _tops(folder, item, purge):
+        for entry in walk_files(top, leftovers=True):
+            path = Path(entry.path)
+            if not path.is_relative_to(folder) or not path.relative_to(folder).as_posix().startswith(_KEPT):
+                yield path
+
+
+def _delete(folder: Path, item: PurgeItem, purge: Purge) -> None:
+    """Remove the files of an item, then the folders that are empty by that."""
+    try:
+        for path in list(_files(folder, item, purge)):
+            remove_file(path)
+        for top in _tops(folder, item, purge):
+            _remove_empty(top)
+    except OSError as error:
+        raise storage_error(error, "Not everything could be removed: {reason}.", check="ARC-5") from None
+
+
+def _remove_empty(folder: Path) -> None:
+    for entry in entries_of(folder, leftovers=True):
+        if entry.is_dir(follow_symlinks=False):
+            _remove_empty(Path(entry.path))
+    if not entries_of(folder, leftovers=True):
+        folder.rmdir()

@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""From a rehearsal to the real election: what people edited is taken over, and nothing else.
+
+Spec: BOX-19
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Final
+
+from evote.disk import printable
+from evote.errors import StateError
+from evote.files import read_bounded
+from evote.manifest import Draft, verify_election
+from evote.manifest.draft import read_draft
+from evote.office.setup import create_election_folder
+from evote.params import DEFAULT_PARAMETERS
+
+_MAX_PROFESSION_BYTES: Final = 64 << 20
+
+
+def create_from_rehearsal(directory: Path, rehearsal: Path) -> Draft:
+    """Make the folder of a real election from that of its rehearsal.
+
+    Manifest and professions de foi are copied, in mode REAL, without drawings of lots and without `accept_small`,
+    which a rehearsal has for its few voters. The service's keys are new; there is no roll, no key, no drill, no box and
+    no record: nothing of a rehearsal can count.
+
+    Args:
+        directory: A folder that holds no election yet.
+        rehearsal: The folder of an election in mode TEST.
+
+    Returns:
+        What `manifest.json` holds now; its hours are still to be set.
+
+    Raises:
+        StateError: The other folder is none of a rehearsal, or there is an election here (BOX-12, BOX-19).
+        ParameterError: The manifest breaks a rule for real elections (MAN).
+
+    Spec: BOX-19
+    """
+    tried = read_draft(rehearsal)
+    if tried.mode != "TEST":
+        raise StateError(
+            "{folder} is not a rehearsal, but a real election; a new folder is made with: evote new",
+            folder=printable(rehearsal),
+            check="BOX-19",
+        )
+    draft = tried.replace(
+        mode="REAL",
+        parameters=DEFAULT_PARAMETERS if tried.sizes.toy else tried.parameters,
+        contests=tuple(contest.replace(drawing=(), accept_small=False) for contest in tried.contests),
+    )
+    verify_election(draft)
+    files = {
+        one.file: read_bounded(rehearsal / "professions" / one.file, _MAX_PROFESSION_BYTES)
+        for contest in draft.contests
+        for item in contest.lists
+        for one in item.professions
+    }
+    create_election_folder(directory, draft, files)
+    return draft

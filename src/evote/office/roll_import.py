@@ -1,0 +1,149 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The electoral roll from a spreadsheet: all of it or nothing, every bad line named.
+
+Spec: BOX-1
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Final
+
+from evote.box.stores.roll import RegisteredVoter, Roll
+from evote.encoding.text import plain_words
+from evote.errors import ParameterError
+from evote.manifest import Contest, Election
+from evote.phrases import Phrase
+from evote.record.attendance import MAX_VOTER
+from evote.record.slot import Slot
+from evote.tables import FIRST_NAME, BadLine, Column, Faults, UnknownName, read_id, read_rows, whole_number
+from evote.tables.cells import Verbatim
+
+MAX_ROLL_BYTES: Final = 256 << 20
+MAX_WEIGHT: Final = 10**6
+_MAX_NAME: Final = 200
+_ID: Final = re.compile("[a-z0-9-]+")
+_BETWEEN_ITEMS: Final = re.compile(";|,(?![0-9])")  # not the comma of a decimal weight
+_COLUMNS: Final = (
+    Column(
+        "voter_id",
+        (
+            "voter",
+            "id",
+            "n° électeur",
+            "numéro d'électeur",
+            "n° adhérent",
+            "numéro d'adhérent",
+            "identifiant",
+            "matricule",
+        ),
+    ),
+    Column("name", ("last name", "full name", "nom complet", "nom et prénom", "nom")),
+    FIRST_NAME,
+    Column("section", optional=True),
+    Column("weight", ("poids",), optional=True, filled=True),
+)
+
+
+def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Roll:
+    """Read a roll: `voter_id,name,contests`, with items `contest[:section[:weight]]` separated by `;`.
+
+    Args:
+        data: CSV or `.xlsx`, at most 256 MiB; untrusted.
+        election: Draft or manifest whose contests and sections it may name.
+        verbatim: Take ids and names as they are, to compare them with a roll that was imported so.
+
+    Returns:
+        The roll; nothing of it is returned if one line is bad.
+
+    Raises:
+        ParameterError: One sentence that names up to ten bad lines with their numbers (BOX-1).
+
+    Spec: BOX-1
+    """
+    faults = Faults("The roll was not imported: {reason}.", "BOX-1", "roll")
+    voters: list[RegisteredVoter] = []
+    lines: dict[str, int] = {}
+    columns = [
+        *_COLUMNS,
+        Column(
+            "contests", ("contest", "scrutin", "scrutins"), optional=len(election.contests) == 1, filled=True
+        ),
+    ]
+    if verbatim:
+        columns = [replace(one, tidy=lambda cell: Verbatim(cell.strip())) for one in columns]
+    for line, row in read_rows(data, columns, faults, MAX_ROLL_BYTES):
+        try:
+            voter = _read_row(row, election)
+            first = lines.setdefault(voter.id if verbatim else voter.id.casefold(), line)
+            if first != line:
+                raise BadLine("voter {voter} stands on line {first} already", voter=voter.id, first=first)
+            voters.append(voter)
+        except BadLine as fault:
+            faults.add(line, fault)
+    faults.refuse_if_any()
+    if not voters:
+        raise faults.error(Phrase("it names no voter"))
+    return Roll(tuple(voters))
+
+
+def _read_row(row: Mapping[str, str], election: Election) -> RegisteredVoter:
+    voter = read_id(row["voter_id"], "voter_id", MAX_VOTER)
+    name = f"{row['first_name']} {row['name']}".strip()
+    if len(name) > _MAX_NAME:
+        raise BadLine("the name has more than {most} characters", most=_MAX_NAME)
+    slots: dict[str, Slot] = {}
+    for item in filter(str.strip, _BETWEEN_ITEMS.split(row["contests"] or election.contests[0].id)):
+        slot = _read_item(item, row, election)
+        if slot.contest in slots:
+            raise BadLine("contest {contest} stands twice", contest=slot.contest)
+        slots[slot.contest] = slot
+    if not slots:
+        raise BadLine("{column} has no value", column="contests")
+    return RegisteredVoter(voter, name, tuple(slots.values()))
+
+
+def _read_item(item: str, row: Mapping[str, str], election: Election) -> Slot:
+    if item.count(":") > 2:
+        raise BadLine("{item!r} is not contest[:section[:weight]]", item=item)
+    name, section, weight = [*item.split(":"), "", ""][:3]
+    contest = find_contest(election, name)
+    if weight.strip() and row["weight"] and whole_number(weight.strip()) != whole_number(row["weight"]):
+        raise BadLine("{item!r} has another weight than the column weight", item=item)
+    if len(contest.sections) > 1:
+        section = section.strip() or row["section"]
+        if not section:
+            raise BadLine("{contest} has several sections; name one", contest=contest.id)
+    section = id_from(section) if section.strip() else contest.sections[0].id
+    try:
+        unit = election.unit_of(contest.id, section)
+    except ParameterError:
+        kind = Phrase("section of {contest}", contest=contest.id)
+        raise UnknownName(kind, section, [one.id for one in contest.sections]) from None
+    return Slot(contest.id, section, unit.id, _read_weight(weight.strip() or row["weight"] or "1"))
+
+
+def _read_weight(text: str) -> int:
+    weight = whole_number(text) or 0
+    if not 1 <= weight <= MAX_WEIGHT:
+        raise BadLine("the weight {weight!r} is not a number from 1 to {most}", weight=text, most=MAX_WEIGHT)
+    return weight
+
+
+def find_contest(election: Election, cell: str) -> Contest:
+    """Return the contest that a cell names.
+
+    Raises:
+        BadLine: There is none.
+    """
+    try:
+        return election.contest(id_from(cell))
+    except ParameterError:
+        raise UnknownName(Phrase("contest"), cell.strip(), [one.id for one in election.contests]) from None
+
+
+def id_from(cell: str) -> str:
+    """Return the id that somebody means: «Comité A» is `comite-a`."""
+    return cell.strip() if _ID.fullmatch(cell.strip()) else "-".join(plain_words(cell))

@@ -1,0 +1,246 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Sealing an election: checked, signed by the bureau, put into force. Can be interrupted anywhere and done again.
+
+Spec: BOX-12, ACT-1, ACT-8
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import cast
+
+from evote.board import Entry, Kind, LogWriter, write_durably
+from evote.board import Phase as LogPhase
+from evote.board.acts_folder import SEAL, ActsFolder
+from evote.board.journal import Journal, publish_events
+from evote.board.record_folder import RecordFolder
+from evote.box import locks
+from evote.box.operations import SERVICE, name_election, publish_operations
+from evote.box.premises import Premises, log_phase
+from evote.box.roll_place import keep_trees
+from evote.box.service_keys import ServiceKeys, create_service_keys
+from evote.box.stores.places import Places
+from evote.disk import is_folder
+from evote.errors import StateError, StorageError
+from evote.files import remove_file
+from evote.keys.holders import verify_same_holders
+from evote.manifest import Manifest
+from evote.office.preparation import (
+    build_manifest,
+    read_ceremony,
+    read_professions,
+    verify_empty,
+    verify_hours,
+    verify_two_roles,
+)
+from evote.office.resealing import (
+    PROPOSED_KEYS,
+    RESEALING_FILE,
+    Resealing,
+    pending_resealing,
+    place_proposed_keys,
+    set_aside,
+)
+from evote.record import layout
+from evote.record.acts import Seal
+from evote.record.election import PublicElection
+from evote.record.keys import Drill, KeyRecord
+from evote.verify.drill import verify_drill
+from evote.verify.keys import verify_key_record
+
+
+@dataclass(frozen=True, slots=True)
+class Prepared:
+    """What is to be sealed, checked.
+
+    Attributes:
+        manifest: With the roll's commitments and the software's digest.
+        keys: As dealt.
+        drill: As held.
+        professions: Professions de foi by their path in the record.
+    """
+
+    manifest: Manifest
+    keys: KeyRecord
+    drill: Drill
+    professions: dict[str, bytes]
+
+
+def seal_election(
+    directory: Path | str,
+    *,
+    reason: str = "",
+    places: Places | None = None,
+    actor: str = SERVICE,
+    signed: bool = False,
+) -> PublicElection:
+    """Check the whole set-up and the empty box, and seal it.
+
+    In mode REAL, or where signatures are asked for, the seal waits for the bureau: done again once a lawful quorum has
+    signed it, it is put into force. A proposal that has not changed keeps its signatures.
+
+    Args:
+        directory: The election folder, with roll, `ceremony/keys.json` and `ceremony/drill.json`.
+        reason: Why an election that was sealed before is sealed again; published in the new seal.
+        places: Where the stores are, if not where the election's folder says.
+        actor: Who seals it, for the log of operations; published.
+        signed: Whether the bureau signs in mode TEST too.
+
+    Returns:
+        The sealed election. If nothing changed since it was sealed, that seal.
+
+    Raises:
+        StateError: The vote was opened, a part is missing, box or attendance are not empty, or it was sealed
+            before and no reason is given (ACT-1); the bureau's signatures are missing (ACT-8).
+        ParameterError: The manifest breaks a rule (MAN).
+        VerificationError: Keys or drill are not fit for this manifest (KEY, MOD, DRL).
+
+    Spec: ACT-1, ACT-8, BOX-12
+    """
+    directory = Path(directory)
+    premises = Premises.enter(directory, places)
+    try:
+        with locks.sequencing(premises.private), locks.alone(premises.private):
+            verify_not_opened(premises)
+            election = _seal(premises, reason, actor, signed=signed)
+        with suppress(StorageError):  # else they are made when they are needed
+            keep_trees(premises)
+        return election
+    finally:
+        premises.close()
+
+
+def verify_not_opened(premises: Premises) -> None:
+    """Check that what is sealed, if anything is, can still be sealed again.
+
+    Raises:
+        StateError: The vote was opened (ACT-1).
+    """
+    opened = log_phase(premises.private) not in (LogPhase.EMPTY, LogPhase.SEALED)
+    if opened or premises.record.has(layout.OPEN):
+        raise StateError("The vote was opened; what is sealed stays sealed.", check="ACT-1")
+
+
+def _prepare(premises: Premises) -> Prepared:
+    directory, manifest = premises.directory, build_manifest(premises)
+    keys = read_ceremony(directory, "keys.json", KeyRecord)
+    drill = read_ceremony(directory, "drill.json", Drill)
+    verify_same_holders(directory, keys, manifest)
+    verify_key_record(keys, manifest)
+    verify_drill(keys, drill)
+    professions = read_professions(directory, manifest)
+    verify_empty(premises)
+    verify_two_roles(premises)
+    verify_hours(premises, manifest)
+    return Prepared(manifest, keys, drill, professions)
+
+
+def _seal(premises: Premises, reason: str, actor: str, *, signed: bool) -> PublicElection:
+    directory, private, record = premises.directory, premises.private, premises.record
+    prepared, folder = _prepare(premises), ActsFolder(directory)
+    resealing, home = pending_resealing(private, record), private
+    if resealing is not None:  # interrupted
+        set_aside(directory, resealing.election)
+        place_proposed_keys(private)
+    elif log_phase(private) == LogPhase.SEALED:
+        present = record.election()
+        if _same_seal(present.seal, prepared):
+            publish_operations(premises)
+            if not folder.has(SEAL) or folder.is_in_force(SEAL):
+                folder.clear(SEAL)
+            return present
+        resealing = _resealing(present, folder, reason)
+        home = private / PROPOSED_KEYS  # a key never signs two histories
+    signers = create_service_keys(home, prepared.manifest.origin)
+    seal = _make_seal(signers, prepared, resealing)
+    if prepared.manifest.mode == "REAL" or signed or folder.has(SEAL):
+        seal = _signed_by_bureau(premises, folder, seal, prepared)
+    if resealing is not None and home != private:
+        write_durably(private / RESEALING_FILE, resealing.to_bytes(), mode=0o600)
+        set_aside(directory, resealing.election)
+        place_proposed_keys(private)
+    _write(record, prepared)
+    premises.register.assign_units(prepared.manifest.counting.units)
+    if resealing is not None:
+        premises.urn.begin_anew()
+    _start_log(premises, signers, record.write(layout.SEAL, seal), actor)
+    remove_file(private / RESEALING_FILE)
+    folder.clear(SEAL)
+    return record.election()
+
+
+def _resealing(present: PublicElection, folder: ActsFolder, reason: str) -> Resealing:
+    """Return what replaces the seal in force: for the reason given, or that of the proposal that waits."""
+    if not reason and folder.has(SEAL):
+        waiting = folder.read(SEAL, Seal)
+        if waiting.supersedes == (present.id,):
+            reason = waiting.reason
+    if not reason:
+        raise StateError(
+            'Sealed before as {id} and something changed since; to seal again, add --reason "why".',
+            id=present.id.hex()[:8],
+            check="ACT-1",
+        )
+    return Resealing.make(election=present.id, reason=reason)
+
+
+def _signed_by_bureau(premises: Premises, folder: ActsFolder, seal: Seal, prepared: Prepared) -> Seal:
+    """Propose a seal unless it waits already, and return it once a lawful quorum has signed it.
+
+    Spec: ACT-8
+    """
+    if not folder.has(SEAL) or folder.read(SEAL, Seal).replace(signatures=()) != seal:
+        if log_phase(premises.private) == LogPhase.EMPTY:
+            remove_file(premises.record.path / layout.SEAL)  # never in force: a sealing was interrupted
+        documents = (prepared.manifest, prepared.keys, prepared.drill)
+        folder.propose(SEAL, seal, dict(zip(layout.SET_UP_FILES, documents, strict=True)))
+    return cast("Seal", folder.require(SEAL, prepared.keys))
+
+
+def _write(record: RecordFolder, prepared: Prepared) -> None:
+    """Write all of the set-up but the seal."""
+    _clear_professions(record, prepared.professions)
+    for name, data in prepared.professions.items():
+        write_durably(record.path / name, data)
+    write_durably(record.path / layout.README, layout.README_TEXT)
+    documents = (prepared.manifest, prepared.keys, prepared.drill)
+    for name, document in zip(layout.SET_UP_FILES, documents, strict=True):
+        record.write(name, document)
+
+
+def _clear_professions(record: RecordFolder, professions: dict[str, bytes]) -> None:
+    """Remove what a sealing that was interrupted before a change left behind."""
+    if is_folder(record.path / "professions"):
+        for name in record.names_in("professions"):
+            if name not in professions:
+                remove_file(record.path / name)
+
+
+def _make_seal(signers: ServiceKeys, prepared: Prepared, resealing: Resealing | None) -> Seal:
+    return Seal.make(
+        manifest=prepared.manifest.digest(),
+        keys=prepared.keys.digest(),
+        drill=prepared.drill.digest(),
+        log_key=signers.log.note_key.to_text(),
+        reference_key=signers.reference.note_key.to_text(),
+        register_key=signers.register.note_key.to_text(),
+        supersedes=() if resealing is None else (resealing.election,),
+        reason="" if resealing is None else resealing.reason,
+        signatures=(),
+    )
+
+
+def _same_seal(seal: Seal, prepared: Prepared) -> bool:
+    digests = (prepared.manifest.digest(), prepared.keys.digest(), prepared.drill.digest())
+    return (seal.manifest, seal.keys, seal.drill) == digests
+
+
+def _start_log(premises: Premises, signers: ServiceKeys, seal: bytes, actor: str = SERVICE) -> None:
+    journal, document = Journal(premises.private), Seal.from_bytes(seal)
+    detail, reason = name_election(document.digest()), document.reason
+    journal.record("sealed", actor=actor, now=premises.clock(), reason=reason, detail=detail, once=True)
+    with LogWriter.create(premises.record.path, premises.private, signers.log) as log:
+        log.append([(Entry.of(Kind.SEAL, seal), b"")], at=0)
+        publish_events(premises.record, journal, log)

@@ -1,0 +1,193 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Setting an election up: folder, stores, roll; its sealing is `evote.office.sealing`.
+
+Spec: BOX-12
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Final
+
+from evote.board import Phase as LogPhase
+from evote.box import locks
+from evote.box.operations import SERVICE, note_operation
+from evote.box.premises import Phase, Premises, log_phase
+from evote.box.service_keys import create_service_keys
+from evote.box.stores.local_disk import warn_if_remote
+from evote.box.stores.places import Places, places_configured
+from evote.box.stores.roll import Roll
+from evote.disk import exists, is_file, printable
+from evote.errors import StateError, storage_error
+from evote.files import make_folder, read_bounded, write_durably
+from evote.keys.ceremony import ceremony_folder
+from evote.manifest import Draft, RollCommitment
+from evote.manifest.draft import DRAFT_FILE, read_draft, write_draft
+from evote.office.preparation import (
+    plan_with_roll,
+    verify_two_roles,
+)
+from evote.office.roll_import import MAX_ROLL_BYTES, parse_roll
+from evote.office.sealing import seal_election, verify_not_opened
+
+__all__ = [
+    "ceremony_folder",
+    "create_election_folder",
+    "import_roll",
+    "read_draft",
+    "seal_election",
+    "write_draft",
+]
+
+_SALT_BYTES: Final = 32
+
+
+def create_election_folder(
+    directory: Path | str, draft: Draft, professions: Mapping[str, bytes] | None = None
+) -> None:
+    """Make an election folder: the manifest to edit, the service's keys, empty folders to fill.
+
+    Args:
+        directory: A folder that holds no election yet.
+        draft: What to start from.
+        professions: Files of professions de foi, by name.
+
+    Raises:
+        StateError: There is an election here (BOX-12).
+        StorageError: Something cannot be written.
+
+    Spec: BOX-12
+    """
+    directory = Path(directory)
+    if exists(directory / DRAFT_FILE):
+        raise StateError(
+            "{directory} holds an election already.",
+            directory=printable(directory),
+            check="BOX-12",
+            subject=DRAFT_FILE,
+        )
+    try:
+        make_folder(directory / "professions")
+        make_folder(directory / "private", mode=0o700)
+    except OSError as error:
+        raise storage_error(
+            error, "{directory}: {reason}.", directory=printable(directory), subject=printable(directory)
+        ) from None
+    warn_if_remote(directory)
+    create_service_keys(directory / "private", draft.origin)
+    for name, data in (professions or {}).items():
+        write_durably(directory / "professions" / name, data)
+    write_draft(directory, draft)  # last: with it the folder holds an election
+
+
+def configure_stores(directory: Path | str, register: str, box: str, spare: str) -> None:
+    """Note where register and box of an election are, and open them once.
+
+    Args:
+        directory: The election folder; nothing is sealed yet.
+        register: Database URL, or "" for the default; secret if it holds a password.
+        box: Likewise.
+        spare: Folder for a second copy of the slot key, or "".
+
+    Raises:
+        StateError: There is no election here (BOX-12), or it is sealed (ACT-1).
+        ParameterError: A URL is not supported, or both are one database (BOX-2).
+        StorageError: A database cannot be reached, or is another store (BOX-2).
+
+    Spec: BOX-2
+    """
+    directory = Path(directory)
+    from evote.box.stores.opening import save_places
+
+    read_draft(directory)
+    private = directory / "private"
+    if log_phase(private) != LogPhase.EMPTY:
+        raise StateError("The election is sealed; its stores stay where they are.", check="ACT-1")
+    places = Places(register, box, spare)
+    premises = Premises.enter(directory, places)
+    try:
+        verify_two_roles(premises)
+    finally:
+        premises.close()
+    save_places(private, register, box, spare)
+
+
+def import_roll(
+    directory: Path | str, data: bytes | Path | str, *, places: Places | None = None, actor: str = SERVICE
+) -> Roll:
+    """Import the electoral roll in the place of the one before.
+
+    Args:
+        directory: The election folder.
+        data: CSV or `.xlsx`: its bytes, its path, or its text of several lines; untrusted.
+        places: Where the stores are, if not where the election's folder says.
+        actor: Who imports it, for the log of operations; published.
+
+    Returns:
+        The roll.
+
+    Raises:
+        ParameterError: Bad lines, each named; nothing was imported (BOX-1).
+        StateError: The vote was opened (BOX-3).
+
+    Spec: BOX-1, BOX-3
+    """
+    directory = Path(directory)
+    roll = parse_roll(table_bytes(data, MAX_ROLL_BYTES), read_draft(directory))
+    premises = Premises.enter(directory, places)
+    try:
+        with locks.sequencing(premises.private), locks.alone(premises.private):
+            verify_not_opened(premises)
+            detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
+            note_operation(premises, "roll-imported", actor=actor, detail=detail)
+            premises.register.import_roll(roll.entries, secrets.token_bytes(_SALT_BYTES))
+    finally:
+        premises.close()
+    return roll
+
+
+def count_roll(directory: Path) -> int:
+    """Return the number of voters on the roll; 0 before any was imported."""
+    return len(voter_ids(directory))
+
+
+def voter_ids(directory: Path) -> list[str]:
+    """Return the ids of all voters on the roll; none before any was imported."""
+    if not is_file(directory / "private" / "register.db") and not places_configured(directory / "private"):
+        return []
+    premises = Premises.enter(directory)
+    try:
+        return [voter.id for voter in premises.register.voters()]
+    finally:
+        premises.close()
+
+
+def roll_commitments(directory: Path, *, places: Places | None = None) -> tuple[RollCommitment, ...]:
+    """Return voters, weight and root of every counting unit, as the seal would hold them now; once open, as it does.
+
+    Args:
+        directory: The election folder.
+        places: Where the stores are, if not where the election's folder says.
+
+    Raises:
+        StateError: There is no roll yet (BOX-1).
+
+    Spec: ATT-2
+    """
+    premises = Premises.enter(directory, places)
+    try:
+        if premises.phase in (Phase.DRAFT, Phase.SEALED):  # it can still be sealed again
+            return plan_with_roll(premises)[1]
+        manifest = premises.manifest
+        return premises.roll(manifest).commitments(manifest, premises.register.roll_salt())
+    finally:
+        premises.close()
+
+
+def table_bytes(table: bytes | Path | str, limit: int) -> bytes:
+    """Return a table that is given as bytes, as a path, or as a text of several lines."""
+    if isinstance(table, str) and "\n" in table:
+        return table.encode()
+    return read_bounded(table, limit) if isinstance(table, str | Path) else table

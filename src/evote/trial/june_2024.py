@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Synthetic voters who choose as those of June 2024 did."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from evote.manifest import Contest, Draft
+from evote.manifest.figures_2024 import VOTERS, Turnout, turnout_2024
+from evote.trial.electorate import FIRST_VOTER, Plan
+
+Shuffle = Callable[[list[str]], None]
+
+
+def plan_2024(draft: Draft, voters: int | None, shuffle: Shuffle) -> Plan:
+    """Deal the choices of 2024 out to voters.
+
+    Args:
+        draft: From `replay_2024`.
+        voters: How many; None for as many as there were.
+        shuffle: Moves who votes when and what; never how many.
+
+    Raises:
+        ParameterError: Too few voters, or more than there were.
+    """
+    turnout = turnout_2024(VOTERS if voters is None else voters)
+    stacks = {contest.id: _stack(contest, turnout, shuffle) for contest in draft.contests}
+    ids = [str(FIRST_VOTER + number) for number in range(sum(group.electors for group in turnout.groups))]
+    shuffle(ids)
+    choices: dict[str, dict[str, str]] = {}
+    absent: dict[str, tuple[str, ...]] = {}
+    for group in turnout.groups:
+        for place in range(group.electors):
+            if place < group.voters:
+                choices[ids.pop()] = {contest: stacks[contest].pop() for contest in group.contests}
+            else:
+                absent[ids.pop()] = group.contests
+    arrivals = list(choices)
+    shuffle(arrivals)
+    return Plan({voter: choices[voter] for voter in arrivals}, absent)
+
+
+def _stack(contest: Contest, turnout: Turnout, shuffle: Shuffle) -> list[str]:
+    """Return the choices of a contest in a random order."""
+    options = ("blank", *(one.id for one in contest.lists))
+    stack = [
+        option
+        for option, count in zip(options, turnout.counts[contest.id], strict=True)
+        for _ in range(count)
+    ]
+    shuffle(stack)
+    return stack

@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Verifying on this machine: its processes, and what this user has verified before."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from evote.verify.certificate import Certificates
+from evote.verify.engine import Engine
+from evote.verify.processes import Processes
+from evote.verify.state import Means
+
+_WORTH_WORKERS = 1000  # entries; fewer are verified before a worker has started
+
+
+def free_cores() -> int:
+    """Return how many cores this process may use."""
+    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+
+
+def trusting_means(engine: Engine | None = None) -> Means:
+    """Return means that take this user's own earlier verifications for done."""
+    return Means(engine or Engine(), Certificates.of_user(), trusting=True)
+
+
+@contextmanager
+def local_engine(workers: int | None) -> Iterator[Engine]:
+    """Start worker processes; none for a single worker."""
+    count = workers or free_cores()
+    if count == 1:
+        yield Engine()
+        return
+    try:
+        pool = Processes(count)
+    except (OSError, ImportError):  # a machine without semaphores: one process does it all
+        yield Engine()
+        return
+    try:
+        yield Engine(pool, count, least=_WORTH_WORKERS)
+    finally:
+        pool.shutdown(cancel_futures=True)

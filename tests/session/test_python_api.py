@@ -1,0 +1,117 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A whole election from Python: the tutorial as printed, and one whose acts are signed on other machines."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+
+import pytest
+
+from evote import (
+    BallotBox,
+    Choice,
+    Draft,
+    KeyPolicy,
+    Office,
+    ParameterError,
+    StateError,
+    Trustee,
+    encrypt_ballot,
+    params,
+    verify_record,
+)
+from evote.crypto.sealing import TOY_COST
+from evote.manifest import Contest, Timetable
+
+ROOT = Path(__file__).parents[2]
+CODES = {"a": "tilleul où dort Ésope", "b": "sept carafes à l'ombre", "c": "vélo jaune sans guidon"}
+
+
+def test_the_tutorial_is_short_typed_and_runs(tmp_path) -> None:
+    program = re.search(r"(?s)```python\n(.*?)```", (ROOT / "docs" / "tutorial" / "python.md").read_text())[1]
+    assert program.count("\n") <= 60
+    (file := tmp_path / "program.py").write_text(
+        program.replace("Draft.make(", 'Draft.make(parameters="toy-512",')
+    )
+    said = subprocess.check_output([sys.executable, file], cwd=tmp_path, text=True)
+    assert said == "together 8 ('First', 'Second')\nrenewal 4 ('Third',)\n"
+    assert "Works council" in (tmp_path / "minutes.html").read_text()
+    subprocess.run([sys.executable, "-m", "mypy", file], cwd=ROOT, check=True)
+
+
+def test_a_real_election_follows_its_agenda(tmp_path, monkeypatch) -> None:
+    monkeypatch.setitem(params._SETS, "toy-512", replace(params.parameter_set("toy-512"), toy=False))
+    monkeypatch.setattr("evote.keys.ceremony.STANDARD_COST", TOY_COST)
+    opens, stick = int(time.time()) - 60, tmp_path / "stick"
+    draft = Draft.make(
+        mode="REAL",
+        parameters="toy-512",
+        title="Council",
+        origin="vote.example.org",
+        timetable=Timetable.make(opens=opens, closes=opens + 3600),
+        contests=[Contest.of_lists("Council", {"X": ["One"], "Y": ["Two"]}, seats=1)],
+        policy=KeyPolicy.of({one: f"Holder {one}" for one in CODES}, threshold=2),
+    )
+    office = Office.create(tmp_path / "election", draft)
+
+    def do(step: str, *given, **named):
+        assert office.agenda().step == step
+        return getattr(office, step)(*given, **named)
+
+    def visit(ids: str) -> Iterator[Trustee]:
+        office.export(stick)
+        yield from (Trustee.open(stick, files[one], CODES[one]) for one in ids)
+        assert not office.collect(stick).refused
+
+    def signed(step: str):
+        with pytest.raises(StateError, match="Signatures are missing"):
+            do(step)
+        assert (office.agenda().step, office.agenda().waits[0].missing) == ("sign", ("a", "b", "c"))
+        for holder in visit("ab"):
+            (act,) = holder.acts()
+            with pytest.raises(StateError, match="has changed"):
+                holder.sign(act.replace(**{"drill" if step == "seal" else "election": bytes(32)}))
+            holder.sign(act)
+        return do(step)
+
+    do("import_roll", "id,name\n" + "".join(f"{n},Voter\n" for n in range(10)))
+    assert office.import_lists("contest,list,candidate\ncouncil,X,One\ncouncil,Y,Three\n").to_draw == (
+        "council",
+    )
+    with pytest.raises(ParameterError, match="no code for a"):
+        office.deal_keys({}, tmp_path / "shares")
+    files = do("deal_keys", CODES, tmp_path / "shares")
+    for holder in visit("abcabc"):
+        holder.drill()
+    do("drill")
+    office.draw_by_hand("council", ["x", "y"], witnesses=["Holder a"])
+    signed("seal")
+    signed("open_vote")
+    with BallotBox.open(office.folder) as box:
+        for n in range(10):
+            box.cast(
+                str(n),
+                encrypt_ballot(box.public, box.slot(str(n), "council"), Choice.list("xy"[n % 2])).to_bytes(),
+            )
+    assert office.agenda().step == "vote"
+    monkeypatch.setattr(time, "time", lambda now=time.time: now() + 3600)
+    monkeypatch.setattr(BallotBox, "open", partial(BallotBox.open, clock=time.time))
+    signed("close_vote")
+    root = do("start_count")
+    for holder in visit("bc"):
+        with pytest.raises(StateError, match="another closing root"):
+            holder.decrypt(bytes(32))
+        holder.decrypt(root)
+    with pytest.raises(StateError, match="lots must be drawn"):
+        do("count")
+    office.draw_by_hand("council", ["y", "x"], witnesses=["Holder a"])
+    assert [one.elected for one in signed("count")["council"].lists] == [(), ("Three",)]
+    assert office.agenda().step == "verify"
+    verify_record(office.record)
