@@ -24,7 +24,7 @@ from evote.box.stores.sql_box import _SEALED, SqlBox, _sealed_values
 from evote.box.stores.sql_register import _RIGHTS, SqlRegister
 from evote.manifest import Publication, Timetable
 from evote.record.ballot import Ballot
-from evote.verify.ballots import square_digest
+from evote.verify.work.ballots import square_digest
 from office import open_office
 from simulator import contest, draft
 

@@ -34,8 +34,8 @@ from evote.ballot import Choice, encrypt_ballot
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.crypto.fixed_base import base_table
+from evote.record.ballot import Slot
 from evote.record.reference import Receipt, Reference
-from evote.record.slot import Slot
 from postgres import Servers, find_programs
 
 CONTEST, GENERATORS, WORKERS = "cspm-1", 4, 2

@@ -26,9 +26,9 @@ def main() -> None:
     sys.path[:0] = [str(ROOT / "tests")]
     import gazette
     from evote.documents.composition import compose
+    from evote.documents.html import render_html
     from evote.documents.minutes import minutes_paper
-    from evote.documents.page import render_html
-    from evote.documents.paper import render_png
+    from evote.documents.pdf import render_png
     from evote.documents.wording import Wording
     from evote.languages import DEFAULT_ZONE, zone_of
 

@@ -19,11 +19,11 @@ from evote.tally.memory import ServedElections
 from evote.tally.opening import open_sum
 from evote.tally.shares import decrypt_sums
 from evote.verify.audit import VerifiedClosing
-from evote.verify.ballots import Tallies, UnitTally, empty_tallies
 from evote.verify.minutes import Course, derive_minutes, key_holders
 from evote.verify.outcome import derive_seats
 from evote.verify.published import committed_files
 from evote.verify.sums import ClosingPoint, expected_sums
+from evote.verify.work.ballots import Tallies, UnitTally, empty_tallies
 from simulator import CLOSES, LAWFUL, World, signed_by
 
 AnyDocument = TypeVar("AnyDocument", bound=Document)

@@ -18,7 +18,7 @@ from evote.board import Kind
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.crypto.fixed_base import base_table
-from evote.record.slot import Slot
+from evote.record.ballot import Slot
 from evote.verify import audit, audit_record
 from evote.verify.drill import verify_drill
 from evote.verify.keys import verify_key_record

@@ -59,18 +59,18 @@ from evote.manifest.template import bureau_policy
 from evote.record import layout
 from evote.record.acts import Closing, Opening, Seal, UnitMarks
 from evote.record.amendments import Amendment
+from evote.record.ballot import Slot
 from evote.record.changes import Cause, Change, ReferenceKeyChange
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
 from evote.record.keys import Drill, KeyRecord
 from evote.record.signatures import ActSignature, SignedAct
-from evote.record.slot import Slot
 from evote.record.turnout import ContestTurnout, TurnoutCell, turnout_span
 from evote.tally.draws import DrawingTable
 from evote.tally.memory import ServedElections
 from evote.tally.session import finish_tally, post_decryption_shares, start_tally
 from evote.verify import verify_closing
-from evote.verify.ballots import BallotAuditor, Squares
+from evote.verify.work.ballots import BallotAuditor, Squares
 
 OPENS = 1_718_089_200
 CLOSES = OPENS + 86_400

@@ -53,26 +53,24 @@ from evote.record.acts import BallotsHead, Closing, MinutesAct, Opening, Seal
 from evote.record.amendments import Amendment
 from evote.record.attendance import AttendanceProof, attendance_mark, roll_entry
 from evote.record.attendance_list import read_attendance_list
-from evote.record.ballot import Ballot
+from evote.record.ballot import Ballot, Slot
 from evote.record.election import PublicElection
 from evote.record.events import ChainEnd, Event, withdrawal
 from evote.record.key_share import KeyShare, prove_share
 from evote.record.keys import Drill, KeyRecord, KeyShareFile, ProvenShare
 from evote.record.reference import Receipt, Reference, parse_code, short_code, verify_reference
-from evote.record.slot import Slot
 from evote.record.statements import ShareCheck, ShareDestruction, verify_statement
 from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.record.turnout import merge_hours, turnout_span
 from evote.seats import ListTally, allocate_seats, votes_of_unions
 from evote.tally.opening import open_sum
 from evote.verify.acts import verify_closing_act, verify_closing_form, verify_opening_act, verify_seal
-from evote.verify.attendance import verify_attendance, verify_attendance_list
-from evote.verify.ballots import BallotAuditor, Squares, square_digest
+from evote.verify.claims.attendance import verify_attendance, verify_attendance_list
+from evote.verify.claims.place import verify_place
 from evote.verify.drill import drill_contexts, drill_seed, verify_drill
 from evote.verify.keys import verify_key_record
 from evote.verify.minutes import Course, derive_minutes, key_holders
 from evote.verify.outcome import derive_seats
-from evote.verify.place import verify_place
 from evote.verify.sums import (
     ClosingPoint,
     expected_sums,
@@ -81,6 +79,7 @@ from evote.verify.sums import (
     sum_context,
     verify_result,
 )
+from evote.verify.work.ballots import BallotAuditor, Squares, square_digest
 
 Given = Mapping[str, Any]
 Gives = dict[str, Any]

@@ -15,7 +15,7 @@ from django import template
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
-from evote.verify.software import client_folder
+from evote.software import client_folder
 
 HERE = Path(__file__).parent
 FOLDERS = {"site": HERE / "static", "client": client_folder()}

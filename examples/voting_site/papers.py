@@ -18,7 +18,7 @@ from django.views.decorators.http import require_GET, require_POST
 
 from evote.documents.composition import compose
 from evote.documents.lists import lists_paper
-from evote.documents.paper import render_pdf
+from evote.documents.pdf import render_pdf
 from evote.documents.wording import Wording
 from evote.errors import REFUSALS
 from evote.languages import Language, zone_of

@@ -21,7 +21,7 @@ import requests
 
 from evote.manifest import Manifest
 from evote.record.acts import Seal
-from evote.verify.software import client_folder, software_digest
+from evote.software import client_folder, software_digest
 from voting_site.headers import HEADERS
 
 POLICY = "Content-Security-Policy"

@@ -12,9 +12,9 @@ from evote.record.acts import ContestMinutes, MinutesAct
 from evote.record.amendments import Amendment
 from evote.record.attendance import unit_trees
 from evote.record.attendance_list import write_attendance_list
+from evote.record.ballot import Slot
 from evote.record.changes import HoursChange, ReferenceKeyChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.record.events import Event
-from evote.record.slot import Slot
 from vector_answers import plain, text_of
 from vector_cases.file import VectorFile
 from vector_cases.source import SOURCE

@@ -15,8 +15,8 @@ from evote.crypto.integers import encode_number, mpz, power
 from evote.params import parameter_set
 from evote.proofs import selection
 from evote.proofs.selection import SelectionStatement, SelectionWitness, encrypt_option, prove_selection
+from evote.record.ballot import Slot
 from evote.record.reference import Reference, short_code, sign_reference
-from evote.record.slot import Slot
 from vector_answers import bytes_of, plain, text_of
 from vector_cases.file import VectorFile
 from vector_cases.source import PRIMES, SOURCE

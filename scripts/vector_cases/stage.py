@@ -23,11 +23,11 @@ from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_share
 from evote.manifest import Draft, Manifest, RollCommitment, Software
 from evote.record.acts import Closing, Opening, Seal, UnitMarks
 from evote.record.attendance import AttendanceLine, unit_trees
+from evote.record.ballot import Slot
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
 from evote.record.keys import Drill
 from evote.record.signatures import SignedAct, TrusteeSignature
-from evote.record.slot import Slot
 from evote.record.turnout import ContestTurnout, merge_hours, turnout_span
 from vector_cases.source import SOURCE, Recorder
 

@@ -38,11 +38,10 @@ if TYPE_CHECKING:
     from evote.manifest import Draft, KeyPolicy, Manifest
     from evote.office.office import Office
     from evote.office.trustee import Trustee
-    from evote.record.ballot import Ballot
+    from evote.record.ballot import Ballot, Slot
     from evote.record.election import PublicElection
     from evote.record.keys import KeyRecord
     from evote.record.reference import Receipt, Reference
-    from evote.record.slot import Slot
     from evote.seats import Allocation, allocate_seats
     from evote.verify import Finding, Report, audit_record, verify_record
 

@@ -15,7 +15,7 @@ from evote.proofs.selection import (
     prove_selection,
     verify_selection,
 )
-from evote.verify.ballots import square_digest
+from evote.verify.work.ballots import square_digest
 from forgery import made_with, opened, prove_another, written
 from simulator import World, audit_ballots, contest, draft, sealed_manifest
 

@@ -17,7 +17,7 @@ from evote.errors import CouldNotCheck, EncodingError, VerificationError
 from evote.record.ballot import Ballot
 from evote.record.dispute import Dispute
 from evote.record.reference import sign_reference
-from evote.verify.dispute import Settlement, settle_dispute
+from evote.verify.claims.dispute import Settlement, settle_dispute
 from simulator import OPENS, World, dated, small_world
 
 PUBLISH_BY = OPENS + 4200

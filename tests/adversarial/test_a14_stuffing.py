@@ -10,7 +10,7 @@ import pytest
 
 from evote.errors import StateError
 from evote.verify import audit_record
-from evote.verify.ballots import square_digest
+from evote.verify.work.ballots import square_digest
 from office import encrypt, enter, open_office, put
 from simulator import CLOSES, World, contest, draft, sealed_manifest, small_world
 

@@ -15,7 +15,7 @@ from evote.ballot import encrypt as encrypt_module
 from evote.crypto import integers
 from evote.crypto.integers import mpz, power, random_below, random_bits
 from evote.proofs.selection import verify_selection
-from evote.record.slot import Slot
+from evote.record.ballot import Slot
 from forgery import opened
 from simulator import World, contest, draft, sealed_manifest
 

@@ -26,7 +26,12 @@ from evote.record.attendance import AttendanceLine, AttendanceProof, unit_trees
 from evote.record.attendance_list import read_attendance_list
 from evote.record.election import PublicElection
 from evote.verify import audit_record
-from evote.verify.attendance import read_closing, verify_attendance, verify_attendance_list, verify_roll
+from evote.verify.claims.attendance import (
+    read_closing,
+    verify_attendance,
+    verify_attendance_list,
+    verify_roll,
+)
 from office import ROLL, close_office, encrypt, enter, open_office
 from simulator import OPENS
 

@@ -20,10 +20,10 @@ from evote.encoding import encode_base64url
 from evote.errors import BoardInconsistency, FaultyBoard, InvalidSignature, StateError, VerificationError
 from evote.keys.acts import sign_act, verify_proposed_amendment
 from evote.record import layout
+from evote.record.ballot import Slot
 from evote.record.changes import ReferenceKeyChange
 from evote.record.reference import Receipt, current_reference_key, sign_reference, verify_reference
 from evote.record.signatures import TrusteeSignature
-from evote.record.slot import Slot
 from evote.verify import audit_record
 from forgery import refused
 from simulator import CLOSES, LAWFUL, OPENS, World, contest, dated, draft, sealed_manifest, small_world

@@ -34,7 +34,7 @@ from answers.course import STEPS, Ending, Step, hold, working_in
 from answers.faults import ERRORS, OF_DOCUMENTS, Faults, Point
 from evote import audit_record
 from evote.cli import main as commands
-from evote.verify.parts import read_election
+from evote.verify.work.parts import read_election
 
 ACCUSING = re.compile(
     r"(?i)not verified|failed|altered|invalid|damaged|wrong|missing|history|backup|retire|remove |destroy "
@@ -49,8 +49,8 @@ _NOT_COMPARED = re.compile(
 _PURE = {  # they take long, and use no file of an election
     "evote.verify.keys": "verify_key_record",
     "evote.verify.drill": "verify_drill",
-    "evote.verify.software": "software_digest",
-    "evote.documents.paper": "render_pdf",
+    "evote.software": "software_digest",
+    "evote.documents.pdf": "render_pdf",
 }
 
 

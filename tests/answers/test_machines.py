@@ -26,7 +26,7 @@ from evote import BallotBox, CouldNotCheck, audit_record
 from evote.board import lookup
 from evote.cli.sessions import own_share
 from evote.crypto import sealing
-from evote.verify import certificate
+from evote.verify.work import certificate
 from evote.web import create_app
 from second_verifier import SECOND
 from witnesses import answering, reply
@@ -296,7 +296,9 @@ def test_a_program_that_loads_the_entry_point_gets_the_commands() -> None:
 
 def test_a_full_temporary_folder_gives_no_verdict(before, monkeypatch) -> None:
     step = before("verify e/record --json")
-    monkeypatch.setattr("evote.verify.ballots.SpooledTemporaryFile", lambda **_: FileIO("/dev/full", "r+"))
+    monkeypatch.setattr(
+        "evote.verify.work.ballots.SpooledTemporaryFile", lambda **_: FileIO("/dev/full", "r+")
+    )
     assert step.run().status == 3
 
 

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.verify.software import software_digest
+from evote.software import software_digest
 
 ROOT = Path(__file__).parents[2]
 FILES = ("LICENSE", "README.md", "CHANGELOG.md", "SECURITY.md", "pyproject.toml", ".gitignore")

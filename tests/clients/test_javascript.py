@@ -22,10 +22,9 @@ from evote.encoding import canonical_json, decode_base64url, encode_base64url
 from evote.manifest import Manifest
 from evote.proofs.selection import find_invalid_selections
 from evote.record.acts import Seal
-from evote.record.ballot import Ballot
+from evote.record.ballot import Ballot, Slot
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
-from evote.record.slot import Slot
 
 ROOT = Path(__file__).parents[2]
 CLIENT = ROOT / "clients" / "js"

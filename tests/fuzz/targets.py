@@ -52,7 +52,7 @@ from evote.record.keys import KeyShareFile
 from evote.record.reference import Reference, parse_code
 from evote.record.signatures import ActSignature
 from evote.verify import audit_record
-from evote.verify.dispute import settle_dispute
+from evote.verify.claims.dispute import settle_dispute
 from fuzz.material import (
     as_bytes,
     documents_in,

@@ -14,7 +14,7 @@ from evote.errors import EvoteError
 from evote.office.posted import Measure
 from evote.record.keys import DrillContribution
 from evote.record.statements import ShareCheck, ShareDestruction
-from evote.verify.availability import share_availability
+from evote.verify.claims.availability import share_availability
 from office import open_office
 from simulator import dealt
 

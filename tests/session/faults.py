@@ -32,7 +32,8 @@ from evote.board.record_folder import RecordFolder
 from evote.keys import ceremony
 from evote.record import layout
 from evote.record.keys import Drill
-from evote.verify import audit, proposed
+from evote.verify import audit
+from evote.verify.claims import proposed
 from evote.verify.drill import verify_drill
 from mishaps import Disk, Outcome
 

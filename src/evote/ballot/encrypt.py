@@ -16,11 +16,10 @@ from evote.crypto.integers import mpz, random_bits
 from evote.crypto.merkle import leaf_hash
 from evote.errors import FaultyBoard, ParameterError, VerificationError
 from evote.proofs.selection import SelectionWitness, encrypt_option, prove_selection
-from evote.record.ballot import Ballot, proof_bytes
+from evote.record.ballot import Ballot, Slot, proof_bytes
 from evote.record.election import PublicElection
 from evote.record.reference import Receipt, short_code, verify_reference
-from evote.record.slot import Slot
-from evote.verify.place import verify_place
+from evote.verify.claims.place import verify_place
 
 
 @dataclass(frozen=True, slots=True)

@@ -18,7 +18,7 @@ from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.attendance import AttendanceLine, AttendanceProof, attendance_mark
 from evote.record.attendance_list import write_attendance_list
-from evote.verify.attendance import verify_attendance
+from evote.verify.claims.attendance import verify_attendance
 
 
 def prove_attendance(premises: Premises, voter: str, contest: str) -> AttendanceProof:

@@ -32,10 +32,9 @@ from evote.errors import (
     VerificationError,
 )
 from evote.phrases import Phrase
-from evote.record.ballot import Ballot
+from evote.record.ballot import Ballot, Slot
 from evote.record.incidents import suspensions
 from evote.record.reference import Receipt, short_code, sign_reference
-from evote.record.slot import Slot
 
 _ATTEMPTS: Final = 3
 _MINUTE: Final = 60

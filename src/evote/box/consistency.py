@@ -26,7 +26,7 @@ from evote.manifest.draft import DRAFT_FILE, read_draft
 from evote.manifest.plan import keeps_plan
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
-from evote.verify.software import software
+from evote.software import software
 
 
 @dataclass(frozen=True, slots=True)

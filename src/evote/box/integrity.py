@@ -31,9 +31,9 @@ from evote.owner import is_exposed, protect
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Closing, Opening
+from evote.software import software
 from evote.verify import audit_record
 from evote.verify.report import Stage
-from evote.verify.software import software
 
 _KINDS: Final = {"BOX-15": AlertKind.CASTS_UNSETTLED, "BOX-4": AlertKind.BALLOT_ALTERED}
 _LOOKS: Final = 3

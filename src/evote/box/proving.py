@@ -25,8 +25,8 @@ from evote.phrases import Phrase
 from evote.proofs.selection import verify_selections
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
-from evote.verify.ballots import square_digest
-from evote.verify.processes import Processes
+from evote.verify.work.ballots import square_digest
+from evote.verify.work.processes import Processes
 
 _PATIENCE: Final = 30.0  # seconds; a proof takes some milliseconds, a new process some seconds to start
 

@@ -28,7 +28,7 @@ from evote.manifest import RollCommitment
 from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.attendance import UnitTrees, roll_entry, unit_trees
-from evote.record.slot import Slot
+from evote.record.ballot import Slot
 
 Found = TypeVar("Found")
 _LOCK: Final = "trees.lock"

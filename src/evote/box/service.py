@@ -34,9 +34,9 @@ from evote.errors import EvoteError, NotEligible, StateError
 from evote.record.acts import Closing, Opening
 from evote.record.attendance import AttendanceProof
 from evote.record.attendance_note import AttendanceNote
+from evote.record.ballot import Slot
 from evote.record.election import PublicElection
 from evote.record.reference import Receipt
-from evote.record.slot import Slot
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine

@@ -98,7 +98,7 @@ class LateCommands(Commands):
 
 def _say_version(ctx: click.Context, _option: click.Parameter, asked: bool) -> None:
     if asked:
-        from evote.verify.software import software
+        from evote.software import software
 
         found = software()
         say("{name} {release}", name=found.name, release=found.release)

@@ -26,7 +26,7 @@ from evote.record.changes import (
     SuspendChange,
 )
 from evote.record.election import PublicElection
-from evote.verify.software import software as software_here
+from evote.software import software as software_here
 
 reason_option = click.option("--reason", required=True, help="What happened, in words; published.")
 contest_option = click.option(

@@ -27,7 +27,12 @@ from evote.record.attendance import AttendanceLine, AttendanceProof
 from evote.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
 from evote.record.attendance_note import FIRST_LINE, AttendanceNote
 from evote.record.election import PublicElection
-from evote.verify.attendance import read_closing, verify_attendance, verify_attendance_list, verify_roll
+from evote.verify.claims.attendance import (
+    read_closing,
+    verify_attendance,
+    verify_attendance_list,
+    verify_roll,
+)
 
 _file_argument = click.argument("file", metavar="FILE", type=click.Path(dir_okay=False, path_type=Path))
 _record_option = click.option(

@@ -17,7 +17,7 @@ from evote.record.ballot import Ballot
 from evote.record.dispute import Dispute
 from evote.record.election import PublicElection
 from evote.record.reference import Reference
-from evote.verify.dispute import SENTENCES, settle_dispute
+from evote.verify.claims.dispute import SENTENCES, settle_dispute
 
 
 def complain(

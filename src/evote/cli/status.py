@@ -41,7 +41,7 @@ from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.election import PublicElection
-from evote.verify.availability import Availability
+from evote.verify.claims.availability import Availability
 
 _WORDS = {
     Phase.DRAFT: Phrase("The election is being set up; nothing is sealed yet."),

@@ -31,11 +31,10 @@ from evote.files import read_document, write_durably
 from evote.manifest.company import FEW
 from evote.manifest.model import Contest
 from evote.phrases import Phrase
-from evote.record.ballot import Ballot
+from evote.record.ballot import Ballot, Slot
 from evote.record.election import PublicElection
 from evote.record.reference import Receipt, parse_code
-from evote.record.slot import Slot
-from evote.verify.place import verify_place
+from evote.verify.claims.place import verify_place
 
 _MAX_RECEIPT_BYTES = 1 << 20
 _OF_A_REFERENCE = re.compile(r"[\w-]{20}|^[ \t]*r[eé]f", re.IGNORECASE | re.MULTILINE)

@@ -8,9 +8,9 @@ from pathlib import Path
 
 from evote.disk import is_file, printable
 from evote.documents.composition import Plain, compose
+from evote.documents.html import render_html
 from evote.documents.minutes import minutes_paper
-from evote.documents.page import render_html
-from evote.documents.paper import PIXELS_PER_INCH, render_pdf, render_png
+from evote.documents.pdf import PIXELS_PER_INCH, render_pdf, render_png
 from evote.documents.reading import Reading, read_record, verify_so_far
 from evote.documents.results import results_csv, results_json
 from evote.documents.wording import Wording

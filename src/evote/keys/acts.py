@@ -21,13 +21,13 @@ from evote.record.key_share import KeyShare
 from evote.record.keys import KeyRecord
 from evote.record.signatures import ActSignature, SignedAct
 from evote.verify.acts import verify_amendment_in_time
-from evote.verify.log import Progress
-from evote.verify.proposed import (
+from evote.verify.claims.proposed import (
     verify_proposed_closing,
     verify_proposed_minutes,
     verify_proposed_opening,
     verify_proposed_seal,
 )
+from evote.verify.log import Progress
 from evote.verify.report import silent
 from evote.verify.state import Means
 

@@ -34,9 +34,9 @@ from evote.office.preparation import (
 )
 from evote.phrases import Joined, Phrase
 from evote.record.keys import Drill, KeyRecord
+from evote.software import software
 from evote.verify.drill import required_quorums, verify_drill
 from evote.verify.keys import verify_key_record
-from evote.verify.software import software
 
 Finding = Callable[[], Phrase]
 

@@ -32,7 +32,7 @@ from evote.record.keys import DrillContribution, DrillShares, KeyRecord
 from evote.record.signatures import ActSignature
 from evote.record.statements import ShareCheck, ShareDestruction, verify_statement
 from evote.record.tally import DecryptionShare, Sum
-from evote.verify.availability import Availability, share_availability
+from evote.verify.claims.availability import Availability, share_availability
 from evote.verify.drill import drill_contexts, drill_seed, verify_drill_shares
 from evote.verify.sums import find_invalid_shares
 

@@ -23,7 +23,7 @@ from evote.manifest.candidates import verify_no_birth_dates
 from evote.manifest.draft import read_draft
 from evote.manifest.plan import join_small_rolls
 from evote.record import layout
-from evote.verify.software import software
+from evote.software import software
 
 _MAX_PROFESSION_BYTES: Final = 64 << 20
 AnyDocument = TypeVar("AnyDocument", bound=Document)

@@ -24,7 +24,7 @@ from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Closing, Seal
 from evote.record.archive import ARCHIVE_README, CONTENTS, Purge, PurgeEntry
-from evote.verify.certificate import certificates_folder
+from evote.verify.work.certificate import certificates_folder
 
 YEARS: Final = 2
 _CERTIFICATES: Final = "certificates"

@@ -17,7 +17,7 @@ from evote.errors import ParameterError
 from evote.manifest import Contest, Election
 from evote.phrases import Phrase
 from evote.record.attendance import MAX_VOTER
-from evote.record.slot import Slot
+from evote.record.ballot import Slot
 from evote.tables import FIRST_NAME, BadLine, Column, Faults, UnknownName, read_id, read_rows, whole_number
 from evote.tables.cells import Verbatim
 

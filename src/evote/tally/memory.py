@@ -15,7 +15,7 @@ from evote.disk import exists
 from evote.encoding import Digest, Document
 from evote.errors import CouldNotCheck, EncodingError, StateError, WrongFile
 from evote.files import hold_lock, read_document, write_durably
-from evote.verify.certificate import state_folder
+from evote.verify.work.certificate import state_folder
 
 
 class Served(Document):

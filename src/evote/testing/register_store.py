@@ -13,7 +13,7 @@ from evote.box.stores.ports import Attendance, Attendee, InFlight, MarkCount, Re
 from evote.box.stores.roll import RegisteredVoter
 from evote.errors import StateError
 from evote.manifest import Unit
-from evote.record.slot import Slot
+from evote.record.ballot import Slot
 from evote.testing.requirements import at_once, require, require_equal, require_refusal
 
 _SALT: Final = bytes(range(32))

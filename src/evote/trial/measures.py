@@ -39,11 +39,10 @@ from evote.proofs.decryption import (
 )
 from evote.proofs.selection import SelectionItem, find_invalid_selections, verify_selection, verify_selections
 from evote.record.acts import Seal
-from evote.record.ballot import Ballot
+from evote.record.ballot import Ballot, Slot
 from evote.record.election import PublicElection
 from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, Trustee
-from evote.record.slot import Slot
-from evote.verify.ballots import UnitTally
+from evote.verify.work.ballots import UnitTally
 
 _OPENS = 1_718_089_200
 _LARGEST_GROUP = 4  # the bureau's: it sets Delta

@@ -7,17 +7,17 @@ Spec: the catalogue of checks in record.md
 from __future__ import annotations
 
 from evote.verify.audit import VerifiedClosing, audit_record, verify_closing, verify_record
-from evote.verify.certificate import Certificates
-from evote.verify.engine import Engine
-from evote.verify.growth import audit_since
-from evote.verify.proposed import (
+from evote.verify.claims.proposed import (
     verify_proposed_closing,
     verify_proposed_minutes,
     verify_proposed_opening,
     verify_proposed_seal,
 )
+from evote.verify.growth import audit_since
 from evote.verify.report import Finding, Report, Step
 from evote.verify.state import Means
+from evote.verify.work.certificate import Certificates
+from evote.verify.work.engine import Engine
 
 __all__ = [
     "Certificates",

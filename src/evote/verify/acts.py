@@ -19,9 +19,9 @@ from evote.record.amendments import Amendment
 from evote.record.changes import BEFORE_CLOSING
 from evote.record.election import PublicElection
 from evote.record.signatures import SignedAct, verify_signed_act
-from evote.verify.ballots import UnitTally
 from evote.verify.report import Step
 from evote.verify.turnout import verify_turnout, verify_turnout_span
+from evote.verify.work.ballots import UnitTally
 
 
 def verify_seal(election: PublicElection, *, signed: bool = True) -> None:

@@ -39,8 +39,6 @@ from evote.verify.acts import (
     verify_opening_act,
     verify_seal,
 )
-from evote.verify.ballots import empty_tallies
-from evote.verify.certificate import Certificate
 from evote.verify.closing import audit_closing_checkpoint, audit_cosignatures
 from evote.verify.copies import stop_at_an_empty_file, verify_lay_still
 from evote.verify.destroyed import audit_destructions
@@ -61,6 +59,8 @@ from evote.verify.published import (
 from evote.verify.report import STAGES, Report, Stage, Step, raise_first, silent
 from evote.verify.state import AuditState, Means
 from evote.verify.sums import ClosingPoint, expected_sums
+from evote.verify.work.ballots import empty_tallies
+from evote.verify.work.certificate import Certificate
 
 
 @dataclass(frozen=True, slots=True)

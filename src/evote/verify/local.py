@@ -7,10 +7,10 @@ import os
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from evote.verify.certificate import Certificates
-from evote.verify.engine import Engine
-from evote.verify.processes import Processes
 from evote.verify.state import Means
+from evote.verify.work.certificate import Certificates
+from evote.verify.work.engine import Engine
+from evote.verify.work.processes import Processes
 
 _WORTH_WORKERS = 1000  # entries; fewer are verified before a worker has started
 

@@ -15,8 +15,9 @@ from evote.board.reader import Bundle, LogPrefix, LogReader
 from evote.errors import REFUSALS, CouldNotCheck, EncodingError, VerificationError
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
-from evote.verify.ballots import BallotFinding, Squares, Tallies, empty_tallies
-from evote.verify.certificate import (
+from evote.verify.report import Step
+from evote.verify.work.ballots import BallotFinding, Squares, Tallies, empty_tallies
+from evote.verify.work.certificate import (
     Certificate,
     Certificates,
     Journal,
@@ -25,9 +26,8 @@ from evote.verify.certificate import (
     tallies_of,
     unit_sums,
 )
-from evote.verify.engine import Engine, PartQueue
-from evote.verify.parts import BundlePart, Part, PartResult
-from evote.verify.report import Step
+from evote.verify.work.engine import Engine, PartQueue
+from evote.verify.work.parts import BundlePart, Part, PartResult
 
 Progress = Callable[[str, int, int], None]
 """Called with what is being done, how much of it is done, and how much there is."""

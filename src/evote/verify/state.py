@@ -14,10 +14,10 @@ from evote.board.record_folder import RecordFolder
 from evote.manifest import Drawing
 from evote.record.acts import BallotsHead, Closing, MinutesAct, Opening
 from evote.record.election import PublicElection
-from evote.verify.ballots import Tallies
-from evote.verify.certificate import Certificate, Certificates
-from evote.verify.engine import Engine
 from evote.verify.sums import ClosingPoint
+from evote.verify.work.ballots import Tallies
+from evote.verify.work.certificate import Certificate, Certificates
+from evote.verify.work.engine import Engine
 
 
 @dataclass(frozen=True, slots=True)

@@ -24,7 +24,7 @@ from evote.proofs.opening import OpeningStatement, verify_opening
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.tally import DecryptionShare, Result, Sum
-from evote.verify.ballots import UnitTally
+from evote.verify.work.ballots import UnitTally
 
 
 @dataclass(frozen=True, slots=True)

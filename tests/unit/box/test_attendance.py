@@ -18,7 +18,12 @@ from evote.office import setup
 from evote.office.roll_import import parse_roll
 from evote.record.acts import Closing
 from evote.record.attendance_list import read_attendance_list
-from evote.verify.attendance import read_closing, verify_attendance, verify_attendance_list, verify_roll
+from evote.verify.claims.attendance import (
+    read_closing,
+    verify_attendance,
+    verify_attendance_list,
+    verify_roll,
+)
 
 from .conftest import CLOSES, OPENS, ROLL, World, encrypt, make_draft
 

@@ -14,7 +14,7 @@ from evote.box import BallotBox, Phase
 from evote.box.casting import minute
 from evote.errors import AlreadyVoted, EvoteError, InvalidBallot, NotEligible, NotOpen, StateError
 from evote.record.ballot import Ballot
-from evote.verify.ballots import square_digest
+from evote.verify.work.ballots import square_digest
 from office import put
 
 from .conftest import CLOSES, FIRST, GRACE_ENDS, OPENS, SECOND, World, encrypt

@@ -23,7 +23,7 @@ from evote.box.stores.slot_key import mark_spare
 from evote.cli import main
 from evote.errors import InvalidBallot, StateError
 from evote.manifest import Witness as Named
-from evote.verify.ballots import square_digest
+from evote.verify.work.ballots import square_digest
 from office import copy, enter, open_office, two_contests
 from office import encrypt as encrypt_vote
 from witnesses import serving

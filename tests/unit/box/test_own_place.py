@@ -11,7 +11,7 @@ import pytest
 from evote.ballot import Choice, encrypt_ballot
 from evote.errors import VerificationError
 from evote.office.setup import seal_election
-from evote.record.slot import Slot
+from evote.record.ballot import Slot
 from office import ROLL, enter, set_up
 
 from .conftest import World

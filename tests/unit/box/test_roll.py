@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from evote.box.stores.roll import Roll
 from evote.errors import ParameterError
 from evote.office.roll_import import parse_roll
-from evote.record.slot import Slot
+from evote.record.ballot import Slot
 from evote.tables import faults
 
 from .conftest import ROLL, make_draft

@@ -17,8 +17,8 @@ from evote.errors import EncodingError, EvoteError, ParameterError, StateError, 
 from evote.manifest import Draft, Manifest, Profession
 from evote.manifest.draft import read_draft, write_draft
 from evote.office import resealing, setup
+from evote.software import software_digest
 from evote.verify import audit_record
-from evote.verify.software import software_digest
 
 from .conftest import OPENS, ROLL, World, make_draft
 

@@ -16,9 +16,9 @@ from PIL import Image
 import gazette
 from evote.documents.composition import compose
 from evote.documents.contest import contest_chapter
+from evote.documents.html import css_text, render_html
 from evote.documents.minutes import minutes_paper
-from evote.documents.page import css_text, render_html
-from evote.documents.paper import render_pdf, render_png
+from evote.documents.pdf import render_pdf, render_png
 from evote.documents.reading import Reading
 from evote.documents.wording import Wording
 from evote.errors import StateError

@@ -10,8 +10,8 @@ from PIL import Image
 
 import gazette
 from evote.documents.composition import compose
+from evote.documents.html import render_html
 from evote.documents.minutes import minutes_paper
-from evote.documents.page import render_html
 from evote.documents.wording import Wording
 from evote.languages import DEFAULT_ZONE, zone_of
 

@@ -18,7 +18,7 @@ from evote.errors import VerificationError
 from evote.manifest import count_weights
 from evote.record.acts import Closing
 from evote.record.attendance import AttendanceLine, AttendanceProof
-from evote.verify.attendance import verify_attendance, verify_attendance_list, verify_roll
+from evote.verify.claims.attendance import verify_attendance, verify_attendance_list, verify_roll
 from simulator import OPENS
 
 ROLL = [

@@ -8,8 +8,8 @@ import pytest
 
 from evote.encoding import canonical_json
 from evote.record.ballot import Ballot
-from evote.verify import ballots
-from evote.verify.ballots import Squares
+from evote.verify.work import ballots
+from evote.verify.work.ballots import Squares
 from simulator import World, audit_ballots, contest, draft, sealed_manifest
 
 

@@ -30,7 +30,7 @@ from evote.verify import (
     verify_closing,
     verify_proposed_closing,
 )
-from evote.verify.certificate import Certificate, Journal, state_folder, tallies_of
+from evote.verify.work.certificate import Certificate, Journal, state_folder, tallies_of
 from forgery import refused
 from simulator import World, contest, draft, sealed_manifest
 
@@ -276,7 +276,7 @@ KILLED = """
 import os, signal, sys
 from pathlib import Path
 from evote.verify import Certificates, Engine, Means, audit_record
-from evote.verify.certificate import Journal
+from evote.verify.work.certificate import Journal
 
 save, count = Journal.save, int(sys.argv[3])
 def save_some(*arguments):

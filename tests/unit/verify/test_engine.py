@@ -22,8 +22,8 @@ from evote.errors import InvalidProof
 from evote.proofs.selection import verify_selection
 from evote.record.ballot import Ballot
 from evote.verify import Engine, Means, audit_record
-from evote.verify.engine import PartQueue
-from evote.verify.parts import BundlePart, Part, read_election, verify_part
+from evote.verify.work.engine import PartQueue
+from evote.verify.work.parts import BundlePart, Part, read_election, verify_part
 from simulator import World, contest, draft, sealed_manifest
 
 BALLOTS = 1000

@@ -11,7 +11,7 @@ import pytest
 from evote.errors import EvoteError
 from evote.record import layout
 from evote.record.acts import Closing
-from evote.verify.attendance import read_closing
+from evote.verify.claims.attendance import read_closing
 from simulator import CLOSES, World, small_world
 
 

@@ -17,7 +17,7 @@ from typing import Final, Literal, Protocol, runtime_checkable
 
 from evote.box.stores.roll import RegisteredVoter
 from evote.manifest import Unit
-from evote.record.slot import Slot
+from evote.record.ballot import Slot
 
 NONCE_BYTES: Final = 12
 

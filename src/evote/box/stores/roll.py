@@ -14,7 +14,7 @@ from types import MappingProxyType
 from evote.crypto.transcript import framed_digest
 from evote.manifest import Election, RollCommitment
 from evote.record.attendance import AttendanceLine, unit_trees
-from evote.record.slot import Slot
+from evote.record.ballot import Slot
 
 
 @dataclass(frozen=True, slots=True)

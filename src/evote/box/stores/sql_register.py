@@ -42,7 +42,7 @@ from evote.box.stores.ports import Attendance, Attendee, Entitlement, InFlight, 
 from evote.box.stores.roll import RegisteredVoter
 from evote.errors import StateError
 from evote.manifest import Unit
-from evote.record.slot import Slot
+from evote.record.ballot import Slot
 
 _HOUR: Final = 3600
 _STRETCH: Final = 8192  # rights that are counted within a few milliseconds

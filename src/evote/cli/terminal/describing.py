@@ -33,8 +33,8 @@ from evote.record.election import PublicElection
 from evote.record.in_force import InForce
 from evote.record.minutes import Minutes
 from evote.record.signatures import SignedAct
+from evote.software import software
 from evote.verify.lots import tell_drawings
-from evote.verify.software import software
 
 
 def describe_act(act: SignedAct, election: PublicElection, record: RecordFolder) -> None:

@@ -12,8 +12,8 @@ from evote.crypto.merkle import leaf_hash, verify_inclusion
 from evote.encoding import decode_base64url
 from evote.errors import REFUSALS, VerificationError
 from evote.record.attendance import roll_entry
+from evote.record.ballot import Slot
 from evote.record.election import PublicElection
-from evote.record.slot import Slot
 
 
 def verify_place(election: PublicElection, slot: Slot) -> None:

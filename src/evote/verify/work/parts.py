@@ -25,7 +25,7 @@ from evote.record import layout
 from evote.record.acts import Seal
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
-from evote.verify.ballots import BallotAuditor, BallotFinding, Tallies, UnitTally
+from evote.verify.work.ballots import BallotAuditor, BallotFinding, Tallies, UnitTally
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,7 +17,7 @@ from evote.disk import is_folder, walk_files
 from evote.files import read_bounded
 from evote.manifest import Software
 
-_PACKAGE: Final = Path(__file__).parents[1]
+_PACKAGE: Final = Path(__file__).parent
 _MAX_SOURCE_BYTES: Final = 16 << 20
 _PAGES: Final = "specification/"  # to be read; a wheel has them in the package, a clone elsewhere
 

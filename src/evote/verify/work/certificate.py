@@ -39,9 +39,9 @@ from evote.errors import (
 )
 from evote.files import create_file, make_folder, read_bounded, remove_file, try_lock, write_durably
 from evote.manifest.commitment import Weights, count_weights, weight_counter
-from evote.verify.ballots import Tallies, UnitTally
-from evote.verify.parts import Part, PartResult
-from evote.verify.software import software_digest
+from evote.software import software_digest
+from evote.verify.work.ballots import Tallies, UnitTally
+from evote.verify.work.parts import Part, PartResult
 
 _KEY_FILE: Final = "certificate.key"
 _KEY_BYTES: Final = 32

@@ -14,8 +14,8 @@ from functools import cache
 from typing import Final
 
 from evote.board.tiles import TILE_WIDTH
-from evote.verify.parts import Part, PartResult, verify_part
-from evote.verify.software import software_digest
+from evote.software import software_digest
+from evote.verify.work.parts import Part, PartResult, verify_part
 
 _MOST_BUNDLES: Final = 16  # in one part: what a worker holds in memory
 _AHEAD: Final = 2  # parts that wait for each worker
