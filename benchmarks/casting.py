@@ -32,9 +32,9 @@ from benchmarks.waiting import Waiting, growth_table, measure_filled, waiting_ta
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.box.proving import verify_proof
-from office import Clock, open_office
-from postgres import Servers, find_programs
-from simulator import contest, draft
+from support.honest_server import Clock, open_office
+from support.postgres import Servers, find_programs
+from support.simulator import contest, draft
 
 PAGE = Path(__file__).resolve().parent.parent / "docs" / "explanation" / "performance.md"
 CONTEST, UNIT, LISTS = "one", "one-all", 10

@@ -25,8 +25,8 @@ from evote.box.stores.sql_register import _RIGHTS, SqlRegister
 from evote.manifest import Publication, Timetable
 from evote.record.ballot import Ballot
 from evote.verify.work.ballots import square_digest
-from office import open_office
-from simulator import contest, draft
+from support.honest_server import open_office
+from support.simulator import contest, draft
 
 CONTEST, UNIT, LISTS = "one", "one-all", 2
 _CHUNK = 2000

@@ -29,14 +29,14 @@ sys.path[:0] = [str(ROOT / "tests"), str(ROOT / "examples")]
 import httpx
 from voting_site.demo import HEADER, make_election
 
-from device import free_port
 from evote.ballot import Choice, encrypt_ballot
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.crypto.fixed_base import base_table
 from evote.record.ballot import Slot
 from evote.record.reference import Receipt, Reference
-from postgres import Servers, find_programs
+from support.device import free_port
+from support.postgres import Servers, find_programs
 
 CONTEST, GENERATORS, WORKERS = "cspm-1", 4, 2
 TEXTS = Path(os.environ.get("TEXTS", "/nowhere"))

@@ -31,7 +31,7 @@ from evote.record.acts import Seal
 from evote.record.ballot import Ballot, proof_bytes
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
-from simulator import World, contest, draft, sealed_manifest
+from support.simulator import World, contest, draft, sealed_manifest
 
 _POOL = 48
 _CHUNK = 2000

@@ -7,7 +7,7 @@ import pytest
 from benchmarks.casting import Casting, measure, table
 from pytest_benchmark.fixture import BenchmarkFixture
 
-from postgres import require_programs
+from support.postgres import require_programs
 
 
 @pytest.mark.parametrize("kind", ["sqlite", "postgresql"])

@@ -1,5 +1,5 @@
 #!/bin/sh
 # A whole election on a fresh machine: makes the environment, then runs `evote demo` with the arguments given.
 EXTRAS='.[documents]'
-. "$(dirname "$0")/environment.sh"
+. "$(dirname "$0")/parts/environment.sh"
 exec "$VENV/bin/evote" demo "$@"

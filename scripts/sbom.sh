@@ -1,7 +1,7 @@
 #!/bin/sh
 # The software that runs with the wheel in dist/, as a CycloneDX list beside it: installs the wheel alone and lists what came along.
 EXTRAS='.[release]'
-. "$(dirname "$0")/environment.sh"
+. "$(dirname "$0")/parts/environment.sh"
 installed=$(mktemp -d)
 trap 'rm -rf "$installed"' EXIT
 "$PYTHON" -m venv --without-pip "$installed"

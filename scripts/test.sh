@@ -1,8 +1,8 @@
 #!/bin/sh
 # Every check of the project on a fresh machine: style, types, import rules, tests. Arguments go to pytest.
 EXTRAS='.[dev]'
-(cd "$(dirname "$0")" && . ./postgres.sh && . ./browser.sh) & # what is missing is installed meanwhile
-. "$(dirname "$0")/environment.sh"
+(cd "$(dirname "$0")" && . ./parts/postgres.sh && . ./parts/browser.sh) & # what is missing is installed meanwhile
+. "$(dirname "$0")/parts/environment.sh"
 unset PYTHONDONTWRITEBYTECODE # the tests start a thousand processes: everything is compiled once for all
 PYTHONPYCACHEPREFIX=$("$VENV/bin/python" -c 'import sys; print(sys.prefix + "/compiled")')
 export PYTHONPYCACHEPREFIX PYDANTIC_DISABLE_PLUGINS=1 # none of them searches all packages for one
@@ -11,8 +11,8 @@ export PYTHONPYCACHEPREFIX PYDANTIC_DISABLE_PLUGINS=1 # none of them searches al
 "$VENV/bin/mypy"
 "$VENV/bin/lint-imports"
 wait
-. scripts/postgres.sh
-. scripts/browser.sh
+. scripts/parts/postgres.sh
+. scripts/parts/browser.sh
 has_room_in_memory() {
     df -Pk /dev/shm 2>/dev/null | awk 'END { exit $4 < 8000000 }' && ! grep -q ' /dev/shm .*noexec' /proc/mounts
 }

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Source distribution and wheel into dist/: the same bytes from the same commit, wherever it is built.
 EXTRAS='.[release]'
-. "$(dirname "$0")/environment.sh"
+. "$(dirname "$0")/parts/environment.sh"
 if [ -n "$(git status --porcelain)" ]; then
     echo "Commit or stash your changes first: what is in dist/ must follow from a commit." >&2
     exit 1

@@ -14,9 +14,9 @@ import pytest
 from hypothesis import HealthCheck, settings
 
 from evote.verify import audit
-from hardware import disk  # noqa: F401 - a fixture
-from network import machine  # noqa: F401 - a fixture
-from postgres import Cluster, Servers, private_servers
+from support.hardware import disk  # noqa: F401 - a fixture
+from support.network import machine  # noqa: F401 - a fixture
+from support.postgres import Cluster, Servers, private_servers
 
 settings.register_profile(
     "evote", max_examples=25, deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow]

@@ -74,11 +74,10 @@ _HOMES: Final = {
     "evote.manifest": ("Draft", "KeyPolicy", "Manifest"),
     "evote.office.office": ("Office",),
     "evote.office.trustee": ("Trustee",),
-    "evote.record.ballot": ("Ballot",),
+    "evote.record.ballot": ("Ballot", "Slot"),
     "evote.record.election": ("PublicElection",),
     "evote.record.keys": ("KeyRecord",),
     "evote.record.reference": ("Receipt", "Reference"),
-    "evote.record.slot": ("Slot",),
     "evote.seats": ("Allocation", "allocate_seats"),
     "evote.verify": ("Finding", "Report", "audit_record", "verify_record"),
 }

@@ -9,7 +9,7 @@ import pytest
 
 from evote.errors import FaultyBoard
 from evote.record.reference import Receipt
-from office import encrypt, enter, open_office
+from support.honest_server import encrypt, enter, open_office
 
 
 def test_a_device_shows_its_own_receipt_and_refuses_every_other(tmp_path) -> None:

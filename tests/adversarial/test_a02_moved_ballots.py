@@ -10,8 +10,8 @@ import pytest
 from evote.encoding import canonical_json
 from evote.errors import InvalidBallot, NotEligible
 from evote.verify import audit_record
-from office import encrypt, enter, open_office
-from simulator import small_world
+from support.honest_server import encrypt, enter, open_office
+from support.simulator import small_world
 
 MOVES = [
     ({"contest": "one", "unit": "one-all"}, "SEL-3"),  # another contest

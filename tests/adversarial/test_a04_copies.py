@@ -16,8 +16,8 @@ from evote.proofs.selection import (
     verify_selection,
 )
 from evote.verify.work.ballots import square_digest
-from forgery import made_with, opened, prove_another, written
-from simulator import World, audit_ballots, contest, draft, sealed_manifest
+from support.forgery import made_with, opened, prove_another, written
+from support.simulator import World, audit_ballots, contest, draft, sealed_manifest
 
 
 @pytest.fixture(scope="module")

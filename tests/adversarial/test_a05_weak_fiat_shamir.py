@@ -34,9 +34,9 @@ from evote.proofs.selection import (
     prove_selection,
     verify_selection,
 )
-from forgery import deal_by_hand, hash_of_the_commitments_alone, refused
-from simulator import dealt
-from toys import TOY, factored_key, prove, statement_of
+from support.forgery import deal_by_hand, hash_of_the_commitments_alone, refused
+from support.simulator import dealt
+from support.toys import TOY, factored_key, prove, statement_of
 
 Items = tuple[str, tuple[bytes, ...]]
 

@@ -19,9 +19,9 @@ from evote.record.key_share import prove_share
 from evote.record.keys import DrillShares
 from evote.verify.drill import drill_contexts, drill_items, drill_seed, verify_drill
 from evote.verify.keys import verify_key_record
-from forgery import deal_by_hand, refused
-from simulator import PLAN, World, contest, dealt, draft, sealed_manifest
-from toys import factored_key, prove
+from support.forgery import deal_by_hand, refused
+from support.simulator import PLAN, World, contest, dealt, draft, sealed_manifest
+from support.toys import factored_key, prove
 
 
 def test_a_selection_proof_holds_under_its_own_modulus_only() -> None:

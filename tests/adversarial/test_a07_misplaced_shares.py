@@ -13,7 +13,7 @@ from evote.tally.memory import ServedElections
 from evote.tally.shares import decrypt_sums
 from evote.verify import verify_closing
 from evote.verify.sums import find_invalid_shares, sum_context
-from simulator import CLOSES, World, small_world
+from support.simulator import CLOSES, World, small_world
 
 
 @pytest.fixture(scope="module")

@@ -11,7 +11,7 @@ from evote.board import Checkpoint, Kind
 from evote.errors import BoardInconsistency
 from evote.record import layout
 from evote.verify import audit_record
-from simulator import World, small_world
+from support.simulator import World, small_world
 
 
 @pytest.fixture(scope="module")

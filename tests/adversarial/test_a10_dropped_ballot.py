@@ -12,8 +12,8 @@ import pytest
 from evote.board.lookup import check_reference_in
 from evote.board.record_folder import RecordFolder
 from evote.verify import audit_record
-from office import close_office, encrypt, enter, open_office, tree
-from simulator import CLOSES, OPENS
+from support.honest_server import close_office, encrypt, enter, open_office, tree
+from support.simulator import CLOSES, OPENS
 
 
 def judge(record, reference) -> tuple[bool, str]:

@@ -18,7 +18,7 @@ from evote.record.ballot import Ballot
 from evote.record.dispute import Dispute
 from evote.record.reference import sign_reference
 from evote.verify.claims.dispute import Settlement, settle_dispute
-from simulator import OPENS, World, dated, small_world
+from support.simulator import OPENS, World, dated, small_world
 
 PUBLISH_BY = OPENS + 4200
 

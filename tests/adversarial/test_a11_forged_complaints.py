@@ -16,8 +16,8 @@ from evote.cli import main
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.notes import NoteSigner
 from evote.record.reference import Reference, sign_reference
-from office import encrypt, enter, open_office
-from simulator import CLOSES, OPENS, dated, small_world
+from support.honest_server import encrypt, enter, open_office
+from support.simulator import CLOSES, OPENS, dated, small_world
 
 PUBLISH_BY = OPENS + 4200
 

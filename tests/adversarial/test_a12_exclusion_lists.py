@@ -14,7 +14,7 @@ from evote.record import layout
 from evote.record.acts import End
 from evote.verify import audit_record
 from evote.verify.published import committed_files
-from simulator import World, load_json, save_json, small_world
+from support.simulator import World, load_json, save_json, small_world
 
 
 @pytest.fixture(scope="module")

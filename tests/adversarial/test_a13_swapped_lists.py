@@ -9,7 +9,7 @@ import pytest
 
 from evote.encoding import canonical_json, encode_base64url
 from evote.verify import audit_record
-from simulator import World, small_world
+from support.simulator import World, small_world
 
 VOTES = {"one-all": ["a", "b", "b", "blank"], "two-x": ["c"]}
 

@@ -11,8 +11,8 @@ import pytest
 from evote.errors import StateError
 from evote.verify import audit_record
 from evote.verify.work.ballots import square_digest
-from office import encrypt, enter, open_office, put
-from simulator import CLOSES, World, contest, draft, sealed_manifest, small_world
+from support.honest_server import encrypt, enter, open_office, put
+from support.simulator import CLOSES, World, contest, draft, sealed_manifest, small_world
 
 
 @pytest.fixture(scope="module")

@@ -20,7 +20,7 @@ from evote.tally.session import finish_tally, post_decryption_shares, start_tall
 from evote.tally.shares import decrypt_sums
 from evote.verify import VerifiedClosing, audit_record, verify_closing
 from evote.verify.sums import find_invalid_shares
-from simulator import CLOSES, LAWFUL, World, small_world
+from support.simulator import CLOSES, LAWFUL, World, small_world
 
 VOTES = {"one-all": ["a", "b", "a"], "two-x": ["c", "c"]}
 

@@ -11,7 +11,7 @@ from evote.record import layout
 from evote.record.tally import SeatsRecord
 from evote.tally.session import start_tally
 from evote.verify import audit_record, verify_closing
-from simulator import World, contest, draft, sealed_manifest, small_world
+from support.simulator import World, contest, draft, sealed_manifest, small_world
 
 
 def plan(

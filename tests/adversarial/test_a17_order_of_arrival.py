@@ -8,8 +8,8 @@ import sqlite3
 
 import pytest
 
-from office import close_office, copy, encrypt, enter, open_office, tree
-from simulator import CLOSES, OPENS
+from support.honest_server import close_office, copy, encrypt, enter, open_office, tree
+from support.simulator import CLOSES, OPENS
 
 VOTERS = [("ada", "one"), ("bea", "one"), ("cyd", "one"), ("dan", "two")]
 

@@ -13,15 +13,15 @@ import zxingcpp
 from click.testing import CliRunner
 from PIL import Image
 
-import office
 from evote.ballot.qr import qr_png
 from evote.board.lookup import check_reference_in
 from evote.board.record_folder import RecordFolder
 from evote.cli import main
 from evote.encoding import encode_base64url
 from evote.record.reference import Reference
-from simulator import CLOSES
-from website import current_plan
+from support import honest_server as office
+from support.simulator import CLOSES
+from support.website import current_plan
 
 HOST = "vote.example.org"
 

@@ -11,8 +11,8 @@ import pytest
 from evote.encoding import canonical_json, decode_base64url, encode_base64url
 from evote.errors import InvalidBallot
 from evote.verify import audit_record
-from office import encrypt, enter, open_office
-from simulator import small_world
+from support.honest_server import encrypt, enter, open_office
+from support.simulator import small_world
 
 Change = Callable[[dict], object]
 

@@ -21,8 +21,8 @@ from evote.proofs.decryption import (
     tally_context,
     verify_decryption,
 )
-from forgery import refused
-from simulator import dealt
+from support.forgery import refused
+from support.simulator import dealt
 
 HEADS, DELEGATES = ("lefevre", "garnier"), ("moreau", "petit", "roux", "fontaine")
 KEYS, SHARES = dealt()[0].record, dealt()[1]

@@ -17,7 +17,17 @@ from evote.record.tally import DecryptionShare
 from evote.tally.session import finish_tally, start_tally
 from evote.verify import audit_record, verify_closing
 from evote.verify.sums import find_invalid_shares
-from simulator import LAWFUL, World, contest, dealt, draft, load_json, save_json, sealed_manifest, small_world
+from support.simulator import (
+    LAWFUL,
+    World,
+    contest,
+    dealt,
+    draft,
+    load_json,
+    save_json,
+    sealed_manifest,
+    small_world,
+)
 
 VOTES = {"one-all": ["a", "b", "a"], "two-x": ["c", "c"]}
 

@@ -15,9 +15,9 @@ from evote.keys.share_file import open_key_share, seal_key_share, verify_key_sha
 from evote.manifest.template import bureau_policy
 from evote.record.keys import KeyRecord
 from evote.verify.keys import verify_key_record
-from forgery import deal_by_hand, refused
-from simulator import PLAN, dealt
-from toys import factored_key
+from support.forgery import deal_by_hand, refused
+from support.simulator import PLAN, dealt
+from support.toys import factored_key
 
 POLICY, CODE = bureau_policy(), "a long code"
 TRUSTEES = [member.id for _, member in POLICY.members]

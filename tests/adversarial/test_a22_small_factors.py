@@ -14,9 +14,9 @@ from evote.params import MOD_TRIAL_BOUND, parameter_set
 from evote.proofs.modulus import ModulusCertificate, prove_modulus, verify_modulus
 from evote.record.keys import CertificateRecord
 from evote.verify.keys import verify_key_record
-from forgery import blum_prime, deal_by_hand, refused
-from simulator import PLAN, dealt
-from toys import TOY, factored_key
+from support.forgery import blum_prime, deal_by_hand, refused
+from support.simulator import PLAN, dealt
+from support.toys import TOY, factored_key
 
 NOTHING = ModulusCertificate((), ())
 

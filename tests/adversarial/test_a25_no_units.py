@@ -16,9 +16,9 @@ from evote.record.ballot import Ballot, BallotProof
 from evote.record.key_share import prove_share
 from evote.record.keys import ProvenShare
 from evote.verify.drill import drill_contexts, drill_seed
-from forgery import changed, opened, refused, written
-from simulator import World, audit_ballots, contest, dealt, draft, sealed_manifest
-from toys import factored_key
+from support.forgery import changed, opened, refused, written
+from support.simulator import World, audit_ballots, contest, dealt, draft, sealed_manifest
+from support.toys import factored_key
 
 KEYS = dealt()[0].record
 N, SQUARE = KEYS.public_key.n, KEYS.public_key.square

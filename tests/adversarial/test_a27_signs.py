@@ -21,9 +21,9 @@ from evote.proofs.decryption import (
 )
 from evote.proofs.opening import OpeningStatement, verify_opening
 from evote.proofs.selection import verify_selection
-from forgery import refused
-from simulator import dealt
-from toys import factored_key, prove
+from support.forgery import refused
+from support.simulator import dealt
+from support.toys import factored_key, prove
 
 
 def test_the_negative_of_a_ciphertext_encrypts_the_same_vote() -> None:

@@ -32,9 +32,9 @@ from evote.proofs.selection import (
     verify_selection,
     verify_selections,
 )
-from forgery import blum_prime, prime_of_order
-from simulator import dealt
-from toys import OPTIONS, TOY, factored_key, prove, statement_of
+from support.forgery import blum_prime, prime_of_order
+from support.simulator import dealt
+from support.toys import OPTIONS, TOY, factored_key, prove, statement_of
 
 
 def verdicts(verify, items) -> dict[int, str]:

@@ -16,7 +16,7 @@ from evote.record.ballot import Ballot
 from evote.record.keys import Drill, KeyRecord
 from evote.record.minutes import Minutes
 from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
-from simulator import World, contest, draft, small_world
+from support.simulator import World, contest, draft, small_world
 
 KINDS = {
     layout.SEAL: Seal,

@@ -16,8 +16,8 @@ from evote.crypto import integers
 from evote.crypto.integers import mpz, power, random_below, random_bits
 from evote.proofs.selection import verify_selection
 from evote.record.ballot import Slot
-from forgery import opened
-from simulator import World, contest, draft, sealed_manifest
+from support.forgery import opened
+from support.simulator import World, contest, draft, sealed_manifest
 
 SLOT = Slot("one", "all", "one-all", 1)
 

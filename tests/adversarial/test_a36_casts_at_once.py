@@ -11,7 +11,7 @@ import pytest
 
 from evote.box import BallotBox
 from evote.errors import AlreadyVoted
-from office import close_office, encrypt, enter, open_office
+from support.honest_server import close_office, encrypt, enter, open_office
 
 
 @pytest.fixture

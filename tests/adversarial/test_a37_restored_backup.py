@@ -9,8 +9,8 @@ import pytest
 
 from evote.errors import StateError
 from evote.verify import audit_record
-from office import copy, encrypt, enter, open_office
-from simulator import OPENS
+from support.honest_server import copy, encrypt, enter, open_office
+from support.simulator import OPENS
 
 YESTERDAY, TODAY = OPENS + 60, OPENS + 7200
 

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from evote.errors import InvalidBallot, NotEligible
 from evote.record.ballot import Ballot
-from office import encrypt, enter, open_office
+from support.honest_server import encrypt, enter, open_office
 
 
 @pytest.fixture(scope="module")

@@ -15,7 +15,7 @@ from evote.record import layout
 from evote.tally.memory import ServedElections
 from evote.tally.session import post_decryption_shares
 from evote.verify import verify_closing
-from simulator import CLOSES, World, small_world
+from support.simulator import CLOSES, World, small_world
 
 FIRST, SECOND = ("garnier", "moreau", "roux"), ("lefevre", "petit", "fontaine")
 VOTES = {"one-all": ["a", "b", "a"], "two-x": ["c"]}

@@ -23,8 +23,8 @@ from evote.record import layout
 from evote.tally.memory import ServedElections
 from evote.tally.session import finish_tally, post_decryption_shares, start_tally
 from evote.verify import audit_record, verify_closing
-from simulator import CLOSES, World, small_world
-from witnesses import cosign_blindly, name_witnesses
+from support.simulator import CLOSES, World, small_world
+from support.witnesses import cosign_blindly, name_witnesses
 
 VOTES = {"one-all": ["a", "b", "a"], "two-x": ["c"]}
 

@@ -21,9 +21,9 @@ from evote.record.keys import Drill
 from evote.verify import drill as drill_module
 from evote.verify.drill import verify_drill, verify_drill_shares
 from evote.verify.keys import verify_key_record
-from forgery import deal_by_hand, prime_of_order, refused
-from simulator import PLAN
-from toys import TOY
+from support.forgery import deal_by_hand, prime_of_order, refused
+from support.simulator import PLAN
+from support.toys import TOY
 
 L = 5
 

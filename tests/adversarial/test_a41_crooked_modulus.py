@@ -25,9 +25,9 @@ from evote.proofs.selection import (
     verify_selection,
 )
 from evote.verify.keys import verify_key_record
-from forgery import deal_by_hand, refused
-from simulator import PLAN
-from toys import BITS, TOY, prove, statement_of
+from support.forgery import deal_by_hand, refused
+from support.simulator import PLAN
+from support.toys import BITS, TOY, prove, statement_of
 
 
 def crooked_primes(bits: int) -> tuple[mpz, mpz]:

@@ -9,7 +9,7 @@ from evote.errors import StateError, VerificationError
 from evote.tally.memory import ServedElections
 from evote.tally.session import post_decryption_shares, start_tally
 from evote.verify import audit_record, verify_closing
-from simulator import CLOSES, World, contest, draft, sealed_manifest, small_world
+from support.simulator import CLOSES, World, contest, draft, sealed_manifest, small_world
 
 VOTES = {"one-all": ["a", "b"], "two-x": ["c"]}
 

@@ -9,7 +9,7 @@ import pytest
 
 from evote.encoding import canonical_json
 from evote.verify import audit_record
-from simulator import World, contest, draft, sealed_manifest
+from support.simulator import World, contest, draft, sealed_manifest
 
 
 def make(folder) -> World:

@@ -17,8 +17,8 @@ from evote.proofs.selection import SelectionProof
 from evote.record.ballot import Ballot, BallotProof
 from evote.record.keys import CertificateRecord, DrillShares, KeyRecord, ProvenShare
 from evote.record.tally import DecryptionShare
-from forgery import refused
-from simulator import World, contest, dealt, draft, sealed_manifest
+from support.forgery import refused
+from support.simulator import World, contest, dealt, draft, sealed_manifest
 
 FIELDS = {
     BallotProof: {"a", "e", "z"},

@@ -11,7 +11,7 @@ from click.testing import CliRunner
 from evote.cli import main, voter
 from evote.errors import InvalidBallot
 from evote.manifest import Publication, Timetable
-from office import close_office, encrypt, enter, open_office, two_contests
+from support.honest_server import close_office, encrypt, enter, open_office, two_contests
 
 
 def test_the_victim_makes_a_fresh_ballot(tmp_path) -> None:

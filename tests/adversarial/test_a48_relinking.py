@@ -16,11 +16,19 @@ from pathlib import Path
 import pytest
 from benchmarks.anonymity import Anonymity
 
-from attacker import Mark, Vote, chance, hold_vote, published_order, sealed_rows, with_the_slot_key
+from adversarial.attacker import (
+    Mark,
+    Vote,
+    chance,
+    hold_vote,
+    published_order,
+    sealed_rows,
+    with_the_slot_key,
+)
 from evote.box.stores.slot_key import SlotKey
 from evote.manifest import Publication
-from polling import close, entered, polling_place
-from simulator import CLOSES, OPENS
+from support.polling import close, entered, polling_place
+from support.simulator import CLOSES, OPENS
 
 CONTESTS = ("one", "two")
 SIZES = (1, 4, 30, 12)  # voters of each slot; the last one is that of the closing

@@ -17,8 +17,8 @@ from evote.record import layout
 from evote.record.changes import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.tally.session import finish_tally, start_tally
 from evote.verify import audit_record, verify_closing
-from forgery import refused
-from simulator import CLOSES, LAWFUL, OPENS, World, contest, draft, sealed_manifest, small_world
+from support.forgery import refused
+from support.simulator import CLOSES, LAWFUL, OPENS, World, contest, draft, sealed_manifest, small_world
 
 LATER = HoursChange.make(closes=CLOSES + 3600, grace_ends=CLOSES + 4800)
 EARLIER = HoursChange.make(closes=OPENS + 7200, grace_ends=OPENS + 7200)

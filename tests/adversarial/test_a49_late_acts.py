@@ -21,9 +21,9 @@ from evote.record.minutes import Minutes
 from evote.record.signatures import SignedAct
 from evote.tally.session import finish_tally, start_tally
 from evote.verify import audit_record
-from forgery import refused
 from records.honest import sealed
-from simulator import CLOSES, LAWFUL, OPENS, World, contest, signed_by, small_world
+from support.forgery import refused
+from support.simulator import CLOSES, LAWFUL, OPENS, World, contest, signed_by, small_world
 
 NOW, YEAR = OPENS + 7200, 365 * 86_400
 LATER = HoursChange.make(closes=CLOSES + 3600, grace_ends=CLOSES + 4800)

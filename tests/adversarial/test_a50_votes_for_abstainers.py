@@ -14,7 +14,6 @@ from pathlib import Path
 
 import pytest
 
-from electorate import SALT, close, crowd, held, line, marked, seal
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.premises import Premises
 from evote.box.stores.roll import voter_salt
@@ -32,8 +31,9 @@ from evote.verify.claims.attendance import (
     verify_attendance_list,
     verify_roll,
 )
-from office import ROLL, close_office, encrypt, enter, open_office
-from simulator import OPENS
+from support.electorate import SALT, close, crowd, held, line, marked, seal
+from support.honest_server import ROLL, close_office, encrypt, enter, open_office
+from support.simulator import OPENS
 
 ABSTAINER, VOTERS = "cyd", ("ada", "bea")
 

@@ -18,8 +18,8 @@ from evote.record.acts import MinutesAct
 from evote.record.signatures import ActSignature
 from evote.record.statements import ShareDestruction
 from evote.verify import audit_record
-from office import copy
-from simulator import dealt
+from support.honest_server import copy
+from support.simulator import dealt
 
 QUORUM = ("garnier", "moreau", "roux")
 

@@ -7,12 +7,12 @@ import time
 
 import pytest
 
-from device import Device, check_receipt
 from evote.box import BallotBox
 from evote.errors import StateError
-from office import close_office, encrypt, enter, open_office
-from simulator import OPENS
-from website import connect, current_plan, head, make_app, serve
+from support.device import Device, check_receipt
+from support.honest_server import close_office, encrypt, enter, open_office
+from support.simulator import OPENS
+from support.website import connect, current_plan, head, make_app, serve
 
 
 def test_the_same_receipt_again_without_signing_in(tmp_path) -> None:

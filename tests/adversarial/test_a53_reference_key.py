@@ -25,8 +25,18 @@ from evote.record.changes import ReferenceKeyChange
 from evote.record.reference import Receipt, current_reference_key, sign_reference, verify_reference
 from evote.record.signatures import TrusteeSignature
 from evote.verify import audit_record
-from forgery import refused
-from simulator import CLOSES, LAWFUL, OPENS, World, contest, dated, draft, sealed_manifest, small_world
+from support.forgery import refused
+from support.simulator import (
+    CLOSES,
+    LAWFUL,
+    OPENS,
+    World,
+    contest,
+    dated,
+    draft,
+    sealed_manifest,
+    small_world,
+)
 
 PUBLISH_BY = OPENS + 4200
 DROPPED = b"d" * 32

@@ -18,10 +18,10 @@ import httpx
 import pytest
 from examples.voting_site.accounts.numbers import normal_identifier, normal_number
 
-import office
-from browsing import PEOPLE, VotingSite, voting_site
 from evote.box import BallotBox
-from stranger import Stranger, begin_an_hour, other
+from support import honest_server as office
+from support.browsing import PEOPLE, VotingSite, voting_site
+from support.stranger import Stranger, begin_an_hour, other
 
 ANNA, HUGO, LINA = (PEOPLE[name] for name in ("anna", "hugo", "lina"))
 

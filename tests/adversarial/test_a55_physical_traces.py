@@ -13,7 +13,7 @@ from pathlib import Path
 
 from sqlalchemy.engine import make_url
 
-from attacker import (
+from adversarial.attacker import (
     Observer,
     Seen,
     Traces,
@@ -33,9 +33,9 @@ from attacker import (
 from evote.box.stores import urn
 from evote.box.stores.ports import SealedBallot
 from evote.box.stores.slot_key import SlotKey
-from polling import close, entered, polling_place
-from postgres import Cluster, Servers, files_under
-from simulator import OPENS
+from support.polling import close, entered, polling_place
+from support.postgres import Cluster, Servers, files_under
+from support.simulator import OPENS
 
 CONTESTS = ("one", "two")
 VOTERS = 40

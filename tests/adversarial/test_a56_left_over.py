@@ -28,17 +28,17 @@ import pytest
 from examples.voting_site.demo import HEADER, make_election
 from playwright.sync_api import Error
 
-from browsing import LARGE, Person, VotingSite, chromium, keeping, voting_site
-from device import Device
+from adversarial.leftovers import Search
 from evote.board import Kind
 from evote.board.record_folder import RecordFolder
 from evote.crypto.merkle import leaf_hash
 from evote.office.purge import delete_due, read_purge
 from evote.record.ballot import Ballot
 from evote.record.reference import Reference
-from leftovers import Search
-from webdriver import Driven, firefox
-from website import EXAMPLES
+from support.browsing import LARGE, Person, VotingSite, chromium, keeping, voting_site
+from support.device import Device
+from support.webdriver import Driven, firefox
+from support.website import EXAMPLES
 
 CONTEST = "csn"
 LISTS = ("aph-amuf-cfdt", "cmh-inph-snam", "jeunes-medecins")

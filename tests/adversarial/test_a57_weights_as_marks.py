@@ -10,7 +10,7 @@ import pytest
 from evote.errors import VerificationError
 from evote.verify import audit_record
 from records.honest import sealed
-from simulator import contest
+from support.simulator import contest
 
 
 def test_weights_that_nobody_has_do_not_enter_the_record(tmp_path) -> None:

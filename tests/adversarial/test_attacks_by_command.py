@@ -33,8 +33,8 @@ from evote.record.keys import KeyShareFile
 from evote.record.tally import DecryptionShare, Result
 from evote.verify import verify_closing
 from evote.verify.sums import sum_context
-from office import set_up, two_contests
-from simulator import LAWFUL, World, contest, dealt, draft, small_world
+from support.honest_server import set_up, two_contests
+from support.simulator import LAWFUL, World, contest, dealt, draft, small_world
 
 VOTES = {"one-all": ["a", "b", "a"], "two-x": ["c", "a"]}
 COUNTS = {"one-all": (0, 2, 1, 0), "two-x": (0, 1, 0, 1)}

@@ -24,7 +24,7 @@ from evote.tally.session import finish_tally
 from evote.verify import audit, audit_record
 from evote.verify.drill import verify_drill
 from evote.verify.published import committed_files
-from simulator import World, contest, draft, draw_lots, sealed_manifest, small_world
+from support.simulator import World, contest, draft, draw_lots, sealed_manifest, small_world
 
 
 @pytest.fixture(autouse=True)

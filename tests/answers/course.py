@@ -24,8 +24,8 @@ from evote.errors import REFUSALS
 from evote.manifest import Publication, Timetable
 from evote.manifest.draft import write_draft
 from evote.manifest.template import small
-from simulator import PROFESSION, contest, draft
-from witnesses import name_witnesses
+from support.simulator import PROFESSION, contest, draft
+from support.witnesses import name_witnesses
 
 NOW = 1_900_000_800
 _BUREAU = small(NOW).policy.groups[0]

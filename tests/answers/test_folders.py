@@ -21,7 +21,7 @@ from evote.languages import translations
 from evote.office import office as dealing
 from evote.phrases import Phrase
 from evote.verify.audit import audit_record
-from second_verifier import SECOND
+from support.second_verifier import SECOND
 
 LEFTOVERS = (
     ".DS_Store", "._seal.json", "__MACOSX/x", ".AppleDouble/x", ".Spotlight-V100/x", ".fseventsd/x", ".TemporaryItems/x",

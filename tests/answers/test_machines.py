@@ -28,8 +28,8 @@ from evote.cli.sessions import own_share
 from evote.crypto import sealing
 from evote.verify.work import certificate
 from evote.web import create_app
-from second_verifier import SECOND
-from witnesses import answering, reply
+from support.second_verifier import SECOND
+from support.witnesses import answering, reply
 
 DAY = 86_400
 

@@ -11,8 +11,8 @@ from pathlib import Path
 from answers.course import Step, command
 from cli.conftest import present_draft
 from evote.office.setup import seal_election
-from office import set_up
-from witnesses import WitnessProcess, answering, free_ports, name_witnesses, reply
+from support.honest_server import set_up
+from support.witnesses import WitnessProcess, answering, free_ports, name_witnesses, reply
 
 
 def watch(place: str) -> int:

@@ -142,7 +142,7 @@ def test_no_document_carries_keys_or_bases_of_its_own() -> None:
 def test_texts_for_people_are_literals_that_a_catalogue_can_hold() -> None:
     """LNG-1: no f-string or computed string is given where a text for people is due."""
     run = subprocess.run(
-        [sys.executable, "scripts/catalogues.py", "--faults"],
+        [sys.executable, "scripts/make/catalogues.py", "--faults"],
         cwd=ROOT,
         capture_output=True,
         text=True,

@@ -16,8 +16,8 @@ from evote.cli import main
 from evote.crypto.sealing import TOY_COST
 from evote.keys.share_file import seal_key_share
 from evote.manifest import Draft, Mode, Publication, Timetable
-from office import copy, seal_past_the_rules, set_up, tree
-from simulator import contest, dealt, draft, post_signatures
+from support.honest_server import copy, seal_past_the_rules, set_up, tree
+from support.simulator import contest, dealt, draft, post_signatures
 
 PASSING = (".lock", "-wal", "-shm", "-journal", ".db")  # databases are compared by what they hold
 VOTES = (("ada", "one", "a"), ("bea", "one", "b"), ("dan", "two", "c"))

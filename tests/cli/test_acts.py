@@ -20,9 +20,9 @@ from evote.office.preparation import build_manifest
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, UnitMarks
 from evote.record.turnout import turnout_span
-from kills import SLOW, deaths
-from office import copy, set_up
-from simulator import contest, draft, drawn, one_cell_each
+from support.honest_server import copy, set_up
+from support.kills import SLOW, deaths
+from support.simulator import contest, draft, drawn, one_cell_each
 
 from .conftest import run, succeed, write_shares
 

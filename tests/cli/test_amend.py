@@ -14,7 +14,7 @@ from evote.crypto.notes import NoteSigner
 from evote.errors import StateError
 from evote.office import setup
 from evote.record.reference import current_reference_key
-from kills import SLOW, deaths
+from support.kills import SLOW, deaths
 
 from .conftest import contents, run, succeed
 

@@ -32,7 +32,7 @@ from evote.office.purge import (
 from evote.office.remains import find_ballots
 from evote.record.archive import Archive
 from evote.verify import audit_record
-from office import copy, tree
+from support.honest_server import copy, tree
 
 from .conftest import run, succeed
 

@@ -11,7 +11,7 @@ import pytest
 from evote import BallotBox, Draft, EncodingError, ParameterError, audit_record
 from evote.manifest import Timetable, verify_election
 from evote.office.setup import import_roll, read_draft, seal_election
-from office import ROLL
+from support.honest_server import ROLL
 
 from .conftest import present_draft, run
 

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from evote.box import BallotBox
-from office import ROLL, encrypt
+from support.honest_server import ROLL, encrypt
 
 from .conftest import contents, run, succeed
 

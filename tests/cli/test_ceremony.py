@@ -12,8 +12,8 @@ import pytest
 
 from evote.manifest.draft import read_draft
 from evote.record.keys import DrillShares, KeyRecord
-from office import copy, tree
-from simulator import dealt
+from support.honest_server import copy, tree
+from support.simulator import dealt
 
 from .conftest import code_of, run, succeed
 

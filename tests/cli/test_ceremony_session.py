@@ -14,9 +14,9 @@ from evote.manifest import KeyPolicy, Member
 from evote.manifest.template import bureau_policy
 from evote.office.setup import create_election_folder, read_draft
 from evote.record.keys import DrillShares
-from office import ROLL
-from simulator import PROFESSION
-from terminal import Terminal
+from support.honest_server import ROLL
+from support.simulator import PROFESSION
+from support.terminal import Terminal
 
 from .conftest import code_of, present_draft, run, succeed
 

@@ -13,12 +13,12 @@ import sys
 import pypdfium2
 import pytest
 
-import gazette
 from evote.board.journal import Journal
 from evote.board.record_folder import RecordFolder
 from evote.record import layout
 from evote.record.minutes import Minutes
-from office import copy
+from support import gazette
+from support.honest_server import copy
 
 from .conftest import run, succeed
 

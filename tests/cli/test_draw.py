@@ -16,8 +16,8 @@ from evote.manifest import Drawing
 from evote.manifest.draft import read_draft
 from evote.record import layout
 from evote.record.tally import SeatsRecord
-from office import set_up
-from simulator import contest, draft
+from support.honest_server import set_up
+from support.simulator import contest, draft
 
 from .conftest import present_draft, run, succeed, write_shares
 

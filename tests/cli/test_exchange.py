@@ -18,8 +18,8 @@ from evote.office.exchange import collect_posts, export_election
 from evote.record.keys import DrillContribution, DrillShares
 from evote.record.statements import ShareCheck, sign_statement
 from evote.record.tally import DecryptionShare
-from office import copy, tree
-from simulator import dealt
+from support.honest_server import copy, tree
+from support.simulator import dealt
 
 from .conftest import code_of, run, succeed
 

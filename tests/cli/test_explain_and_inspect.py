@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from evote.proofs import selection
-from simulator import LAWFUL, World, small_world
+from support.simulator import LAWFUL, World, small_world
 
 from .conftest import run, succeed
 

@@ -15,7 +15,7 @@ import pytest
 from evote.keys.ceremony import read_keys
 from evote.manifest.draft import read_draft
 from nervous.window import Window
-from terminal import Terminal
+from support.terminal import Terminal
 
 from .conftest import code_of, run, succeed
 from .test_draw import tied  # noqa: F401 - a fixture

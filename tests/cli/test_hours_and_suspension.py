@@ -15,8 +15,8 @@ from evote.board.record_folder import RecordFolder
 from evote.cli.terminal.hour import hour_everywhere
 from evote.languages import own_zone
 from evote.record.election import PublicElection
-from kills import SLOW, deaths
-from simulator import LAWFUL
+from support.kills import SLOW, deaths
+from support.simulator import LAWFUL
 
 from .conftest import contents, run, succeed
 

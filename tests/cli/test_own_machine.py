@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from apart import MachineApart, allows
+from cli.apart import MachineApart, allows
 from evote.office.exchange import collect_posts, export_election
-from office import copy, tree
+from support.honest_server import copy, tree
 
 from .conftest import VOTES, code_of, run, succeed
 

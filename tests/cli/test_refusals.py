@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from office import copy
+from support.honest_server import copy
 
 from .conftest import contents, run, succeed
 

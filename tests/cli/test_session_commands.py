@@ -12,9 +12,9 @@ from evote.manifest import Draft, Publication, Timetable
 from evote.manifest.draft import read_draft
 from evote.office.setup import create_election_folder
 from evote.verify import audit_record
-from office import set_up
-from simulator import contest, draft
-from terminal import Terminal
+from support.honest_server import set_up
+from support.simulator import contest, draft
+from support.terminal import Terminal
 
 from .conftest import code_of, run, succeed, write_shares
 from .test_tally_session import choose, come, start

@@ -12,8 +12,8 @@ import pytest
 from evote.board.inbox import inbox_folder, post
 from evote.keys.share_file import open_key_share, read_share_file
 from evote.record.statements import ShareCheck, ShareDestruction, sign_statement
-from simulator import dealt
-from terminal import Terminal
+from support.simulator import dealt
+from support.terminal import Terminal
 
 from .conftest import code_of, run, succeed
 

@@ -20,8 +20,8 @@ from evote.manifest.draft import read_draft
 from evote.office.list_import import import_lists
 from evote.office.roll_import import parse_roll
 from evote.office.setup import import_roll
-from spreadsheets import as_csv, as_xlsx, saved
-from terminal import Terminal
+from support.spreadsheets import as_csv, as_xlsx, saved
+from support.terminal import Terminal
 
 from .conftest import present_draft, run, succeed
 

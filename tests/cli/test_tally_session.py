@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from evote.verify import audit_record
-from terminal import Terminal
+from support.terminal import Terminal
 
 from .conftest import code_of, run, succeed
 

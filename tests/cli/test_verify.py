@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from kills import SLOW, deaths
+from support.kills import SLOW, deaths
 
 from .conftest import contents, run, succeed
 

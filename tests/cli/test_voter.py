@@ -12,7 +12,7 @@ import pytest
 from click.testing import CliRunner
 
 from evote.cli import main
-from terminal import Terminal
+from support.terminal import Terminal
 
 from .conftest import contents, run, succeed
 

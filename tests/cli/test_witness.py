@@ -24,8 +24,8 @@ from evote.crypto.notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.errors import StorageError
 from evote.record import layout
-from office import copy, set_up
-from witnesses import Forest, WitnessProcess, free_ports, name_witnesses, serving
+from support.honest_server import copy, set_up
+from support.witnesses import Forest, WitnessProcess, free_ports, name_witnesses, serving
 
 from .conftest import present_draft, run, succeed, write_shares
 

@@ -15,10 +15,10 @@ from starlette.requests import Request
 from starlette.responses import HTMLResponse
 from starlette.staticfiles import StaticFiles
 
-import office
 from evote.box import BallotBox
 from evote.record.dispute import Dispute
-from website import current_plan, make_app, serve
+from support import honest_server as office
+from support.website import current_plan, make_app, serve
 
 GUIDE = CLIENT.parents[1] / "docs" / "how-to" / "javascript.md"
 PAGE = """<!doctype html><title>Vote</title>

@@ -20,7 +20,7 @@ from distributed import Client
 
 from evote.encoding import canonical_json, decode_base64url, encode_base64url
 from evote.verify import Engine, Means, audit_record
-from simulator import World, contest, draft, sealed_manifest
+from support.simulator import World, contest, draft, sealed_manifest
 
 BALLOTS = 2000
 

@@ -17,10 +17,10 @@ import httpx
 import pytest
 from playwright.sync_api import Browser
 
-import office
-from browsing import chromium
-from device import free_port
-from website import CODES, EXAMPLES, current_plan
+from support import honest_server as office
+from support.browsing import chromium
+from support.device import free_port
+from support.website import CODES, EXAMPLES, current_plan
 
 
 @pytest.fixture(

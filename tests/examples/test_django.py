@@ -15,12 +15,12 @@ import httpx
 import psycopg
 import pytest
 
-import office
-from device import Device, free_port
 from evote.box import BallotBox
 from evote.verify import audit_record
-from postgres import Cluster, url_of
-from website import CODES, EXAMPLES, current_plan
+from support import honest_server as office
+from support.device import Device, free_port
+from support.postgres import Cluster, url_of
+from support.website import CODES, EXAMPLES, current_plan
 
 SERVERS = {
     "gunicorn": ("gunicorn", "-c", "django_site/gunicorn.conf.py", "django_site.wsgi:application"),

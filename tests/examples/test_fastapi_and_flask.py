@@ -11,10 +11,10 @@ import sys
 import httpx
 import pytest
 
-from device import Device
 from evote.box import BallotBox
 from evote.verify import audit_record
-from website import CODES, EXAMPLES
+from support.device import Device
+from support.website import CODES, EXAMPLES
 
 SERVERS = {
     "fastapi": ("uvicorn", "fastapi_app:app", "--workers", "2", "--no-access-log", "--port", "{port}"),

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from website import EXAMPLES
+from support.website import EXAMPLES
 
 ROOT = EXAMPLES.parent
 PAGES = sorted((ROOT / "docs" / "how-to").glob("*.md"))

@@ -20,10 +20,10 @@ import zxingcpp
 from PIL import Image
 from playwright.sync_api import Browser, Route, expect
 
-from browsing import LARGE, PHONE, Person, VotingSite, voting_site
 from evote.board.record_folder import RecordFolder
 from evote.record.attendance_note import AttendanceNote
-from website import EXAMPLES
+from support.browsing import LARGE, PHONE, Person, VotingSite, voting_site
+from support.website import EXAMPLES
 
 
 @pytest.fixture

@@ -17,11 +17,11 @@ import pytest
 from examples.voting_site.demo import VOTERS, make_election
 from playwright.sync_api import Browser
 
-from browsing import LARGE, PATIENCE, PEOPLE, Person, VotingSite, command, keeping, voting_site
 from evote.board.record_folder import RecordFolder
-from postgres import Cluster, wait_until
-from spreadsheets import as_csv, saved
-from stranger import Stranger
+from support.browsing import LARGE, PATIENCE, PEOPLE, Person, VotingSite, command, keeping, voting_site
+from support.postgres import Cluster, wait_until
+from support.spreadsheets import as_csv, saved
+from support.stranger import Stranger
 
 ANNA, HUGO, LINA, PAUL = (PEOPLE[name] for name in ("anna", "hugo", "lina", "paul"))
 

@@ -9,8 +9,8 @@ from pathlib import Path
 import httpx
 import pytest
 
-from browsing import VotingSite, voting_site
-from webdriver import Driven, firefox, webkitgtk
+from support.browsing import VotingSite, voting_site
+from support.webdriver import Driven, firefox, webkitgtk
 
 
 @pytest.fixture(scope="module")

@@ -10,10 +10,10 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Browser, Route
 
-from browsing import LARGE, PATIENCE, PEOPLE, Person, VotingSite, voting_site
-from postgres import wait_until
-from senders import Provider, providers
-from stranger import Stranger, begin_an_hour
+from support.browsing import LARGE, PATIENCE, PEOPLE, Person, VotingSite, voting_site
+from support.postgres import wait_until
+from support.senders import Provider, providers
+from support.stranger import Stranger, begin_an_hour
 
 ANNA, HUGO, LINA, PAUL = (PEOPLE[name] for name in ("anna", "hugo", "lina", "paul"))
 

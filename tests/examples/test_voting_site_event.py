@@ -10,7 +10,7 @@ from pathlib import Path
 
 from examples.voting_site.demo import VOTERS, make_election
 
-from website import EXAMPLES
+from support.website import EXAMPLES
 
 PROGRAM = """
 import sys, django

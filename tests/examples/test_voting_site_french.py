@@ -10,7 +10,7 @@ import sys
 import pytest
 from babel.messages.pofile import read_po
 
-from website import EXAMPLES
+from support.website import EXAMPLES
 
 CATALOGUE = EXAMPLES / "voting_site" / "locale" / "fr" / "LC_MESSAGES" / "django.po"
 
@@ -26,9 +26,11 @@ def pairs() -> list[tuple[str, str]]:
 
 
 def test_every_text_has_its_french() -> None:
-    script = EXAMPLES.parent / "scripts" / "site_catalogue.py"
+    script = EXAMPLES.parent / "scripts" / "make" / "site_catalogue.py"
     run = subprocess.run([sys.executable, script, "--check"], capture_output=True, text=True, check=False)
-    assert run.returncode == 0, f"{run.stderr}\nRun scripts/site_catalogue.py, and translate what it names."
+    assert run.returncode == 0, (
+        f"{run.stderr}\nRun scripts/make/site_catalogue.py, and translate what it names."
+    )
 
 
 def test_values_and_spaces_are_right() -> None:

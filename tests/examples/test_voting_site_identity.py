@@ -23,9 +23,9 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 from starlette.routing import Route
 
-from browsing import LARGE, PEOPLE, Person, VotingSite, voting_site
-from stranger import Stranger, begin_an_hour
-from website import serve
+from support.browsing import LARGE, PEOPLE, Person, VotingSite, voting_site
+from support.stranger import Stranger, begin_an_hour
+from support.website import serve
 
 ANNA, HUGO, PAUL = (PEOPLE[name] for name in ("anna", "hugo", "paul"))
 

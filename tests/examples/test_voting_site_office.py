@@ -19,13 +19,13 @@ import pytest
 from examples.voting_site.demo import VOTERS, make_election
 from playwright.sync_api import Browser, Page, expect
 
-import office
-from browsing import Person, VotingSite, command, voting_site
 from evote.box import BallotBox
 from evote.record.reference import Receipt
 from evote.trial.bureau import hold_tally
 from evote.verify import audit_record
-from postgres import wait_until
+from support import honest_server as office
+from support.browsing import Person, VotingSite, command, voting_site
+from support.postgres import wait_until
 
 CONTEST = "cspm-1"
 

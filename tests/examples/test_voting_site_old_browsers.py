@@ -8,8 +8,8 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Browser, BrowserContext, expect
 
-from browsing import LARGE, Person, VotingSite, voting_site
 from evote.box import BallotBox
+from support.browsing import LARGE, Person, VotingSite, voting_site
 
 LATER_THAN_THE_OLDEST = """
 const later = {

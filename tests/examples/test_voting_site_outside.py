@@ -13,7 +13,7 @@ from examples.voting_site.accounts import outside
 from examples.voting_site.accounts.outside import Outside
 from examples.voting_site.postgresql import database_of
 
-from postgres import wait_until
+from support.postgres import wait_until
 
 
 @pytest.fixture

@@ -23,11 +23,11 @@ import pytest
 from examples.voting_site import demo
 from playwright.sync_api import Browser, Locator, Route, expect
 
-from browsing import LARGE, PHONE, Person, VotingSite, keeping, voting_site
 from evote.box import BallotBox
 from evote.manifest import Draft
 from evote.record.reference import Reference
-from postgres import wait_until
+from support.browsing import LARGE, PHONE, Person, VotingSite, keeping, voting_site
+from support.postgres import wait_until
 
 AXE = "axe-core@4.14.1"
 RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]

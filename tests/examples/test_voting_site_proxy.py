@@ -22,9 +22,9 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from playwright.sync_api import Browser, expect
 
-from browsing import LARGE, Person, VotingSite, keeping, voting_site
-from device import free_port
-from website import EXAMPLES
+from support.browsing import LARGE, Person, VotingSite, keeping, voting_site
+from support.device import free_port
+from support.website import EXAMPLES
 
 SHIPPED = EXAMPLES / "voting_site" / "nginx.conf"
 CODE = "/vote/0123456789ab/v1/code/0000-0000-0000"

@@ -18,11 +18,11 @@ from pathlib import Path
 import httpx
 import pytest
 
-from browsing import make_election
-from device import free_port
 from evote.files import hold_lock
-from postgres import wait_until
-from website import EXAMPLES
+from support.browsing import make_election
+from support.device import free_port
+from support.postgres import wait_until
+from support.website import EXAMPLES
 
 SECONDS_TO_START = 6  # more than the five after which uvicorn gives up by itself
 

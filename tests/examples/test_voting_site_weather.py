@@ -18,11 +18,11 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Error, expect
 
-from browsing import LARGE, PATIENCE, PEOPLE, Person, VotingSite, voting_site
 from evote.box import BallotBox
-from hardware import WallClock, fill
-from senders import providers
-from weather import LOST, Proxy, weather
+from support.browsing import LARGE, PATIENCE, PEOPLE, Person, VotingSite, voting_site
+from support.hardware import WallClock, fill
+from support.senders import providers
+from support.weather import LOST, Proxy, weather
 
 ON_THE_WAY = "There is no answer yet. Keep this page open"
 

@@ -15,7 +15,6 @@ from typing import Any
 
 from fastapi import FastAPI
 
-import office
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.cli.verifying.selftest import unpack
@@ -25,8 +24,9 @@ from evote.record.ballot import Ballot
 from evote.record.dispute import Dispute
 from evote.record.election import PublicElection
 from evote.record.reference import Receipt
-from vector_answers import ELECTIONS, read_election
-from website import make_app
+from support import honest_server as office
+from support.website import make_app
+from vectors.answers import ELECTIONS, read_election
 
 VECTORS = Path(__file__).parents[1] / "vectors"
 RIGHT_RECORD = "amended"

@@ -65,8 +65,8 @@ from fuzz.material import (
     vectors,
     workplace,
 )
-from simulator import OPENS
-from vector_answers import ANSWERS
+from support.simulator import OPENS
+from vectors.answers import ANSWERS
 
 NOW = OPENS + 60
 

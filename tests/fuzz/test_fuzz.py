@@ -12,7 +12,7 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from scripts.schemas import DOCUMENTS
+from scripts.make.schemas import DOCUMENTS
 
 from fuzz.changes import change
 from fuzz.targets import TARGETS, Target, kinds, refused

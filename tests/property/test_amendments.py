@@ -16,7 +16,7 @@ from evote.record.amendments import Amendment
 from evote.record.changes import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.record.election import PublicElection
 from evote.record.incidents import incidents, suspensions
-from simulator import CLOSES, OPENS, World, small_world
+from support.simulator import CLOSES, OPENS, World, small_world
 
 MINUTES = st.integers(-60, 24 * 60).map(lambda number: number * 60)
 CONTESTS = st.lists(st.sampled_from(("one", "two", "three")), max_size=3).map(tuple)

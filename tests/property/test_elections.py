@@ -13,7 +13,6 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-import simulator
 from evote.crypto.integers import mpz
 from evote.crypto.paillier import decrypt_integer
 from evote.crypto.primes import safe_prime_pair
@@ -23,7 +22,8 @@ from evote.record.tally import Sum
 from evote.verify import audit, audit_record
 from evote.verify.drill import verify_drill
 from evote.verify.keys import verify_key_record
-from simulator import World, contest, draft, sealed_manifest
+from support import simulator
+from support.simulator import World, contest, draft, sealed_manifest
 
 
 @pytest.fixture(scope="module")

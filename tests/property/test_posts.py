@@ -15,8 +15,8 @@ from evote.office.posted import Measure
 from evote.record.keys import DrillContribution
 from evote.record.statements import ShareCheck, ShareDestruction
 from evote.verify.claims.availability import share_availability
-from office import open_office
-from simulator import dealt
+from support.honest_server import open_office
+from support.simulator import dealt
 
 KEYS = dealt()[0].record
 TRUSTEES = [one.id for one in KEYS.trustees]

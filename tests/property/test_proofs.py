@@ -25,9 +25,9 @@ from evote.proofs.decryption import (
 )
 from evote.proofs.opening import OpeningStatement, open_with_root, verify_opening
 from evote.proofs.selection import find_invalid_selections, verify_selection
-from forgery import changed
-from simulator import dealt
-from toys import TOY, factored_key, prove
+from support.forgery import changed
+from support.simulator import dealt
+from support.toys import TOY, factored_key, prove
 
 names = st.from_regex(r"[a-z0-9]([a-z0-9-]{0,20}[a-z0-9])?", fullmatch=True)
 places = st.fixed_dictionaries(

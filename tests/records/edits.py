@@ -13,7 +13,7 @@ from typing import Any
 from evote.crypto.cosignatures import WitnessSigner
 from evote.manifest import Partner, Witness
 from records.honest import small_bureau
-from simulator import contest, draft, drawn, sealed_manifest
+from support.simulator import contest, draft, drawn, sealed_manifest
 
 LARGEST = 2**53 - 1
 OTHERS = defaultdict(

@@ -8,7 +8,6 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
-from crooked import Count, Twist, as_it_is
 from evote.board.journal import Journal
 from evote.crypto.cosignatures import WitnessSigner
 from evote.keys.statements import state_destruction
@@ -17,8 +16,20 @@ from evote.manifest import Witness as WitnessEntry
 from evote.record import layout
 from evote.record.changes import HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.verify.outcome import tie_subject
-from simulator import CLOSES, LAWFUL, OPENS, People, World, contest, draft, draw_lots, drawn, sealed_manifest
-from witnesses import cosign_blindly
+from records.crooked import Count, Twist, as_it_is
+from support.simulator import (
+    CLOSES,
+    LAWFUL,
+    OPENS,
+    People,
+    World,
+    contest,
+    draft,
+    draw_lots,
+    drawn,
+    sealed_manifest,
+)
+from support.witnesses import cosign_blindly
 
 Votes = Mapping[str, Sequence[str]]
 VOTES: Votes = {"one-x": "ab-a", "one-y": "a", "two-all": "bab"}

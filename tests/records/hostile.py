@@ -19,7 +19,6 @@ from pathlib import Path
 import pytest
 from gmpy2 import isqrt, next_prime
 
-from crooked import Count, Twist, as_it_is
 from evote.board import Checkpoint, Kind
 from evote.cli.verifying.specimens import SENTENCES
 from evote.crypto.cosignatures import WitnessSigner
@@ -45,17 +44,7 @@ from evote.verify.drill import drill_seed
 from evote.verify.outcome import tie_subject
 from evote.verify.report import Stage
 from evote.verify.sums import sum_context
-from forgery import (
-    ballot_of,
-    blum_prime,
-    deal_by_hand,
-    hash_of_the_commitments_alone,
-    made_with,
-    opened,
-    prove_another,
-    written,
-)
-from forgery import changed as changed_proof
+from records.crooked import Count, Twist, as_it_is
 from records.honest import (
     RIGHT,
     UNDER_WAY,
@@ -78,7 +67,18 @@ from records.weights import (
     with_a_lone_voter,
     with_a_rare_weight,
 )
-from simulator import CLOSES, OPENS, ORIGIN, contest, dealt, drilled, one_cell_each, signed_by
+from support.forgery import (
+    ballot_of,
+    blum_prime,
+    deal_by_hand,
+    hash_of_the_commitments_alone,
+    made_with,
+    opened,
+    prove_another,
+    written,
+)
+from support.forgery import changed as changed_proof
+from support.simulator import CLOSES, OPENS, ORIGIN, contest, dealt, drilled, one_cell_each, signed_by
 
 # Ballots
 

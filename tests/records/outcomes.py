@@ -12,7 +12,7 @@ from evote.manifest import Contest, Drawing, DrawingSubject, Partner
 from evote.manifest.drawing import Attempt, DrawingSecret, Participant
 from evote.seats import INCOMPLETE_RULES, METHODS
 from evote.verify.outcome import tie_subject, tied_lists
-from simulator import ORIGIN, contest
+from support.simulator import ORIGIN, contest
 
 ELECTION = SimpleNamespace(id=b"\x11" * 32, manifest=SimpleNamespace(origin=ORIGIN))
 """All of an election that seats depend on, beside the contest."""

@@ -17,10 +17,10 @@ from evote.cli.verifying.specimens import SENTENCES
 from evote.record import layout
 from evote.verify import audit_record
 from evote.verify.report import Report
-from forgery import blum_prime
 from records.honest import RIGHT, only_sealed
 from records.hostile import LIES, Specimen, elected, prime_beside, write_records
 from records.weights import three_weights
+from support.forgery import blum_prime
 
 ROWS = Path(__file__).parents[2] / "docs" / "attacks.md"
 
@@ -111,7 +111,7 @@ def test_every_record_has_its_sentence_and_its_attack() -> None:
 
 
 def test_the_archive_is_what_the_sources_give(made, packed) -> None:
-    """If not, run scripts/hostile_records.py. Keys and ballots are others each time; what is said of them is not."""
+    """If not, run scripts/make/hostile_records.py. Keys and ballots are others each time; what is said of them is not."""
 
     def without_ids(told) -> list[dict]:
         fields = [json.loads(json.dumps(dataclasses.asdict(one))) for one in told.values()]

@@ -2,7 +2,7 @@
 """Nothing can be left out of what is hashed, and no check out of the verifier, without a test that turns red.
 
 Always: every item that prover and verifier hash, against written bytes alone. With --run-slow: every check and condition, against the tests
-that scripts/mutants.py names. Survivors are exactly those that docs/explanation/mutation.md explains.
+that scripts/mutation/mutants.py names. Survivors are exactly those that docs/explanation/mutation.md explains.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ ROOT = Path(__file__).parents[2]
 )
 def test_every_mutant_is_killed_or_explained(options: tuple[str, ...]) -> None:
     run = subprocess.run(
-        [sys.executable, "scripts/mutants.py", *options],
+        [sys.executable, "scripts/mutation/mutants.py", *options],
         cwd=ROOT,
         capture_output=True,
         text=True,

@@ -32,7 +32,17 @@ from evote.record.changes import HoursChange, ResumeChange, SoftwareChange, Susp
 from evote.verify import audit, audit_record
 from evote.verify.outcome import tie_subject
 from evote.verify.published import committed_files
-from simulator import CLOSES, LAWFUL, ORIGIN, World, contest, draw_lots, load_json, save_json, small_world
+from support.simulator import (
+    CLOSES,
+    LAWFUL,
+    ORIGIN,
+    World,
+    contest,
+    draw_lots,
+    load_json,
+    save_json,
+    small_world,
+)
 
 KEPT_OF_LONG_LISTS = 3
 LAST_EVENT = "events/5.json"

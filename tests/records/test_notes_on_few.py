@@ -9,8 +9,8 @@ import pytest
 
 from evote.verify import audit_record
 from records.honest import sealed
-from second_verifier import Judge
-from simulator import contest
+from support.second_verifier import Judge
+from support.simulator import contest
 
 WORDS = {
     "minimum": ("ballots may be opened", "ballots may be opened"),

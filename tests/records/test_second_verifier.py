@@ -30,9 +30,9 @@ from evote.verify.outcome import derive_seats
 from records.edits import edited_manifests
 from records.honest import sealed, witnessed
 from records.outcomes import ELECTION, Outcome, random_outcomes
-from second_verifier import SECOND, TOOL, answer
-from simulator import ORIGIN, PLAN, contest, sealed_manifest
-from vector_answers import ELECTIONS, merges
+from support.second_verifier import SECOND, TOOL, answer
+from support.simulator import ORIGIN, PLAN, contest, sealed_manifest
+from vectors.answers import ELECTIONS, merges
 
 from .test_mutations import all_mutations, changed_copy, entries_of, world  # noqa: F401 - a fixture
 

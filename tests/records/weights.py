@@ -9,7 +9,7 @@ from pathlib import Path
 
 from evote.manifest import RollCommitment
 from records.honest import Election, sealed
-from simulator import contest
+from support.simulator import contest
 
 
 def name_a_weight_of_nobody(world: Election) -> None:

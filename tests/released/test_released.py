@@ -14,12 +14,12 @@ from pathlib import Path
 
 import pytest
 
-from website import EXAMPLES
+from support.website import EXAMPLES
 
 HERE = Path(__file__).parent
 RELEASE = HERE / "025168e"
 COMMANDS = """
-import clock, json, sys
+import support.clock, json, sys
 from click.testing import CliRunner
 from evote.cli import main
 for words in json.loads(sys.argv[1]):

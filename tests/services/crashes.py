@@ -24,8 +24,8 @@ from sqlalchemy.engine.default import DefaultDialect
 from evote import files
 from evote.box import BallotBox
 from evote.errors import AlreadyVoted, InvalidBallot
-from polling import close, encrypted, entered, name, verify_kept, verify_keys_once
-from simulator import CLOSES, OPENS
+from support.polling import close, encrypted, entered, name, verify_kept, verify_keys_once
+from support.simulator import CLOSES, OPENS
 
 AT_ONCE = 40  # ballots encrypted
 BALLOTS_CLOSED = 5

@@ -11,9 +11,9 @@ from evote.box import BallotBox
 from evote.errors import NotOpen
 from evote.record.changes import HoursChange, ResumeChange, SuspendChange
 from evote.record.reference import Reference
-from forgery import refused
-from office import amend
-from polling import (
+from support.forgery import refused
+from support.honest_server import amend
+from support.polling import (
     Caster,
     accepted,
     close,
@@ -24,7 +24,7 @@ from polling import (
     verify_kept,
     verify_record,
 )
-from simulator import CLOSES, OPENS
+from support.simulator import CLOSES, OPENS
 
 VOTERS, PROCESSES = 24, 3
 LATER = HoursChange.make(closes=CLOSES + 3600, grace_ends=CLOSES + 4800)

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from contextlib import ExitStack
 
-from polling import (
+from support.polling import (
     CONTEST,
     Caster,
     accepted,

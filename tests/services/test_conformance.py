@@ -14,8 +14,8 @@ from evote.box.stores.sql_register import SqlRegister
 from evote.errors import ParameterError, StateError, StorageError
 from evote.office import setup
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
-from office import two_contests
-from polling import polling_place
+from support.honest_server import two_contests
+from support.polling import polling_place
 
 
 class TestRegisterOnPostgresql(RegisterStoreSuite):

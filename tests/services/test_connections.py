@@ -12,7 +12,7 @@ import pytest
 from evote.box.stores.engines import connect, read_url
 from evote.box.stores.sql_register import SqlRegister
 from evote.errors import ParameterError, StorageError
-from polling import entered, name, polling_place
+from support.polling import entered, name, polling_place
 
 WORKERS, DATABASES, LIMIT, KEPT = 8, 3, 100, 3  # of the site, register and box; PostgreSQL's own numbers
 OF_THE_SERVICE = "SELECT count(*) FROM pg_stat_activity WHERE usename IN ('evote_register', 'evote_box')"

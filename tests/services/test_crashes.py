@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy.engine import make_url
 
-from polling import polling_place
+from support.polling import polling_place
 
 PROGRAM = Path(__file__).parent / "crashes.py"
 VOTERS = 600

@@ -10,7 +10,7 @@ import pytest
 from sqlalchemy.engine import make_url
 
 from evote.errors import StorageError
-from polling import (
+from support.polling import (
     CONTEST,
     PATIENCE,
     Caster,
@@ -25,7 +25,7 @@ from polling import (
     verify_kept,
     verify_record,
 )
-from postgres import url_of, wait_until
+from support.postgres import url_of, wait_until
 
 PROCESSES, VOTERS = 4, 160
 KILLED_AFTER = VOTERS // 4

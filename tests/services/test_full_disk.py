@@ -4,8 +4,8 @@
 from __future__ import annotations
 
 from evote.errors import StorageError
-from hardware import PAGE, fill
-from polling import close, encrypted, entered, name, polling_place, verify_kept, verify_record
+from support.hardware import PAGE, fill
+from support.polling import close, encrypted, entered, name, polling_place, verify_kept, verify_record
 
 # Full at one step of a cast or a publication after another.
 LEFT = tuple(pages * PAGE for pages in (0, 3, 4, 5, 7))

@@ -14,8 +14,8 @@ from sqlalchemy.exc import IntegrityError, OperationalError
 from sqlalchemy.pool import NullPool
 
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
-from polling import close, encrypted, entered, name, polling_place, verify_kept, verify_record
-from postgres import Cluster, url_of
+from support.polling import close, encrypted, entered, name, polling_place, verify_kept, verify_record
+from support.postgres import Cluster, url_of
 
 PAGE = Path(__file__).parents[2] / "docs" / "how-to" / "postgresql.md"
 PASSWORD = "chosen here"

@@ -17,10 +17,10 @@ from evote.box.alerts import AlertKind
 from evote.box.consistency import Numbers, count_beside_casts
 from evote.box.stores.sql_box import SqlBox
 from evote.errors import StateError
-from office import Clock
-from polling import CONTEST, encrypted, name, polling_place, verify_kept
-from postgres import Cluster
-from simulator import OPENS
+from support.honest_server import Clock
+from support.polling import CONTEST, encrypted, name, polling_place, verify_kept
+from support.postgres import Cluster
+from support.simulator import OPENS
 
 VOTERS = 6
 STORES = ("register.db", "box.db")

@@ -9,7 +9,7 @@ from sqlalchemy.engine import make_url
 from sqlalchemy.exc import OperationalError
 from sqlalchemy.pool import NullPool
 
-from postgres import files_under, url_of
+from support.postgres import files_under, url_of
 
 
 def run(url, *statements):

@@ -15,10 +15,10 @@ from benchmarks.site import CONTEST, vote
 from examples.voting_site.demo import HEADER, make_election
 from sqlalchemy.engine import make_url
 
-from device import free_port
 from evote.box import BallotBox
-from postgres import url_of, wait_until
-from website import EXAMPLES
+from support.device import free_port
+from support.postgres import url_of, wait_until
+from support.website import EXAMPLES
 
 ROOT = EXAMPLES.parent
 SECONDS_TO_GO_ON = 30

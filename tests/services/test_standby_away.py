@@ -16,8 +16,8 @@ from evote.box.stores import postgresql
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_register import SqlRegister
 from evote.errors import StorageError
-from polling import encrypted, entered, name, polling_place, verify_kept
-from postgres import Cluster, url_of, wait_until
+from support.polling import encrypted, entered, name, polling_place, verify_kept
+from support.postgres import Cluster, url_of, wait_until
 
 STEPS = ((SqlRegister, "reserve"), (SqlBox, "put"), (SqlRegister, "confirm"))
 WAITING = "SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'"

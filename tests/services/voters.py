@@ -16,7 +16,7 @@ from pathlib import Path
 
 from evote.box import BallotBox
 from evote.errors import EvoteError, StorageError
-from simulator import OPENS
+from support.simulator import OPENS
 
 THREADS = 4
 

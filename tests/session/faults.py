@@ -25,9 +25,6 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from pathlib import Path
 
-import mishaps  # before everything that reads the clock
-from commission import CLOSES, COUNTS, MEMBERS, OPENS, Commission, code_of
-from damage import garble_inbox, lie_in_drill, lie_in_tally, spoil, tear
 from evote.board.record_folder import RecordFolder
 from evote.keys import ceremony
 from evote.record import layout
@@ -35,7 +32,10 @@ from evote.record.keys import Drill
 from evote.verify import audit
 from evote.verify.claims import proposed
 from evote.verify.drill import verify_drill
-from mishaps import Disk, Outcome
+from session import mishaps  # before everything that reads the clock
+from session.commission import CLOSES, COUNTS, MEMBERS, OPENS, Commission, code_of
+from session.damage import garble_inbox, lie_in_drill, lie_in_tally, spoil, tear
+from session.mishaps import Disk, Outcome
 
 MOST_FAULTS = 7
 MOST_STEPS = 90  # without faults a whole election takes about forty

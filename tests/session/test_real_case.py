@@ -23,8 +23,8 @@ from evote.seats import ListTally, allocate_seats
 from evote.tally.memory import ServedElections
 from evote.tally.session import finish_tally, post_decryption_shares, start_tally
 from evote.verify import audit_record, verify_closing
-from office import enter, set_up
-from simulator import CLOSES, LAWFUL, OPENS, dealt
+from support.honest_server import enter, set_up
+from support.simulator import CLOSES, LAWFUL, OPENS, dealt
 
 LISTS = ("aph-amuf-cfdt", "cmh-inph-snam", "jeunes-medecins", "snmh-fo", "ufmict-cgt")
 TENTH = dict(zip((*LISTS, "blank"), (361, 229, 80, 30, 29, 20), strict=True))

@@ -16,7 +16,7 @@ from click.testing import CliRunner
 from cli.conftest import VOTES, code_of, present_draft, succeed
 from evote.cli import main
 from evote.verify import audit_record
-from office import set_up
+from support.honest_server import set_up
 
 DOCS = Path(__file__).parents[2] / "docs"
 PAIRS = (

@@ -11,7 +11,7 @@ import signal
 from pathlib import Path
 
 from evote.verify import audit_record
-from tutorial import CLOSES, NAMES, OPENS, VOTES, Tutorial, code
+from session.tutorial import CLOSES, NAMES, OPENS, VOTES, Tutorial, code
 
 PAGE = Path(__file__).parents[2] / "docs" / "tutorial" / "seance.md"
 HERE = "{who}, at this machine"

@@ -13,9 +13,9 @@ from typing import Any
 
 import pytest
 
-import second_verifier
 from evote.errors import EvoteError
-from vector_answers import ANSWERS, ELECTIONS, PublicElection, read_election
+from support import second_verifier
+from vectors.answers import ANSWERS, ELECTIONS, PublicElection, read_election
 
 FOLDER = Path(__file__).parent
 ROOT = FOLDER.parents[1]
@@ -84,7 +84,7 @@ def test_the_second_verifier_gives_the_same_verdicts(name: str) -> None:
 
 def test_the_vectors_do_not_change_when_they_are_made_again() -> None:
     run = subprocess.run(
-        [sys.executable, "scripts/vectors.py", "--check"],
+        [sys.executable, "tests/vectors/make.py", "--check"],
         cwd=ROOT,
         capture_output=True,
         text=True,

@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-import office
 from evote.box import BallotBox
-from website import Site, current_plan, make_app, serve
+from support import honest_server as office
+from support.website import Site, current_plan, make_app, serve
 
 
 @pytest.fixture(scope="session")

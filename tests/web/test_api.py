@@ -10,11 +10,11 @@ from urllib.parse import quote
 
 import httpx
 
-import office
-from device import check_receipt
 from evote.crypto.notes import NoteKey, open_note
 from evote.encoding import encode_base64url
 from evote.record.changes import HoursChange, ResumeChange, SuspendChange
+from support import honest_server as office
+from support.device import check_receipt
 
 
 def refusal(answer: httpx.Response) -> tuple[int, str, str]:

@@ -10,10 +10,10 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from device import check_receipt
 from evote.box.stores import troubles
 from evote.record.ballot import Ballot
-from website import connect, head, read_all
+from support.device import check_receipt
+from support.website import connect, head, read_all
 
 TEN_MEGABYTES = 10 << 20
 SMALL_BODY = 4096

@@ -7,10 +7,10 @@ import shutil
 import time
 from pathlib import Path
 
-import office
 from evote.board.record_folder import RecordFolder
 from evote.verify import audit_record
-from website import connect, head, read_all
+from support import honest_server as office
+from support.website import connect, head, read_all
 
 
 def published(site) -> None:

@@ -9,12 +9,12 @@ import time
 import anyio
 from fastapi import FastAPI
 
-import office
-from device import Device
 from evote.box import BallotBox
 from evote.files import write_durably
 from evote.web import SILENT, publishing
-from website import make_app, serve
+from support import honest_server as office
+from support.device import Device
+from support.website import make_app, serve
 
 
 def wait_for(what) -> None:

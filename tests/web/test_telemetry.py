@@ -26,11 +26,11 @@ logger.add_log_record_processor(SimpleLogRecordProcessor(records))
 trace.set_tracer_provider(tracer)
 _logs.set_logger_provider(logger)
 
-from device import Device
+from support.device import Device
 from fastapi import FastAPI
 from evote.box import BallotBox
 from evote.web import SILENT
-from website import make_app, serve
+from support.website import make_app, serve
 
 def authenticate(request):
     if request.headers["authorization"] == "Bearer ada":
@@ -57,7 +57,7 @@ print(len(spans.get_finished_spans()), len(records.get_finished_logs()))
 def test_a_tracing_host_learns_of_no_cast_if_it_is_told_to_be_silent(
     open_folders, tmp_path, host, silent
 ) -> None:
-    import office
+    from support import honest_server as office
 
     folder = office.copy(open_folders["bureau"], tmp_path / "election")
     run = subprocess.run(

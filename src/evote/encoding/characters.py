@@ -13,7 +13,7 @@ HIDDEN: Final = (
     "0-1F 7F-9F AD 600-605 61C 6DD 70F 890-891 8E2 180E 200B-200F 2028-202E 2060-2064 2066-206F D800-F8FF FEFF "
     "FFF9-FFFB 110BD 110CD 13430-13438 1BCA0-1BCA3 1D173-1D17A E0001 E0020-E007F F0000-FFFFD 100000-10FFFD"
 )
-"""Controls, invisible formatting, surrogates, private use, line separators: from `scripts/characters.py`."""
+"""Controls, invisible formatting, surrogates, private use, line separators: from `scripts/make/characters.py`."""
 SPACES: Final = "20 A0 1680 2000-200A 202F 205F 3000"
 
 

@@ -12,7 +12,7 @@ from evote.crypto.merkle import leaf_hash
 from evote.errors import FaultyBoard, ParameterError, VerificationError
 from evote.record.ballot import Ballot, Slot
 from evote.record.reference import Receipt, short_code, sign_reference
-from simulator import CLOSES, OPENS, World, audit_ballots, contest, draft, sealed_manifest
+from support.simulator import CLOSES, OPENS, World, audit_ballots, contest, draft, sealed_manifest
 
 SLOT = Slot("one", "x", "one-x", 2)
 

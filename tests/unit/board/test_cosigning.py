@@ -31,8 +31,8 @@ from evote.files import write_durably
 from evote.manifest import Manifest
 from evote.record import layout
 from evote.verify import audit_record
-from simulator import World, contest, draft, sealed_manifest
-from witnesses import answering, name_witnesses, reply
+from support.simulator import World, contest, draft, sealed_manifest
+from support.witnesses import answering, name_witnesses, reply
 
 CHECKPOINT = "checkpoint"
 NAMES = tuple(f"witness.example/w{n}" for n in range(3))

@@ -9,7 +9,7 @@ import pytest
 
 from evote.board.fetch import ask_server
 from evote.errors import StorageError
-from witnesses import answering
+from support.witnesses import answering
 
 
 def _answer(body: bytes, announced: int, status: int = 200):

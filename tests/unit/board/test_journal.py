@@ -12,9 +12,9 @@ from evote.board.journal import Journal, read_chain
 from evote.errors import EncodingError, StateError
 from evote.record import layout
 from evote.record.events import Event
-from forgery import refused
-from kills import SLOW, deaths
-from simulator import World, contest, draft, sealed_manifest
+from support.forgery import refused
+from support.kills import SLOW, deaths
+from support.simulator import World, contest, draft, sealed_manifest
 
 
 @pytest.fixture

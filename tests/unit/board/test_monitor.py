@@ -24,8 +24,8 @@ from evote.errors import (
     InvalidSignature,
     StorageError,
 )
-from simulator import small_world
-from witnesses import answering, reply
+from support.simulator import small_world
+from support.witnesses import answering, reply
 
 
 class Quiet(SimpleHTTPRequestHandler):

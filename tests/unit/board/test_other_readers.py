@@ -14,8 +14,8 @@ from evote.board.cosigning import cosign_record
 from evote.board.witness import Witness
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.notes import split_note
-from simulator import World, contest, draft, sealed_manifest
-from witnesses import name_witnesses
+from support.simulator import World, contest, draft, sealed_manifest
+from support.witnesses import name_witnesses
 
 tlog = pytest.importorskip("tlog_scales.tlog")
 

@@ -24,7 +24,7 @@ from evote.crypto.merkle import EMPTY_ROOT
 from evote.crypto.notes import NoteSigner, sign_note
 from evote.crypto.signing import SigningKey, encode_base64
 from evote.errors import EncodingError, EvoteError, ParameterError, StateError, StorageError
-from witnesses import Forest
+from support.witnesses import Forest
 
 LOG = NoteSigner("vote.example/2024", SigningKey.from_seed(bytes(range(32))))
 OTHER = NoteSigner("vote.example/2025", SigningKey.from_seed(b"o" * 32))

@@ -10,7 +10,6 @@ from pathlib import Path
 
 import pytest
 
-import simulator
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.board import write_durably
 from evote.box import BallotBox
@@ -20,7 +19,8 @@ from evote.manifest import CountingPlan, Draft, Publication, Section, Timetable,
 from evote.manifest.template import demonstration
 from evote.office import setup
 from evote.record.keys import Drill
-from office import seal_past_the_rules
+from support import simulator
+from support.honest_server import seal_past_the_rules
 
 OPENS = 1_800_000_000 // 3600 * 3600
 CLOSES = OPENS + 8 * 3600

@@ -22,8 +22,8 @@ from evote.record import layout
 from evote.record.acts import Closing, Opening
 from evote.verify import audit_record
 from evote.verify.acts import verify_opening_act
-from office import put
-from simulator import LAWFUL
+from support.honest_server import put
+from support.simulator import LAWFUL
 
 from .conftest import CLOSES, FIRST, GRACE_ENDS, OPENS, ROLL, World, encrypt
 

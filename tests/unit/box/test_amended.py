@@ -7,7 +7,6 @@ import shutil
 
 import pytest
 
-import office
 from evote.board.journal import Journal
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase, integrity
@@ -20,7 +19,8 @@ from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.changes import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.verify import audit_record
-from forgery import refused
+from support import honest_server as office
+from support.forgery import refused
 
 from .conftest import CLOSES, FIRST, GRACE_ENDS, OPENS, SECOND, World, encrypt
 

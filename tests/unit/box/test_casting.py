@@ -15,7 +15,7 @@ from evote.box.casting import minute
 from evote.errors import AlreadyVoted, EvoteError, InvalidBallot, NotEligible, NotOpen, StateError
 from evote.record.ballot import Ballot
 from evote.verify.work.ballots import square_digest
-from office import put
+from support.honest_server import put
 
 from .conftest import CLOSES, FIRST, GRACE_ENDS, OPENS, SECOND, World, encrypt
 

@@ -18,7 +18,7 @@ from evote.office import setup
 from evote.office.checklist import check_set_up
 from evote.office.rehearsal import create_from_rehearsal
 from evote.verify.keys import verify_key_record
-from office import set_up
+from support.honest_server import set_up
 
 from .conftest import World, make_draft
 

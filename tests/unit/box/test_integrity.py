@@ -24,9 +24,9 @@ from evote.cli import main
 from evote.errors import InvalidBallot, StateError
 from evote.manifest import Witness as Named
 from evote.verify.work.ballots import square_digest
-from office import copy, enter, open_office, two_contests
-from office import encrypt as encrypt_vote
-from witnesses import serving
+from support.honest_server import copy, enter, open_office, two_contests
+from support.honest_server import encrypt as encrypt_vote
+from support.witnesses import serving
 
 from .conftest import CLOSES, FIRST, SECOND, World, encrypt
 

@@ -16,8 +16,8 @@ from evote.manifest.draft import read_draft, write_draft
 from evote.office import setup
 from evote.office.list_import import import_lists
 from evote.office.lists import bind_profession, put_in_drawn_order
-from forgery import refused
-from office import open_office, two_contests
+from support.forgery import refused
+from support.honest_server import open_office, two_contests
 
 HEAD = "contest,list,name,affiliation,unions,candidate,age\n"
 GOOD = (

@@ -12,7 +12,7 @@ from evote.ballot import Choice, encrypt_ballot
 from evote.errors import VerificationError
 from evote.office.setup import seal_election
 from evote.record.ballot import Slot
-from office import ROLL, enter, set_up
+from support.honest_server import ROLL, enter, set_up
 
 from .conftest import World
 

@@ -21,8 +21,8 @@ from evote.record import layout
 from evote.record.acts import Closing, Opening, Seal
 from evote.record.changes import HoursChange, SoftwareChange, SuspendChange
 from evote.verify import audit_record, verify_closing
-from forgery import refused
-from simulator import LAWFUL
+from support.forgery import refused
+from support.simulator import LAWFUL
 
 from .conftest import CLOSES, GRACE_ENDS, OPENS, World, encrypt
 

@@ -25,7 +25,7 @@ from evote.box.stores.sqlite import private_file
 from evote.errors import ParameterError, StorageError
 from evote.office import setup
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
-from office import ROLL, two_contests
+from support.honest_server import ROLL, two_contests
 
 
 class TestRegisterOnSqlite(RegisterStoreSuite):

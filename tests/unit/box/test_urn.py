@@ -14,7 +14,7 @@ from evote.box.stores.slot_key import SlotKeyFiles
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.urn import Urn
 from evote.errors import StateError
-from office import put
+from support.honest_server import put
 
 HEAD = Checkpoint("vote.example/urn", 3, b"r" * 32)
 BODIES = [b"ballot %d" % number for number in range(5)]

@@ -39,7 +39,7 @@ from evote.crypto.shamir import evaluate, lagrange_at_zero, random_polynomial
 from evote.crypto.transcript import challenge, framed_digest, hash_to_unit
 from evote.errors import EncodingError, ParameterError
 from evote.params import parameter_set
-from toys import TOY, factored_key
+from support.toys import TOY, factored_key
 
 naturals = st.integers(0, 2**600).map(mpz)
 

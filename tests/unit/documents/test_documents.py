@@ -13,7 +13,6 @@ import pypdfium2
 import pytest
 from PIL import Image
 
-import gazette
 from evote.documents.composition import compose
 from evote.documents.contest import contest_chapter
 from evote.documents.html import css_text, render_html
@@ -24,7 +23,8 @@ from evote.documents.wording import Wording
 from evote.errors import StateError
 from evote.languages import zone_of
 from evote.verify.report import Finding
-from forgery import refused
+from support import gazette
+from support.forgery import refused
 
 PARIS = zone_of("Europe/Paris")
 HOSTILE = (

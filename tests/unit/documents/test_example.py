@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The example in the documentation is what the sources give: `python scripts/minutes_example.py` makes it anew."""
+"""The example in the documentation is what the sources give: `python scripts/make/minutes_example.py` makes it anew."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from pathlib import Path
 
 from PIL import Image
 
-import gazette
 from evote.documents.composition import compose
 from evote.documents.html import render_html
 from evote.documents.minutes import minutes_paper
 from evote.documents.wording import Wording
 from evote.languages import DEFAULT_ZONE, zone_of
+from support import gazette
 
 DOCS = Path(__file__).parents[3] / "docs"
 DIGITS = re.compile(r"[0-9a-f]{16,}|[0-9a-f]{4}(?: [0-9a-f]{4}){3,}|(?:\\[0-9a-f]{6}[0-9a-f]*){4,}")

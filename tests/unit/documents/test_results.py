@@ -10,8 +10,8 @@ from dataclasses import replace
 
 import pytest
 
-import gazette
 from evote.documents.results import COLUMNS, results_csv, results_json
+from support import gazette
 
 
 @pytest.fixture(scope="module")

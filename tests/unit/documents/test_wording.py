@@ -24,7 +24,7 @@ from evote.record.changes import What
 from evote.record.events import Operation
 from evote.record.statements import ShareDestruction
 from evote.record.tally import Machine
-from forgery import refused
+from support.forgery import refused
 
 PARIS = zone_of("Europe/Paris")
 ENGLISH, FRENCH = Wording("en", PARIS), Wording("fr", PARIS)

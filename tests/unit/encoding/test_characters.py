@@ -13,13 +13,13 @@ import pytest
 from evote.encoding.characters import HIDDEN, SPACES
 from evote.manifest.policy import Member
 from evote.manifest.policy_rules import _person
-from second_verifier import SECOND
+from support.second_verifier import SECOND
 
 ROOT = Path(__file__).parents[3]
 
 
 def test_the_tables_are_those_of_unicode_14() -> None:
-    made = runpy.run_path(str(ROOT / "scripts" / "characters.py"))
+    made = runpy.run_path(str(ROOT / "scripts" / "make" / "characters.py"))
     if unicodedata.unidata_version != made["VERSION"]:
         pytest.skip("Python 3.11 alone has this version of Unicode")
     assert (made["table"](made["HIDDEN"]), made["table"](made["SPACES"])) == (HIDDEN, SPACES)

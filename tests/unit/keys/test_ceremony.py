@@ -28,7 +28,7 @@ from evote.proofs.decryption import compute_decryption_share
 from evote.record.keys import Drill, KeyRecord, KeyShareFile
 from evote.verify.drill import verify_drill
 from evote.verify.keys import verify_key_record
-from simulator import PLAN, dealt
+from support.simulator import PLAN, dealt
 
 LAWFUL = [
     (head, *pair)

@@ -18,7 +18,7 @@ from evote.keys.share_medium import (
     verify_can_destroy,
 )
 from evote.record.keys import KeyShareFile
-from simulator import dealt
+from support.simulator import dealt
 
 OLD, NEW = "the old code", "the new code"
 KEYS = dealt()[0].record

@@ -10,7 +10,7 @@ from types import ModuleType
 
 import pytest
 
-_SCRIPT = Path(__file__).parents[3] / "scripts" / "catalogues.py"
+_SCRIPT = Path(__file__).parents[3] / "scripts" / "make" / "catalogues.py"
 
 
 @pytest.fixture(scope="session")

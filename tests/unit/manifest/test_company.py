@@ -11,7 +11,7 @@ from evote.errors import EncodingError, ParameterError
 from evote.manifest import CountingPlan, Manifest, Unit, WeightCount, verify_manifest
 from evote.manifest.company import name_few
 from evote.manifest.plan import join_small_rolls, keeps_plan
-from simulator import contest, draft, drawn, sealed_manifest
+from support.simulator import contest, draft, drawn, sealed_manifest
 
 
 def sealed(people, *, minimum=3, accept_small=False, sections=("x", "y"), **plan) -> Manifest:

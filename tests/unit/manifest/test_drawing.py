@@ -14,7 +14,7 @@ from evote.crypto.shuffle import derived_order
 from evote.errors import EncodingError, VerificationError
 from evote.manifest import Drawing, DrawingSubject, drawn_by_hand, verify_drawing
 from evote.manifest.drawing import Attempt, DrawingSecret, Participant, tidy_name
-from forgery import refused
+from support.forgery import refused
 
 SUBJECT = DrawingSubject.make(
     purpose="lists", origin="vote.example.org/test", election=b"", contest="one", items=("a", "b", "c")

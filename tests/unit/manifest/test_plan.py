@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from evote.manifest import CountingPlan, Unit, merge_small_units
-from simulator import contest, draft
+from support.simulator import contest, draft
 
 SECTIONS = ("s1", "s2", "s3", "s4", "s5")
 

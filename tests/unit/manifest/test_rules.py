@@ -22,7 +22,7 @@ from evote.manifest import (
 from evote.manifest.model import Profession
 from evote.manifest.policy_rules import waived_rules
 from evote.manifest.template import bureau_policy, cspm_2024, demonstration
-from simulator import CLOSES, OPENS, ORIGIN, contest, draft, sealed_manifest
+from support.simulator import CLOSES, OPENS, ORIGIN, contest, draft, sealed_manifest
 
 CONTESTS = (contest("one"), contest("two", sections=("x", "y", "z")))
 

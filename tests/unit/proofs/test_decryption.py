@@ -22,7 +22,7 @@ from evote.proofs.decryption import (
     tally_context,
     verify_decryption,
 )
-from simulator import dealt
+from support.simulator import dealt
 
 
 def context(**changes):

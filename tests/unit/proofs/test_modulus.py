@@ -16,7 +16,7 @@ from evote.errors import InvalidProof
 from evote.params import MOD_ROOTS, MOD_SQUARES
 from evote.proofs import modulus
 from evote.proofs.modulus import ModulusCertificate, prove_modulus, verify_modulus
-from toys import TOY, factored_key
+from support.toys import TOY, factored_key
 
 SOURCE = random.Random(22)  # moduli of tests are no secrets
 

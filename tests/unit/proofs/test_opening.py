@@ -18,7 +18,7 @@ from evote.crypto.paillier import decrypt_integer
 from evote.errors import InvalidProof
 from evote.proofs.opening import OpeningStatement, decode_counts, open_with_root, verify_opening
 from evote.proofs.selection import SelectionProof, encrypt_option, selection_challenge, verify_selection
-from toys import BITS, OPTIONS, TOY, factored_key, statement_of
+from support.toys import BITS, OPTIONS, TOY, factored_key, statement_of
 
 
 def opened(counts: list[int], bits: int = BITS) -> tuple[OpeningStatement, mpz, mpz]:

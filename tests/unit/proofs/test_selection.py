@@ -24,7 +24,7 @@ from evote.proofs.selection import (
     verify_selection,
     verify_selections,
 )
-from toys import BITS, OPTIONS, TOY, factored_key, prove, statement_of, with_move
+from support.toys import BITS, OPTIONS, TOY, factored_key, prove, statement_of, with_move
 
 
 def refused(statement, proof, check: str) -> None:

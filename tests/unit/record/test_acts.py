@@ -22,7 +22,7 @@ from evote.record.keys import ProvenShare
 from evote.record.signatures import ActSignature, TrusteeSignature
 from evote.record.tally import DecryptionShare, Result, Sum
 from evote.record.turnout import HOUR, MAX_CELLS, ContestTurnout, TurnoutCell
-from forgery import refused
+from support.forgery import refused
 
 FIELDS = {"election": b"e" * 32, "time": 7, "early": False, "signatures": (), "register_signature": b""}
 OPENING = Opening.make(**FIELDS, ballots=0, marks=0)

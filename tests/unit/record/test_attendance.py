@@ -11,13 +11,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from electorate import SALT, crowd, held, line, plan
 from evote.box.stores.roll import voter_salt
 from evote.crypto.merkle import EMPTY_ROOT
 from evote.errors import EncodingError, NotEligible, VerificationError
 from evote.record.attendance import AttendanceLine, AttendanceProof, attendance_mark, roll_entry, unit_trees
 from evote.record.attendance_list import read_attendance_list, write_attendance_list
-from simulator import OPENS
+from support.electorate import SALT, crowd, held, line, plan
+from support.simulator import OPENS
 
 ADA = AttendanceLine("ada", "Ada", "council", "north", 2, 1718090040, voter_salt(bytes(32), "council", "ada"))
 

@@ -10,8 +10,8 @@ import pytest
 from evote.crypto.notes import sign_note
 from evote.errors import InvalidSignature, VerificationError
 from evote.record.attendance_note import AttendanceNote
-from forgery import refused
-from simulator import OPENS, World, small_world
+from support.forgery import refused
+from support.simulator import OPENS, World, small_world
 
 NOTE = AttendanceNote.make(contest="one", voter="ada", minute=OPENS)
 

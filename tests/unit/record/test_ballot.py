@@ -13,8 +13,8 @@ from evote.params import MAX_OPTIONS
 from evote.proofs.selection import verify_selection
 from evote.record.ballot import Ballot, BallotProof, proof_bytes
 from evote.record.election import PublicElection
-from forgery import opened, refused, written
-from simulator import World, contest, draft, sealed_manifest
+from support.forgery import opened, refused, written
+from support.simulator import World, contest, draft, sealed_manifest
 
 
 @pytest.fixture(scope="module")

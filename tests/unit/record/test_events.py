@@ -8,7 +8,7 @@ import pytest
 from evote.errors import EncodingError, VerificationError
 from evote.record import layout
 from evote.record.events import ChainEnd, Event
-from forgery import refused
+from support.forgery import refused
 
 FIRST = Event.make(
     number=1, previous=bytes(32), time=120, actor="bea", operation="sealed", reason="", detail="Election 00."

@@ -13,8 +13,8 @@ from evote.record.amendments import Amendment
 from evote.record.changes import HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.record.election import PublicElection
 from evote.record.incidents import incidents, incidents_of, suspensions
-from forgery import refused
-from simulator import CLOSES, OPENS, World, small_world
+from support.forgery import refused
+from support.simulator import CLOSES, OPENS, World, small_world
 
 HALF_HOUR = 1800
 GRACE_ENDS = CLOSES + 1200

@@ -14,8 +14,8 @@ from evote.proofs.decryption import verify_decryption
 from evote.record.key_share import KeyShare, prove_share
 from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord, KeyShareSecret, ProvenShare
 from evote.verify.drill import drill_contexts, drill_items, drill_seed, required_quorums
-from forgery import refused
-from simulator import dealt
+from support.forgery import refused
+from support.simulator import dealt
 
 DEAL, SHARES, DRILL = dealt()
 KEYS = DEAL.record

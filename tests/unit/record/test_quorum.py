@@ -7,7 +7,7 @@ from evote.manifest import KeyPolicy, Member
 from evote.manifest.template import bureau_policy
 from evote.record.keys import KeyRecord
 from evote.record.quorum import describe_need, describe_replacements
-from simulator import dealt
+from support.simulator import dealt
 
 
 def with_substitute() -> KeyPolicy:

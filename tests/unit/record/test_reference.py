@@ -18,7 +18,7 @@ from evote.record.reference import (
     sign_reference,
     verify_reference,
 )
-from simulator import small_world
+from support.simulator import small_world
 
 LEAF = b"l" * 32
 

@@ -14,7 +14,7 @@ import pytest
 from jsonschema import Draft202012Validator, ValidationError
 
 from evote.record.changes import HoursChange
-from simulator import CLOSES, World, small_world
+from support.simulator import CLOSES, World, small_world
 
 ROOT = Path(__file__).parents[3]
 SCHEMAS = {
@@ -58,7 +58,7 @@ def world(tmp_path_factory) -> World:
 
 def test_the_schemas_do_not_change_when_they_are_made_again() -> None:
     run = subprocess.run(
-        [sys.executable, "scripts/schemas.py", "--check"],
+        [sys.executable, "scripts/make/schemas.py", "--check"],
         cwd=ROOT,
         capture_output=True,
         text=True,

@@ -13,8 +13,8 @@ from evote.manifest import DrawingSubject, verify_drawing
 from evote.manifest.drawing import MAX_ATTEMPTS, MAX_PARTICIPANTS, DrawingSecret
 from evote.tally import draws
 from evote.tally.draws import DrawingTable
-from forgery import refused
-from kills import deaths
+from support.forgery import refused
+from support.kills import deaths
 
 SUBJECT = DrawingSubject.make(
     purpose="lists", origin="vote.example.org/test", election=b"", contest="one", items=("a", "b", "c")

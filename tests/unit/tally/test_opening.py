@@ -12,7 +12,7 @@ from evote.tally.opening import open_sum
 from evote.tally.shares import decrypt_sums
 from evote.verify import verify_closing
 from evote.verify.sums import still_needed, verify_result
-from simulator import CLOSES, World, dealt, small_world
+from support.simulator import CLOSES, World, dealt, small_world
 
 
 @pytest.fixture(scope="module")

@@ -16,7 +16,7 @@ from evote.tally.draws import DrawingTable
 from evote.tally.posted_shares import posted_trustees
 from evote.tally.session import finish_tally, start_tally
 from evote.verify import audit_record, verify_closing
-from simulator import LAWFUL, World, contest, small_world
+from support.simulator import LAWFUL, World, contest, small_world
 
 VOTES = {"one-all": ["a", "b", "a"], "two-x": ["c"], "two-y": ["b"]}
 

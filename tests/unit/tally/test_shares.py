@@ -13,7 +13,7 @@ from evote.tally.memory import ServedElections
 from evote.tally.shares import decrypt_sums, machine_in_use
 from evote.verify import VerifiedClosing, verify_closing
 from evote.verify.sums import find_invalid_shares
-from simulator import CLOSES, LAWFUL, World, signed_by, small_world
+from support.simulator import CLOSES, LAWFUL, World, signed_by, small_world
 
 
 @pytest.fixture(scope="module")

@@ -11,7 +11,6 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from electorate import SALT, crowd, held, line, marked, seal
 from evote.box.stores.roll import voter_salt
 from evote.crypto.merkle import root_of
 from evote.errors import VerificationError
@@ -19,7 +18,8 @@ from evote.manifest import count_weights
 from evote.record.acts import Closing
 from evote.record.attendance import AttendanceLine, AttendanceProof
 from evote.verify.claims.attendance import verify_attendance, verify_attendance_list, verify_roll
-from simulator import OPENS
+from support.electorate import SALT, crowd, held, line, marked, seal
+from support.simulator import OPENS
 
 ROLL = [
     *crowd(6, {1, 4}),

@@ -12,7 +12,7 @@ from evote.verify import audit_record, verify_closing, verify_record
 from evote.verify.acts import verify_closing_act, verify_opening_act
 from evote.verify.report import STAGES
 from evote.verify.work.ballots import UnitTally
-from simulator import CLOSES, LAWFUL, OPENS, World, contest, draft, sealed_manifest, small_world
+from support.simulator import CLOSES, LAWFUL, OPENS, World, contest, draft, sealed_manifest, small_world
 
 VOTES = {"one-all": ["a", "b", "blank"], "two-x": ["c"], "two-y": ["a"]}
 

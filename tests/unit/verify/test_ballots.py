@@ -10,7 +10,7 @@ from evote.encoding import canonical_json
 from evote.record.ballot import Ballot
 from evote.verify.work import ballots
 from evote.verify.work.ballots import Squares
-from simulator import World, audit_ballots, contest, draft, sealed_manifest
+from support.simulator import World, audit_ballots, contest, draft, sealed_manifest
 
 
 @pytest.fixture(scope="module")

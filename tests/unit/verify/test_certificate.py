@@ -31,8 +31,8 @@ from evote.verify import (
     verify_proposed_closing,
 )
 from evote.verify.work.certificate import Certificate, Journal, state_folder, tallies_of
-from forgery import refused
-from simulator import World, contest, draft, sealed_manifest
+from support.forgery import refused
+from support.simulator import World, contest, draft, sealed_manifest
 
 SOFTWARE = b"s" * 32
 MANY = 600

@@ -24,7 +24,7 @@ from evote.record.ballot import Ballot
 from evote.verify import Engine, Means, audit_record
 from evote.verify.work.engine import PartQueue
 from evote.verify.work.parts import BundlePart, Part, read_election, verify_part
-from simulator import World, contest, draft, sealed_manifest
+from support.simulator import World, contest, draft, sealed_manifest
 
 BALLOTS = 1000
 

@@ -9,7 +9,7 @@ from evote.board import Entry, Kind
 from evote.record import layout
 from evote.record.events import Event
 from evote.verify import audit_record
-from simulator import OPENS, World, small_world
+from support.simulator import OPENS, World, small_world
 
 EVENTS = 4
 

@@ -10,7 +10,17 @@ from evote.errors import VerificationError
 from evote.record import layout
 from evote.record.acts import Closing
 from evote.verify import audit_record, verify_closing, verify_record
-from simulator import CLOSES, OPENS, World, contest, draft, load_json, save_json, sealed_manifest, small_world
+from support.simulator import (
+    CLOSES,
+    OPENS,
+    World,
+    contest,
+    draft,
+    load_json,
+    save_json,
+    sealed_manifest,
+    small_world,
+)
 
 
 @pytest.fixture

@@ -9,7 +9,7 @@ from evote.record import layout
 from evote.record.minutes import Minutes, Ratio
 from evote.record.tally import SeatsRecord
 from evote.verify import audit_record
-from simulator import CLOSES, OPENS, World, small_world
+from support.simulator import CLOSES, OPENS, World, small_world
 
 
 @pytest.fixture(scope="module")

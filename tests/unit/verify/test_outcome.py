@@ -12,8 +12,8 @@ from evote.errors import StateError, TallyMismatch, VerificationError
 from evote.manifest import Contest, Drawing, Partner, drawn_by_hand
 from evote.record.tally import SeatsRecord
 from evote.verify.outcome import derive_seats, tie_subject, tied_lists
-from forgery import refused
-from simulator import World, contest, draft, sealed_manifest
+from support.forgery import refused
+from support.simulator import World, contest, draft, sealed_manifest
 
 AVERAGES, REMAINDERS = "highest-average", "largest-remainder"
 

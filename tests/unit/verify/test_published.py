@@ -22,7 +22,7 @@ from evote.verify.destroyed import audit_destructions
 from evote.verify.published import audit_end, audit_shares, verify_minutes_act
 from evote.verify.report import Report, Step
 from records.honest import witnessed
-from simulator import CLOSES, LAWFUL, World, small_world
+from support.simulator import CLOSES, LAWFUL, World, small_world
 
 
 @pytest.fixture(scope="module")

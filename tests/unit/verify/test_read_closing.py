@@ -12,7 +12,7 @@ from evote.errors import EvoteError
 from evote.record import layout
 from evote.record.acts import Closing
 from evote.verify.claims.attendance import read_closing
-from simulator import CLOSES, World, small_world
+from support.simulator import CLOSES, World, small_world
 
 
 @pytest.fixture(scope="module")

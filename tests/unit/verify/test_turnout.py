@@ -7,7 +7,7 @@ import pytest
 
 from evote.record.turnout import HOUR, ContestTurnout, TurnoutCell
 from evote.verify import audit_record
-from simulator import CLOSES, OPENS, World, contest, draft, sealed_manifest
+from support.simulator import CLOSES, OPENS, World, contest, draft, sealed_manifest
 
 END = CLOSES + HOUR
 VOTES = {"one-all": ["a"] * 6, "two-x": ["a"] * 2, "two-y": ["b"] * 2}

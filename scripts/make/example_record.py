@@ -1,0 +1,42 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The example record: a whole election of three contests at 3072 bits, with synthetic voters.
+
+    python scripts/make/example_record.py        hold it anew, into examples/record
+
+Keys and nonces are fresh, so every run gives another record, with another election id: README.md names it.
+"""
+
+from __future__ import annotations
+
+import random
+import shutil
+import tempfile
+import time
+from pathlib import Path
+
+from evote.cli.demo import _plan, _run
+from evote.cli.terminal.results import say_results
+from evote.manifest.template import demonstration
+from evote.verify.local import local_engine
+
+RECORD = Path(__file__).parents[2] / "examples" / "record"
+CONTESTS = ("cspm-2", "csn", "cd")
+VOTERS = 50
+
+
+def main() -> None:
+    """Hold the election and keep its record."""
+    draft = demonstration(int(time.time()) - 60, "evote-3072", 3)
+    chosen = tuple(contest for contest in draft.contests if contest.id in CONTESTS)
+    units = tuple(unit for contest in chosen for unit in draft.units_of(contest.id))
+    draft = draft.replace(contests=chosen, counting=draft.counting.replace(units=units))
+    with tempfile.TemporaryDirectory() as folder, local_engine(None) as engine:
+        election = Path(folder) / "election"
+        if not _run(election, draft, _plan(draft, VOTERS, random.Random(2024)), engine, say_results):  # noqa: S311 - choices of synthetic voters
+            raise SystemExit("The record is not right.")
+        shutil.rmtree(RECORD, ignore_errors=True)
+        shutil.copytree(election / "record", RECORD)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The records of `evote selftest`: right ones and false ones, made anew, in one archive.
+
+    python scripts/make/hostile_records.py       write src/evote/testing/records.tar.xz
+
+Needs the extra `dev`. Run it whenever formats or checks change; a test says so. All keys and ballots are new each time.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import io
+import json
+import lzma
+import sys
+import tarfile
+import tempfile
+from pathlib import Path
+
+ROOT = Path(__file__).parents[2]
+ARCHIVE = ROOT / "src" / "evote" / "testing" / "records.tar.xz"
+
+
+def add(archive: tarfile.TarFile, name: str, data: bytes) -> None:
+    """Add a file without time or owner."""
+    entry = tarfile.TarInfo(name)
+    entry.size = len(data)
+    archive.addfile(entry, io.BytesIO(data))
+
+
+def pack(records: Path, index: list[dict[str, object]]) -> bytes:
+    """Return the archive: the index, then the files, those of one name beside each other, as they are much alike."""
+    for entry in index:
+        folder = records / str(entry["name"])
+        links = {one.relative_to(folder).as_posix(): one for one in folder.rglob("*") if one.is_symlink()}
+        entry["links"] = {name: str(one.readlink()) for name, one in links.items()}
+    found = [one.relative_to(records) for one in records.rglob("*") if one.is_file() and not one.is_symlink()]
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w", format=tarfile.USTAR_FORMAT) as archive:
+        add(archive, "index.json", json.dumps(index, ensure_ascii=False, indent=1).encode())
+        for path in sorted(found, key=lambda one: (one.parts[1:], one.parts[0])):
+            add(archive, path.as_posix(), (records / path).read_bytes())
+    return lzma.compress(packed.getvalue(), preset=9 | lzma.PRESET_EXTREME)
+
+
+def main() -> None:
+    """Make the records and write the archive."""
+    sys.path[:0] = [str(ROOT / "tests")]
+    from records.hostile import write_records
+
+    with tempfile.TemporaryDirectory() as folder:
+        records = Path(folder) / "records"
+        told = write_records(records, Path(folder) / "work")
+        data = pack(records, [dataclasses.asdict(one) for one in told])
+    ARCHIVE.write_bytes(data)
+    print(f"{ARCHIVE.relative_to(ROOT)}: {len(told)} records, {len(data)} bytes")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The example of minutes that the documentation shows: HTML of a whole made-up election, a picture of two of its pages.
+
+    python scripts/make/minutes_example.py  write docs/examples/proces-verbal.html and docs/images/proces-verbal.png
+
+Needs the extra `dev`. A test compares the HTML with what the sources give; fingerprints differ from run to run, as
+keys do.
+"""
+
+from __future__ import annotations
+
+import io
+import sys
+from pathlib import Path
+
+from PIL import Image
+
+ROOT = Path(__file__).parents[2]
+PAGES = (0, 6)
+PIXELS_PER_INCH = 92
+COLOURS = 128
+
+
+def main() -> None:
+    """Write both."""
+    sys.path[:0] = [str(ROOT / "tests")]
+    from evote.documents.composition import compose
+    from evote.documents.html import render_html
+    from evote.documents.minutes import minutes_paper
+    from evote.documents.pdf import render_png
+    from evote.documents.wording import Wording
+    from evote.languages import DEFAULT_ZONE, zone_of
+    from support import gazette
+
+    document = compose(minutes_paper(gazette.reading()), Wording("fr", zone_of(DEFAULT_ZONE)))
+    (ROOT / "docs" / "examples" / "proces-verbal.html").write_bytes(render_html(document))
+    pages = render_png(document, PIXELS_PER_INCH)
+    chosen = [Image.open(io.BytesIO(pages[place])).convert("RGB") for place in PAGES]
+    gap = 12
+    width = sum(one.width for one in chosen) + gap * (len(chosen) + 1)
+    sheet = Image.new("RGB", (width, chosen[0].height + 2 * gap), "#c8c8c8")
+    for place, page in enumerate(chosen):
+        sheet.paste(page, (gap + place * (page.width + gap), gap))
+    sheet.quantize(COLOURS).save(ROOT / "docs" / "images" / "proces-verbal.png", optimize=True)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,292 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Leaves out every check and every hashed item of the verifier, one at a time, and shows that a test turns red.
+
+    python scripts/mutation/mutants.py                     # all; some minutes
+    python scripts/mutation/mutants.py --write             # and bring docs/explanation/mutation.md up to date
+    python scripts/mutation/mutants.py --hashed            # transcripts alone, against the vectors; seconds
+
+Exit status 0 only if exactly those survive that the page explains. Every test runs once to learn which mutants make a
+difference to it; then every mutant is tried in a process of its own, by these tests alone. Needs a system that forks.
+"""
+
+from __future__ import annotations
+
+import argparse
+import builtins
+import gc
+import os
+import pickle
+import pkgutil
+import re
+import signal
+import sys
+import time
+from collections import defaultdict
+from collections.abc import Callable, Mapping, Sequence
+from importlib import import_module
+from itertools import zip_longest
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
+
+import pytest
+from _pytest.runner import runtestprotocol
+from hypothesis import settings
+from leaving_out import Finder, Mutant, Question
+
+ROOT = Path(__file__).parents[2]
+PAGE = ROOT / "docs" / "explanation" / "mutation.md"
+MARKS = ("<!-- made by scripts/mutation/mutants.py -->\n", "<!-- end -->\n")
+ROOMS = ("verify", "proofs", "record", "manifest", "board", "crypto", "seats", "encoding")
+SERVICES = (
+    "verify/test_engine", "board/test_monitor", "board/test_witness", "board/test_writer",
+)  # fmt: skip
+"""Tests of whole services: slow, and none says much of a single check."""
+UNTOUCHED = (
+    "board.acts_folder",
+    "board.bundles",
+    "board.inbox",
+    "board.journal",
+    "verify.claims.availability",
+    "verify.work.certificate",
+    "verify.work.engine",
+    "verify.explained",
+    "verify.work.parts",
+    "verify.claims.proposed",
+    "verify.local",
+    "manifest.draft",
+)
+"""What carries acts about, explains, remembers what was verified, or shares the work: nothing that judges."""
+TESTS = (
+    "tests/vectors/test_vectors.py",
+    "tests/records/test_packed.py",
+    *(f"tests/unit/{room}" for room in ROOMS),
+    "tests/unit/keys/test_ceremony.py",
+    *(
+        f"tests/adversarial/test_{attack}.py"
+        for attack in (
+            "a05_weak_fiat_shamir", "a06_other_keys", "a07_misplaced_shares", "a10_dropped_ballot", "a11_disputes",
+            "a11_forged_complaints", "a20_share_indices", "a30_batches", "a32_second_forms", "a39_witnesses",
+            "a40_dead_keys", "a41_crooked_modulus", "a49_amendments", "a49_late_acts", "a53_reference_key",
+        )
+    ),
+)  # fmt: skip
+EXACT = (
+    "tests/vectors/test_vectors.py",
+    "tests/records/test_packed.py",
+    "tests/unit/manifest/test_announcements.py",
+)
+"""Prover and verifier hash the same list: that an item is gone from it shows only where bytes were written down."""
+FILES = ("verify.events", "verify.files", "verify.published", "board.lookup")
+"""Where whole files are hashed, and not by provers."""
+SECONDS = 20
+"""Processor time for a test of a mutant, which may never end; and for all its tests."""
+FEW = 5
+"""Tests that are tried of those to which a left out call seems to make no difference."""
+
+
+def apart(work: Callable[[], Any], seconds: int = 600) -> Any:
+    """Return what a function returns in a process of its own; None if it does not end in time.
+
+    Raises:
+        RuntimeError: The process ended otherwise.
+    """
+    reading, writing = os.pipe()
+    child = os.fork()
+    if not child:
+        signal.setitimer(signal.ITIMER_PROF, seconds)
+        status = 1
+        try:
+            os.close(reading)
+            with os.fdopen(writing, "wb") as pipe:
+                pickle.dump(work(), pipe)
+            status = 0
+        finally:
+            os._exit(status)
+    os.close(writing)
+    with os.fdopen(reading, "rb") as pipe:
+        answer = pipe.read()
+    status = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
+    if status not in {0, -signal.SIGPROF}:
+        raise RuntimeError(f"A child ended with status {status}.")
+    return None if status else pickle.loads(answer)  # noqa: S301 - of our own child
+
+
+def first_red(tests: Sequence[pytest.Item], goes_on: Callable[[], bool]) -> str:
+    """Run tests up to the first that turns red; return its name, or "".
+
+    Args:
+        tests: In this order.
+        goes_on: Called after each that did not; tells whether to run the next.
+    """
+    for test, following in zip_longest(tests, tests[1:]):
+        if any(report.failed for report in runtestprotocol(test, log=False, nextitem=following)):
+            return test.nodeid
+        if not goes_on():
+            break
+    return ""
+
+
+def is_transcript(mutant: Mutant) -> bool:
+    """Tell whether it is an item that prover and verifier hash."""
+    return mutant.kind == "item" and not mutant.name.startswith(FILES)
+
+
+class Hunt:
+    """A plugin of pytest that runs the tests it has collected for every mutant to which they could be sensitive.
+
+    Attributes:
+        killers: Mutant -> the test that turned red; "" if none did.
+    """
+
+    def __init__(
+        self, mutants: Sequence[Mutant], chosen: Callable[[Mutant], bool], question: Question
+    ) -> None:
+        self.mutants, self.chosen, self.question = mutants, chosen, question
+        self.killers: dict[Mutant, str] = {}
+
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_runtestloop(self, session: pytest.Session) -> bool:
+        """Watch every test once; then try every mutant."""
+        if session.testsfailed:
+            raise session.Interrupted("Not all tests could be collected.")
+        for module in {item.module for item in session.items}:
+            getattr(module, "unpacked", bool)()  # once, for all children
+        gc.collect()
+        gc.freeze()
+        files: defaultdict[Path, list[pytest.Item]] = defaultdict(list)
+        for item in session.items:
+            files[item.path].append(item)
+        sensitive: defaultdict[int, list[tuple[float, pytest.Item]]] = defaultdict(list)
+        others: defaultdict[int, list[tuple[float, pytest.Item]]] = defaultdict(list)
+        for path, items in files.items():
+            seen = apart(lambda items=items: self.watched(items))
+            if not seen:
+                raise session.Interrupted(f"{path} is red without any mutant.")
+            for item, (seconds, reached, passed) in zip(items, seen, strict=True):
+                for number in reached | passed:
+                    (sensitive if number in reached else others)[number].append((seconds, item))
+        exact = {ROOT / name for name in EXACT}
+        for number, mutant in enumerate(self.mutants):
+            if self.chosen(mutant):
+                found = _quickest(sensitive[number]) + _quickest(others[number])[:FEW]
+                if is_transcript(mutant):
+                    found = [test for test in found if test.path in exact]
+                    found.sort(key=lambda test: "refuses" in test.name)  # what is refused may be so still
+                self.killers[mutant] = self.killer(number, found)
+                print("." if self.killers[mutant] else f"\n{mutant.name}\n", end="", flush=True)
+        return True
+
+    def watched(self, tests: Sequence[pytest.Item]) -> list[tuple[float, set[int], set[int]]]:
+        """Return of each test how long it takes and which mutants it notices or passes by; nothing if one is red."""
+        seen: list[tuple[float, set[int], set[int]]] = []
+        start = time.process_time()
+
+        def goes_on() -> bool:
+            nonlocal start
+            seen.append((time.process_time() - start, self.question.reached, self.question.passed))
+            self.question.reached, self.question.passed = set(), set()
+            start = time.process_time()
+            return True
+
+        self.question.watching = True
+        return [] if first_red(tests, goes_on) else seen
+
+    def killer(self, number: int, tests: Sequence[pytest.Item]) -> str:
+        """Return the first test that a mutant turns red, or "" if none does."""
+
+        def goes_on() -> bool:
+            signal.setitimer(signal.ITIMER_PROF, SECONDS)
+            return time.process_time() < SECONDS
+
+        def work() -> str:
+            self.question.living = number
+            return first_red(tests, goes_on)
+
+        answer = apart(work, SECONDS)
+        return "it does not end" if answer is None else answer
+
+
+def _quickest(tests: Sequence[tuple[float, pytest.Item]]) -> list[pytest.Item]:
+    return [test for _, test in sorted(tests, key=lambda one: one[0])]
+
+
+def hunt(chosen: Callable[[Mutant], bool], tests: Sequence[str]) -> dict[Mutant, str]:
+    """Return every chosen mutant with the test that turned red; "" if none did."""
+    settings.register_profile("mutants", derandomize=True)  # the same verdicts every time
+    settings.load_profile("mutants")
+    question, finder = Question(), Finder(ROOMS, UNTOUCHED)
+    builtins.__mutant__ = question  # type: ignore[attr-defined]
+    sys.meta_path.insert(0, finder)
+    for module in pkgutil.walk_packages(import_module("evote.verify").__path__, "evote.verify."):
+        import_module(module.name)
+    sys.meta_path.remove(finder)  # what the verifier does not use is not changed
+    plugin = Hunt(finder.mutants, chosen, question)
+    options = ["-q", "-p", "no:cacheprovider", "--assert=plain", "--tb=native", "--rootdir", str(ROOT)]
+    options += [f"--ignore={ROOT}/tests/unit/{name}.py" for name in SERVICES]
+    os.environ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
+    with TemporaryDirectory(prefix="evote-mutants-") as folder:
+        options.append(f"--basetemp={folder}/tests")
+        status = pytest.main([*options, *(str(ROOT / one) for one in tests)], plugins=[plugin])
+    if status not in {pytest.ExitCode.OK, pytest.ExitCode.NO_TESTS_COLLECTED}:
+        raise SystemExit(status)
+    return plugin.killers
+
+
+def explained() -> dict[str, str]:
+    """Return the survivors that the page explains: name -> why no test need notice."""
+    return dict(re.findall(r"^\| ([\w.]+: .*) \| (.+) \|$", PAGE.read_text(encoding="utf-8"), re.MULTILINE))
+
+
+def table(killers: Mapping[Mutant, str], reasons: Mapping[str, str]) -> str:
+    """Return the page's tables: numbers by room, and every survivor."""
+    lines = ["| Room | Mutants | Killed | Survive |", "|---|--:|--:|--:|"]
+    for room in (*ROOMS, ""):
+        answers = [killer for one, killer in killers.items() if one.name.startswith(room)]
+        killed = sum(map(bool, answers))
+        lines.append(f"| {room or 'All'} | {len(answers)} | {killed} | {len(answers) - killed} |")
+    lines += ["", "| Survivor | Why no test need notice |", "|---|---|"]
+    lines += [
+        f"| {one.name} | {reasons.get(one.name, '')} |" for one, killer in killers.items() if not killer
+    ]
+    return "\n".join(lines) + "\n"
+
+
+def main() -> None:
+    """Do what the command line says."""
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument(
+        "--hashed",
+        action="store_true",
+        help="only hashed items; quick",
+    )
+    parser.add_argument(
+        "--killers", type=Path, help="write every mutant with the test that turned red to this file"
+    )
+    parser.add_argument(
+        "--write", action="store_true", help="bring the page up to date; explain new survivors there"
+    )
+    options = parser.parse_args()
+    killers = hunt(is_transcript, (EXACT[0], EXACT[2])) if options.hashed else hunt(bool, TESTS)
+    reasons = explained()
+    if options.killers:
+        lines = (f"{one.name}\t{killer}\n" for one, killer in killers.items())
+        options.killers.write_text("".join(lines), encoding="utf-8")
+    if options.write:
+        before, _, rest = PAGE.read_text(encoding="utf-8").partition(MARKS[0])
+        after = rest.partition(MARKS[1])[2]
+        PAGE.write_text(before + MARKS[0] + table(killers, reasons) + MARKS[1] + after, encoding="utf-8")
+    survivors = {one.name for one, killer in killers.items() if not killer}
+    known = {one.name for one in killers} & reasons.keys()
+    print(f"\n{len(killers)} mutants, {len(survivors)} survive")
+    for name in sorted(survivors - known):
+        print(f"survives without an explanation: {name}")
+    for name in sorted(known - survivors):
+        print(f"explained, but killed: {name}")
+    raise SystemExit(survivors != known)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,2 +1,0 @@
-# SPDX-License-Identifier: GPL-3.0-or-later
-"""The cases of the test vectors, by subject; `scripts/vectors.py` writes them."""

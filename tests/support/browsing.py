@@ -1,0 +1,346 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The example's voting site in a process of its own, and people who use it in a real browser.
+
+Also for scripts/make/site_pictures.py.
+"""
+
+from __future__ import annotations
+
+import csv
+import io
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from email import message_from_bytes, policy
+from functools import cache
+from pathlib import Path
+
+import httpx
+import pytest
+from babel.messages.mofile import read_mo
+from examples.voting_site.demo import VOTERS, make_election
+from playwright.sync_api import Browser, BrowserContext, Locator, Page, Request, expect, sync_playwright
+
+from support.device import free_port
+from support.website import EXAMPLES
+
+CATALOGUE = EXAMPLES / "voting_site" / "locale" / "fr" / "LC_MESSAGES" / "django.mo"
+FLAGS = ("--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync")
+PEOPLE = {row["openid"]: row for row in csv.DictReader(io.StringIO(VOTERS))}
+PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True, "locale": "fr-FR"}
+LARGE = {"viewport": {"width": 1280, "height": 900}, "locale": "en-GB"}
+PATIENCE = 60.0
+expect.set_options(timeout=PATIENCE * 1000)
+
+
+@dataclass(frozen=True)
+class VotingSite:
+    """A running site.
+
+    Attributes:
+        url: Its address.
+        folder: Where it keeps its things; `election` is the election folder.
+        said: What it printed: text messages and mails too.
+        process: Its number.
+    """
+
+    url: str
+    folder: Path
+    said: Path
+    process: int = 0
+
+    def now(self) -> int:
+        """Return a place in what was printed."""
+        return len(self.said.read_text(encoding="utf-8"))
+
+    def wait_for(self, pattern: str, since: int) -> str:
+        """Return the first group of what is printed after a place."""
+        end = time.monotonic() + PATIENCE
+        while time.monotonic() < end:
+            if found := re.search(pattern, self.said.read_text(encoding="utf-8")[since:], re.DOTALL):
+                return found[1]
+            time.sleep(0.05)
+        raise AssertionError(f"{pattern} is not in\n{self.said.read_text(encoding='utf-8')[since:]}")
+
+    def count(self) -> None:
+        """Let the bureau close the vote, count, and publish the results."""
+        command = [sys.executable, "-m", "voting_site.demo", str(self.folder), "--count"]
+        subprocess.run(command, cwd=EXAMPLES, check=True)
+
+
+def command(site: VotingSite, *words: str, **changed: str) -> subprocess.CompletedProcess[str]:
+    """Run a command of the site's administrator."""
+    settings = {
+        "ELECTIONS": str(site.folder / "election"),
+        "HOST": "localhost",
+        "SECRET": "for this command alone",
+        "SITE_DATABASE": str(site.folder / "site.db"),
+        "SEND_TEXT": "voting_site.accounts.sending.to_console",
+        "DJANGO_SETTINGS_MODULE": "voting_site.settings",
+        **changed,
+    }
+    return subprocess.run(
+        [sys.executable, "-m", "django", *words],
+        cwd=EXAMPLES,
+        env={**os.environ, **settings},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+
+
+@contextmanager
+def voting_site(
+    folder: Path, *, opens_in: int = -60, logs: Path | None = None, **settings: str
+) -> Iterator[VotingSite]:
+    """Make an election with toy keys, and serve the site as an integrator who tries it does."""
+    if not folder.exists():
+        make_election(folder / "election", "toy-512", opens_in=opens_in)
+        (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
+    port = free_port()
+    environment = {**os.environ, "PORT": str(port), "PROVIDER_PORT": str(free_port()), **settings}
+    said = (logs or folder) / f"said-{port}.log"
+    with said.open("wb") as log:
+        command = [sys.executable, "-m", "voting_site.demo", str(folder)]
+        server = subprocess.Popen(
+            command, cwd=EXAMPLES, env=environment, stdout=log, stderr=subprocess.STDOUT
+        )
+    url = f"http://localhost:{port}"
+    try:
+        _wait_until_served(url, server, said)
+        yield VotingSite(url, folder, said, server.pid)
+    finally:
+        server.send_signal(signal.SIGINT)
+        server.wait(12 * PATIENCE)
+
+
+def _wait_until_served(url: str, server: subprocess.Popen[bytes], said: Path) -> None:
+    end = time.monotonic() + 12 * PATIENCE  # other tests start theirs at the same time
+    while time.monotonic() < end:
+        assert server.poll() is None, said.read_text()
+        try:
+            httpx.get(url, timeout=PATIENCE).raise_for_status()
+        except httpx.TransportError:
+            time.sleep(0.1)
+        else:
+            return
+    raise AssertionError(said.read_text())
+
+
+@contextmanager
+def chromium() -> Iterator[Browser]:
+    """Start the browser of this machine, without a window."""
+    program = (
+        shutil.which("chromium-headless-shell") or _program()
+    )  # the same engine, and far quicker to open a page
+    with sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path=program, args=FLAGS)
+        yield browser
+        browser.close()
+
+
+def keeping(browser: Browser, folder: Path, **options: object) -> BrowserContext:
+    """Start another one, which keeps its files in a folder as people's browsers do."""
+    start = browser.browser_type.launch_persistent_context
+    return start(folder, executable_path=_program(), args=FLAGS, **options)
+
+
+def _program() -> str:
+    program = shutil.which("chromium") or shutil.which("google-chrome")
+    if program is None:
+        missing = pytest.fail if "EVOTE_REQUIRE_BROWSER" in os.environ else pytest.skip
+        missing("There is no Chromium here (Debian: apt-get install chromium).")
+    return program
+
+
+@cache
+def _french() -> dict[str, str]:
+    with CATALOGUE.open("rb") as file:
+        texts = [message for message in read_mo(file) if message.id]
+    return {one.id: one.string for one in texts if isinstance(one.id, str)}
+
+
+def _beginning(text: str) -> re.Pattern[str]:
+    """Return a pattern for names that begin with a text; browsers make one kind of space of all."""
+    return re.compile("^" + r"\s+".join(map(re.escape, text.split())))
+
+
+class Person:
+    """Somebody in front of a device, who finds everything by what is written on it.
+
+    Args:
+        context: The browser.
+        site: Where they vote.
+        name: One of the demonstration's voters.
+        language: They read the page in it; tests name texts in English.
+    """
+
+    def __init__(self, context: BrowserContext, site: VotingSite, name: str, language: str) -> None:
+        self.site, self.language = site, language
+        self.identity = PEOPLE[name]
+        self.page: Page = context.new_page()
+        self.page.set_default_timeout(PATIENCE * 1000)
+        self.sent: list[Request] = []  # by the page and by its workers
+        self.page.on("request", self.sent.append)
+        self.page.on("dialog", lambda dialog: dialog.accept())  # leaving an acknowledgement
+
+    def word(self, english: str) -> str:
+        """Return a text of the site in this person's language, up to its first value; its beginning is enough to name it."""
+        found = english if english in _french() else next(one for one in _french() if one.startswith(english))
+        return (found if self.language == "en" else _french()[found]).partition("%(")[0]
+
+    def visit(self, path: str = "/") -> None:
+        """Type an address."""
+        self.page.goto(self.site.url + path)
+
+    def find(self, english: str) -> Locator:
+        """Return the button or link with a name."""
+        name = _beginning(self.word(english))
+        return self.page.get_by_role("link", name=name).or_(self.page.get_by_role("button", name=name)).first
+
+    def click(self, english: str) -> None:
+        """Click on a button or link."""
+        self.find(english).click()
+
+    def write(self, label: str, text: str) -> None:
+        """Fill in a field."""
+        self.field(label).fill(text)
+
+    def tick(self, value: str) -> None:
+        """Choose one of several."""
+        self.page.locator(f"input[value='{value}']").check()
+
+    def text(self, selector: str) -> str:
+        """Return what is written in one place."""
+        return self.page.locator(selector).inner_text()
+
+    def field(self, label: str) -> Locator:
+        """Return the field with a label."""
+        return self.page.get_by_label(_beginning(self.word(label)))
+
+    def reads(self, english: str) -> None:
+        """Check that a text is on the page for all to see."""
+        expect(self.page.get_by_text(self.word(english)).filter(visible=True).first).to_be_visible()
+
+    def heading(self, english: str) -> None:
+        """Check the title of the page."""
+        expect(self.page.get_by_role("heading", name=self.word(english)).first).to_be_visible()
+
+    def sign_in(self, identifier: str = "") -> None:
+        """Sign in with identifier, professional number and one-time code."""
+        self.write("One-time code", self.ask_for_code(identifier))
+        self.click("Sign in")
+        self.heading("Your ballots")
+
+    def ask_for_code(self, identifier: str = "") -> str:
+        """Type identifier and professional number; return the code that comes."""
+        self.visit("/sign-in/")
+        self.write("Identifier", identifier or self.identity["identifier"])
+        self.write("Professional number", self.identity["number"])
+        before = self.site.now()
+        self.click("Send me a code")
+        self.heading("One-time code")
+        return self.code_sent(before)
+
+    def code_sent(self, since: int) -> str:
+        """Read the text message on the phone."""
+        return self.site.wait_for(rf"{re.escape(self.identity['phone'])}: \D*(\d{{8}})\n", since)
+
+    def sign_in_by_identity(self) -> None:
+        """Sign in by the OpenID provider, and with the professional number."""
+        self.show_identity()
+        self.write("Professional number", self.identity["number"])
+        self.click("Sign in")
+        self.heading("Your ballots")
+
+    def show_identity(self) -> None:
+        """Go to the OpenID provider, and come back."""
+        self.visit("/sign-in/")
+        self.click("Continue with your identity")
+        self.page.get_by_role("link", name=self.identity["name"]).click()
+        self.heading("Professional number")
+
+    def choose(self, choice: str) -> None:
+        """Choose a list, or `blank`, and go on to the recap."""
+        self.tick(choice)
+        self.click("Continue")
+        self.heading("Your choice")
+
+    def confirm(self) -> str:
+        """Confirm the choice; return the reference that is shown."""
+        self.click("Confirm my vote")
+        self.heading("Your ballot is in the box")
+        return self.text("#receipt .reference")
+
+    def states(self) -> list[str]:
+        """Return the states beside this person's ballots, in the words of the source."""
+        english = {self.word(state): state for state in ("not voted", "in progress", "voted", "suspended")}
+        return [english[text] for text in self.page.locator("nav .state").all_inner_texts()]
+
+    def mail(self, since: int, subject: str) -> str:
+        """Return the body of a mail to this person, with attachments."""
+        text = self.site.wait_for(r"(Content-Type: .*?\n)-{79}", since)
+        text = re.sub(r"(?m)^Text message to .*\n", "", text)  # printed by another thread, in between
+        message = message_from_bytes(text.encode(), policy=policy.default)
+        assert message["To"] == self.identity["email"]
+        assert message["Subject"] == self.word(subject)
+        return "\n".join(part.get_content() for part in message.walk() if not part.is_multipart())
+
+    def tour(self) -> Iterator[str]:
+        """Go through every page of an open vote and cast a ballot; yield the name of each page while it is there."""
+        self.visit()
+        yield "home"
+        self.click("Lists and candidates")
+        yield "lists"
+        self.page.locator("main a").first.click()
+        yield "candidates"
+        self.click("Advice on safety")
+        yield "advice"
+        self.visit("/sign-in/")
+        yield "sign-in"
+        self.click("I have lost my identifier")
+        yield "lost-identifier"
+        self.write("Professional number", self.identity["number"])
+        self.click("Mail me my identifier")
+        self.reads("If this number is on the roll")
+        yield "identifier-mailed"
+        self.show_identity()
+        yield "professional-number"
+        code = self.ask_for_code()
+        yield "code"
+        self.write("One-time code", "no code")
+        self.click("Sign in")
+        self.reads("This code is wrong")
+        yield "wrong-code"
+        self.write("One-time code", code)
+        self.click("Sign in")
+        self.heading("Your ballots")
+        yield "ballots"
+        self.click("Vote")
+        self.reads("Choose one list, or vote blank.")
+        yield "choice"
+        self.choose("jeunes-medecins")
+        yield "recap"
+        reference = self.confirm()
+        yield "acknowledgement"
+        self.page.reload()
+        self.reads("You have voted. Your vote is final.")
+        yield "voted"
+        self.click("Send me a proof of attendance")
+        self.reads("It is on its way to")
+        yield "attendance"
+        self.page.get_by_role("link", name=self.identity["name"]).click()
+        self.heading("Profile")
+        yield "profile"
+        self.click("Proof of vote")
+        self.write("Ballot reference or code", reference)
+        self.click("Check")
+        self.reads("The signature is valid")
+        yield "proof"

@@ -1,0 +1,136 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An honest server: an election folder set up with toy keys, a ballot box over it, and a clock that tests turn."""
+
+from __future__ import annotations
+
+import hashlib
+import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
+from evote.box import BallotBox
+from evote.box.premises import Premises
+from evote.box.service_keys import create_service_keys
+from evote.box.stores.opening import save_places
+from evote.box.stores.urn import Urn
+from evote.files import write_durably
+from evote.manifest import Draft
+from evote.manifest.draft import read_draft
+from evote.office import preparation, sealing, setup
+from evote.office.amending import apply_amendment, propose_change
+from evote.record import layout
+from evote.record.changes import Change
+from support.simulator import CLOSES, LAWFUL, OPENS, PROFESSION, contest, dealt, draft, signed_by
+
+ROLL = """voter_id,name,contests
+ada,Ada,one;two:x
+bea,Bea,one;two:x
+cyd,Cyd,one;two:y
+dan,Dan,two:y:3
+"""
+
+
+class Clock:
+    """Shows the time that it was set to."""
+
+    def __init__(self, now: float = OPENS + 60) -> None:
+        self.now = now
+
+    def __call__(self) -> float:
+        return self.now
+
+
+def two_contests(**changes: object) -> Draft:
+    """Return a draft with a contest «one» and a contest «two» of two sections."""
+    return draft((contest("one"), contest("two", sections=("x", "y"))), **changes)
+
+
+def set_up(
+    folder: Path, plan: Draft | None = None, roll: str = ROLL, stores: tuple[str, str] = ("", "")
+) -> Path:
+    """Make an election folder with roll and ceremony, ready to be sealed; register and box at two URLs if given."""
+    plan = plan or two_contests()
+    setup.create_election_folder(folder, plan)
+    if any(stores):
+        save_places(folder / "private", *stores, spare="")
+    (folder / "professions" / "a.txt").write_bytes(PROFESSION)
+    setup.import_roll(folder, roll.encode())
+    deal, _, drill = dealt(plan.parameters, plan.policy, plan.mode)
+    write_durably(setup.ceremony_folder(folder) / "keys.json", deal.record.to_bytes())
+    write_durably(setup.ceremony_folder(folder) / "drill.json", drill.to_bytes())
+    return folder
+
+
+def open_office(
+    folder: Path,
+    plan: Draft | None = None,
+    roll: str = ROLL,
+    stores: tuple[str, str] = ("", ""),
+    now: float = OPENS + 60,
+) -> Path:
+    """Make an election folder in which the vote is open."""
+    set_up(folder, plan, roll, stores)
+    setup.seal_election(folder)
+    with enter(folder, now) as box:
+        box.open_vote()
+    return folder
+
+
+def seal_past_the_rules(premises: Premises, mode: str = "REAL", signers: tuple[str, ...] = LAWFUL) -> None:
+    """Seal in mode REAL with toy keys, which the rules of manifests forbid; signed by trustees."""
+    draft = read_draft(premises.directory)
+    deal, shares, drill = dealt(draft.parameters, draft.policy, draft.mode)
+    manifest = preparation.build_manifest(premises).replace(mode=mode)
+    prepared = sealing.Prepared(manifest, deal.record, drill, {})
+    keys = create_service_keys(premises.private, manifest.origin)
+    sealing._write(premises.record, prepared)
+    premises.register.assign_units(manifest.counting.units)
+    seal = signed_by(sealing._make_seal(keys, prepared, None), deal.record, shares, signers)
+    sealing._start_log(premises, keys, premises.record.write(layout.SEAL, seal))
+
+
+@contextmanager
+def enter(folder: Path, now: float = OPENS + 60) -> Iterator[BallotBox]:
+    """Open the ballot box at a time."""
+    with BallotBox.open(folder, clock=Clock(now)) as box:
+        yield box
+
+
+def close_office(folder: Path, now: float = CLOSES) -> None:
+    """Close the vote."""
+    with enter(folder, now) as box:
+        box.close_vote()
+
+
+def amend(folder: Path, change: Change, now: float = OPENS + 60, reason: str = "why") -> None:
+    """Propose a change and put it into force, in mode TEST without signatures."""
+    propose_change(folder, change, reason=reason, now=now)
+    apply_amendment(folder, actor="bea", now=now)
+
+
+def encrypt(box: BallotBox, voter: str, contest_id: str, choice: str) -> EncryptedBallot:
+    """Encrypt a voter's choice as their device does."""
+    return encrypt_ballot(box.public, box.slot(voter=voter, contest=contest_id), Choice(choice))
+
+
+def tree(folder: Path, *, without: tuple[str, ...] = ()) -> dict[str, str]:
+    """Return the digest of every file under a folder; names that end in one of `without` are left out."""
+    return {
+        path.relative_to(folder).as_posix(): hashlib.sha256(path.read_bytes()).hexdigest()
+        for path in sorted(folder.rglob("*"))
+        if path.is_file() and not path.name.endswith(without or ("\0",))
+    }
+
+
+def copy(folder: Path, target: Path) -> Path:
+    """Copy an election folder."""
+    shutil.copytree(folder, target)
+    return target
+
+
+def put(urn: Urn, body: bytes, square: bytes, slot: int) -> str:
+    """Put a ballot into the box, past every check of a cast."""
+    key = urn.keys.current()
+    return urn.put(key, key.seal(body, square, slot), body, square)

@@ -1,0 +1,183 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`tools/verify_record.py` as a module, and its answers to test vectors: one function for each file that it has a rule for."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from collections.abc import Callable, Mapping
+from functools import lru_cache
+from importlib.util import module_from_spec, spec_from_file_location
+from pathlib import Path
+from types import ModuleType
+from typing import Any
+
+TOOL = Path(__file__).parents[2] / "tools" / "verify_record.py"
+Given = Mapping[str, Any]
+Gives = dict[str, Any]
+
+
+def load() -> ModuleType:
+    """Return the second verifier; what it computes of the same numbers again and again is computed once."""
+    spec = spec_from_file_location("verify_record", TOOL)
+    module = module_from_spec(spec)
+    spec.loader.exec_module(module)
+    module.pow, module.signed = lru_cache(maxsize=None)(pow), lru_cache(maxsize=None)(module.signed)
+    return module
+
+
+SECOND = load()
+ELECTIONS: dict[str, Given] = {}
+"""Name -> seal, manifest and keys, as `elections.json` has them."""
+
+
+class Judge(SECOND.Verifier):
+    """The verifier of an election whose files are at hand as JSON values or bytes."""
+
+    def __init__(self, **files: Any) -> None:
+        super().__init__(None, "end", b"")
+        self.given = files
+        self.files = {f"{name}.json" for name in files}
+
+    def data(self, path: str, rule: str = "REC-2", limit: int = 2**26) -> bytes:
+        found = self.given[path.removesuffix(".json")]
+        return found if isinstance(found, bytes) else SECOND.canonical(found)
+
+    def take_up(self, *names: str) -> None:
+        """Read files into the attributes that the steps expect."""
+        for name in names:
+            setattr(self, name, self.read(f"{name}.json", name))
+
+
+def of_election(given: Given, **files: Any) -> Judge:
+    """Return the judge of the election that a case names, with its manifest and keys checked."""
+    judge = Judge(**{**ELECTIONS[given["election"]], **files})
+    judge.take_up("seal", "manifest", "keys")
+    judge.election = judge.seal.sha
+    judge.manifest_rules()
+    judge.contest_rules()
+    judge.policy_rules()
+    judge.key()
+    return judge
+
+
+def texts(given: Given) -> None:
+    SECOND.typed("text", given["text"], 0, "text")
+
+
+def documents(given: Given) -> None:
+    data = given["text"].encode() if "text" in given else bytes.fromhex(given["hex"])
+    SECOND.parse(data, "event", 0, "event")
+
+
+def signatures(given: Given) -> None:
+    key, signature = bytes.fromhex(given["key"]), bytes.fromhex(given["signature"])
+    SECOND.check(len(key) == 32 and SECOND.usable(key), "BRD-5 key")
+    SECOND.check(SECOND.signed(key, given["message"].encode(), signature), "BRD-6 signature")
+
+
+def manifests(given: Given) -> None:
+    judge = Judge(**given)
+    judge.take_up("manifest")
+    judge.manifest_rules()
+    judge.contest_rules()
+    judge.policy_rules()
+
+
+def key_records(given: Given) -> None:
+    judge = of_election(given, keys=given["keys"])
+    judge.modulus()
+    judge.commitments()
+
+
+def moduli(given: Given) -> None:
+    judge, bits = Judge(), SECOND.SETS[given["parameters"]]
+    judge.bits, judge.n = bits, int.from_bytes(SECOND.typed("bytes", given["modulus"], 0, "modulus"))
+    judge.keys = SECOND.Object(
+        certificate=SECOND.typed("certificate", given["certificate"], bits, "certificate")
+    )
+    judge.modulus()
+
+
+def drills(given: Given) -> None:
+    judge = of_election(given, drill=given["drill"])
+    judge.seal.drill = SECOND.sha(SECOND.canonical(given["drill"]))
+    judge.drill()
+
+
+def note_keys(given: Given) -> None:
+    SECOND.note_key(given["text"], {"notes": 1, "cosignatures": 4}[given["signs"]], "BRD-5 key")
+
+
+def checkpoints(given: Given) -> None:
+    judge = Judge(checkpoint=given["note"].encode())
+    judge.seal_keys, judge.witnesses = [SECOND.note_key(given["key"], 1, "BRD-5 key")], []
+    judge.checkpoint("checkpoint", "REC-2")
+
+
+def drawings(given: Given) -> None:
+    judge, subject = Judge(drawing=given["drawing"]), given["subject"]
+    judge.manifest = SECOND.Object(origin=subject["origin"], parameters="toy-512")
+    judge.take_up("drawing")
+    election = SECOND.typed("bytes", subject["election"], 0, "election")
+    judge.drawing_rules(judge.drawing, subject["purpose"], subject["contest"], subject["items"], election)
+
+
+def seats_records(given: Given) -> None:
+    judge = of_election(given)
+    one = judge.contests[given["contest"]]
+    one.withheld = not given["counts"]
+    judge.counts = {one.id: given["counts"] or [0] * (len(one.lists) + 1)}
+    lots = [SECOND.parse(SECOND.canonical(drawing), "drawing", 0, "lots") for drawing in given["drawing"]]
+    judge.outcome(one, lots)
+
+
+def merges(given: Given) -> Gives:
+    ballots = {one["id"]: one["ballots"] for one in given["units"]}
+    sealed = any(isinstance(one, list) for one in ballots.values())
+    numbers = {unit: Counter(one if sealed else [1] * one) for unit, one in ballots.items()}
+    plan = SECOND.Object(
+        units=[SECOND.Object(one) for one in given["units"]], accept_small=given["accept_small"]
+    )
+    groups = SECOND.merge(plan, numbers, given["minimum"], 2 if sealed else 1)
+    return {"groups": [SECOND.ids(group) for group in groups]}
+
+
+def selections(given: Given) -> None:
+    part, bits = SECOND.Object, SECOND.SETS[given["parameters"]]
+    judge, n = Judge(), SECOND.typed("modn", given["modulus"], bits, "modulus")
+    judge.bits, judge.n, judge.nn = bits, n, n * n
+    judge.H2 = pow(SECOND.hash_to_unit(n, "h", 0), 4 * n, n * n)
+    unit = part(id=given["unit"], weights=range(1, 10))
+    lists = [part()] * (given["options"] - 1)
+    judge.units = {unit.id: unit}
+    judge.contests = {
+        given["contest"]: part(id=given["contest"], units=[unit], lists=lists, b=given["digit_bits"])
+    }
+    names = ("election", "contest", "unit", "weight", "ciphertext", "proof")
+    ballot = {"type": "evote/ballot", "version": 1, **{name: given[name] for name in names}}
+    found = SECOND.parse(SECOND.canonical(ballot), "ballot", bits, "ballot")
+    judge.election = found.election
+    judge.ballot_rules(found, "ballot", set())
+
+
+def ballots(given: Given) -> None:
+    judge = of_election(given)
+    judge.ballot_rules(
+        SECOND.parse(SECOND.canonical(given["ballot"]), "ballot", judge.bits, "ballot"), "ballot", set()
+    )
+
+
+ANSWERS: Mapping[str, Callable[[Given], Gives | None]] = {
+    one.__name__.replace("_", "-"): one
+    for one in (texts, documents, signatures, manifests, key_records, moduli, drills, note_keys, checkpoints, drawings, merges, seats_records, selections, ballots)
+}  # fmt: skip
+"""File name without `.json` -> what raises `SECOND.Refused` where a case must be refused."""
+
+
+def answer(name: str, given: Given) -> Gives | str:
+    """Return what the second verifier makes of a case, nothing where it only accepts; or the rule by which it refuses it."""
+    try:
+        return ANSWERS[name](json.loads(json.dumps(given))) or {}
+    except SECOND.Refused as refusal:
+        return str(refusal).split()[0]

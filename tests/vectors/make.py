@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The test vectors of `tests/vectors`, for whoever writes a second implementation. The same bytes every time.
+
+    python tests/vectors/make.py            write them all anew
+    python tests/vectors/make.py --check    write nothing; exit with 1 if a file would change
+
+Needs the extra `dev`. The keys' prime factors stand in `cases/source.py`: they are public.
+"""
+
+from __future__ import annotations
+
+import sys
+from pathlib import Path
+
+ROOT = Path(__file__).parents[2]
+FOLDER = ROOT / "tests" / "vectors"
+
+
+def main(*arguments: str) -> int:
+    """Write or compare the files; return the exit status."""
+    sys.path[:0] = [str(ROOT / "tests")]
+    from vectors.cases import acts, ballots, encoding, keys, log, seats, source, tally
+
+    source.take_over()
+    made = {}
+    for module in (keys, encoding, acts, ballots, log, tally, seats):
+        for one in module.files():
+            made[FOLDER / f"{one.name}.json"] = one.to_text().encode()
+    before = {path: path.read_bytes() for path in FOLDER.glob("*.json")}
+    if "--check" not in arguments:
+        for path in before.keys() - made.keys():
+            path.unlink()
+        for path, data in made.items():
+            path.write_bytes(data)
+        return 0
+    changed = sorted(path.name for path in before.keys() | made.keys() if before.get(path) != made.get(path))
+    for name in changed:
+        print(f"{name} would change; run: python tests/vectors/make.py")
+    return 1 if changed else 0
+
+
+if __name__ == "__main__":
+    raise SystemExit(main(*sys.argv[1:]))
