@@ -19,7 +19,8 @@ from pathlib import Path
 
 from evote.box import BallotBox
 from evote.manifest.template import demonstration
-from evote.office.setup import configure_stores, create_election_folder, import_roll, seal_election
+from evote.office.sealing import seal_election
+from evote.office.setup import configure_stores, create_election_folder, import_roll
 from evote.trial.bureau import hold_ceremony, hold_tally
 from evote.trial.electorate import Plan, cast_all
 from evote.verify.local import local_engine

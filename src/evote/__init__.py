@@ -6,6 +6,12 @@ The public names are loaded on first use, so that a verifier loads nothing that 
 
 from __future__ import annotations
 
+import sys
+
+from evote.moved import MovedModules
+
+sys.meta_path.append(MovedModules())
+
 TYPE_CHECKING = False  # nothing is loaded before the command line has seen to interrupts
 if TYPE_CHECKING:
     from typing import Any, Final
@@ -50,26 +56,6 @@ _HOMES: Final = {
     "evote.board": ("Checkpoint", "LogReader"),
     "evote.board.record_folder": ("RecordFolder",),
     "evote.box": ("BallotBox", "Phase"),
-    "evote.errors": (
-        "AlreadyVoted",
-        "BoardInconsistency",
-        "CouldNotCheck",
-        "EncodingError",
-        "EvoteError",
-        "FaultyBoard",
-        "FaultyTrustee",
-        "InvalidBallot",
-        "InvalidProof",
-        "InvalidSignature",
-        "NotEligible",
-        "NotOpen",
-        "ParameterError",
-        "ProtocolError",
-        "StateError",
-        "StorageError",
-        "TallyMismatch",
-        "VerificationError",
-    ),
     "evote.keys.dealer": ("Deal", "deal_keys"),
     "evote.manifest": ("Draft", "KeyPolicy", "Manifest"),
     "evote.office.office": ("Office",),
@@ -136,10 +122,9 @@ def __getattr__(name: str) -> Any:
     """Load a public name on first use (PEP 562)."""
     from importlib import import_module
 
-    home = _HOME_OF.get(name)
-    if home is None:
+    if name not in __all__:
         raise AttributeError(f"module 'evote' has no attribute {name!r}")
-    value = getattr(import_module(home), name)
+    value = getattr(import_module(_HOME_OF.get(name, "evote.errors")), name)
     globals()[name] = value
     return value
 

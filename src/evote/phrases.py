@@ -109,14 +109,6 @@ class Joined(Phrase):
         self._separator = separator
         self._parts = tuple(map(_kept, parts))
 
-    def filled(self, **values: object) -> Phrase:
-        """Return the same text with other values.
-
-        Args:
-            values: What fills the template.
-        """
-        return Phrase(self.template, self.plural, self.number, **values)
-
     def render(self, translations: NullTranslations = ENGLISH) -> str:
         """Return the texts in a language."""
         separator = Phrase(self._separator).render(translations)

@@ -22,10 +22,10 @@ from evote.board.record_folder import RecordFolder
 from evote.crypto.sealing import TOY_COST
 from evote.crypto.transcript import challenge
 from evote.encoding import canonical_json, decode_base64url
+from evote.keys.ceremony import ceremony_folder
 from evote.keys.dealer import deal_keys
 from evote.keys.share_file import seal_key_share
 from evote.manifest import CountingPlan, Unit
-from evote.office.setup import ceremony_folder
 from evote.proofs import decryption, selection
 from evote.record import layout
 from evote.record.key_share import KeyShare, prove_share

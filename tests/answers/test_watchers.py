@@ -10,7 +10,7 @@ from pathlib import Path
 
 from answers.course import Step, command
 from cli.conftest import present_draft
-from evote.office.setup import seal_election
+from evote.office.sealing import seal_election
 from support.honest_server import set_up
 from support.witnesses import WitnessProcess, answering, free_ports, name_witnesses, reply
 

@@ -13,6 +13,7 @@ from evote.board.record_folder import RecordFolder
 from evote.crypto.notes import NoteSigner
 from evote.errors import StateError
 from evote.office import setup
+from evote.office.sealing import seal_election
 from evote.record.reference import current_reference_key
 from support.kills import SLOW, deaths
 
@@ -224,7 +225,7 @@ def test_sealing_again_leaves_no_key_waiting(at) -> None:
     manifest = folder / "manifest.json"
     manifest.write_text(manifest.read_text().replace("Election of the tests", "Another election"))
     old = RecordFolder(folder / "record").election()
-    setup.seal_election(folder, reason="title", actor="bea")
+    seal_election(folder, reason="title", actor="bea")
     assert not (folder / "private" / "reference.key.new").exists()
     refused("ACT-7", "amend", "apply", folder)
     propose(folder)

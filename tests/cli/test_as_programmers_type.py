@@ -10,7 +10,9 @@ import pytest
 
 from evote import BallotBox, Draft, EncodingError, ParameterError, audit_record
 from evote.manifest import Timetable, verify_election
-from evote.office.setup import import_roll, read_draft, seal_election
+from evote.manifest.draft import read_draft
+from evote.office.sealing import seal_election
+from evote.office.setup import import_roll
 from support.honest_server import ROLL
 
 from .conftest import present_draft, run

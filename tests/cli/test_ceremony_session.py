@@ -8,11 +8,12 @@ from pathlib import Path
 import pytest
 
 from evote.board import Phase
-from evote.box.premises import log_phase
+from evote.box.phase import log_phase
 from evote.keys.ceremony import is_drilled, is_key_dealt, read_keys
 from evote.manifest import KeyPolicy, Member
+from evote.manifest.draft import read_draft
 from evote.manifest.template import bureau_policy
-from evote.office.setup import create_election_folder, read_draft
+from evote.office.setup import create_election_folder
 from evote.record.keys import DrillShares
 from support.honest_server import ROLL
 from support.simulator import PROFESSION

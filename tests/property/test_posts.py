@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from evote.board.inbox import CHECKED, DESTROYED, DRILL_CONTRIBUTION, DRILL_SHARES
 from evote.errors import EvoteError
-from evote.office.posted import Measure
+from evote.office.posted import PostedFiles
 from evote.record.keys import DrillContribution
 from evote.record.statements import ShareCheck, ShareDestruction
 from evote.verify.claims.availability import share_availability
@@ -42,8 +42,8 @@ VALUES = (
 
 
 @pytest.fixture(scope="module")
-def measure(tmp_path_factory) -> Measure:
-    return Measure.of(open_office(tmp_path_factory.mktemp("posts") / "office"))
+def measure(tmp_path_factory) -> PostedFiles:
+    return PostedFiles.of(open_office(tmp_path_factory.mktemp("posts") / "office"))
 
 
 @given(st.sampled_from(NAMES), st.binary(max_size=400))

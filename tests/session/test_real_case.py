@@ -15,7 +15,7 @@ from evote.ballot import Choice, encrypt_ballot
 from evote.board.record_folder import RecordFolder
 from evote.crypto.fixed_base import base_table
 from evote.manifest.template import cspm_2024
-from evote.office.setup import seal_election
+from evote.office.sealing import seal_election
 from evote.record import layout
 from evote.record.minutes import Minutes
 from evote.record.tally import SeatsRecord

@@ -33,7 +33,7 @@ from evote.proofs.selection import (
 from evote.record.ballot import Ballot, BallotProof, proof_bytes
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
-from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, Trustee
+from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
 
 
 @contextmanager
@@ -97,7 +97,7 @@ def deal_by_hand(
             shift = (shifts or {}).get(member.id, mpz(0))
             held[member.id] = ((evaluate(polynomial, member.index, order) + shift) % order, signer)
             fields = {"index": member.index, "id": member.id, "name": member.name, "role": member.role}
-            trustees.append(Trustee.make(**fields, key=signer.public))
+            trustees.append(TrusteeRecord.make(**fields, key=signer.public))
         groups.append(
             KeyGroup.make(
                 id=group.id,

@@ -16,10 +16,12 @@ from evote.box.service_keys import create_service_keys
 from evote.box.stores.opening import save_places
 from evote.box.stores.urn import Urn
 from evote.files import write_durably
+from evote.keys.ceremony import ceremony_folder
 from evote.manifest import Draft
 from evote.manifest.draft import read_draft
 from evote.office import preparation, sealing, setup
 from evote.office.amending import apply_amendment, propose_change
+from evote.office.sealing import seal_election
 from evote.record import layout
 from evote.record.changes import Change
 from support.simulator import CLOSES, LAWFUL, OPENS, PROFESSION, contest, dealt, draft, signed_by
@@ -58,8 +60,8 @@ def set_up(
     (folder / "professions" / "a.txt").write_bytes(PROFESSION)
     setup.import_roll(folder, roll.encode())
     deal, _, drill = dealt(plan.parameters, plan.policy, plan.mode)
-    write_durably(setup.ceremony_folder(folder) / "keys.json", deal.record.to_bytes())
-    write_durably(setup.ceremony_folder(folder) / "drill.json", drill.to_bytes())
+    write_durably(ceremony_folder(folder) / "keys.json", deal.record.to_bytes())
+    write_durably(ceremony_folder(folder) / "drill.json", drill.to_bytes())
     return folder
 
 
@@ -72,7 +74,7 @@ def open_office(
 ) -> Path:
     """Make an election folder in which the vote is open."""
     set_up(folder, plan, roll, stores)
-    setup.seal_election(folder)
+    seal_election(folder)
     with enter(folder, now) as box:
         box.open_vote()
     return folder

@@ -11,7 +11,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from evote.board.checkpoint import Checkpoint
-from evote.board.entries import Entry, Kind, Phase
+from evote.board.entries import Entry, Kind
+from evote.board.entries import LogPhase as Phase
 from evote.board.reader import LogItem, LogReader, read_checkpoint
 from evote.files import read_bounded, write_durably
 

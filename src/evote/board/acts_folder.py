@@ -17,7 +17,7 @@ from typing import Final, TypeVar
 
 from evote.board.inbox import INBOX, inbox_folder, post
 from evote.board.journal import read_chain
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.disk import is_file, is_folder, paths_in
 from evote.encoding import Document
 from evote.errors import REFUSALS, ParameterError, StateError
@@ -50,7 +50,6 @@ _ORDER: Final = (SEAL, OPEN, "amend", CLOSE, MINUTES)
 _AMENDMENT: Final = re.compile(r"amend-([1-9][0-9]{0,2})", re.ASCII)
 _SIGNATURE: Final = re.compile(r"sign-([a-z0-9-]+)\.json", re.ASCII)
 AnyAct = TypeVar("AnyAct", bound=SignedAct)
-AnyDocument = TypeVar("AnyDocument", bound=Document)
 
 
 def amendment_name(number: int) -> str:
@@ -91,7 +90,7 @@ def _rank(name: str) -> tuple[int, int]:
 
 
 @dataclass(slots=True)
-class Collected:
+class Signing:
     """An act with the signatures that have come so far.
 
     Attributes:
@@ -114,7 +113,7 @@ class ActsFolder:
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
-        self.record = RecordFolder(directory / "record")
+        self.record = ElectionFolder(directory).record
 
     # What waits
 
@@ -189,6 +188,10 @@ class ActsFolder:
             raise StateError("No act {name} waits for signatures here.", name=name, check="ACT-8")
         return self.read(name, Amendment if amendment_number(name) else _KINDS[name])
 
+    def election_of(self, name: str) -> PublicElection:
+        """Return the election of an act that waits: for a seal, the one that it would seal."""
+        return self.proposed_election()[0] if name == SEAL else self.record.election()
+
     def proposed_election(self) -> tuple[PublicElection, Drill]:
         """Read the seal that waits with manifest, keys and drill as they are proposed.
 
@@ -262,12 +265,12 @@ class ActsFolder:
         """Return what the operations say of acts that were taken back: the office's own, and those published."""
         return {
             event.detail
-            for home in (self.directory / "private", self.record.path)
+            for home in (ElectionFolder(self.directory).private, self.record.path)
             for event, _ in read_chain(home / layout.EVENTS)
             if event.operation == "act-withdrawn"
         }
 
-    def look(self, name: str, keys: KeyRecord) -> Collected:
+    def look(self, name: str, keys: KeyRecord) -> Signing:
         """Return the act that waits with the signatures that have come so far; nothing is written.
 
         An act with a lawful quorum takes no more: it stays the same, whatever comes later.
@@ -298,9 +301,9 @@ class ActsFolder:
                     act = act.with_signatures(posted.verify(keys, act))
             except REFUSALS as error:
                 refused.append(Phrase("{trustee}: {error}", trustee=trustee.name, error=error))
-        return Collected(act, describe_need(keys, act.signers), refused)
+        return Signing(act, describe_need(keys, act.signers), refused)
 
-    def collect(self, name: str, keys: KeyRecord) -> Collected:
+    def collect(self, name: str, keys: KeyRecord) -> Signing:
         """Take the signatures that trustees have posted into the act that waits; see `look`.
 
         Raises:

@@ -14,6 +14,7 @@ from typing import Final
 
 from evote.board.bundles import FolderSource, read_ballots
 from evote.board.entries import Entry
+from evote.board.record_folder import ElectionFolder
 from evote.board.tiles import (
     MAX_BALLOT_BUNDLE_BYTES,
     MAX_ENTRY_BUNDLE_BYTES,
@@ -53,7 +54,7 @@ def write_again(record: Path, name: str, data: bytes) -> None:
         return
     if not data.startswith(found):
         kept = f"{name.replace('/', '-')}.{hashlib.sha256(found).hexdigest()[:8]}"
-        write_durably(record.parent / "private" / EVIDENCE / kept, found, mode=0o600)
+        write_durably(ElectionFolder(record.parent).private / EVIDENCE / kept, found, mode=0o600)
     write_durably(path, data)
     notice(
         "{path} was damaged or missing; it was written again, as the log has signed it.", path=printable(path)

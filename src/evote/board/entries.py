@@ -83,7 +83,7 @@ _KINDS: Final = {f"evote/{kind}/v1".encode(): kind for kind in Kind}
 _REST_BYTES: Final = 1 + 43 + 1  # space, digest, LF
 
 
-class Phase(StrEnum):
+class LogPhase(StrEnum):
     """What a log has come to.
 
     Spec: BRD-9
@@ -97,23 +97,23 @@ class Phase(StrEnum):
 
 
 _ADVANCES: Final = {
-    (Phase.EMPTY, Kind.SEAL): Phase.SEALED,
-    (Phase.SEALED, Kind.OPEN): Phase.VOTING,
-    (Phase.VOTING, Kind.BALLOT): Phase.VOTING,
-    (Phase.VOTING, Kind.CLOSE): Phase.CLOSED,
-    (Phase.CLOSED, Kind.SUM): Phase.CLOSED,
-    (Phase.CLOSED, Kind.SHARE): Phase.CLOSED,
-    (Phase.CLOSED, Kind.RESULT): Phase.CLOSED,
-    (Phase.CLOSED, Kind.END): Phase.ENDED,
+    (LogPhase.EMPTY, Kind.SEAL): LogPhase.SEALED,
+    (LogPhase.SEALED, Kind.OPEN): LogPhase.VOTING,
+    (LogPhase.VOTING, Kind.BALLOT): LogPhase.VOTING,
+    (LogPhase.VOTING, Kind.CLOSE): LogPhase.CLOSED,
+    (LogPhase.CLOSED, Kind.SUM): LogPhase.CLOSED,
+    (LogPhase.CLOSED, Kind.SHARE): LogPhase.CLOSED,
+    (LogPhase.CLOSED, Kind.RESULT): LogPhase.CLOSED,
+    (LogPhase.CLOSED, Kind.END): LogPhase.ENDED,
 }
 _STEPS: Final = _ADVANCES | {
     (phase, kind): phase
-    for phase in (Phase.SEALED, Phase.VOTING, Phase.CLOSED)
+    for phase in (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
     for kind in (Kind.AMEND, Kind.EVENT)
 }
 
 
-def phase_after(phase: Phase, kind: Kind, *, failure: type[EvoteError]) -> Phase:
+def phase_after(phase: LogPhase, kind: Kind, *, failure: type[EvoteError]) -> LogPhase:
     """Return the phase that an entry leads to.
 
     Args:

@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from evote.board.entries import Entry, Kind, Phase
+from evote.board.entries import Entry, Kind, LogPhase
 from evote.board.record_folder import RecordFolder
 from evote.disk import entries_of
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError
@@ -26,6 +26,7 @@ from evote.record.events import MINUTE, ChainEnd, Event, Operation
 if TYPE_CHECKING:  # needs a POSIX lock, and readers do without
     from evote.board.writer import LogWriter
 
+SERVICE: Final = "service"  # the actor where no person is named
 _NAME: Final = re.compile(r"([1-9][0-9]{0,5})\.json", re.ASCII)
 _RESERVED: Final = 1000  # the last places are for what the bureau does
 _ACTS: Final = (
@@ -38,7 +39,7 @@ _ACTS: Final = (
     "tally-finished",
     "share-destroyed",
 )
-_TAKES_EVENTS: Final = (Phase.SEALED, Phase.VOTING, Phase.CLOSED)
+_TAKES_EVENTS: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
 
 
 def read_chain(folder: Path) -> Iterator[tuple[Event, bytes]]:

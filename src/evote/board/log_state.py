@@ -18,6 +18,7 @@ from evote.files import make_folder
 from evote.owner import open_owned
 
 STATE_FILE: Final = "log.json"
+LOG_KEY: Final = "log.key"
 LOCK_FILE: Final = "log.lock"
 
 

@@ -14,7 +14,7 @@ from typing import LiteralString
 
 from evote.board.bundles import FolderSource, read_ballots
 from evote.board.checkpoint import Checkpoint
-from evote.board.entries import Entry, Kind, Phase, phase_after
+from evote.board.entries import Entry, Kind, LogPhase, phase_after
 from evote.board.tiles import (
     CHECKPOINT,
     LOG_FOLDERS,
@@ -78,7 +78,7 @@ class Bundle:
     entries: list[Entry]
     leaves: list[bytes]
     root: bytes
-    phase: Phase
+    phase: LogPhase
 
     @property
     def end(self) -> int:
@@ -92,7 +92,7 @@ class LogPrefix:
 
     size: int = 0
     root: bytes = EMPTY_ROOT
-    phase: Phase = Phase.EMPTY
+    phase: LogPhase = LogPhase.EMPTY
 
 
 def _refuse(check: str, file: str, sentence: LiteralString, /, **values: object) -> BoardInconsistency:

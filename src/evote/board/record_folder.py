@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The record on disk: one folder, every file typed and bounded.
+"""An election on disk: its record, with every file typed and bounded, and the folder around it.
 
 Spec: REC
 """
@@ -18,7 +18,7 @@ from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
 from evote.disk import exists, is_file, is_folder, is_link, printable, walk_files
 from evote.encoding import Document
 from evote.errors import REFUSALS, CouldNotCheck, EncodingError, StateError, VerificationError, WrongFile
-from evote.files import read_bounded, write_durably
+from evote.files import AnyDocument, read_bounded, write_durably
 from evote.manifest import Manifest
 from evote.phrases import Phrase
 from evote.record import layout
@@ -30,7 +30,6 @@ from evote.record.keys import KeyRecord
 MAX_FILE_BYTES = 64 << 20
 _ATTEMPTS, _PAUSE = 4, 0.05  # seconds
 Answer = TypeVar("Answer")
-AnyDocument = TypeVar("AnyDocument", bound=Document)
 
 
 class RecordFolder:
@@ -121,7 +120,9 @@ class RecordFolder:
     def _is_passing(self, name: str, head: bytes) -> bool:
         """Tell whether this is the office's own record, and a file is of its log at another size."""
         size = Checkpoint.from_text(head.decode() + "\n").size
-        return is_log_name(name) and not is_log_path(name, size) and is_folder(self.path.parent / "private")
+        return (
+            is_log_name(name) and not is_log_path(name, size) and ElectionFolder(self.path.parent).is_office
+        )
 
     def files(self) -> Iterator[str]:
         """Yield the relative path of everything that is not a folder.
@@ -160,12 +161,12 @@ class RecordFolder:
             return Phrase(
                 "{path} is a file; a record is a folder. If it is packed, unpack it first.", path=where
             )
-        if is_file(self.path / "record" / layout.SEAL):
-            record = printable(self.path / "record")
+        if ElectionFolder(self.path).is_sealed:
+            record = printable(ElectionFolder(self.path).record.path)
             return Phrase(
                 "{folder} is an election folder; its record is {record}.", folder=where, record=record
             )
-        if is_folder(self.path.parent / "private"):
+        if ElectionFolder(self.path.parent).is_office:
             parent = printable(self.path.parent)
             return Phrase(
                 "The election is not sealed yet; evote status {folder} says what comes next.", folder=parent
@@ -190,6 +191,37 @@ class RecordFolder:
     def closing_checkpoint(self, election: PublicElection) -> Checkpoint:
         """Read the closing checkpoint; its signature is checked, its place in the log is not."""
         return read_checkpoint(self.path / layout.CLOSING_CHECKPOINT, log_key(election))
+
+
+class ElectionFolder:
+    """Where things are in an election folder: the office's own, or a trustee's copy.
+
+    Attributes:
+        path: The folder.
+        record: What is published.
+        private: Keys, stores and the state of the log; a copy has none.
+        professions: The lists' statements, until they are sealed.
+    """
+
+    def __init__(self, path: Path) -> None:
+        self.path = path
+        self.record = RecordFolder(path / "record")
+        self.private = path / "private"
+        self.professions = path / "professions"
+
+    @property
+    def is_office(self) -> bool:
+        """Whether this is the office's own folder."""
+        return is_folder(self.private)
+
+    @property
+    def is_sealed(self) -> bool:
+        """Whether the record holds a seal."""
+        return self.record.has(layout.SEAL)
+
+    def election(self) -> PublicElection:
+        """Read the sealed election; see `RecordFolder.election`."""
+        return self.record.election()
 
 
 def counted_beside(directory: Path, manifest: Manifest) -> RecordFolder | None:

@@ -21,9 +21,10 @@ from typing import Self
 
 from evote.board.checkpoint import Checkpoint
 from evote.board.damage import sound_bundles
-from evote.board.entries import BALLOT_LINE, Entry, Kind, Phase, phase_after
-from evote.board.log_state import STATE_FILE, LogState, take_lock
+from evote.board.entries import BALLOT_LINE, Entry, Kind, LogPhase, phase_after
+from evote.board.log_state import LOG_KEY, STATE_FILE, LogState, take_lock
 from evote.board.reader import read_checkpoint
+from evote.board.record_folder import ElectionFolder
 from evote.board.tiles import (
     CHECKPOINT,
     LOG_FOLDERS,
@@ -121,7 +122,7 @@ class LogWriter:
         folder, private = Path(folder), Path(private)
         lock = take_lock(private)
         try:
-            state = LogState.make(origin=signer.name, size=0, root=EMPTY_ROOT, phase=Phase.EMPTY.value)
+            state = LogState.make(origin=signer.name, size=0, root=EMPTY_ROOT, phase=LogPhase.EMPTY.value)
             path = private / STATE_FILE
             if exists(path):
                 if read_document(path, LogState) != state:
@@ -156,9 +157,9 @@ class LogWriter:
         return self._state.size
 
     @property
-    def phase(self) -> Phase:
+    def phase(self) -> LogPhase:
         """What the log has come to."""
-        return Phase(self._state.phase)
+        return LogPhase(self._state.phase)
 
     @property
     def checkpoint(self) -> Checkpoint:
@@ -271,7 +272,7 @@ class LogWriter:
         for tile in tiles:
             self._write(tile.path, tile.data)
 
-    def _set_state(self, edge: TileEdge, phase: Phase) -> None:
+    def _set_state(self, edge: TileEdge, phase: LogPhase) -> None:
         """Replace the state by compare-and-set: only this writer's own last state may be replaced."""
         if self._read_state() != self._state:
             raise StateError("The state of the log was changed by somebody else.", check="BRD-17")
@@ -368,3 +369,9 @@ def _verify_line(line: LogLine) -> None:
             raise ParameterError("An entry {kind} has no ballot.", kind=entry.kind, check="BRD-12")
     elif not 0 < len(ballot) <= MAX_BALLOT_BYTES or hashlib.sha256(ballot).digest() != entry.digest:
         raise ParameterError("A ballot is not the one that its entry names.", check="BRD-12")
+
+
+def open_log(directory: Path) -> LogWriter:
+    """Open the log of an election folder with the office's key."""
+    folder = ElectionFolder(directory)
+    return LogWriter(folder.record.path, folder.private, NoteSigner.load(folder.private / LOG_KEY))

@@ -6,7 +6,7 @@ Spec: BOX
 
 from __future__ import annotations
 
-from evote.box.premises import Phase
+from evote.box.phase import Phase
 from evote.box.proving import ProofProcesses
 from evote.box.service import BallotBox
 

@@ -13,12 +13,15 @@ from typing import cast
 from evote.board import Checkpoint, Entry, Kind, LogWriter, write_durably
 from evote.board import Phase as LogPhase
 from evote.board.acts_folder import CLOSE, OPEN
+from evote.board.journal import SERVICE
+from evote.box import locks
 from evote.box.census import Census
 from evote.box.consistency import verify_as_sealed, verify_log_is_held, verify_stores
 from evote.box.counts import turnout_cells
 from evote.box.mending import mend_all
-from evote.box.operations import SERVICE, name_election, note_operation, publish_operations
-from evote.box.premises import Premises, log_phase
+from evote.box.operations import name_election, note_operation, publish_operations
+from evote.box.phase import log_phase
+from evote.box.premises import Premises
 from evote.box.publication import publish_rest
 from evote.box.roll_place import keep_trees, sealed_trees
 from evote.box.service_keys import REGISTER_KEY
@@ -61,7 +64,7 @@ def open_vote(premises: Premises, *, actor: str = SERVICE, signed: bool = False)
 
     Spec: ACT-2, ACT-8
     """
-    with premises.sequencing(), premises.alone():
+    with locks.sequencing(premises.private), premises.alone():
         election = _verify_openable(premises)
         publish_operations(premises)  # a damaged journal refuses here, before anything is written
         if premises.record.has(layout.OPEN):  # interrupted before the log had it
@@ -95,7 +98,7 @@ def propose_opening(premises: Premises) -> Opening:
 
     Spec: ACT-2, ACT-8
     """
-    with premises.sequencing(), premises.alone():
+    with locks.sequencing(premises.private), premises.alone():
         _verify_openable(premises)
         act = _opening(premises)
         if not premises.acts.has(OPEN) or premises.acts.read(OPEN, Opening) != act:
@@ -201,7 +204,7 @@ def close_vote(premises: Premises, *, actor: str = SERVICE, signed: bool = False
 
     Spec: ACT-3 to ACT-5, ACT-8, BOX-10
     """
-    with premises.sequencing(), premises.alone():
+    with locks.sequencing(premises.private), premises.alone():
         _verify_closable(premises)
         act = premises.record.read(layout.CLOSE, Closing) if premises.record.has(layout.CLOSE) else None
         if act is None:
@@ -238,7 +241,7 @@ def propose_closing(premises: Premises) -> Closing:
 
     Spec: ACT-3, ACT-4, ACT-8
     """
-    with premises.sequencing(), premises.alone():
+    with locks.sequencing(premises.private), premises.alone():
         _verify_closable(premises)
         if premises.record.has(layout.CLOSE):
             raise StateError("The vote is closed already.", check="ACT-3")

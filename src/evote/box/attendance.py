@@ -8,8 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from evote.box import locks
 from evote.box.operations import note_operation
-from evote.box.premises import Phase, Premises
+from evote.box.phase import Phase
+from evote.box.premises import Premises
 from evote.box.roll_place import is_closed, mark_path, roll_place, sealed_trees
 from evote.box.stores.ports import Attendance
 from evote.box.stores.roll import Roll
@@ -80,7 +82,7 @@ def export_attendance(premises: Premises, *, actor: str, reason: str) -> bytes:
     if not reason.strip():
         raise ParameterError("Say why the attendance list is exported.", check="ATT-7", subject="reason")
     _ = premises.election
-    with premises.sequencing():  # nobody opens the vote meanwhile
+    with locks.sequencing(premises.private):  # nobody opens the vote meanwhile
         if premises.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING):
             raise StateError("Nobody's attendance is exported while the vote is open.", check="ATT-11")
         note_operation(premises, "attendance-exported", actor=actor, reason=reason)

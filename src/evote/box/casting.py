@@ -11,8 +11,10 @@ from contextlib import suppress
 from typing import Final
 
 from evote.board import Entry, Kind
+from evote.box import locks
 from evote.box.alerts import Alert, AlertKind
-from evote.box.premises import Phase, Premises
+from evote.box.phase import Phase
+from evote.box.premises import Premises
 from evote.box.proving import verify_proof
 from evote.box.publication import publication_slot
 from evote.box.restored import verify_kept
@@ -103,7 +105,7 @@ def _record(premises: Premises, voter: str, contest: str, data: bytes, square: b
     Spec: BOX-6
     """
     register, urn = premises.register, premises.urn
-    with premises.beside_others():
+    with locks.beside_others(premises.private):
         _verify_taken_now(premises, contest, premises.entitlement(voter, contest))
         premises.signer(REFERENCE_KEY)  # who cannot sign a receipt takes no ballot
         verify_kept(premises)
@@ -228,7 +230,7 @@ def find_receipt(premises: Premises, data: bytes) -> Receipt:
 
     Spec: BOX-6
     """
-    with premises.beside_others():  # no slot turns meanwhile
+    with locks.beside_others(premises.private):  # no slot turns meanwhile
         stored = premises.urn.get(hashlib.sha256(data).digest())
     if stored is None:
         raise StateError("This ballot is not in the box.", check="BOX-6")

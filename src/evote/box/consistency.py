@@ -14,7 +14,8 @@ from pathlib import Path
 from evote.board import Kind, LogWriter
 from evote.board import Phase as LogPhase
 from evote.box import locks
-from evote.box.premises import Premises, log_phase
+from evote.box.phase import log_phase
+from evote.box.premises import Premises
 from evote.box.restored import verify_kept
 from evote.box.stores.high_water import restored
 from evote.box.stores.ports import CopiedStore, SnapshotStore

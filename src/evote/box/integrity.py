@@ -14,13 +14,15 @@ from typing import Final
 from evote.board import Kind
 from evote.board.acts_folder import amendment_name
 from evote.board.damage import EVIDENCE
+from evote.box import locks
 from evote.box.alerts import Alert, AlertKind, IntegrityReport
 from evote.box.census import Census
 from evote.box.consistency import count_beside_casts
 from evote.box.counts import Marks, marks_by_unit
 from evote.box.mending import mend_all
 from evote.box.operations import note_operation, publish_operations
-from evote.box.premises import Phase, Premises
+from evote.box.phase import Phase
+from evote.box.premises import Premises
 from evote.box.publication import last_slot
 from evote.box.service_keys import KEY_FILES
 from evote.disk import paths_in
@@ -57,7 +59,7 @@ def check_integrity(premises: Premises, *, actor: str, reason: str) -> Integrity
     Spec: BOX-13
     """
     _ = premises.election
-    with premises.sequencing():
+    with locks.sequencing(premises.private):
         time, alerts = int(premises.clock()), _look(premises)
         try:
             _note(premises, alerts, actor, reason)

@@ -73,6 +73,13 @@ def alone(private: Path) -> Iterator[None]:
 
 
 @contextmanager
+def exclusive(private: Path) -> Iterator[None]:
+    """Take `sequencing` and `alone`, in the right order."""
+    with sequencing(private), alone(private):
+        yield
+
+
+@contextmanager
 def passing(private: Path) -> Iterator[None]:
     """Be somebody whom `let_pass` lets pass; keeps nobody from anything.
 

@@ -17,7 +17,7 @@ from evote.board.damage import damaged, sound_ballots, sound_entries, write_agai
 from evote.board.journal import read_chain
 from evote.board.log_state import STATE_FILE, LogState
 from evote.board.reader import LogReader, read_checkpoint
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.tiles import (
     CHECKPOINT,
     MAX_ENTRY_BUNDLE_BYTES,
@@ -65,14 +65,14 @@ def mend_all(log: LogWriter, urn: Urn) -> None:
         _mend(log, urn, number)
     logged = {entry.digest for entry in log.acts()}
     with suppress(*REFUSALS):  # whoever notes an operation is told of a damaged journal
-        for event, data in read_chain(log.folder.parent / "private" / layout.EVENTS):
+        for event, data in read_chain(ElectionFolder(log.folder.parent).private / layout.EVENTS):
             if event.digest() in logged:
                 write_again(log.folder, layout.event_path(event.number), data)
 
 
 def mend_tree(record: Path, signer: NoteSigner) -> None:
     """Mend tiles, and a checkpoint that is damaged or old, if the entries give the root of the log's state."""
-    private = record.parent / "private"
+    private = ElectionFolder(record.parent).private
     with suppress(*REFUSALS):  # then nothing is known to be right
         state, edge, tiles = (
             read_document(private / STATE_FILE, LogState),

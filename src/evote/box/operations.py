@@ -9,11 +9,10 @@ from __future__ import annotations
 from datetime import UTC, datetime
 
 from evote.board import Phase as LogPhase
-from evote.board.journal import Journal, publish_events
-from evote.box.premises import Premises, log_phase
+from evote.board.journal import SERVICE, Journal, publish_events
+from evote.box.phase import log_phase
+from evote.box.premises import Premises
 from evote.record.events import Operation
-
-SERVICE = "service"
 
 
 def name_election(election_id: bytes) -> str:

@@ -11,26 +11,26 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
-from enum import StrEnum
 from functools import partial
 from pathlib import Path
-from typing import cast
+from typing import Self, cast
 
 from evote.board import LogWriter
 from evote.board import Phase as LogPhase
-from evote.board.acts_folder import CLOSE, ActsFolder
+from evote.board.acts_folder import ActsFolder
 from evote.board.cosigned import count_cosignatures
 from evote.board.cosigning import CosignResult, cosign_published, verify_newest
 from evote.board.journal import Journal
-from evote.board.log_state import STATE_FILE, LogState
-from evote.board.record_folder import RecordFolder
+from evote.board.log_state import LOG_KEY
+from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.tiles import CHECKPOINT
 from evote.box import locks
 from evote.box.alerts import Alert, log_alert
 from evote.box.mending import mend_end, mend_tree
+from evote.box.phase import Phase, log_phase, phase_of
 from evote.box.proving import lasting
 from evote.box.restored import Recount, guard_stores, verify_kept
-from evote.box.service_keys import LOG_KEY, REFERENCE_KEY, load_service_key
+from evote.box.service_keys import REFERENCE_KEY, load_service_key
 from evote.box.stores.high_water import HighWater
 from evote.box.stores.places import Places, owner_mark, private_folder
 from evote.box.stores.ports import Entitlement, InFlight, RegisterStore
@@ -38,9 +38,7 @@ from evote.box.stores.roll import RegisteredVoter, Roll
 from evote.box.stores.slot_key import SlotKeyFiles, mark_spare
 from evote.box.stores.urn import Urn
 from evote.crypto.notes import NoteSigner
-from evote.disk import exists
 from evote.errors import REFUSALS, NotEligible, ParameterError, StateError, StorageError
-from evote.files import read_document
 from evote.manifest import Election, Manifest
 from evote.record import layout
 from evote.record.attendance import units_by_section
@@ -49,31 +47,6 @@ from evote.record.reference import current_reference_key
 
 _SECONDS_AT_START = 2.0
 _SECONDS_BETWEEN_QUESTIONS = 60.0
-
-
-class Phase(StrEnum):
-    """What an election has come to.
-
-    GRACE lasts from `closes` until the bureau closes the vote; ballots are taken until `grace_ends`. Both are the
-    hours in force. CLOSING lasts
-    from the proposal of the closing until the bureau has signed it: no ballot is taken.
-    """
-
-    DRAFT = "draft"
-    SEALED = "sealed"
-    OPEN = "open"
-    GRACE = "grace"
-    CLOSING = "closing"
-    CLOSED = "closed"
-    TALLIED = "tallied"
-
-
-def log_phase(private: Path) -> LogPhase:
-    """Return what the log has come to; EMPTY where none was begun."""
-    path = private / STATE_FILE
-    if not exists(path):
-        return LogPhase.EMPTY
-    return LogPhase(read_document(path, LogState).phase)
 
 
 def _is_hostile(voter: str) -> bool:
@@ -148,6 +121,12 @@ class Premises:
         guard_stores(made)
         return made
 
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
     def close(self) -> None:
         """Close the two stores."""
         if self.recount.thread is not None:
@@ -158,7 +137,7 @@ class Premises:
     @property
     def private(self) -> Path:
         """The private folder."""
-        return self.directory / "private"
+        return ElectionFolder(self.directory).private
 
     @property
     def high_water(self) -> HighWater:
@@ -168,7 +147,7 @@ class Premises:
     @property
     def record(self) -> RecordFolder:
         """The record."""
-        return RecordFolder(self.directory / "record")
+        return ElectionFolder(self.directory).record
 
     @property
     def acts(self) -> ActsFolder:
@@ -219,36 +198,10 @@ class Premises:
     @property
     def phase(self) -> Phase:
         """What the election has come to."""
-        phase = log_phase(self.private)
-        if phase == LogPhase.EMPTY:
-            return Phase.DRAFT
-        if phase == LogPhase.SEALED:
-            return Phase.SEALED
-        if phase == LogPhase.ENDED:
-            return Phase.TALLIED
-        if phase == LogPhase.CLOSED or self.record.has(layout.CLOSE):
-            return Phase.CLOSED
-        if self.acts.has(CLOSE):
-            return Phase.CLOSING
-        return Phase.OPEN if self.clock() < self.election.timetable.closes else Phase.GRACE
-
-    @contextmanager
-    def beside_others(self) -> Iterator[None]:
-        """Change what concerns one voter; publication, opening and closing wait meanwhile.
-
-        Spec: BOX-6
-        """
-        with locks.beside_others(self.private):
-            yield
-
-    @contextmanager
-    def sequencing(self) -> Iterator[None]:
-        """Be the only one who writes the log; voters go on casting. Taken before `alone`, never inside it.
-
-        Spec: BRD-17
-        """
-        with locks.sequencing(self.private):
-            yield
+        phase = phase_of(self.directory)
+        return (
+            Phase.GRACE if phase == Phase.OPEN and self.clock() >= self.election.timetable.closes else phase
+        )
 
     @contextmanager
     def alone(self) -> Iterator[None]:

@@ -13,8 +13,10 @@ from itertools import islice
 from evote.board import Entry, Kind
 from evote.board.checkpoint import Checkpoint
 from evote.board.tiles import TILE_WIDTH
+from evote.box import locks
 from evote.box.operations import note_publication, publish_operations
-from evote.box.premises import Phase, Premises
+from evote.box.phase import Phase
+from evote.box.premises import Premises
 from evote.box.stores.urn import sharing_python
 from evote.crypto.merkle import HASH_BYTES, leaf_hash
 from evote.errors import StateError
@@ -71,7 +73,7 @@ def publish_due(premises: Premises, *, forced: bool = False) -> int:
         return 0  # nobody waits for that
     if forced and premises.manifest.mode != "TEST":
         raise StateError("Only a test election publishes before the sealed time.", check="BOX-9")
-    with premises.sequencing(), sharing_python():
+    with locks.sequencing(premises.private), sharing_python():
         if not _is_due(premises, forced=forced):
             return 0
         publish_operations(premises)  # what a crash left beside the log

@@ -108,7 +108,7 @@ def _count(premises: Premises) -> None:
 
 
 def _verify(premises: Premises, count: Count) -> None:
-    from evote.box.premises import log_phase
+    from evote.box.phase import log_phase
 
     if log_phase(premises.private) != LogPhase.VOTING:
         return

@@ -13,7 +13,8 @@ from dataclasses import replace
 from typing import Final, NamedTuple, TypeVar
 
 from evote.box.kept_trees import FOLDER, KeptTree, keep_only, keep_tree
-from evote.box.premises import Phase, Premises
+from evote.box.phase import Phase
+from evote.box.premises import Premises
 from evote.box.stores.roll import voter_salt
 from evote.encoding import encode_base64url
 from evote.errors import (

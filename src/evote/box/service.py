@@ -24,7 +24,8 @@ from evote.box.casting import minute
 from evote.box.consistency import verify_at_start
 from evote.box.counts import turnout, turnout_by_hour
 from evote.box.integrity import check_integrity
-from evote.box.premises import Phase, Premises
+from evote.box.phase import Phase
+from evote.box.premises import Premises
 from evote.box.roll_place import keep_trees, shown_slot
 from evote.box.service_keys import REGISTER_KEY
 from evote.box.stores.places import Places

@@ -10,12 +10,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
+from evote.board.log_state import LOG_KEY
 from evote.crypto.notes import NoteSigner
 from evote.disk import exists, printable
 from evote.errors import StateError, storage_error
 from evote.files import make_folder, remove_file
 
-LOG_KEY: Final = "log.key"
 REFERENCE_KEY: Final = "reference.key"
 REGISTER_KEY: Final = "register.key"
 KEY_FILES: Final = {LOG_KEY: "", REFERENCE_KEY: "/reference", REGISTER_KEY: "/register"}

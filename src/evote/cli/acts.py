@@ -10,6 +10,7 @@ from pathlib import Path
 import click
 
 from evote.board.acts_folder import SEAL, ActsFolder
+from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import progress_bar, say, verify_is_no_record
 from evote.cli.terminal.describing import describe_act
 from evote.cli.terminal.options import (
@@ -20,7 +21,6 @@ from evote.cli.terminal.options import (
     workers_option,
 )
 from evote.cli.terminal.reading import ask_code
-from evote.disk import is_folder
 from evote.errors import CouldNotCheck, StateError
 from evote.files import make_folder
 from evote.keys.acts import sign_act, verify_waiting
@@ -101,7 +101,7 @@ def _sign(
     say("Signed by {name} ({role}): {path}", name=trustee.name, role=role_name(trustee.role), path=path)
     others = folder.look(name, election.keys).act.signers
     need = describe_need(election.keys, {*others, trustee.id})
-    if not is_folder(target.directory / "private"):  # a copy, on the trustee's own machine
+    if not ElectionFolder(target.directory).is_office:  # a copy, on the trustee's own machine
         say("Give {inbox} to the bureau.", inbox=target.directory / "inbox")
     if need:
         say("Still needed: {need}.", need=need)

@@ -9,7 +9,7 @@ from typing import cast
 
 import click
 
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say
 from evote.cli.terminal.describing import describe_act, name_contests
 from evote.cli.terminal.hour import Hour, hour_everywhere
@@ -40,7 +40,7 @@ def amend() -> None:
 
 
 def _say_proposed(directory: Path, act: Amendment) -> None:
-    record = RecordFolder(directory / "record")
+    record = ElectionFolder(directory).record
     election = record.election()
     describe_act(act, election, record)
     if election.manifest.mode == "TEST":
@@ -85,7 +85,7 @@ def hours(directory: Path, closes: int, grace_ends: int | None, reason: str) -> 
 
     Example: evote amend hours election --closes "2024-06-18 18:00" --reason "No network from 10 to 11"
     """
-    now = RecordFolder(directory / "record").election().timetable
+    now = ElectionFolder(directory).election().timetable
     until = grace_ends if grace_ends is not None else closes + now.grace_ends - now.closes
     _propose(directory, HoursChange.make(closes=closes, grace_ends=until), reason)
 
@@ -103,7 +103,7 @@ def software(directory: Path, reason: str) -> None:
 
 def _in_order(directory: Path, contests: tuple[str, ...]) -> tuple[str, ...]:
     """Return the contests named, each once, in the manifest's order; an unknown one is refused."""
-    manifest = RecordFolder(directory / "record").election().manifest
+    manifest = ElectionFolder(directory).election().manifest
     named = {manifest.contest(one).id for one in contests}
     return tuple(one.id for one in manifest.contests if one.id in named)
 
@@ -144,7 +144,7 @@ def apply_(directory: Path, actor: str) -> None:
     """
     act = apply_amendment(directory, actor=actor, now=time.time())
     say("Amendment {amendment} is in force and in the log.", amendment=act.number)
-    _say_result(RecordFolder(directory / "record").election(), act.change)
+    _say_result(ElectionFolder(directory).election(), act.change)
 
 
 def _say_result(election: PublicElection, change: Change) -> None:

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import click
 
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.cli.sessions.guide import SessionCommands
 from evote.cli.terminal.console import moment, progress_bar, say, say_digest, sentence_of, spoken_text
 from evote.cli.terminal.dialogue import confirm
@@ -83,7 +83,7 @@ def make(
 
     Example: evote archive election --out /media/archive/cspm-2024.tar
     """
-    manifest = RecordFolder(directory / "record").election().manifest
+    manifest = ElectionFolder(directory).election().manifest
     given = _read_keepers(codes, manifest.mode) if codes else _ask_keepers()
     if len(given) < _FEWEST_KEEPERS:
         raise ParameterError(
@@ -166,7 +166,7 @@ def verify(bundle: Path) -> None:
     if found.signer == "nobody":
         say("Nobody signed the contents list: compare its SHA-256 with the one that was kept apart.")
     if is_folder(bundle):
-        say("Next: evote verify {record}", record=bundle / "record")
+        say("Next: evote verify {record}", record=ElectionFolder(bundle).record.path)
     else:
         say("To verify the record as well: unpack the bundle, then evote verify FOLDER/record")
 

@@ -4,19 +4,18 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Sequence
 from pathlib import Path
 
 import click
 
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.premises import Premises
 from evote.cli.terminal.console import moment, say, say_digest
 from evote.cli.terminal.options import Commands, actor_option, folder_argument, json_option
-from evote.disk import is_folder, printable
-from evote.errors import REFUSALS, StateError, VerificationError
+from evote.disk import printable
+from evote.errors import REFUSALS, VerificationError
 from evote.files import read_bounded, write_durably
 from evote.manifest import verify_manifest
 from evote.manifest.model import Manifest
@@ -40,19 +39,6 @@ _record_option = click.option(
 )
 
 
-@contextmanager
-def _premises(directory: Path) -> Iterator[Premises]:
-    if not is_folder(directory / "private"):
-        raise StateError(
-            "{directory} is not an election folder; make one first.", directory=directory, check="BOX-12"
-        )
-    premises = Premises.enter(directory)
-    try:
-        yield premises
-    finally:
-        premises.close()
-
-
 @click.group(cls=Commands)
 def attendance() -> None:
     """Who has voted: a voter's own proof, the bureau's list."""
@@ -72,7 +58,7 @@ def prove(directory: Path, voter: str, contest: str, out: Path | None) -> None:
 
     Example: evote attendance prove election --voter 1003 --contest cspm-2 --out 1003.json
     """
-    with _premises(directory) as premises:
+    with Premises.enter(directory) as premises:
         data = prove_attendance(premises, voter, contest).to_bytes()
     if out is None:
         click.echo(data)
@@ -150,7 +136,7 @@ def export(directory: Path, out: Path, reason: str, actor: str) -> None:
 
     Example: evote attendance export election --out attendance.csv --reason "check of the closing"
     """
-    with _premises(directory) as premises:
+    with Premises.enter(directory) as premises:
         data = export_attendance(premises, actor=actor, reason=reason)
     write_durably(out, data, mode=0o600)
     say("Wrote {path}, readable by you alone.", path=printable(out))
@@ -159,7 +145,7 @@ def export(directory: Path, out: Path, reason: str, actor: str) -> None:
     say(
         "Next: evote attendance check-list {path} --record {record}",
         path=printable(out),
-        record=printable(directory / "record"),
+        record=printable(ElectionFolder(directory).record.path),
     )
 
 

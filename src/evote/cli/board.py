@@ -9,7 +9,7 @@ import click
 
 from evote.board.cosigned import count_cosignatures, import_cosignatures
 from evote.board.monitor import open_place, sealed_log_key, watch_log
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import Refusal, say, say_digest, verify_is_no_record
 from evote.cli.terminal.ending import in_one_sentence
 from evote.cli.terminal.options import Commands, folder_argument
@@ -42,11 +42,13 @@ def cosign(directory: Path, file: Path) -> None:
     Example: evote board cosign election cosignature.txt
     """
     verify_is_no_record(directory)
-    record = RecordFolder(directory / "record")
+    record = ElectionFolder(directory).record
     manifest = record.election().manifest
     if not manifest.witnesses:
         raise StateError("The manifest names no witnesses; there is nothing to add.", check="WIT-8")
-    changed = import_cosignatures(record, manifest, directory / "private", read_bounded(file, MAX_NOTE_BYTES))
+    changed = import_cosignatures(
+        record, manifest, ElectionFolder(directory).private, read_bounded(file, MAX_NOTE_BYTES)
+    )
     if changed:
         say("Added to {files}.", files=Joined(" and ", changed))
     else:

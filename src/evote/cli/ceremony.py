@@ -9,7 +9,7 @@ from pathlib import Path
 
 import click
 
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.cli.sessions.dealing import say_fingerprint
 from evote.cli.sessions.guide import SessionCommands
 from evote.cli.sessions.own_share import check_sealed_share
@@ -145,7 +145,7 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
 
     Example: evote ceremony check election --share moreau.share
     """
-    file, record = read_share_file(share_file), RecordFolder(directory / "record")
+    file, record = read_share_file(share_file), ElectionFolder(directory).record
     if record.has(layout.SEAL) and (election := record.election()).seal.keys == file.header.keys:
         sealed = open_key_share(election.keys, file, ask_code(file.header.name, code_file))
         if not record.has(layout.OPEN) and is_dealt_anew(directory, election.keys):

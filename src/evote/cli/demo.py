@@ -15,6 +15,7 @@ from typing import LiteralString
 
 import click
 
+from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
 from evote.cli.replay import MADE_UP, REPLAYS, print_replay
 from evote.cli.terminal.console import moment, progress_bar, say, spoken, spoken_text, waiting
@@ -25,8 +26,10 @@ from evote.errors import StateError, TallyMismatch
 from evote.keys.ceremony import read_keys
 from evote.keys.share_file import open_key_share
 from evote.manifest import Draft
+from evote.manifest.draft import DRAFT_FILE
 from evote.manifest.template import demonstration, replay_2024
-from evote.office.setup import create_election_folder, import_roll, seal_election
+from evote.office.sealing import seal_election
+from evote.office.setup import create_election_folder, import_roll
 from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
 from evote.phrases import Phrase
 from evote.record.keys import KeyShareFile
@@ -106,7 +109,7 @@ def demo(
     """
     if replay and lists:
         raise click.UsageError(spoken_text("A replay has the lists of its election: leave --lists out."))
-    if directory is not None and exists(directory / "manifest.json"):
+    if directory is not None and exists(directory / DRAFT_FILE):
         raise StateError("{directory} holds an election already; name a new folder.", directory=directory)
     opens = int(time.time()) - 60
     source = random.Random(seed)  # noqa: S311 - synthetic choices, never keys or nonces
@@ -152,7 +155,7 @@ def _run(
         _verify_counts(draft, plan, outcome)
     right = show(draft, outcome) is not False
     with _chapter("Verification from the record alone"), progress_bar("Verifying") as bar:
-        report = audit_record(folder / "record", progress=bar, means=Means(engine))
+        report = audit_record(ElectionFolder(folder).record.path, progress=bar, means=Means(engine))
     print_report(report)
     say(
         "{electors:,} electors, {voters:,} voters, {ballots:,} ballots.",
@@ -162,10 +165,14 @@ def _run(
     )
     say(
         "The record is in {record} ({seconds:.0f} s in all).",
-        record=folder / "record",
+        record=ElectionFolder(folder).record.path,
         seconds=time.monotonic() - start,
     )
-    say("Verify it again: {evote} verify {record}", evote=_own_command(), record=folder / "record")
+    say(
+        "Verify it again: {evote} verify {record}",
+        evote=_own_command(),
+        record=ElectionFolder(folder).record.path,
+    )
     return report.verified and right
 
 
@@ -217,7 +224,7 @@ def _count(folder: Path, engine: Engine) -> Outcome:
         start_tally(folder, progress, means)
     codes = dict(line.split("\t") for line in (folder / "shares" / "codes.tsv").read_text().splitlines())
     for trustee in QUORUM:
-        closing = verify_closing(folder / "record", means=means)
+        closing = verify_closing(ElectionFolder(folder).record.path, means=means)
         path = folder / "shares" / f"{trustee}.share"
         share = open_key_share(
             closing.election.keys, KeyShareFile.from_bytes(path.read_bytes()), codes[trustee]

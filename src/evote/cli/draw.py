@@ -7,7 +7,7 @@ from pathlib import Path
 
 import click
 
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.cli.sessions.drawing import confirm_order
 from evote.cli.terminal.console import Refusal, language_in_use, say, say_digest
 from evote.cli.terminal.dialogue import confirm
@@ -55,7 +55,7 @@ def draw() -> None:
 
 def _tables(directory: Path, contests: tuple[str, ...], own: Path | None = None) -> list[DrawingTable]:
     """Return what is to be drawn now: orders of lists before the vote, ties after it."""
-    record = RecordFolder(directory / "record")
+    record = ElectionFolder(directory).record
     if not record.has(layout.CLOSE):
         subjects = lists_to_draw(directory, contests)
     else:

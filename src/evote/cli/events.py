@@ -9,9 +9,10 @@ from pathlib import Path
 import click
 
 from evote.board.journal import Journal, read_chain
+from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import console, moment, say_json, spoken_text
 from evote.cli.terminal.options import json_option
-from evote.disk import is_file, is_folder, printable
+from evote.disk import is_file, printable
 from evote.errors import StateError
 from evote.phrases import Phrase
 from evote.record import layout
@@ -21,8 +22,8 @@ from evote.record.events import Event
 
 def _events_in(folder: Path) -> Iterator[Event]:
     """Yield the events of an election folder, or of a record."""
-    if is_folder(folder / "private"):
-        yield from Journal(folder / "private").events()
+    if ElectionFolder(folder).is_office:
+        yield from Journal(ElectionFolder(folder).private).events()
         return
     if not is_file(folder / layout.SEAL):
         raise StateError(

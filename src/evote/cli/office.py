@@ -10,6 +10,7 @@ from pathlib import Path
 import click
 
 from evote.board.acts_folder import CLOSE, OPEN, SEAL
+from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox, Phase
 from evote.cli.service import say_cosigned
 from evote.cli.sessions.sealing import say_check_list
@@ -24,11 +25,8 @@ from evote.manifest.draft import odd_hours, read_draft
 from evote.manifest.template import cspm_2024, small
 from evote.office.checklist import check_set_up
 from evote.office.rehearsal import create_from_rehearsal
-from evote.office.setup import (
-    configure_stores,
-    create_election_folder,
-    seal_election,
-)
+from evote.office.sealing import seal_election
+from evote.office.setup import configure_stores, create_election_folder
 from evote.phrases import Phrase
 
 _HOUR = 3600
@@ -194,7 +192,7 @@ def close(directory: Path, actor: str, *, signed: bool) -> None:
             voters=voters,
         )
         if box.phase == Phase.TALLIED:
-            say("Next: evote verify {record}", record=directory / "record")
+            say("Next: evote verify {record}", record=ElectionFolder(directory).record.path)
         elif say_cosigned(box):
             say("Next: evote tally start {directory}", directory=directory)
         else:

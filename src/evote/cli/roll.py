@@ -7,9 +7,9 @@ from pathlib import Path
 
 import click
 
+from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say, say_digest, say_json
 from evote.cli.terminal.options import Commands, actor_option, folder_argument, json_option
-from evote.disk import is_file
 from evote.files import read_bounded
 from evote.keys.ceremony import is_key_dealt
 from evote.manifest import roll_digest
@@ -35,7 +35,7 @@ def import_(directory: Path, voters: Path, actor: str) -> None:
 
     Example: evote roll import election voters.csv
     """
-    sealed = is_file(directory / "record" / "seal.json")
+    sealed = ElectionFolder(directory).is_sealed
     counted = import_roll(directory, read_bounded(voters, MAX_ROLL_BYTES), actor=actor)
     say(
         "{voters} imported, {ballots} to cast.",

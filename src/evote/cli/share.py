@@ -9,7 +9,7 @@ from pathlib import Path
 
 import click
 
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.cli.sessions.own_share import check_sealed_share, destroy_opened_share
 from evote.cli.terminal.console import moment, say, say_digest
 from evote.cli.terminal.new_codes import ask_new_code
@@ -105,7 +105,7 @@ def recode(file: Path, code_file: Path | None, new_code_file: Path | None) -> No
 
 def _open(directory: Path, share_file: Path, code_file: Path | None) -> tuple[PublicElection, KeyShare]:
     file = read_share_file(share_file)
-    election = RecordFolder(directory / "record").election()
+    election = ElectionFolder(directory).election()
     return election, open_key_share(election.keys, file, ask_code(file.header.name, code_file))
 
 
@@ -150,7 +150,7 @@ def destroy(
         destroy_share_file(share_file)
         if is_file(kept_statement(share_file)):
             # The only statement is not posted into a mistyped folder.
-            RecordFolder(directory / "record").election()
+            ElectionFolder(directory).election()
             finish_destruction(share_file, out or directory)
         say("{file}: the destruction that was interrupted is finished.", file=share_file)
         return

@@ -12,22 +12,21 @@ import click
 
 from evote.board.cosigned import count_cosignatures
 from evote.board.journal import Journal, publish_events
-from evote.board.log_state import STATE_FILE
-from evote.board.record_folder import RecordFolder
+from evote.board.log_state import LOG_KEY, STATE_FILE
+from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.tiles import CHECKPOINT
 from evote.board.writer import LogWriter
 from evote.box import BallotBox, Phase, locks
-from evote.box.service_keys import LOG_KEY
 from evote.cli.sessions.dealing import remind_of_handover
 from evote.cli.terminal.console import moment, say, say_json, spoken_text, verify_is_no_record
 from evote.cli.terminal.dialogue import say_mode, show_command, tell
 from evote.cli.terminal.options import folder_argument, json_option
 from evote.crypto.notes import NoteSigner
-from evote.disk import is_file, is_folder
+from evote.disk import is_file
 from evote.errors import REFUSALS, ParameterError, StateError
 from evote.keys.ceremony import is_dealt_anew, is_drilled, is_key_dealt, read_keys
 from evote.keys.handover import not_handed_over
-from evote.manifest.draft import read_draft
+from evote.manifest.draft import DRAFT_FILE, read_draft
 from evote.office.agenda import (
     Agenda,
     standing_of_set_up,
@@ -80,7 +79,7 @@ def _set_up_state(directory: Path) -> tuple[dict[str, Any], Agenda]:
         "phase": Phase.DRAFT.value,
         "mode": draft.mode,
         "contests": f"{len(draft.contests)}",
-        **({"voters on the roll": f"{count_roll(directory)}"} if is_folder(directory / "private") else {}),
+        **({"voters on the roll": f"{count_roll(directory)}"} if ElectionFolder(directory).is_office else {}),
         "key": Phrase("dealt") if key else Phrase("not dealt"),
         "drill": Phrase("passed") if drill else Phrase("not held"),
     }
@@ -89,7 +88,7 @@ def _set_up_state(directory: Path) -> tuple[dict[str, Any], Agenda]:
 
 def _sealed_state(box: BallotBox, directory: Path) -> tuple[dict[str, Any], Agenda]:
     """Say what has come of a sealed election."""
-    public, phase, record = box.public, box.phase, RecordFolder(directory / "record")
+    public, phase, record = box.public, box.phase, ElectionFolder(directory).record
     manifest = public.manifest
     state: dict[str, Any] = {
         "phase": phase.value,
@@ -126,7 +125,7 @@ def _closing_hours(public: PublicElection, record: RecordFolder) -> dict[str, in
 
 def _state_without_service(directory: Path) -> tuple[dict[str, Any], Agenda]:
     """Say what the record alone shows, where the server is lost, or on a trustee's copy."""
-    record = RecordFolder(directory / "record")
+    record = ElectionFolder(directory).record
     public = record.election()
     acts = ((layout.END, Phase.TALLIED), (layout.CLOSE, Phase.CLOSED), (layout.OPEN, Phase.OPEN))
     phase = next((phase for name, phase in acts if record.has(name)), Phase.SEALED)
@@ -161,7 +160,7 @@ def status(directory: Path, *, as_json: bool) -> None:
     Example: evote status election
     """
     verify_is_no_record(directory)
-    if not is_file(directory / "manifest.json"):
+    if not is_file(directory / DRAFT_FILE):
         raise ParameterError(
             "{directory} is not an election folder; make one with: evote new {directory}", directory=directory
         )
@@ -179,12 +178,12 @@ def status(directory: Path, *, as_json: bool) -> None:
 
 
 def _state(directory: Path) -> tuple[dict[str, Any], Agenda]:
-    begun = RecordFolder(directory / "record").has(CHECKPOINT)
-    if begun and not is_file(directory / "private" / STATE_FILE):
+    begun = ElectionFolder(directory).record.has(CHECKPOINT)
+    if begun and not is_file(ElectionFolder(directory).private / STATE_FILE):
         return _state_without_service(directory)
-    if not is_folder(directory / "private"):
+    if not ElectionFolder(directory).is_office:
         return _set_up_state(directory)
-    _settle(directory / "private", RecordFolder(directory / "record"))
+    _settle(ElectionFolder(directory).private, ElectionFolder(directory).record)
     try:
         with BallotBox.open(directory) as box:
             if box.phase != Phase.DRAFT:

@@ -9,7 +9,7 @@ from pathlib import Path
 import click
 
 from evote.board.inbox import inbox_folder
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.cli.sessions.guide import SessionCommands
 from evote.cli.terminal.console import (
     moment,
@@ -31,7 +31,7 @@ from evote.cli.terminal.options import (
 )
 from evote.cli.terminal.reading import ask_code, read_text
 from evote.cli.terminal.results import say_results
-from evote.disk import is_file, is_folder, printable
+from evote.disk import printable
 from evote.errors import StateError
 from evote.keys.share_file import open_key_share, read_share_file
 from evote.notices import notice
@@ -102,8 +102,10 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
     with local_engine(workers) as engine, progress_bar("Verifying the record") as progress:
         closing = start_tally(directory, progress, trusting_means(engine), actor=actor)
     _describe(closing)
-    if is_file(directory / "record" / layout.END):
-        say("The tally is finished. Next: evote verify {record}", record=directory / "record")
+    if ElectionFolder(directory).record.has(layout.END):
+        say(
+            "The tally is finished. Next: evote verify {record}", record=ElectionFolder(directory).record.path
+        )
     elif any(map(needs_opening, closing.sums.values())):
         say("Next: trustees run: evote tally decrypt {directory} --share FILE", directory=directory)
     elif any(marks.voters for marks in closing.closing.marks):
@@ -142,16 +144,18 @@ def decrypt(
     """
     file = read_share_file(share_file)
     verify_is_no_record(directory)
-    if is_file(directory / "record" / layout.END):
+    if ElectionFolder(directory).record.has(layout.END):
         raise StateError(
             "The tally is finished; verify it: evote verify {record}",
-            record=directory / "record",
+            record=ElectionFolder(directory).record.path,
             check="END-1",
         )
-    mode = RecordFolder(directory / "record").election().manifest.mode
+    mode = ElectionFolder(directory).election().manifest.mode
     machine_in_use(directory, mode, common=common)  # before anything takes time
     with local_engine(workers) as engine, progress_bar("Verifying the record first") as progress:
-        closing = verify_closing(directory / "record", progress=progress, means=trusting_means(engine))
+        closing = verify_closing(
+            ElectionFolder(directory).record.path, progress=progress, means=trusting_means(engine)
+        )
     _describe(closing)
     keys = closing.election.keys
     share = open_key_share(keys, file, ask_code(file.header.name, code_file))
@@ -172,7 +176,7 @@ def decrypt(
     )
     if need:
         say("Still needed: {need}.", need=need)
-    elif is_folder(directory / "private"):
+    elif ElectionFolder(directory).is_office:
         say("A quorum is reached. Next: evote tally finish {directory}", directory=directory)
     else:  # a copy, on the trustee's own machine
         say("A quorum is reached. Bring {folder} back to the bureau.", folder=out or directory)
@@ -213,7 +217,7 @@ def finish(
     _say_what_is_left_out(directory, before, remarks)
     for sentence in outcome.refused:
         say("Refused: {sentence}", sentence=sentence)
-    say_results(RecordFolder(directory / "record").election().manifest, outcome)
+    say_results(ElectionFolder(directory).election().manifest, outcome)
     if outcome.unsigned is not None:
         say(
             "The minutes wait for the bureau. Next: trustees run: evote sign {directory} --share FILE",
@@ -226,7 +230,7 @@ def finish(
             folder=outcome.folder, directory=directory)  # fmt: skip
         return
     with local_engine(workers) as engine, progress_bar("Verifying the finished record") as progress:
-        report = audit_record(directory / "record", progress=progress, means=Means(engine))
+        report = audit_record(ElectionFolder(directory).record.path, progress=progress, means=Means(engine))
     print_report(report)
     raise SystemExit(0 if report.verified else 1)
 

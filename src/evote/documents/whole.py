@@ -6,6 +6,7 @@ from __future__ import annotations
 from contextlib import suppress
 from pathlib import Path
 
+from evote.board.record_folder import ElectionFolder
 from evote.disk import is_file, printable
 from evote.documents.composition import Plain, compose
 from evote.documents.html import render_html
@@ -29,7 +30,7 @@ def record_in(folder: Path) -> Path:
     Raises:
         StateError: Neither (ACT-1).
     """
-    for place in (folder, folder / "record"):
+    for place in (folder, ElectionFolder(folder).record.path):
         if is_file(place / layout.SEAL):
             return place
     raise StateError("{folder} holds no sealed election.", folder=printable(folder), check="ACT-1")

@@ -12,7 +12,7 @@ from typing import Final
 from zoneinfo import ZoneInfo
 
 from evote.documents.blocks import Aid, Fingerprint, Fraction, Hours, Moment, Ratio, Strong, Zone
-from evote.languages import Language, say_in, zone_in_words
+from evote.languages import MONTHS, Language, say_in, zone_in_words
 from evote.phrases import Phrase
 
 _DECIMALS: Final = 2
@@ -34,10 +34,6 @@ _HABITS: Final[dict[Language, _Habits]] = {
     "fr": _Habits("\u202f", ",", "\u202f%", "{hour}\u00a0h\u00a0{minute:02}", "{hour}\u00a0h", "1er"),
     "en": _Habits(",", ".", "%", "{hour}:{minute:02}", "{hour}:00", "1"),
 }
-_MONTHS: Final = (
-    Phrase("January"), Phrase("February"), Phrase("March"), Phrase("April"), Phrase("May"), Phrase("June"),
-    Phrase("July"), Phrase("August"), Phrase("September"), Phrase("October"), Phrase("November"), Phrase("December"),
-)  # fmt: skip
 
 
 @dataclass(frozen=True)
@@ -124,7 +120,7 @@ class Wording:
         """Return the day of a moment, without its year."""
         local = self.local(seconds)
         day = self._habits.first if local.day == 1 else str(local.day)
-        return f"{day} {self.write(_MONTHS[local.month - 1])}"
+        return f"{day} {self.write(MONTHS[local.month - 1])}"
 
     def _hour(self, hour: int, minute: int) -> str:
         habit = self._habits.hour if minute else self._habits.full_hour

@@ -17,7 +17,7 @@ from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening
 from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
-from evote.record.key_share import KeyShare
+from evote.record.key_share import KeyShare, verify_own_share
 from evote.record.keys import KeyRecord
 from evote.record.signatures import ActSignature, SignedAct
 from evote.verify.acts import verify_amendment_in_time
@@ -175,9 +175,6 @@ def sign_act(keys: KeyRecord, act: SignedAct, share: KeyShare) -> ActSignature:
 
     Spec: ACT-8
     """
-    if share.trustee not in keys.trustees:
-        raise StateError(
-            "The key share belongs to another election.", check="KEY-8", subject=share.trustee.id
-        )
+    verify_own_share(keys, share)
     message = act.signed_bytes()
     return ActSignature.make(act=message, trustee=share.trustee.id, signature=share.signing_key.sign(message))

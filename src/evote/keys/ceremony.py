@@ -14,7 +14,8 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder, post
-from evote.board.journal import Journal
+from evote.board.journal import SERVICE, Journal
+from evote.board.record_folder import ElectionFolder
 from evote.crypto.sealing import STANDARD_COST, TOY_COST
 from evote.disk import exists, is_file, is_folder
 from evote.errors import (
@@ -53,7 +54,6 @@ SUPERSEDED: Final = "superseded"
 CEREMONY_FILES: Final = (KEYS_FILE, DRILL_FILE, SUPERSEDED)
 """All that `ceremony/` holds; what else somebody put there, a share file for instance, is carried nowhere."""
 _MAX_SUPERSEDED: Final = 1 << 20
-SERVICE: Final = "service"
 
 
 def ceremony_folder(directory: Path | str) -> Path:
@@ -146,7 +146,7 @@ def verify_dealable(directory: Path, *, again: bool) -> None:
 
     Spec: KEY-8
     """
-    if exists(directory / "record" / layout.OPEN):
+    if exists(ElectionFolder(directory).record.path / layout.OPEN):
         raise StateError("The vote was opened with its key; another could never count it.", check="KEY-8")
     if exists(ceremony_folder(directory) / KEYS_FILE) and not again:
         raise StateError("The key is dealt already; to deal anew, add --again.", check="KEY-8")
@@ -326,7 +326,7 @@ def _note(
 
     Spec: EVT-2
     """
-    private = directory / "private"
+    private = ElectionFolder(directory).private
     if is_folder(private):
         detail = f"Key {keys.digest().hex()[:16]}."
         Journal(private).record(operation, actor=actor, now=clock(), detail=detail, once=True)

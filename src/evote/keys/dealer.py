@@ -18,7 +18,7 @@ from evote.crypto.signing import SigningKey
 from evote.errors import StateError
 from evote.manifest import Election, Group
 from evote.proofs.modulus import prove_modulus
-from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, KeyShareSecret, Trustee
+from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, KeyShareSecret, TrusteeRecord
 from evote.verify.keys import verify_key_record
 
 
@@ -115,7 +115,7 @@ def _public_group(
         size=group.size,
         commitments=commitments,
         trustees=tuple(
-            Trustee.make(
+            TrusteeRecord.make(
                 index=member.index,
                 id=member.id,
                 name=member.name,

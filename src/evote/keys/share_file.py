@@ -10,7 +10,7 @@ from pathlib import Path
 
 from evote.crypto.group import verification_base
 from evote.crypto.integers import secret_power
-from evote.crypto.sealing import SealedBox, SealingCost, seal, unseal
+from evote.crypto.sealing import SealingCost, seal, unseal
 from evote.crypto.signing import SigningKey
 from evote.errors import EncodingError, FaultyTrustee, ParameterError
 from evote.files import read_document
@@ -51,14 +51,7 @@ def seal_key_share(
         member=position.member,
     )
     box = seal(secret.to_bytes(), code, header.to_bytes(), cost=cost)
-    sealed = SealedSecret.make(
-        salt=box.salt,
-        memory_kib=box.memory_kib,
-        passes=box.passes,
-        lanes=box.lanes,
-        nonce=box.nonce,
-        ciphertext=box.ciphertext,
-    )
+    sealed = SealedSecret.of(box)
     return KeyShareFile.make(header=header, sealed=sealed)
 
 
@@ -87,10 +80,7 @@ def open_key_share(keys: KeyRecord, file: KeyShareFile, code: str) -> KeyShare:
             check="KEY-8",
             subject=trustee.id,
         )
-    box = SealedBox(
-        sealed.salt, sealed.memory_kib, sealed.passes, sealed.lanes, sealed.nonce, sealed.ciphertext
-    )
-    data = unseal(box, code, header.to_bytes())
+    data = unseal(sealed.box, code, header.to_bytes())
     try:
         secret = KeyShareSecret.from_bytes(data)
         value = keys.public_key.read_number(secret.key_share)

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.inbox import DESTROYED, inbox_folder, post
-from evote.crypto.sealing import SealedBox, seal, unseal
+from evote.crypto.sealing import seal, unseal
 from evote.disk import exists, is_file, is_link, paths_in, printable
 from evote.errors import CouldNotCheck, StorageError, WrongFile, reason_of, storage_error
 from evote.files import (
@@ -33,13 +33,6 @@ from evote.record.statements import ShareDestruction
 _DESTROYED: Final = ".destroyed"
 _TEMPORARY: Final = ".tmp"
 _OVERWRITES: Final = 2
-
-
-def _box(file: KeyShareFile) -> SealedBox:
-    sealed = file.sealed
-    return SealedBox(
-        sealed.salt, sealed.memory_kib, sealed.passes, sealed.lanes, sealed.nonce, sealed.ciphertext
-    )
 
 
 def recode_share_file(path: Path, file: KeyShareFile, old: str, new: str) -> None:
@@ -59,21 +52,14 @@ def recode_share_file(path: Path, file: KeyShareFile, old: str, new: str) -> Non
     Spec: KEY-11
     """
     header = file.header.to_bytes()
-    box = seal(unseal(_box(file), old, header), new, header, cost=_box(file).cost)
-    sealed = SealedSecret.make(
-        salt=box.salt,
-        memory_kib=box.memory_kib,
-        passes=box.passes,
-        lanes=box.lanes,
-        nonce=box.nonce,
-        ciphertext=box.ciphertext,
-    )
+    box = seal(unseal(file.sealed.box, old, header), new, header, cost=file.sealed.box.cost)
+    sealed = SealedSecret.of(box)
     fresh = path.with_name(f".{path.name}.{secrets.token_hex(8)}{_TEMPORARY}")
     try:
         try:
             create_file(fresh, file.replace(sealed=sealed).to_bytes(), mode=0o600)
             written = read_document(fresh, KeyShareFile)
-            unseal(_box(written), new, header)
+            unseal(written.sealed.box, new, header)
             fresh.replace(path)
         finally:
             fresh.unlink(missing_ok=True)

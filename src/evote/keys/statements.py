@@ -12,24 +12,17 @@ from pathlib import Path
 from typing import Literal
 
 from evote.board.acts_folder import MINUTES, ActsFolder
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.errors import REFUSALS, StateError
 from evote.record import layout
 from evote.record.acts import MinutesAct
 from evote.record.election import PublicElection
-from evote.record.key_share import KeyShare
+from evote.record.key_share import KeyShare, verify_own_share
 from evote.record.signatures import verify_trustee_signature
 from evote.record.statements import ShareCheck, ShareDestruction, sign_statement
 from evote.verify.audit import audit_record
 from evote.verify.log import Progress
 from evote.verify.state import Means
-
-
-def _verify_mine(election: PublicElection, share: KeyShare) -> None:
-    if share.trustee not in election.keys.trustees:
-        raise StateError(
-            "The key share belongs to another election.", check="KEY-8", subject=share.trustee.id
-        )
 
 
 def state_share_opens(election: PublicElection, share: KeyShare, now: float) -> ShareCheck:
@@ -45,7 +38,7 @@ def state_share_opens(election: PublicElection, share: KeyShare, now: float) -> 
 
     Spec: KEY-10
     """
-    _verify_mine(election, share)
+    verify_own_share(election.keys, share)
     bare = ShareCheck.make(election=election.id, trustee=share.trustee.id, time=int(now), signature=b"")
     return sign_statement(bare, share.signing_key)
 
@@ -72,8 +65,8 @@ def verify_not_needed(
 
     Spec: KEY-12
     """
-    _verify_mine(election, share)
-    record = RecordFolder(directory / "record")
+    verify_own_share(election.keys, share)
+    record = ElectionFolder(directory).record
     if _has_adopted_minutes(ActsFolder(directory), election, share):
         return
     if record.has(layout.END) and audit_record(record.path, progress=progress, means=means).verified:

@@ -16,9 +16,9 @@ from evote.board import Kind
 from evote.board.acts_folder import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, act_name, amendment_number
 from evote.board.cosigned import count_cosignatures
 from evote.board.inbox import inbox_folder, share_name
-from evote.board.record_folder import RecordFolder, counted_beside
+from evote.board.record_folder import ElectionFolder, RecordFolder, counted_beside
 from evote.box.consistency import verify_as_sealed
-from evote.box.premises import Phase
+from evote.box.phase import Phase
 from evote.disk import is_folder, paths_in
 from evote.errors import REFUSALS
 from evote.files import read_document
@@ -104,7 +104,7 @@ def standing_of_set_up(directory: Path) -> Agenda:
     """
     draft = read_draft(directory)
     session = Phrase("evote ceremony {directory}", directory=directory)
-    if is_folder(directory / "private") and not count_roll(directory):
+    if ElectionFolder(directory).is_office and not count_roll(directory):
         wait = Wait("roll", Phrase("the electoral roll"))
         return Agenda(
             "import_roll", (wait,), session, Phrase("evote roll import {directory} FILE", directory=directory)
@@ -218,7 +218,7 @@ def standing_without_service(directory: Path, election: PublicElection) -> Agend
 
     Spec: BOX-18, RES-5
     """
-    record = RecordFolder(directory / "record")
+    record = ElectionFolder(directory).record
     if record.has(layout.CLOSING_CHECKPOINT):
         ended = any(entry.kind == Kind.END for _, entry in record.log(election).entries())
         return standing_of_count(directory, election, logged=False, ended=ended)
@@ -244,7 +244,7 @@ def standing_of_count(
 
     Spec: BOX-18
     """
-    record = RecordFolder(directory / "record")
+    record = ElectionFolder(directory).record
     session = Phrase("evote tally {directory}", directory=directory)
     if ended:
         verify = Phrase("evote verify {record}", record=record.path)
@@ -369,7 +369,7 @@ def with_acts(directory: Path, standing: Agenda) -> Agenda:
 
 def _waiting_act(folder: ActsFolder, name: str) -> tuple[Wait, Phrase]:
     """Return what an act waits for, and the command that comes next."""
-    election = folder.proposed_election()[0] if name == SEAL else folder.record.election()
+    election = folder.election_of(name)
     act, keys = folder.read_any(name), election.keys
     given = [*act.signers, *(one.id for one in keys.trustees if _has_signed(folder, name, one.id, act))]
     need, what = describe_need(keys, given), act_name(name)

@@ -14,14 +14,15 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Final
 
-from evote.board import Entry, Kind, LogWriter
+from evote.board import Entry, Kind
 from evote.board import Phase as LogPhase
 from evote.board.acts_folder import CLOSE, ActsFolder, amendment_name
 from evote.board.journal import Journal, publish_events
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
+from evote.board.writer import open_log
 from evote.box import locks
-from evote.box.premises import log_phase
-from evote.box.service_keys import LOG_KEY, REFERENCE_KEY
+from evote.box.phase import log_phase
+from evote.box.service_keys import REFERENCE_KEY
 from evote.crypto.notes import NoteSigner
 from evote.disk import exists, printable
 from evote.errors import EncodingError, StateError, VerificationError, storage_error
@@ -70,7 +71,7 @@ def propose_reference_key(directory: Path, *, cause: Cause, reason: str, now: fl
     """
 
     def make(election: PublicElection) -> Change:
-        return ReferenceKeyChange.make(key=_new_key(directory / "private", election), cause=cause)
+        return ReferenceKeyChange.make(key=_new_key(ElectionFolder(directory).private, election), cause=cause)
 
     return _propose(directory, make, reason, now)
 
@@ -100,12 +101,12 @@ def propose_change(directory: Path, change: Change, *, reason: str, now: float) 
 
 
 def _propose(directory: Path, make: Callable[[PublicElection], Change], reason: str, now: float) -> Amendment:
-    private, record = directory / "private", RecordFolder(directory / "record")
+    private, record = ElectionFolder(directory).private, ElectionFolder(directory).record
     with locks.sequencing(private):
         _verify_amendable(private)
         election = record.election()
         _ = election.in_force
-        with LogWriter(record.path, private, NoteSigner.load(private / LOG_KEY)) as log:
+        with open_log(directory) as log:
             amended = sum(entry.kind == Kind.AMEND for entry in log.acts())
         if amended != len(election.amendments):
             raise StateError(
@@ -198,11 +199,11 @@ def apply_amendment(directory: Path, *, actor: str, now: float) -> Amendment:
 
     Spec: BOX-14, ACT-7, ACT-8, AMD
     """
-    private, folder = directory / "private", ActsFolder(directory)
+    private, folder = ElectionFolder(directory).private, ActsFolder(directory)
     with locks.sequencing(private):
         _verify_amendable(private)
         election, record = folder.record.election(), folder.record
-        with LogWriter(record.path, private, NoteSigner.load(private / LOG_KEY)) as log:
+        with open_log(directory) as log:
             publish_events(record, Journal(private), log)  # a damaged journal refuses here
             logged = sum(entry.kind == Kind.AMEND for entry in log.acts())
             begun = len(election.amendments) > logged
@@ -262,7 +263,7 @@ def is_appliable(directory: Path, name: str, now: float) -> bool:
 
     Spec: BOX-14
     """
-    private, folder = directory / "private", ActsFolder(directory)
+    private, folder = ElectionFolder(directory).private, ActsFolder(directory)
     election, act = folder.record.election(), folder.read(name, Amendment)
     try:
         _verify_amendable(private)

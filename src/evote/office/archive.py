@@ -17,10 +17,12 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.inbox import CHECKED, DESTROYED
-from evote.board.record_folder import MAX_FILE_BYTES, RecordFolder
+from evote.board.log_state import LOG_KEY
+from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder, RecordFolder
 from evote.box.attendance import export_attendance
-from evote.box.premises import Phase, Premises
-from evote.box.service_keys import LOG_KEY, REGISTER_KEY, load_service_key
+from evote.box.phase import Phase
+from evote.box.premises import Premises
+from evote.box.service_keys import REGISTER_KEY, load_service_key
 from evote.box.stores.places import Places
 from evote.crypto.notes import NoteSigner
 from evote.crypto.sealing import SealingCost, seal, seal_under
@@ -36,7 +38,7 @@ from evote.errors import (
 from evote.files import make_folder, read_bounded, remove_file, remove_tree, sync_folder, write_durably
 from evote.keys.ceremony import CEREMONY_FILES
 from evote.manifest.draft import DRAFT_FILE
-from evote.office.posted import Measure
+from evote.office.posted import PostedFiles
 from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.archive import (
@@ -134,16 +136,13 @@ def make_archive(directory: Path, out: Path, order: ArchiveOrder, *, places: Pla
         make_folder(out.parent)
     except OSError as error:
         raise _cannot_write(error) from None
-    premises = Premises.enter(directory, places)
-    try:
+    with Premises.enter(directory, places) as premises:
         if not premises.record.has(layout.SEAL) or premises.phase != Phase.TALLIED:
             raise StateError("The election has no end yet; finish the tally first.", check="ARC-4")
         sealed = _seal_roll(premises, order)
         closed = premises.record.read(layout.CLOSE, Closing).time
         sink = _TarSink(out, out.stem, closed) if out.suffix == ".tar" else _FolderSink(out)
         return _fill(premises, sink, {**_clear_files(premises, order), **sealed}, order)
-    finally:
-        premises.close()
 
 
 def pack_record(directory: Path, out: Path) -> None:
@@ -160,7 +159,7 @@ def pack_record(directory: Path, out: Path) -> None:
 
     Spec: ARC-4
     """
-    record = RecordFolder(directory / "record")
+    record = ElectionFolder(directory).record
     closed = record.read(layout.CLOSE, Closing).time
     try:
         make_folder(out.parent)
@@ -185,14 +184,7 @@ def _seal_roll(premises: Premises, order: ArchiveOrder) -> dict[str, bytes]:
     locks = []
     for one in order.locks:
         box = seal(key, one.code, SealedRoll.associated(election, "key"), cost=order.cost)
-        sealed = SealedSecret.make(
-            salt=box.salt,
-            memory_kib=box.memory_kib,
-            passes=box.passes,
-            lanes=box.lanes,
-            nonce=box.nonce,
-            ciphertext=box.ciphertext,
-        )
+        sealed = SealedSecret.of(box)
         locks.append(RollLock.make(holder=one.holder, sealed=sealed))
     roll = export_attendance(premises, actor=order.actor, reason=order.reason)
     return {
@@ -212,10 +204,10 @@ def _clear_files(premises: Premises, order: ArchiveOrder) -> dict[str, Path | by
     for name in (DRAFT_FILE, *(f"ceremony/{name}" for name in CEREMONY_FILES)):
         if is_file(directory / name):
             found[f"election/{name}"] = directory / name
-    measure = Measure.of(directory)
+    files = PostedFiles.of(directory)
     for trustee in premises.election.keys.trustees:
         for name in (CHECKED, DESTROYED):
-            statement = measure.posted(directory, trustee.id, name)
+            statement = files.posted(directory, trustee.id, name)
             if statement is not None:
                 found[f"statements/{trustee.id}/{name}"] = statement.to_bytes()
     found |= {f"documents/{name}": data for name, data in order.documents.items()}

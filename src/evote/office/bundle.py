@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import IO, Final, Protocol
 
 from evote.crypto.notes import NoteKey
-from evote.crypto.sealing import SealedBox, open_under, unseal
+from evote.crypto.sealing import open_under, unseal
 from evote.crypto.signing import verify_signature
 from evote.disk import is_folder, is_leftover, printable, unreadable, walk_files
 from evote.errors import REFUSALS, EvoteError, StateError, StorageError, VerificationError, WrongFile
@@ -32,7 +32,7 @@ _USTAR_TYPES: Final = (b"\0", b"0", b"1", b"2", b"3", b"4", b"5", b"6")
 _LONGEST: Final = 8**11
 
 
-class Bundle(Protocol):
+class ArchiveBundle(Protocol):
     """A bundle, wherever it is; what it holds is untrusted."""
 
     def names(self) -> set[str]:
@@ -105,7 +105,7 @@ def _wrong(sentence: str, name: str) -> VerificationError:
 
 
 @contextmanager
-def open_bundle(path: Path) -> Iterator[Bundle]:
+def open_bundle(path: Path) -> Iterator[ArchiveBundle]:
     """Open a bundle for reading.
 
     Args:
@@ -137,7 +137,7 @@ def _damaged(path: Path) -> StorageError:
     return WrongFile("{path} is no archive bundle, or is damaged.", path=printable(path), check="ARC-1")
 
 
-def read_bundle_file(bundle: Bundle, name: str, limit: int) -> bytes:
+def read_bundle_file(bundle: ArchiveBundle, name: str, limit: int) -> bytes:
     """Read a file of a bundle, of at most `limit` bytes.
 
     Raises:
@@ -152,7 +152,7 @@ def read_bundle_file(bundle: Bundle, name: str, limit: int) -> bytes:
     return data
 
 
-def read_contents(bundle: Bundle) -> Archive:
+def read_contents(bundle: ArchiveBundle) -> Archive:
     """Read the contents list.
 
     Raises:
@@ -162,7 +162,7 @@ def read_contents(bundle: Bundle) -> Archive:
     return Archive.from_bytes(read_bundle_file(bundle, CONTENTS, Archive.max_bytes))
 
 
-def audit_bundle(bundle: Bundle) -> tuple[Archive, list[EvoteError]]:
+def audit_bundle(bundle: ArchiveBundle) -> tuple[Archive, list[EvoteError]]:
     """Compare every file with the contents list, and the list with the sealed election.
 
     Args:
@@ -198,7 +198,7 @@ def audit_bundle(bundle: Bundle) -> tuple[Archive, list[EvoteError]]:
     return archive, wrong
 
 
-def _digest_of(bundle: Bundle, listed: ArchivedFile) -> bytes:
+def _digest_of(bundle: ArchiveBundle, listed: ArchivedFile) -> bytes:
     """Return the digest of a file of the listed size; b"" for another size."""
     digest, size = hashlib.sha256(), 0
     with bundle.open(listed.path) as file:
@@ -208,7 +208,7 @@ def _digest_of(bundle: Bundle, listed: ArchivedFile) -> bytes:
     return digest.digest() if size == listed.size else b""
 
 
-def _verify_origin(bundle: Bundle, archive: Archive) -> None:
+def _verify_origin(bundle: ArchiveBundle, archive: Archive) -> None:
     seal = Seal.from_bytes(read_bundle_file(bundle, f"record/{layout.SEAL}", Seal.max_bytes))
     if seal.digest() != archive.election:
         raise VerificationError("The bundle is of another election than its record.", check="ARC-3")
@@ -219,7 +219,7 @@ def _verify_origin(bundle: Bundle, archive: Archive) -> None:
     verify_signature(key, archive.signed_bytes(), archive.signature, check="ARC-3", subject=CONTENTS)
 
 
-def open_sealed_roll(bundle: Bundle, code: str) -> bytes:
+def open_sealed_roll(bundle: ArchiveBundle, code: str) -> bytes:
     """Open the sealed roll with the attendance marks: the bureau's list of ATT-7.
 
     Args:
@@ -244,10 +244,8 @@ def open_sealed_roll(bundle: Bundle, code: str) -> bytes:
 def _open_lock(roll: SealedRoll, code: str) -> bytes:
     associated = SealedRoll.associated(roll.election, "key")
     for lock in roll.locks:
-        one = lock.sealed
-        box = SealedBox(one.salt, one.memory_kib, one.passes, one.lanes, one.nonce, one.ciphertext)
         try:
-            return unseal(box, code, associated)
+            return unseal(lock.sealed.box, code, associated)
         except StateError:
             continue
     raise StateError("The code opens none of the locks of the roll.", check="KEY-9", subject=ROLL_HEADER)

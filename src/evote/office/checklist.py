@@ -28,9 +28,9 @@ from evote.office.preparation import (
     plan_with_roll,
     read_ceremony,
     read_professions,
-    verify_empty,
     verify_hours,
     verify_two_roles,
+    verify_untouched,
 )
 from evote.phrases import Joined, Phrase
 from evote.record.keys import Drill, KeyRecord
@@ -38,7 +38,7 @@ from evote.software import software
 from evote.verify.drill import required_quorums, verify_drill
 from evote.verify.keys import verify_key_record
 
-Finding = Callable[[], Phrase]
+Look = Callable[[], Phrase]
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,15 +85,11 @@ def check_set_up(directory: Path, places: Places | None = None) -> tuple[CheckIt
         raise
     except REFUSALS as error:
         return (CheckItem(Phrase("Manifest"), failure=error),)
-    premises = Premises.enter(directory, places)
-    try:
-        with locks.sequencing(premises.private), locks.alone(premises.private):
-            return tuple(_items(premises, draft))
-    finally:
-        premises.close()
+    with Premises.enter(directory, places) as premises, locks.exclusive(premises.private):
+        return tuple(_items(premises, draft))
 
 
-def _item(name: Phrase, look: Finding, doubts: Iterable[Phrase] = ()) -> CheckItem:
+def _item(name: Phrase, look: Look, doubts: Iterable[Phrase] = ()) -> CheckItem:
     try:
         return CheckItem(name, look(), doubts=tuple(doubts))
     except REFUSALS as error:
@@ -246,7 +242,7 @@ def _few(premises: Premises, draft: Draft) -> Phrase:
 
 
 def _empty(premises: Premises) -> Phrase:
-    verify_empty(premises)
+    verify_untouched(premises)
     return Phrase("empty: 0 ballots, 0 marks")
 
 

@@ -18,23 +18,18 @@ from typing import Final
 
 from evote.board.damage import damaged
 from evote.board.inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder
-from evote.board.record_folder import MAX_FILE_BYTES, RecordFolder
+from evote.board.journal import SERVICE
+from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
 from evote.box import locks
 from evote.disk import entries_of, exists, is_file, is_folder, is_link, printable, walk_files
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, WrongFile
 from evote.files import holds, read_bounded, remove_file, write_durably
-from evote.keys.ceremony import (
-    CEREMONY_FILES,
-    SERVICE,
-    dealing,
-    keep_deal,
-    superseded_keys,
-)
+from evote.keys.ceremony import CEREMONY_FILES, dealing, keep_deal, superseded_keys
 from evote.keys.handover import share_files
 from evote.manifest.draft import DRAFT_FILE, read_draft
 from evote.notices import notice
-from evote.office.posted import KEYS_FILE, Measure
+from evote.office.posted import DEALT_KEYS, PostedFiles
 from evote.record import layout
 from evote.record.acts import Seal
 from evote.record.keys import DrillContribution, KeyRecord
@@ -94,7 +89,7 @@ def collect_posts(directory: Path, folder: Path, *, new_key: bool = False, actor
     if key is not None:
         with dealing(directory, again=True):
             keep_deal(directory, key, actor=actor)
-        found.brought.append(("", KEYS_FILE))
+        found.brought.append(("", DEALT_KEYS))
     for path, document in _look(directory, folder, found):
         write_durably(path, document.to_bytes())
     return found
@@ -138,8 +133,8 @@ def export_election(directory: Path, folder: Path) -> Exported:
 @contextmanager
 def _quiet(directory: Path) -> Iterator[None]:
     """Copy between two publications and not during one, where this is the office's folder."""
-    if is_folder(directory / "private"):
-        with locks.sequencing(directory / "private"):
+    if ElectionFolder(directory).is_office:
+        with locks.sequencing(ElectionFolder(directory).private):
             yield
     else:
         yield
@@ -151,7 +146,7 @@ def _names_below(folder: Path, top: str) -> Iterator[str]:
 
 
 def _verify_is_election(directory: Path) -> None:
-    if not is_file(directory / DRAFT_FILE) and not is_file(directory / "record" / layout.SEAL):
+    if not is_file(directory / DRAFT_FILE) and not ElectionFolder(directory).is_sealed:
         read_draft(directory)  # says that this is no election folder
 
 
@@ -159,15 +154,15 @@ def _exported_names(directory: Path) -> Iterator[str]:
     _verify_is_election(directory)
     if is_file(directory / DRAFT_FILE):
         yield DRAFT_FILE
-    measure = Measure.of(directory)
+    files = PostedFiles.of(directory)
     for top in _MIRRORED:
         yield from _names_below(directory, top)
     known = {f"ceremony/{name}" for name in CEREMONY_FILES}
     yield from (name for name in _names_below(directory, "ceremony") if name in known)
     yield from (name for name in _names_below(directory, DRAWS) if name.endswith(".json"))
-    for trustee in measure.trustees:
+    for trustee in files.trustees:
         for name in _names_below(directory, f"{INBOX}/{trustee}"):
-            kind = measure.kind(Path(name).name)
+            kind = files.kind(Path(name).name)
             if kind is not None and kind.__name__ != "DecryptionShare":
                 yield name
 
@@ -175,7 +170,7 @@ def _exported_names(directory: Path) -> Iterator[str]:
 def _verify_target(directory: Path, folder: Path) -> None:
     """Refuse a folder in which an export would destroy something, or be led elsewhere."""
     where, home = folder.resolve(), directory.resolve()
-    if where == home or home in where.parents or exists(folder / "private"):
+    if where == home or home in where.parents or exists(ElectionFolder(folder).private):
         raise StateError(
             "{folder} is an office's own folder; name a folder on the medium that is carried.",
             folder=printable(folder),
@@ -190,7 +185,7 @@ def _verify_target(directory: Path, folder: Path) -> None:
                 path=printable(links[0] if links else path),
                 check="EXC-4",
             )
-    if is_file(folder / "record" / layout.SEAL) and not _is_of(directory, folder):
+    if ElectionFolder(folder).is_sealed and not _is_of(directory, folder):
         raise StateError(
             "{folder} holds another election; name an empty folder.", folder=printable(folder), check="EXC-4"
         )
@@ -212,7 +207,7 @@ def _verify_no_damage(directory: Path, folder: Path, names: list[str]) -> None:
 
     Spec: ANS-4
     """
-    if not is_file(folder / "record" / layout.SEAL):
+    if not ElectionFolder(folder).is_sealed:
         return
     for name in (one for one in names if one.startswith("record/")):
         data = read_bounded(directory / name, MAX_FILE_BYTES)
@@ -222,17 +217,17 @@ def _verify_no_damage(directory: Path, folder: Path, names: list[str]) -> None:
         )  # which gains cosignatures
         if is_cut or not data:
             raise damaged(directory / name)
-    record = RecordFolder(directory / "record")
+    record = ElectionFolder(directory).record
     record.log(record.election()).verify_log()
 
 
 def _is_of(directory: Path, folder: Path) -> bool:
     """Tell whether a medium holds this election, or one that it superseded."""
     try:
-        there = RecordFolder(folder / "record").read(layout.SEAL, Seal).digest()
+        there = ElectionFolder(folder).record.read(layout.SEAL, Seal).digest()
     except REFUSALS:  # half of a copy: not to be told from another election
         return False
-    record = RecordFolder(directory / "record")
+    record = ElectionFolder(directory).record
     here = record.has(layout.SEAL) and record.read(layout.SEAL, Seal).digest() == there
     return here or is_folder(directory / f"record-{there.hex()[:8]}")
 
@@ -247,7 +242,7 @@ def _copy(source: Path, target: Path) -> bool:
 
 
 def _verify_holds_something(folder: Path) -> None:
-    if not is_folder(folder / INBOX) and not is_file(folder / KEYS_FILE):
+    if not is_folder(folder / INBOX) and not is_file(folder / DEALT_KEYS):
         raise WrongFile(
             "{folder} holds nothing that trustees posted; is it the right folder, and is the medium plugged in?",
             folder=printable(folder),
@@ -257,7 +252,7 @@ def _verify_holds_something(folder: Path) -> None:
 
 def _look_for_key(directory: Path, folder: Path, found: Collected, *, new_key: bool) -> KeyRecord | None:
     """Return a key to be taken in; note one that is not."""
-    source, here = folder / KEYS_FILE, directory / KEYS_FILE
+    source, here = folder / DEALT_KEYS, directory / DEALT_KEYS
     if not is_file(source) and not is_link(source):
         return None
     try:
@@ -276,47 +271,47 @@ def _look_for_key(directory: Path, folder: Path, found: Collected, *, new_key: b
                 check="EXC-5",
             )
     except REFUSALS as error:
-        found.refused.append((KEYS_FILE, error))
+        found.refused.append((DEALT_KEYS, error))
         return None
     return keys
 
 
 def _look(directory: Path, folder: Path, found: Collected) -> Iterator[tuple[Path, Document]]:
     """Yield where each file that is to be taken in goes, with what it holds; note every other one."""
-    measure = Measure.of(directory)
+    files = PostedFiles.of(directory)
     contributions: dict[str, DrillContribution] = {}
-    for trustee in measure.trustees:
-        posted = measure.posted(directory, trustee, DRILL_CONTRIBUTION)
+    for trustee in files.trustees:
+        posted = files.posted(directory, trustee, DRILL_CONTRIBUTION)
         if isinstance(posted, DrillContribution):
             contributions[trustee] = posted
-    for trustee, name in _posts(measure, folder, found):
+    for trustee, name in _posts(files, folder, found):
         shown, path = f"{INBOX}/{trustee}/{name}", inbox_folder(directory, trustee) / name
-        kind = measure.kind(name)
-        if measure.is_settled(name):
-            found.kept.append((measure.trustees[trustee], name))
+        kind = files.kind(name)
+        if files.is_settled(name):
+            found.kept.append((files.trustees[trustee], name))
             continue
         try:
             if kind is None:
                 raise StateError("Nothing that is posted has this name.", check="EXC-2")
             data = read_bounded(folder / shown, kind.max_bytes)
             if holds(path, data):
-                found.kept.append((measure.trustees[trustee], name))
+                found.kept.append((files.trustees[trustee], name))
                 continue
-            new = measure.judge(trustee, name, data)
+            new = files.judge(trustee, name, data)
         except REFUSALS as error:
             found.refused.append((shown, error))
             continue
-        old = measure.posted(directory, trustee, name)
-        if old is not None and not measure.prefers(new, old, contributions):
-            found.kept.append((measure.trustees[trustee], name))
+        old = files.posted(directory, trustee, name)
+        if old is not None and not files.prefers(new, old, contributions):
+            found.kept.append((files.trustees[trustee], name))
             continue
         if isinstance(new, DrillContribution):
             contributions[trustee] = new
-        found.brought.append((measure.trustees[trustee], name))
+        found.brought.append((files.trustees[trustee], name))
         yield path, new
 
 
-def _posts(measure: Measure, folder: Path, found: Collected) -> list[tuple[str, str]]:
+def _posts(files: PostedFiles, folder: Path, found: Collected) -> list[tuple[str, str]]:
     """Return (trustee, name) of all plain files of trustees on a medium, contributions to the drill first.
 
     Names that begin with a dot are left by operating systems and by interrupted writes; they are not looked at.
@@ -324,7 +319,7 @@ def _posts(measure: Measure, folder: Path, found: Collected) -> list[tuple[str, 
     posts = []
     for trustee in _entries(folder / INBOX):
         shown = f"{INBOX}/{printable(trustee.name)}"
-        if trustee.name not in measure.trustees or not trustee.is_dir(follow_symlinks=False):
+        if trustee.name not in files.trustees or not trustee.is_dir(follow_symlinks=False):
             found.refused.append((shown, StateError("It is no folder of a trustee.", check="EXC-2")))
             continue
         for entry in _entries(Path(trustee.path)):

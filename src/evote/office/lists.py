@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Final
 
-from evote.disk import is_file
+from evote.board.record_folder import ElectionFolder
 from evote.errors import ParameterError, StateError
 from evote.files import read_bounded, write_durably
 from evote.manifest import CandidateList, Contest, Draft, Drawing, DrawingSubject, Profession, verify_election
@@ -29,7 +29,7 @@ def verify_lists_open(directory: Path) -> None:
     Raises:
         StateError: The vote was opened (BOX-3).
     """
-    if is_file(directory / "record" / layout.OPEN):
+    if ElectionFolder(directory).record.has(layout.OPEN):
         raise StateError("The vote was opened; its lists stay as they are.", check="BOX-3", subject="lists")
 
 
@@ -118,7 +118,7 @@ def bind_profession(directory: Path | str, contest_id: str, list_id: str, file: 
     suffix = file.suffix.lower()
     name = f"{list_id}-{digest.hex()[:8]}{suffix if _SUFFIX.fullmatch(suffix) else ''}"
     profession = Profession.make(file=name, digest=digest)
-    write_durably(directory / "professions" / name, data)
+    write_durably(ElectionFolder(directory).professions / name, data)
 
     def bound(one: CandidateList) -> CandidateList:
         return one.replace(professions=(profession,)) if one.id == list_id else one

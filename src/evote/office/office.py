@@ -10,10 +10,10 @@ from typing import Self
 
 from evote.board import Phase as LogPhase
 from evote.board.log_state import STATE_FILE
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.tiles import CHECKPOINT
 from evote.box import BallotBox
-from evote.box.premises import log_phase
+from evote.box.phase import log_phase
 from evote.box.stores.roll import Roll
 from evote.disk import is_file
 from evote.documents.composition import compose
@@ -95,15 +95,15 @@ class Office:
     @property
     def record(self) -> Path:
         """The folder that is published."""
-        return self.folder / "record"
+        return ElectionFolder(self.folder).record.path
 
     def agenda(self) -> Agenda:
         """Say what comes next, and what and whom the election waits for."""
         record = RecordFolder(self.record)
-        if log_phase(self.folder / "private") != LogPhase.EMPTY:
+        if log_phase(ElectionFolder(self.folder).private) != LogPhase.EMPTY:
             with BallotBox.open(self.folder) as box:
                 found = standing_of_vote(self.folder, box.public, box.phase)
-        elif record.has(CHECKPOINT) and not is_file(self.folder / "private" / STATE_FILE):
+        elif record.has(CHECKPOINT) and not is_file(ElectionFolder(self.folder).private / STATE_FILE):
             found = standing_without_service(self.folder, record.election())
         else:
             found = standing_of_set_up(self.folder)

@@ -20,7 +20,7 @@ from evote.board.inbox import (
     inbox_folder,
     share_name,
 )
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.crypto.signing import verify_signature
 from evote.disk import is_file
 from evote.encoding import Document
@@ -36,7 +36,7 @@ from evote.verify.claims.availability import Availability, share_availability
 from evote.verify.drill import drill_contexts, drill_seed, verify_drill_shares
 from evote.verify.sums import find_invalid_shares
 
-KEYS_FILE: Final = "ceremony/keys.json"
+DEALT_KEYS: Final = "ceremony/keys.json"
 _FIXED: Final[Mapping[str, type[Document]]] = {
     DRILL_CONTRIBUTION: DrillContribution,
     DRILL_SHARES: DrillShares,
@@ -46,8 +46,8 @@ _FIXED: Final[Mapping[str, type[Document]]] = {
 
 
 @dataclass(frozen=True)
-class Measure:
-    """What posted files are measured by.
+class PostedFiles:
+    """What the files that trustees post are checked against.
 
     Attributes:
         keys: The dealt key, until it is sealed; None before it is dealt.
@@ -62,13 +62,13 @@ class Measure:
     acts: ActsFolder
 
     @classmethod
-    def of(cls, directory: Path) -> Measure:
+    def of(cls, directory: Path) -> PostedFiles:
         """Read what an election folder has come to.
 
         Raises:
             EvoteError: A file of it is damaged.
         """
-        path, record = directory / KEYS_FILE, RecordFolder(directory / "record")
+        path, record = directory / DEALT_KEYS, ElectionFolder(directory).record
         keys = read_document(path, KeyRecord) if is_file(path) else None
         election = record.election() if record.has(layout.SEAL) else None
         sums = {}
@@ -222,12 +222,12 @@ def read_statements(directory: Path) -> tuple[PublicElection, Availability]:
 
     Spec: KEY-10, KEY-12
     """
-    measure = Measure.of(directory)
-    election = measure.sealed()
+    files = PostedFiles.of(directory)
+    election = files.sealed()
     checked, destroyed = {}, set()
     for trustee in election.keys.trustees:
         for name in (CHECKED, DESTROYED):
-            found = measure.posted(directory, trustee.id, name)
+            found = files.posted(directory, trustee.id, name)
             if isinstance(found, ShareCheck):
                 checked[trustee.id] = found.time
             elif isinstance(found, ShareDestruction):

@@ -9,24 +9,22 @@ from __future__ import annotations
 import hashlib
 from collections import Counter
 from pathlib import Path
-from typing import Final, TypeVar
 
 from evote.board import read_bounded
+from evote.board.record_folder import ElectionFolder
 from evote.box.premises import Premises
 from evote.disk import is_file
-from evote.encoding import Document, encode_base64url
+from evote.encoding import encode_base64url
 from evote.errors import StateError
-from evote.files import read_document
+from evote.files import AnyDocument, read_document
 from evote.keys.ceremony import ceremony_folder
 from evote.manifest import Draft, Election, Manifest, RollCommitment, verify_manifest
 from evote.manifest.candidates import verify_no_birth_dates
 from evote.manifest.draft import read_draft
 from evote.manifest.plan import join_small_rolls
+from evote.office.lists import MAX_PROFESSION_BYTES
 from evote.record import layout
 from evote.software import software
-
-_MAX_PROFESSION_BYTES: Final = 64 << 20
-AnyDocument = TypeVar("AnyDocument", bound=Document)
 
 
 def build_manifest(premises: Premises) -> Manifest:
@@ -85,7 +83,7 @@ def read_professions(directory: Path, manifest: Election) -> dict[str, bytes]:
     for profession in (
         one for contest in manifest.contests for item in contest.lists for one in item.professions
     ):
-        data = read_bounded(directory / "professions" / profession.file, _MAX_PROFESSION_BYTES)
+        data = read_bounded(ElectionFolder(directory).professions / profession.file, MAX_PROFESSION_BYTES)
         digest = hashlib.sha256(data).digest()
         if digest != profession.digest:
             raise StateError(
@@ -116,7 +114,7 @@ def verify_two_roles(premises: Premises) -> None:
         )
 
 
-def verify_empty(premises: Premises) -> None:
+def verify_untouched(premises: Premises) -> None:
     """Check that nobody has voted.
 
     Raises:

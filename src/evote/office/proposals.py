@@ -11,17 +11,16 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.acts_folder import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, amendment_number
-from evote.board.journal import Journal
+from evote.board.journal import SERVICE, Journal
+from evote.board.record_folder import ElectionFolder
 from evote.box import locks
 from evote.box.acts import is_closing_right
-from evote.box.operations import SERVICE
 from evote.box.premises import Premises
 from evote.errors import StateError
 from evote.files import remove_tree
 from evote.office.amending import is_appliable
 from evote.office.resealing import PROPOSED_KEYS
 from evote.record.events import withdrawal
-from evote.record.keys import KeyRecord
 from evote.tally.destroyed import read_destructions
 from evote.tally.remarks import Remarks
 
@@ -48,13 +47,13 @@ def withdraw_act(
 
     Spec: ACT-8, ACT-11
     """
-    folder, private = ActsFolder(directory), directory / "private"
+    folder, private = ActsFolder(directory), ElectionFolder(directory).private
     moment = time.time() if now is None else now
-    with locks.sequencing(private), locks.alone(private):
+    with locks.exclusive(private):
         detail = withdrawal(name, folder.read_any(name))
         if folder.is_in_force(name):
             raise StateError("The act {name} is in force; it stays.", name=name, check="ACT-8", subject=name)
-        signed = not folder.collect(name, _keys(folder, name)).need
+        signed = not folder.collect(name, folder.election_of(name).keys).need
         if signed and not folder.is_withdrawn(name) and _can_be_put_into_force(directory, name, moment):
             raise StateError(
                 "A lawful quorum has signed the act {name}; put it into force.",
@@ -100,15 +99,8 @@ def _can_be_put_into_force(directory: Path, name: str, now: float) -> bool:
         return is_appliable(directory, name, now)
     if name != CLOSE:
         return True
-    premises = Premises.enter(directory, clock=lambda: now)
-    try:
+    with Premises.enter(directory, clock=lambda: now) as premises:
         return is_closing_right(premises)
-    finally:
-        premises.close()
-
-
-def _keys(folder: ActsFolder, name: str) -> KeyRecord:
-    return folder.proposed_election()[0].keys if name == SEAL else folder.record.election().keys
 
 
 def office_command(name: str) -> str:

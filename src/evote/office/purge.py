@@ -14,7 +14,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Final
 
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.disk import entries_of, is_file, is_folder, paths_in, printable, walk_files
 from evote.errors import ParameterError, StateError, storage_error
 from evote.files import read_document, remove_file, write_durably
@@ -148,7 +148,7 @@ def read_purge(folder: Path) -> Purge:
             archive = read_contents(bundle)
         election, closed = archive.election, archive.closed
     else:
-        record = RecordFolder(folder / "record")
+        record = ElectionFolder(folder).record
         if not record.has(layout.CLOSE):
             raise StateError(
                 "{folder} is no archive bundle, and no election whose vote is closed.",

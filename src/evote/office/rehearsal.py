@@ -7,17 +7,16 @@ Spec: BOX-19
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Final
 
+from evote.board.record_folder import ElectionFolder
 from evote.disk import printable
 from evote.errors import StateError
 from evote.files import read_bounded
 from evote.manifest import Draft, verify_election
 from evote.manifest.draft import read_draft
+from evote.office.lists import MAX_PROFESSION_BYTES
 from evote.office.setup import create_election_folder
 from evote.params import DEFAULT_PARAMETERS
-
-_MAX_PROFESSION_BYTES: Final = 64 << 20
 
 
 def create_from_rehearsal(directory: Path, rehearsal: Path) -> Draft:
@@ -54,7 +53,7 @@ def create_from_rehearsal(directory: Path, rehearsal: Path) -> Draft:
     )
     verify_election(draft)
     files = {
-        one.file: read_bounded(rehearsal / "professions" / one.file, _MAX_PROFESSION_BYTES)
+        one.file: read_bounded(ElectionFolder(rehearsal).professions / one.file, MAX_PROFESSION_BYTES)
         for contest in draft.contests
         for item in contest.lists
         for one in item.professions

@@ -11,8 +11,8 @@ from typing import Final, Literal
 
 from evote.board import Phase as LogPhase
 from evote.board.log_state import STATE_FILE
-from evote.board.record_folder import RecordFolder
-from evote.box.premises import log_phase
+from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.box.phase import log_phase
 from evote.box.service_keys import KEY_FILES
 from evote.disk import exists, is_folder
 from evote.encoding import Digest, Document, Text
@@ -55,8 +55,8 @@ def set_aside(directory: Path, election: bytes) -> None:
     Spec: BOX-12
     """
     short = election.hex()[:8]
-    private = directory / "private"
-    moves = [(directory / "record", directory / f"record-{short}")]
+    private = ElectionFolder(directory).private
+    moves = [(ElectionFolder(directory).record.path, directory / f"record-{short}")]
     kept = private / f"superseded-{short}"
     moves += [(private / name, kept / name) for name in (STATE_FILE, *KEY_FILES, NEW_KEY_FILE)]
     try:

@@ -14,11 +14,12 @@ from typing import cast
 from evote.board import Entry, Kind, LogWriter, write_durably
 from evote.board import Phase as LogPhase
 from evote.board.acts_folder import SEAL, ActsFolder
-from evote.board.journal import Journal, publish_events
+from evote.board.journal import SERVICE, Journal, publish_events
 from evote.board.record_folder import RecordFolder
 from evote.box import locks
-from evote.box.operations import SERVICE, name_election, publish_operations
-from evote.box.premises import Premises, log_phase
+from evote.box.operations import name_election, publish_operations
+from evote.box.phase import log_phase
+from evote.box.premises import Premises
 from evote.box.roll_place import keep_trees
 from evote.box.service_keys import ServiceKeys, create_service_keys
 from evote.box.stores.places import Places
@@ -31,9 +32,9 @@ from evote.office.preparation import (
     build_manifest,
     read_ceremony,
     read_professions,
-    verify_empty,
     verify_hours,
     verify_two_roles,
+    verify_untouched,
 )
 from evote.office.resealing import (
     PROPOSED_KEYS,
@@ -100,16 +101,13 @@ def seal_election(
     Spec: ACT-1, ACT-8, BOX-12
     """
     directory = Path(directory)
-    premises = Premises.enter(directory, places)
-    try:
-        with locks.sequencing(premises.private), locks.alone(premises.private):
+    with Premises.enter(directory, places) as premises:
+        with locks.exclusive(premises.private):
             verify_not_opened(premises)
             election = _seal(premises, reason, actor, signed=signed)
         with suppress(StorageError):  # else they are made when they are needed
             keep_trees(premises)
         return election
-    finally:
-        premises.close()
 
 
 def verify_not_opened(premises: Premises) -> None:
@@ -131,7 +129,7 @@ def _prepare(premises: Premises) -> Prepared:
     verify_key_record(keys, manifest)
     verify_drill(keys, drill)
     professions = read_professions(directory, manifest)
-    verify_empty(premises)
+    verify_untouched(premises)
     verify_two_roles(premises)
     verify_hours(premises, manifest)
     return Prepared(manifest, keys, drill, professions)

@@ -12,9 +12,12 @@ from pathlib import Path
 from typing import Final
 
 from evote.board import Phase as LogPhase
+from evote.board.journal import SERVICE
+from evote.board.record_folder import ElectionFolder
 from evote.box import locks
-from evote.box.operations import SERVICE, note_operation
-from evote.box.premises import Phase, Premises, log_phase
+from evote.box.operations import note_operation
+from evote.box.phase import Phase, log_phase
+from evote.box.premises import Premises
 from evote.box.service_keys import create_service_keys
 from evote.box.stores.local_disk import warn_if_remote
 from evote.box.stores.places import Places, places_configured
@@ -22,7 +25,6 @@ from evote.box.stores.roll import Roll
 from evote.disk import exists, is_file, printable
 from evote.errors import StateError, storage_error
 from evote.files import make_folder, read_bounded, write_durably
-from evote.keys.ceremony import ceremony_folder
 from evote.manifest import Draft, RollCommitment
 from evote.manifest.draft import DRAFT_FILE, read_draft, write_draft
 from evote.office.preparation import (
@@ -30,16 +32,7 @@ from evote.office.preparation import (
     verify_two_roles,
 )
 from evote.office.roll_import import MAX_ROLL_BYTES, parse_roll
-from evote.office.sealing import seal_election, verify_not_opened
-
-__all__ = [
-    "ceremony_folder",
-    "create_election_folder",
-    "import_roll",
-    "read_draft",
-    "seal_election",
-    "write_draft",
-]
+from evote.office.sealing import verify_not_opened
 
 _SALT_BYTES: Final = 32
 
@@ -69,16 +62,16 @@ def create_election_folder(
             subject=DRAFT_FILE,
         )
     try:
-        make_folder(directory / "professions")
-        make_folder(directory / "private", mode=0o700)
+        make_folder(ElectionFolder(directory).professions)
+        make_folder(ElectionFolder(directory).private, mode=0o700)
     except OSError as error:
         raise storage_error(
             error, "{directory}: {reason}.", directory=printable(directory), subject=printable(directory)
         ) from None
     warn_if_remote(directory)
-    create_service_keys(directory / "private", draft.origin)
+    create_service_keys(ElectionFolder(directory).private, draft.origin)
     for name, data in (professions or {}).items():
-        write_durably(directory / "professions" / name, data)
+        write_durably(ElectionFolder(directory).professions / name, data)
     write_draft(directory, draft)  # last: with it the folder holds an election
 
 
@@ -102,15 +95,12 @@ def configure_stores(directory: Path | str, register: str, box: str, spare: str)
     from evote.box.stores.opening import save_places
 
     read_draft(directory)
-    private = directory / "private"
+    private = ElectionFolder(directory).private
     if log_phase(private) != LogPhase.EMPTY:
         raise StateError("The election is sealed; its stores stay where they are.", check="ACT-1")
     places = Places(register, box, spare)
-    premises = Premises.enter(directory, places)
-    try:
+    with Premises.enter(directory, places) as premises:
         verify_two_roles(premises)
-    finally:
-        premises.close()
     save_places(private, register, box, spare)
 
 
@@ -136,15 +126,11 @@ def import_roll(
     """
     directory = Path(directory)
     roll = parse_roll(table_bytes(data, MAX_ROLL_BYTES), read_draft(directory))
-    premises = Premises.enter(directory, places)
-    try:
-        with locks.sequencing(premises.private), locks.alone(premises.private):
-            verify_not_opened(premises)
-            detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
-            note_operation(premises, "roll-imported", actor=actor, detail=detail)
-            premises.register.import_roll(roll.entries, secrets.token_bytes(_SALT_BYTES))
-    finally:
-        premises.close()
+    with Premises.enter(directory, places) as premises, locks.exclusive(premises.private):
+        verify_not_opened(premises)
+        detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
+        note_operation(premises, "roll-imported", actor=actor, detail=detail)
+        premises.register.import_roll(roll.entries, secrets.token_bytes(_SALT_BYTES))
     return roll
 
 
@@ -155,13 +141,12 @@ def count_roll(directory: Path) -> int:
 
 def voter_ids(directory: Path) -> list[str]:
     """Return the ids of all voters on the roll; none before any was imported."""
-    if not is_file(directory / "private" / "register.db") and not places_configured(directory / "private"):
+    if not is_file(ElectionFolder(directory).private / "register.db") and not places_configured(
+        ElectionFolder(directory).private
+    ):
         return []
-    premises = Premises.enter(directory)
-    try:
+    with Premises.enter(directory) as premises:
         return [voter.id for voter in premises.register.voters()]
-    finally:
-        premises.close()
 
 
 def roll_commitments(directory: Path, *, places: Places | None = None) -> tuple[RollCommitment, ...]:
@@ -176,14 +161,11 @@ def roll_commitments(directory: Path, *, places: Places | None = None) -> tuple[
 
     Spec: ATT-2
     """
-    premises = Premises.enter(directory, places)
-    try:
+    with Premises.enter(directory, places) as premises:
         if premises.phase in (Phase.DRAFT, Phase.SEALED):  # it can still be sealed again
             return plan_with_roll(premises)[1]
         manifest = premises.manifest
         return premises.roll(manifest).commitments(manifest, premises.register.roll_salt())
-    finally:
-        premises.close()
 
 
 def table_bytes(table: bytes | Path | str, limit: int) -> bytes:

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Self
 
 from evote.board.acts_folder import SEAL, ActsFolder
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.errors import StateError
 from evote.keys.acts import sign_act, verify_waiting
 from evote.keys.ceremony import is_key_dealt, read_keys, read_verified_keys, take_part_in_drill
@@ -99,7 +99,9 @@ class Trustee:
             workers: Processes that verify ballots; None for one on each core.
         """
         with local_engine(workers) as engine:
-            closing = verify_closing(self.folder / "record", progress=progress, means=trusting_means(engine))
+            closing = verify_closing(
+                ElectionFolder(self.folder).record.path, progress=progress, means=trusting_means(engine)
+            )
         if closing.point.root != root:
             raise StateError(
                 "This record has another closing root than the one announced; nothing was decrypted.",
@@ -115,7 +117,7 @@ def keys_of_share(directory: Path, file: KeyShareFile) -> KeyRecord:
     Raises:
         StateError: None of them (KEY-8).
     """
-    record, folder = RecordFolder(directory / "record"), ActsFolder(directory)
+    record, folder = ElectionFolder(directory).record, ActsFolder(directory)
     found: list[KeyRecord] = []
     if record.has(layout.SEAL):
         found.append(record.election().keys)

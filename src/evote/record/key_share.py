@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 
 from evote.crypto.integers import RandomBits, mpz, random_bits
 from evote.crypto.signing import SigningKey
+from evote.errors import StateError
 from evote.proofs.decryption import (
     DecryptionContext,
     DecryptionStatement,
@@ -17,7 +18,7 @@ from evote.proofs.decryption import (
     compute_decryption_share,
     prove_decryption,
 )
-from evote.record.keys import KeyRecord, ProvenShare, Trustee
+from evote.record.keys import KeyRecord, ProvenShare, TrusteeRecord
 
 
 @dataclass(frozen=True)
@@ -32,7 +33,7 @@ class KeyShare:
     """
 
     position: Position
-    trustee: Trustee
+    trustee: TrusteeRecord
     secret: mpz = field(repr=False)
     signing_key: SigningKey = field(repr=False)
 
@@ -54,3 +55,11 @@ def prove_share(
     value = compute_decryption_share(key, keys.clearing, context.value, share.secret)
     statement = DecryptionStatement(key, keys.clearing, keys.share_bits, share.position, context, value)
     return ProvenShare.of(keys, value, prove_decryption(statement, share.secret, randomness))
+
+
+def verify_own_share(keys: KeyRecord, share: KeyShare) -> None:
+    """Check that a share is of this key (KEY-8)."""
+    if share.trustee not in keys.trustees:
+        raise StateError(
+            "The key share belongs to another election.", check="KEY-8", subject=share.trustee.id
+        )

@@ -7,11 +7,13 @@ Spec: KEY, DRL
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import asdict
 from functools import cached_property
 from typing import Annotated, ClassVar, Literal
 
 from evote.crypto.group import PublicKey, delta
 from evote.crypto.integers import decode_number, encode_number, mpz, power
+from evote.crypto.sealing import SealedBox
 from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier, Part, PublicKeyBytes, Text
 from evote.errors import ParameterError
 from evote.manifest import Mode
@@ -22,7 +24,7 @@ from evote.proofs.modulus import ModulusCertificate
 Index = Annotated[int, Field(ge=1, le=MAX_GROUP_SIZE)]
 
 
-class Trustee(Part):
+class TrusteeRecord(Part):
     """A holder of a key share, with the Ed25519 key that signs their acts."""
 
     index: Index
@@ -39,7 +41,7 @@ class KeyGroup(Part):
     threshold: Index
     size: Index
     commitments: Annotated[tuple[Bytes, ...], Field(min_length=1, max_length=MAX_GROUP_SIZE)]
-    trustees: Annotated[tuple[Trustee, ...], Field(min_length=1, max_length=3 * MAX_GROUP_SIZE)]
+    trustees: Annotated[tuple[TrusteeRecord, ...], Field(min_length=1, max_length=3 * MAX_GROUP_SIZE)]
 
 
 class CertificateRecord(Part):
@@ -108,7 +110,7 @@ class KeyRecord(Document):
                 found[g, i] = Position(g, i, value)
         return found
 
-    def trustee(self, trustee_id: str) -> tuple[Position, Trustee]:
+    def trustee(self, trustee_id: str) -> tuple[Position, TrusteeRecord]:
         """Return a trustee and their position.
 
         Raises:
@@ -121,7 +123,7 @@ class KeyRecord(Document):
         raise ParameterError("No trustee is called {trustee!r}.", trustee=trustee_id, check="KEY-8")
 
     @property
-    def trustees(self) -> tuple[Trustee, ...]:
+    def trustees(self) -> tuple[TrusteeRecord, ...]:
         """All trustees, in order."""
         return tuple(trustee for group in self.groups for trustee in group.trustees)
 
@@ -229,6 +231,16 @@ class SealedSecret(Part):
     lanes: Count
     nonce: Bytes
     ciphertext: Bytes
+
+    @classmethod
+    def of(cls, box: SealedBox) -> SealedSecret:
+        """Return a sealed box as it is stored."""
+        return cls.make(**asdict(box))
+
+    @property
+    def box(self) -> SealedBox:
+        """The same, to be unsealed."""
+        return SealedBox(**dict(self))
 
 
 class KeyShareHeader(Part):

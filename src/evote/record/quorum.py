@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable
 from typing import Final
 
 from evote.phrases import Joined, Phrase
-from evote.record.keys import KeyGroup, KeyRecord, Trustee
+from evote.record.keys import KeyGroup, KeyRecord, TrusteeRecord
 
 _ROLES: Final = {
     "president": Phrase("president"),
@@ -38,7 +38,7 @@ def group_name(group: KeyGroup) -> Phrase | str:
     return _GROUPS.get(roles, group.id)
 
 
-def holders_at(group: KeyGroup, index: int) -> tuple[Trustee, ...]:
+def holders_at(group: KeyGroup, index: int) -> tuple[TrusteeRecord, ...]:
     """Return who holds one share: the delegate first, then substitutes."""
     found = [one for one in group.trustees if one.index == index]
     return tuple(sorted(found, key=lambda one: one.role == "substitute"))
@@ -84,7 +84,7 @@ def _candidates(
     return Joined(", ", names) if names else None
 
 
-def _with_substitutes(able: list[Trustee]) -> Phrase | str:
+def _with_substitutes(able: list[TrusteeRecord]) -> Phrase | str:
     first, *others = able
     if not others:
         return first.name
@@ -112,7 +112,7 @@ def describe_replacements(
     return Phrase("In this place can act: {names}.", names=names)
 
 
-def is_wanted(keys: KeyRecord, trustee: Trustee, given: Collection[str]) -> bool:
+def is_wanted(keys: KeyRecord, trustee: TrusteeRecord, given: Collection[str]) -> bool:
     """Tell whether a trustee's share or signature would bring a quorum nearer.
 
     Args:

@@ -12,12 +12,13 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Annotated, Final, Literal, TypeVar
+from typing import Annotated, Final, Literal
 
-from evote.disk import is_file, is_folder, paths_in, printable
+from evote.board.record_folder import ElectionFolder
+from evote.disk import is_file, paths_in, printable
 from evote.encoding import Count, Digest, Document, Field, Text
 from evote.errors import EncodingError, ParameterError, StateError, storage_error
-from evote.files import hold_lock, make_folder, read_document, write_durably
+from evote.files import AnyDocument, hold_lock, make_folder, read_document, write_durably
 from evote.manifest import Drawing, DrawingSubject
 from evote.manifest.drawing import MAX_ATTEMPTS, MAX_PARTICIPANTS, Attempt, DrawingSecret, Participant
 from evote.notices import leave_alone
@@ -27,7 +28,6 @@ _ANNOUNCED: Final = "announced.json"
 _VOID: Final = "void.json"
 _DRAWING: Final = "drawing.json"
 AttemptNumber = Annotated[Count, Field(ge=1, le=MAX_ATTEMPTS)]
-AnyDocument = TypeVar("AnyDocument", bound=Document)
 
 
 class Commitment(Document):
@@ -120,9 +120,9 @@ class DrawingFiles:
     def __init__(self, directory: Path, subject: DrawingSubject, own: Path | None = None) -> None:
         name = f"{subject.purpose}-{subject.contest}-{hashlib.sha256(subject.to_bytes()).hexdigest()[:8]}"
         self._folder = directory / FOLDER / name
-        self.at_office = is_folder(directory / "private")
+        self.at_office = ElectionFolder(directory).is_office
         self.own = own
-        self._kept = (own or directory / "private" / FOLDER) / name
+        self._kept = (own or ElectionFolder(directory).private / FOLDER) / name
 
     @contextmanager
     def alone(self) -> Iterator[None]:

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from evote.board.damage import damaged
 from evote.board.inbox import inbox_folder, share_name
+from evote.board.record_folder import ElectionFolder
 from evote.disk import exists, is_file
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.files import read_document
@@ -88,10 +89,10 @@ def logged_shares(directory: Path, closing: VerifiedClosing, digests: set[bytes]
 
     Spec: ANS-4
     """
-    found, spoilt = list[DecryptionShare](), directory / "record" / "shares"
+    found, spoilt = list[DecryptionShare](), ElectionFolder(directory).record.path / "shares"
     for unit in sorted(closing.sums):
         for trustee in sorted(one.id for one in closing.election.keys.trustees):
-            published = directory / "record" / layout.share_path(unit, trustee)
+            published = ElectionFolder(directory).record.path / layout.share_path(unit, trustee)
             for path in (published, inbox_folder(directory, trustee) / share_name(unit)):
                 with suppress(*REFUSALS):
                     if (

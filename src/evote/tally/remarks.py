@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.acts_folder import MINUTES, ActsFolder
+from evote.board.record_folder import ElectionFolder
 from evote.disk import is_file, printable
 from evote.encoding.characters import is_visible
 from evote.encoding.text import text_of, without_marks
@@ -63,7 +64,7 @@ class Remarks:
     """
 
     def __init__(self, directory: Path) -> None:
-        self._acts, self._folder = ActsFolder(directory), directory / "private" / "remarks"
+        self._acts, self._folder = ActsFolder(directory), ElectionFolder(directory).private / "remarks"
         self.file = self._folder / "observations.txt"
         self.late = self._folder / "annex.txt"
         self._known = self._folder / "known.txt"  # what of the minutes' remarks went into that file

@@ -21,7 +21,9 @@ from evote.board.cosigning import cosign_published
 from evote.board.damage import write_again
 from evote.board.inbox import post, share_name
 from evote.board.journal import Journal, publish_events
-from evote.board.record_folder import RecordFolder
+from evote.board.log_state import LOG_KEY
+from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.board.writer import open_log
 from evote.crypto.notes import NoteSigner
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError
@@ -49,8 +51,6 @@ from evote.verify.outcome import derive_seats
 from evote.verify.published import committed_files
 from evote.verify.state import Means
 from evote.verify.sums import needs_opening
-
-_LOG_KEY = "log.key"
 
 
 @dataclass(slots=True)
@@ -80,9 +80,9 @@ class _Stages:
     """The log after its closing, stage by stage."""
 
     def __init__(self, directory: Path, closing: VerifiedClosing) -> None:
-        self.record = RecordFolder(directory / "record")
-        self._private = directory / "private"
-        self._signer = NoteSigner.load(self._private / _LOG_KEY)
+        self.record = ElectionFolder(directory).record
+        self._private = ElectionFolder(directory).private
+        self._signer = NoteSigner.load(self._private / LOG_KEY)
         self._start = closing.point.size
 
     def done(self, kind: Kind) -> set[bytes]:
@@ -125,10 +125,10 @@ def _settle(directory: Path) -> EvoteError | None:
 
     Spec: RES-5
     """
-    private, record = directory / "private", RecordFolder(directory / "record")
+    private, record = ElectionFolder(directory).private, ElectionFolder(directory).record
     protect(private)
     try:
-        with LogWriter(record.path, private, NoteSigner.load(private / _LOG_KEY)) as log:
+        with open_log(directory) as log:
             publish_events(record, Journal(private), log)
     except REFUSALS as error:
         if error.check == "BRD-17":
@@ -292,11 +292,13 @@ def finish_tally(
         stages.record.write(layout.destruction_path(statement.trustee), statement)
         stages.note("share-destroyed", actor, statement.trustee)
     stages.note("tally-finished", actor, f"Election {closing.election.id.hex()[:16]}.")
-    with checkpoint_lock(directory / "private"):  # from here on no cosignature is added to checkpoints/close
+    with checkpoint_lock(
+        ElectionFolder(directory).private
+    ):  # from here on no cosignature is added to checkpoints/close
         end = End.make(election=closing.election.id, files=committed_files(stages.record))
         stages.record.write(layout.END, end)
     stages.publish(Kind.END, {layout.END: end})
-    cosign_published(stages.record, closing.election, directory / "private")
+    cosign_published(stages.record, closing.election, ElectionFolder(directory).private)
     ActsFolder(directory).clear(MINUTES)
     outcome.ended = True
     return outcome
@@ -318,7 +320,7 @@ def _mend_count(directory: Path, stages: _Stages, closing: VerifiedClosing) -> N
 
 def _verify_closing(directory: Path, progress: Progress, means: Means | None) -> VerifiedClosing:
     try:
-        return verify_closing(directory / "record", progress=progress, means=means)
+        return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
     except VerificationError as error:
         if error.subject.startswith(("tile/", "ballots/", "events/")):
             notice(
@@ -372,7 +374,7 @@ def _open_without_log(directory: Path, closing: VerifiedClosing, unlogged: Evote
 
     Spec: RES-5
     """
-    record = RecordFolder(directory / "record")
+    record = ElectionFolder(directory).record
     if any(entry.kind == Kind.END for _, entry in record.log(closing.election).entries()):
         return _read_outcome(record, closing)
     shares, refused = read_posted_shares(directory, closing)

@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote.disk import is_folder
+from evote.board.record_folder import ElectionFolder
 from evote.errors import StateError
 from evote.phrases import utc
-from evote.record.key_share import KeyShare, prove_share
+from evote.record.key_share import KeyShare, prove_share, verify_own_share
 from evote.record.tally import DecryptionShare, Machine
 from evote.tally.memory import ServedElections
 from evote.verify.audit import VerifiedClosing
@@ -46,10 +46,7 @@ def decrypt_sums(
     Spec: SHR-1, SHR-5, SHR-7
     """
     election = closing.election
-    if share.trustee not in election.keys.trustees:
-        raise StateError(
-            "The key share belongs to another election.", check="KEY-8", subject=share.trustee.id
-        )
+    verify_own_share(election.keys, share)
     if election.manifest.mode == "REAL" and now < election.timetable.closes:
         raise StateError(
             "By this machine's clock it is {now}, and the vote closes {closes}; nothing is opened before. If the "
@@ -90,7 +87,7 @@ def machine_in_use(directory: Path, mode: str, *, common: bool) -> Machine:
 
     Spec: SHR-7
     """
-    at_office = is_folder(directory / "private")
+    at_office = ElectionFolder(directory).is_office
     if at_office and mode == "REAL" and not common:
         raise StateError(
             "This is the office's machine. Each trustee decrypts on a machine of their own, with what evote export "

@@ -41,7 +41,7 @@ from evote.proofs.selection import SelectionItem, find_invalid_selections, verif
 from evote.record.acts import Seal
 from evote.record.ballot import Ballot, Slot
 from evote.record.election import PublicElection
-from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, Trustee
+from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
 from evote.verify.work.ballots import UnitTally
 
 _OPENS = 1_718_089_200
@@ -232,7 +232,7 @@ def _election(manifest: Manifest, sizes: ParameterSet, share: mpz) -> PublicElec
     v = verification_base(key, delta(_LARGEST_GROUP))
     commitment = key.number_bytes(power(v, share, key.n))
     signing_key = SigningKey.generate().public
-    trustee = Trustee.make(index=1, id="nobody", name="Nobody", role="trustee", key=signing_key)
+    trustee = TrusteeRecord.make(index=1, id="nobody", name="Nobody", role="trustee", key=signing_key)
     group = KeyGroup.make(
         id="nobody", threshold=1, size=_LARGEST_GROUP, commitments=(commitment,), trustees=(trustee,)
     )

@@ -10,7 +10,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.tiles import is_log_name
 from evote.disk import is_folder, is_link
 from evote.errors import CouldNotCheck, VerificationError
@@ -45,7 +45,7 @@ def verify_lay_still(folder: RecordFolder, head: bytes, report: Report) -> None:
 
 
 def _is_unfinished(folder: RecordFolder, finding: Finding) -> bool:
-    private, name = folder.path.parent / "private", finding.subject
+    private, name = ElectionFolder(folder.path.parent).private, finding.subject
     if finding.check not in ("BRD-14", "REC-3") or not is_folder(private) or not folder.has(name):
         return False
     if name.startswith(f"{layout.EVENTS}/"):

@@ -20,14 +20,14 @@ from evote.verify.work.ballots import BallotFinding, Squares, Tallies, empty_tal
 from evote.verify.work.certificate import (
     Certificate,
     Certificates,
-    Journal,
     NamedFile,
+    PartsDone,
     part_name,
     tallies_of,
     unit_sums,
 )
 from evote.verify.work.engine import Engine, PartQueue
-from evote.verify.work.parts import BundlePart, Part, PartResult
+from evote.verify.work.parts import BundlePart, LogPart, PartResult
 
 Progress = Callable[[str, int, int], None]
 """Called with what is being done, how much of it is done, and how much there is."""
@@ -57,7 +57,7 @@ class LogAudit:
     progress: Progress
     certificates: Certificates | None = None
     certificate: Certificate | None = None
-    journal: Journal | None = None
+    journal: PartsDone | None = None
     files: list[NamedFile] = field(default_factory=list)
     tallies: Tallies = field(default_factory=dict)
     resumed: int = 0
@@ -174,7 +174,7 @@ class LogAudit:
 
     def _submit(self, queue: PartQueue, held: list[Bundle], log_step: Step) -> None:
         root = held[-1].root
-        part = Part(
+        part = LogPart(
             str(self.reader.folder),
             self.election.id,
             tuple(
@@ -191,7 +191,7 @@ class LogAudit:
     def _known(self, first: int, end: int, root: bytes) -> bool:
         return self.journal is not None and self.journal.find(self.election.id, first, end, root) is not None
 
-    def _take(self, part: Part, root: bytes, result: PartResult, log_step: Step) -> None:
+    def _take(self, part: LogPart, root: bytes, result: PartResult, log_step: Step) -> None:
         """Add what a part has shown."""
         self._parts.append(part_name(part.first, part.end, root))
         if result.error:

@@ -8,7 +8,7 @@ import hashlib
 
 import pytest
 
-from evote.board.entries import Entry, Kind, Phase, phase_after
+from evote.board.entries import Entry, Kind, LogPhase, phase_after
 from evote.errors import BoardInconsistency, EncodingError, StateError
 
 LINE = Entry.of(Kind.BALLOT, b"ballot").to_bytes()
@@ -62,8 +62,8 @@ def test_digest_of_another_size() -> None:
     assert caught.value.check == "BRD-8"
 
 
-def walk(*kinds: Kind) -> Phase:
-    phase = Phase.EMPTY
+def walk(*kinds: Kind) -> LogPhase:
+    phase = LogPhase.EMPTY
     for kind in kinds:
         phase = phase_after(phase, kind, failure=StateError)
     return phase
@@ -72,8 +72,8 @@ def walk(*kinds: Kind) -> Phase:
 def test_order() -> None:
     ballots = (Kind.SEAL, Kind.AMEND, Kind.OPEN, Kind.BALLOT, Kind.EVENT, Kind.BALLOT)
     closed = (*ballots, Kind.CLOSE, Kind.SUM, Kind.SHARE, Kind.EVENT, Kind.RESULT)
-    assert walk(*ballots) == Phase.VOTING
-    assert walk(*closed, Kind.END) == Phase.ENDED
+    assert walk(*ballots) == LogPhase.VOTING
+    assert walk(*closed, Kind.END) == LogPhase.ENDED
     refused = [
         (Kind.OPEN,),
         (Kind.EVENT,),
@@ -95,4 +95,4 @@ def test_order() -> None:
             walk(*kinds)
         assert caught.value.check == "BRD-9"
     with pytest.raises(BoardInconsistency):
-        phase_after(Phase.ENDED, Kind.EVENT, failure=BoardInconsistency)
+        phase_after(LogPhase.ENDED, Kind.EVENT, failure=BoardInconsistency)

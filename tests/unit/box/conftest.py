@@ -14,10 +14,12 @@ from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.board import write_durably
 from evote.box import BallotBox
 from evote.box.premises import Premises
+from evote.keys.ceremony import ceremony_folder
 from evote.keys.dealer import Deal
 from evote.manifest import CountingPlan, Draft, Publication, Section, Timetable, Unit
 from evote.manifest.template import demonstration
 from evote.office import setup
+from evote.office.sealing import seal_election
 from evote.record.keys import Drill
 from support import simulator
 from support.honest_server import seal_past_the_rules
@@ -116,8 +118,8 @@ def drafted(tmp_path_factory: pytest.TempPathFactory, dealt: tuple[Deal, Drill])
     directory = tmp_path_factory.mktemp("drafted") / "election"
     setup.create_election_folder(directory, make_draft())
     setup.import_roll(directory, ROLL.encode())
-    write_durably(setup.ceremony_folder(directory) / "keys.json", dealt[0].record.to_bytes())
-    write_durably(setup.ceremony_folder(directory) / "drill.json", dealt[1].to_bytes())
+    write_durably(ceremony_folder(directory) / "keys.json", dealt[0].record.to_bytes())
+    write_durably(ceremony_folder(directory) / "drill.json", dealt[1].to_bytes())
     return directory
 
 
@@ -125,7 +127,7 @@ def drafted(tmp_path_factory: pytest.TempPathFactory, dealt: tuple[Deal, Drill])
 def sealed(tmp_path_factory: pytest.TempPathFactory, drafted: Path) -> Path:
     directory = tmp_path_factory.mktemp("sealed") / "election"
     shutil.copytree(drafted, directory)
-    setup.seal_election(directory)
+    seal_election(directory)
     return directory
 
 

@@ -18,6 +18,7 @@ from evote.box.stores.ports import PublishedBallot
 from evote.crypto.notes import NoteKey, open_note
 from evote.errors import EvoteError, NotOpen, StateError, StorageError
 from evote.office import setup
+from evote.office.sealing import seal_election
 from evote.record import layout
 from evote.record.acts import Closing, Opening
 from evote.verify import audit_record
@@ -100,7 +101,7 @@ def test_an_opening_that_failed_does_not_keep_the_bureau_from_sealing_again(
         with pytest.raises(StorageError):
             world.enter().open_vote()
     setup.import_roll(world.directory, ROLL.replace("Eve", "Eva").encode())
-    setup.seal_election(world.directory, reason="A name was misspelt.")
+    seal_election(world.directory, reason="A name was misspelt.")
     box = world.enter()
     box.open_vote()
     assert box.phase == Phase.OPEN

@@ -17,6 +17,7 @@ from evote.manifest.draft import read_draft, write_draft
 from evote.office import setup
 from evote.office.checklist import check_set_up
 from evote.office.rehearsal import create_from_rehearsal
+from evote.office.sealing import seal_election
 from evote.verify.keys import verify_key_record
 from support.honest_server import set_up
 
@@ -40,7 +41,7 @@ def test_everything_is_right_and_nothing_is_changed(world_of: Callable[[Path], W
     ]  # fmt: skip
     assert all(item.right and item.found for item in items)
     assert {path: path.read_bytes() for path in world.directory.rglob("*.json")} == before
-    setup.seal_election(world.directory)
+    seal_election(world.directory)
 
 
 def test_every_contest_that_accepts_a_small_result_is_named(

@@ -10,8 +10,9 @@ import pytest
 
 from evote.box.premises import Premises
 from evote.manifest import Manifest
-from evote.office import sealing, setup
+from evote.office import sealing
 from evote.office.preparation import build_manifest
+from evote.office.sealing import seal_election
 from evote.office.setup import roll_commitments
 from evote.verify import audit_record
 
@@ -28,7 +29,7 @@ def test_an_election_without_sealed_weights_is_voted_on_and_closed(
 ) -> None:
     world = world_of(drafted)
     monkeypatch.setattr(sealing, "build_manifest", _without_weights)
-    setup.seal_election(world.directory)
+    seal_election(world.directory)
     box = world.enter()
     box.open_vote()
     assert roll_commitments(world.directory) == box.public.manifest.roll  # its digest was read aloud

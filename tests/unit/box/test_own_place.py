@@ -10,7 +10,7 @@ import pytest
 
 from evote.ballot import Choice, encrypt_ballot
 from evote.errors import VerificationError
-from evote.office.setup import seal_election
+from evote.office.sealing import seal_election
 from evote.record.ballot import Slot
 from support.honest_server import ROLL, enter, set_up
 

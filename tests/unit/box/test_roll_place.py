@@ -19,6 +19,7 @@ from evote.box.roll_place import keep_trees, roll_place
 from evote.crypto.merkle import inclusion_proof, leaf_hash, root_of, verify_inclusion
 from evote.errors import BoardInconsistency, NotEligible, StateError, StorageError
 from evote.office import setup
+from evote.office.sealing import seal_election
 from evote.record.attendance import roll_entry
 
 from .conftest import CLOSES, ROLL, World, encrypt
@@ -138,7 +139,7 @@ def test_sealing_again_leaves_no_tree_of_the_roll_before(
     world = world_of(sealed)
     before = set(_trees(world))
     setup.import_roll(world.directory, ROLL.encode())  # a new salt
-    setup.seal_election(world.directory, reason="another roll")
+    seal_election(world.directory, reason="another roll")
     assert not before & set(_trees(world))
     _verify(world.premises(), "bea", "council")
 

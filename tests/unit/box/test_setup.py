@@ -14,9 +14,11 @@ from evote.box.service_keys import create_service_keys, load_service_keys
 from evote.box.stores.ports import PublishedBallot
 from evote.crypto.notes import NoteKey
 from evote.errors import EncodingError, EvoteError, ParameterError, StateError, VerificationError
+from evote.keys.ceremony import ceremony_folder
 from evote.manifest import Draft, Manifest, Profession
 from evote.manifest.draft import read_draft, write_draft
 from evote.office import resealing, setup
+from evote.office.sealing import seal_election
 from evote.software import software_digest
 from evote.verify import audit_record
 
@@ -25,7 +27,7 @@ from .conftest import OPENS, ROLL, World, make_draft
 
 def _seal_refused(world: World, error: type[EvoteError], check: str, reason: str = "") -> None:
     with pytest.raises(error) as caught:
-        setup.seal_election(world.directory, reason=reason)
+        seal_election(world.directory, reason=reason)
     assert caught.value.check == check
 
 
@@ -98,11 +100,11 @@ def test_sealing_makes_a_record_that_verifies_and_can_be_repeated(
     world_of: Callable[[Path], World], drafted: Path
 ) -> None:
     world = world_of(drafted)
-    election = setup.seal_election(world.directory)
+    election = seal_election(world.directory)
     assert [entry.voters for entry in election.manifest.roll] == [3, 2, 2]
     assert audit_record(world.record, until="sealed").verified
     before = world.files()
-    assert setup.seal_election(world.directory).id == election.id
+    assert seal_election(world.directory).id == election.id
     assert world.files() == before
     assert world.enter().phase == Phase.SEALED
 
@@ -110,7 +112,7 @@ def test_sealing_makes_a_record_that_verifies_and_can_be_repeated(
 @pytest.mark.parametrize("missing", ["keys.json", "drill.json"])
 def test_sealing_needs_the_ceremony(world_of: Callable[[Path], World], drafted: Path, missing: str) -> None:
     world = world_of(drafted)
-    (setup.ceremony_folder(world.directory) / missing).unlink()
+    (ceremony_folder(world.directory) / missing).unlink()
     _seal_refused(world, StateError, "ACT-1")
 
 
@@ -155,7 +157,7 @@ def test_professions_are_sealed_by_their_digest(world_of: Callable[[Path], World
     (world.directory / "professions" / "a.pdf").write_bytes(text + b"!")
     _seal_refused(world, StateError, "REC-4")
     (world.directory / "professions" / "a.pdf").write_bytes(text)
-    setup.seal_election(world.directory)
+    seal_election(world.directory)
     assert (world.record / "professions" / "a.pdf").read_bytes() == text
     assert audit_record(world.record, until="sealed").verified
 
@@ -167,12 +169,12 @@ def test_sealing_again_needs_a_reason_and_begins_a_new_log(
     old = world.enter().public
     setup.import_roll(world.directory, ROLL.replace("Eve", "Eva").encode())
     _seal_refused(world, StateError, "ACT-1")
-    new = setup.seal_election(world.directory, reason="A name was misspelt.")
+    new = seal_election(world.directory, reason="A name was misspelt.")
     assert (new.seal.supersedes, new.seal.reason) == ((old.id,), "A name was misspelt.")
     assert not {new.seal.log_key, new.seal.reference_key} & {old.seal.log_key, old.seal.reference_key}
     assert audit_record(world.record, until="sealed").verified
     assert audit_record(world.directory / f"record-{old.id.hex()[:8]}", until="sealed").verified
-    assert setup.seal_election(world.directory).id == new.id
+    assert seal_election(world.directory).id == new.id
     box = world.enter()
     box.open_vote()
     _seal_refused(world, StateError, "ACT-1", reason="Too late.")
@@ -200,13 +202,13 @@ def test_sealing_again_goes_on_after_a_crash(
         (world.record / "professions").mkdir(parents=True)
         (world.record / "professions" / "old.pdf").write_bytes(b"left behind")
     if steps == 4:
-        setup.seal_election(world.directory)
+        seal_election(world.directory)
         (private / "resealing.json").write_bytes(marker.to_bytes())
-    new = setup.seal_election(world.directory)
+    new = seal_election(world.directory)
     assert new.seal.supersedes == (old.id,)
     assert not (private / "resealing.json").exists()
     assert audit_record(world.record, until="sealed").verified
-    assert setup.seal_election(world.directory).id == new.id
+    assert seal_election(world.directory).id == new.id
 
 
 def test_an_interrupted_first_seal_is_made_again(world_of: Callable[[Path], World], sealed: Path) -> None:
@@ -215,7 +217,7 @@ def test_an_interrupted_first_seal_is_made_again(world_of: Callable[[Path], Worl
     shutil.rmtree(world.record / "tile")
     shutil.rmtree(world.record / "ballots")
     (world.record / "checkpoint").unlink()
-    setup.seal_election(world.directory)
+    seal_election(world.directory)
     assert audit_record(world.record, until="sealed").verified
 
 
@@ -225,7 +227,7 @@ def test_the_plan_may_change_after_the_roll(world_of: Callable[[Path], World], d
     write_draft(
         world.directory, draft.replace(counting=draft.counting.replace(units=(one, draft.counting.units[2])))
     )
-    election = setup.seal_election(world.directory)
+    election = seal_election(world.directory)
     assert [(entry.unit, entry.voters) for entry in election.manifest.roll] == [("council", 5), ("board", 2)]
     box = world.enter()
     world.clock.now = OPENS

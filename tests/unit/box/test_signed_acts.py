@@ -14,9 +14,9 @@ from evote.board.record_folder import RecordFolder
 from evote.box import Phase
 from evote.errors import NotOpen, ParameterError, StateError, StorageError
 from evote.manifest import Software
-from evote.office import setup
 from evote.office.amending import apply_amendment, propose_change
 from evote.office.proposals import withdraw_act
+from evote.office.sealing import seal_election
 from evote.record import layout
 from evote.record.acts import Closing, Opening, Seal
 from evote.record.changes import HoursChange, SoftwareChange, SuspendChange
@@ -36,7 +36,7 @@ def _edit(world: World, old: str, new: str) -> None:
 
 
 def _seal(world: World, **options: object) -> bytes:
-    return setup.seal_election(world.directory, **options).id
+    return seal_election(world.directory, **options).id
 
 
 def _waits(world: World, **options: object) -> StateError:
@@ -63,7 +63,7 @@ def test_a_seal_is_in_force_when_a_quorum_has_signed_it(
     world.sign("seal", LAWFUL[:2])
     _waits(world)  # a proposal that waits asks for signatures, whatever the command says
     world.sign("seal", LAWFUL[2:])
-    election = setup.seal_election(world.directory)
+    election = seal_election(world.directory)
     assert election.seal.signers == LAWFUL
     assert election.seal.replace(signatures=()) == proposed
     assert _verified(world, "sealed")
@@ -88,7 +88,7 @@ def test_a_proposal_that_changes_loses_its_signatures(
     assert after.manifest != before.manifest
     assert after.signers == ()
     world.sign("seal")
-    assert setup.seal_election(world.directory).manifest.title == "Une autre"
+    assert seal_election(world.directory).manifest.title == "Une autre"
 
 
 def _proposed_keys(world: World):

@@ -30,7 +30,7 @@ from evote.verify import (
     verify_closing,
     verify_proposed_closing,
 )
-from evote.verify.work.certificate import Certificate, Journal, state_folder, tallies_of
+from evote.verify.work.certificate import Certificate, PartsDone, state_folder, tallies_of
 from support.forgery import refused
 from support.simulator import World, contest, draft, sealed_manifest
 
@@ -400,7 +400,7 @@ def test_a_key_that_is_none_counts_for_nothing(closed, certified, tmp_path, key)
 
 def test_what_is_wrong_is_not_kept(long, own, tmp_path, monkeypatch) -> None:
     saved = []
-    monkeypatch.setattr(Journal, "save", lambda _, part, *__: saved.append((part.first, part.end)))
+    monkeypatch.setattr(PartsDone, "save", lambda _, part, *__: saved.append((part.first, part.end)))
     wrong = long.copy(tmp_path / "w")
     items = [(item.entry.kind, item.ballot) for item in long.reader().items()]
     files = [(long.record.path / name).read_bytes() for name in ("seal.json", "open.json")]

@@ -23,7 +23,7 @@ from evote.proofs.selection import verify_selection
 from evote.record.ballot import Ballot
 from evote.verify import Engine, Means, audit_record
 from evote.verify.work.engine import PartQueue
-from evote.verify.work.parts import BundlePart, Part, read_election, verify_part
+from evote.verify.work.parts import BundlePart, LogPart, read_election, verify_part
 from support.simulator import World, contest, draft, sealed_manifest
 
 BALLOTS = 1000
@@ -217,7 +217,7 @@ def test_few_parts_wait(few, named) -> None:
     bundles = list(few.reader().bundles())
     for bundle in bundles * 3:
         digests = tuple(entry.ballot_digest for entry in bundle.entries)
-        part = Part(
+        part = LogPart(
             str(few.record.path),
             few.election.id,
             (BundlePart(bundle.number, bundle.width, bundle.first, digests),),
@@ -230,7 +230,7 @@ def test_few_parts_wait(few, named) -> None:
 
 
 def test_a_part_of_another_election_is_an_error_and_no_finding(mutated) -> None:
-    part = Part(str(mutated.record.path), b"x" * 32, (BundlePart(0, 256, 0, (b"",) * 256),))
+    part = LogPart(str(mutated.record.path), b"x" * 32, (BundlePart(0, 256, 0, (b"",) * 256),))
     result = verify_part(part)
     assert result.error[:2] == ("ACT-1", "seal.json")
     assert (result.findings, dict(result.tallies), result.squares) == ((), {}, b"")

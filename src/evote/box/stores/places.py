@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final, Literal
 
 from evote.board.damage import damaged
+from evote.board.record_folder import ElectionFolder
 from evote.box.stores.local_disk import warn_if_remote
 from evote.box.stores.ports import BoxStore, RegisterStore
 from evote.disk import exists, is_file, is_folder, printable
@@ -67,7 +68,7 @@ def private_folder(directory: Path) -> Path:
 
     Spec: ANS-5
     """
-    private = directory / "private"
+    private = ElectionFolder(directory).private
     if not is_folder(private):
         raise StateError(
             "{directory} is not an election folder of an office: it has no private/. Nothing was written.",

@@ -12,7 +12,8 @@ from functools import partial
 from pathlib import Path
 
 from evote.board import Phase
-from evote.box.premises import log_phase
+from evote.board.record_folder import ElectionFolder
+from evote.box.phase import log_phase
 from evote.cli.sessions.carrying import STICK, carry
 from evote.cli.sessions.dealing import (
     deal_guided,
@@ -22,14 +23,13 @@ from evote.cli.sessions.dealing import (
     say_fingerprint,
 )
 from evote.cli.sessions.drawing import corrections, hold_drawings
-from evote.cli.sessions.guide import LATER, Leave, Step, attempt, leave, require_terminal, run_session
+from evote.cli.sessions.guide import LATER, GuidedStep, Leave, attempt, leave, require_terminal, run_session
 from evote.cli.sessions.sealing import Sealing, say_end_of_ceremony
 from evote.cli.sessions.trustee import hold_trustee_session
 from evote.cli.terminal.console import waiting
 from evote.cli.terminal.describing import describe_draft, tell_doubts
 from evote.cli.terminal.dialogue import Way, ask_path, choose, confirm, offer, tell
 from evote.cli.terminal.people import Overtaken, Visitors, everybody, named, quorum_in_words
-from evote.disk import is_folder
 from evote.errors import FaultyTrustee, ProtocolError
 from evote.files import read_bounded
 from evote.keys.ceremony import (
@@ -45,14 +45,14 @@ from evote.keys.handover import common_folders, not_handed_over
 from evote.keys.holders import changed_holders
 from evote.manifest import Draft
 from evote.manifest.candidates import namesakes
-from evote.manifest.draft import odd_hours, read_draft
+from evote.manifest.draft import DRAFT_FILE, odd_hours, read_draft
 from evote.manifest.rules import undrawn
 from evote.office.lists import lists_to_draw
 from evote.office.roll_import import MAX_ROLL_BYTES
 from evote.office.setup import count_roll, import_roll
 from evote.phrases import Phrase
 from evote.record.key_share import KeyShare
-from evote.record.keys import KeyRecord, Trustee
+from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.quorum import names_at
 from evote.tally.draws import DrawingTable
 
@@ -69,7 +69,7 @@ def hold_ceremony(directory: Path, actor: str) -> None:
         Refusal: There is no terminal.
     """
     read_draft(directory)
-    if not is_folder(directory / "private"):
+    if not ElectionFolder(directory).is_office:
         hold_trustee_session(directory, Phrase("evote ceremony {directory}", directory=directory))
         return
     require_terminal(
@@ -108,9 +108,9 @@ class CeremonySession:
         remind_of_handover(not_handed_over(self.directory))
         say_end_of_ceremony(self.directory)
 
-    def plan(self) -> Sequence[Step]:
+    def plan(self) -> Sequence[GuidedStep]:
         """Return the steps as the folder stands now."""
-        if log_phase(self.directory / "private") not in (Phase.EMPTY, Phase.SEALED):
+        if log_phase(ElectionFolder(self.directory).private) not in (Phase.EMPTY, Phase.SEALED):
             return ()
         draft, keys = read_draft(self.directory), key_here(self.directory)
         progress = None
@@ -128,16 +128,16 @@ class CeremonySession:
             *self.sealing.steps(draft),
         )
 
-    def _look(self, draft: Draft, *, done: bool) -> Step:
+    def _look(self, draft: Draft, *, done: bool) -> GuidedStep:
         def look() -> None:
             describe_draft(draft)
             tell_doubts([*odd_hours(self.directory), *namesakes(draft.contests)])
             if not confirm("Is all of this right?"):
-                tell("Correct {path} with a text editor, then go on.", path=self.directory / "manifest.json")
+                tell("Correct {path} with a text editor, then go on.", path=self.directory / DRAFT_FILE)
                 raise Leave
             self.looked_at = True
 
-        return Step(
+        return GuidedStep(
             title=Phrase("The election as it is set up"),
             does=Phrase(
                 "Everybody reads what will be sealed: contests, lists, hours, bureau and quorum. What is wrong here is "
@@ -164,8 +164,8 @@ class CeremonySession:
              voters=Phrase("{number} voter", "{number} voters", counted.voters),
              ballots=Phrase("{number} ballot", "{number} ballots", counted.entitlements))  # fmt: skip
 
-    def _roll(self, draft: Draft) -> Step:
-        return Step(
+    def _roll(self, draft: Draft) -> GuidedStep:
+        return GuidedStep(
             title=Phrase("The electoral roll"),
             does=Phrase(
                 "The roll is read from a spreadsheet with the columns voter_id, name, contests. If a line is wrong "
@@ -183,14 +183,14 @@ class CeremonySession:
             ),
         )
 
-    def _order(self, draft: Draft) -> Step:
+    def _order(self, draft: Draft) -> GuidedStep:
         waiting = undrawn(draft)
 
         def draw() -> None:
             subjects = lists_to_draw(self.directory, [one.id for one in waiting])
             hold_drawings(self.directory, [DrawingTable(self.directory, one) for one in subjects])
 
-        return Step(
+        return GuidedStep(
             title=Phrase("The order of the lists is drawn by lot"),
             does=Phrase(
                 "On every ballot the lists stand in an order that is drawn by lot, before everybody. Each participant "
@@ -205,7 +205,7 @@ class CeremonySession:
             ),
         )
 
-    def _deal(self, draft: Draft, keys: KeyRecord | None, *, done: bool) -> Step:
+    def _deal(self, draft: Draft, keys: KeyRecord | None, *, done: bool) -> GuidedStep:
         def deal() -> None:
             if keys is None:
                 deal_guided(self.directory, draft, self.visitors, self.actor, None)
@@ -215,7 +215,7 @@ class CeremonySession:
             anew = partial(self._deal_anew, draft, keys)
             offer("What now?", [(Phrase("Deal a new key"), anew), (restored, lambda: None), (LATER, leave)])
 
-        return Step(
+        return GuidedStep(
             title=Phrase("The key is made and handed out"),
             does=Phrase(
                 "This machine makes the key of the election, splits it among the holders, and forgets it. It has no "
@@ -229,12 +229,12 @@ class CeremonySession:
             help=Phrase("A deal that was interrupted is void; the next one makes a new key and new shares."),
         )
 
-    def _hand_over(self, draft: Draft) -> Step:
+    def _hand_over(self, draft: Draft) -> GuidedStep:
         def hand_over() -> None:
             self.handing_over = hand_over_guided(self.directory, draft, self.visitors)
 
         left = not_handed_over(self.directory)
-        return Step(
+        return GuidedStep(
             title=Phrase("Each holder takes their share"),
             does=Phrase(
                 "The share files lie in one folder, where one person could copy or lose them all. Each goes to a USB "
@@ -247,9 +247,9 @@ class CeremonySession:
             help=Phrase("Take another stick, or name another folder that can be written."),
         )
 
-    def _contribute(self, draft: Draft, progress: DrillProgress | None, *, done: bool) -> Step:
+    def _contribute(self, draft: Draft, progress: DrillProgress | None, *, done: bool) -> GuidedStep:
         missing = progress.without_contribution if progress else ()
-        return Step(
+        return GuidedStep(
             title=Phrase("Each share is checked: first round"),
             does=Phrase(
                 "Each holder opens their share once. It is compared with the key, and gives a random number for the "
@@ -263,7 +263,7 @@ class CeremonySession:
             help=_HELP_SHARES,
         )
 
-    def _post(self, draft: Draft, progress: DrillProgress | None, *, done: bool) -> Step:
+    def _post(self, draft: Draft, progress: DrillProgress | None, *, done: bool) -> GuidedStep:
         missing = progress.without_shares if progress else ()
 
         def perform() -> None:
@@ -272,7 +272,7 @@ class CeremonySession:
             else:
                 self._open_drill(draft)
 
-        return Step(
+        return GuidedStep(
             title=Phrase("Each share is checked: second round, and the drill"),
             does=Phrase(
                 "Each holder opens their share once more, for the drill: with every quorum that may be needed, the key "
@@ -315,7 +315,7 @@ class CeremonySession:
             tell("Another window has dealt a key meanwhile; the session goes on with that one.")
             self.visitors.places.clear()
 
-    def _take_part(self, keys: KeyRecord, trustee: Trustee) -> None:
+    def _take_part(self, keys: KeyRecord, trustee: TrusteeRecord) -> None:
         share = self._open_share(keys, trustee)
         with waiting("Working with the share"):
             contributed, posted = take_part_in_drill(
@@ -326,7 +326,7 @@ class CeremonySession:
         if posted:
             tell("{who} has posted the shares of the drill.", who=named(trustee))
 
-    def _open_share(self, keys: KeyRecord, trustee: Trustee) -> KeyShare:
+    def _open_share(self, keys: KeyRecord, trustee: TrusteeRecord) -> KeyShare:
         def verify_same_key() -> None:
             if read_keys(self.directory) != keys:
                 raise Overtaken
@@ -384,6 +384,6 @@ def _entries_like(draft: Draft) -> str:
     )
 
 
-def _place(keys: KeyRecord, trustee: Trustee) -> Place:
+def _place(keys: KeyRecord, trustee: TrusteeRecord) -> Place:
     position, _ = keys.trustee(trustee.id)
     return position.group, position.member

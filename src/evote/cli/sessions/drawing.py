@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.cli.sessions.guide import LATER, Leave
 from evote.cli.terminal.console import language_in_use
 from evote.cli.terminal.dialogue import (
@@ -156,9 +156,7 @@ def _enter(directory: Path, tables: Sequence[DrawingTable]) -> None:
 def _named(directory: Path, subject: DrawingSubject, items: Iterable[str]) -> list[Phrase]:
     """Return lists by their names, as they stand on the papers in the hat."""
     election = (
-        read_draft(directory)
-        if subject.purpose == "lists"
-        else RecordFolder(directory / "record").election().manifest
+        read_draft(directory) if subject.purpose == "lists" else ElectionFolder(directory).election().manifest
     )
     names = {one.id: one.name for one in election.contest(subject.contest).lists}
     return [Phrase("{text}", text=f"{names.get(item, '?')} ({printable(item)})") for item in items]

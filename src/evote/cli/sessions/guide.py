@@ -56,7 +56,7 @@ class Leave(KeyboardInterrupt):
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
+class GuidedStep:
     """One step of a session.
 
     Attributes:
@@ -78,7 +78,7 @@ class Step:
     missing: Phrase | str = ""
 
 
-def run_session(command: Phrase, mode: Mode, plan: Callable[[], Sequence[Step]]) -> None:
+def run_session(command: Phrase, mode: Mode, plan: Callable[[], Sequence[GuidedStep]]) -> None:
     """Lead through all steps that are not done, one after the other.
 
     Args:
@@ -103,9 +103,9 @@ def run_session(command: Phrase, mode: Mode, plan: Callable[[], Sequence[Step]])
             attempt(step.perform, help_text=step.help)
 
 
-def _read(plan: Callable[[], Sequence[Step]]) -> Sequence[Step]:
+def _read(plan: Callable[[], Sequence[GuidedStep]]) -> Sequence[GuidedStep]:
     """Return the steps; where the folder cannot be read, say why and ask what to do."""
-    found: list[Sequence[Step]] = []
+    found: list[Sequence[GuidedStep]] = []
     attempt(
         lambda: found.append(plan()),
         help_text=Phrase("The folder cannot be read as it is: mend what is named, then try again."),
@@ -113,11 +113,11 @@ def _read(plan: Callable[[], Sequence[Step]]) -> Sequence[Step]:
     return found[-1]
 
 
-def _following(steps: Sequence[Step]) -> tuple[int, Step] | None:
+def _following(steps: Sequence[GuidedStep]) -> tuple[int, GuidedStep] | None:
     return next(((number, step) for number, step in enumerate(steps, 1) if not step.done), None)
 
 
-def _open_step(number: int, total: int, step: Step, mode: Mode) -> None:
+def _open_step(number: int, total: int, step: GuidedStep, mode: Mode) -> None:
     heading(Phrase("Step {step} of {total} — {title}", step=number, total=total, title=step.title), mode)
     tell(step.does)
     tell("Present: {who}", who=step.present)

@@ -10,10 +10,10 @@ from typing import Final
 
 from evote.board.acts_folder import MINUTES, ActsFolder
 from evote.board.inbox import DESTROYED, inbox_folder
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.cli.sessions.carrying import STICK, carry
 from evote.cli.sessions.drawing import corrections, hold_drawings
-from evote.cli.sessions.guide import LATER, Leave, Step, attempt
+from evote.cli.sessions.guide import LATER, GuidedStep, Leave, attempt
 from evote.cli.sessions.observations import write_observations
 from evote.cli.sessions.own_share import destroy_opened_share
 from evote.cli.sessions.signing import HELP_SHARES, OTHER, sign_in_turn
@@ -28,7 +28,7 @@ from evote.office.proposals import withdraw_act
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.election import PublicElection
-from evote.record.keys import Trustee
+from evote.record.keys import TrusteeRecord
 from evote.tally.destroyed import read_destructions
 from evote.tally.remarks import Remarks
 from evote.tally.session import Outcome, finish_tally
@@ -41,7 +41,7 @@ _HELP_DESTROY: Final = Phrase(
 )
 
 
-def _agree_to_end(holders: Sequence[Trustee]) -> bool:
+def _agree_to_end(holders: Sequence[TrusteeRecord]) -> bool:
     """Ask whether the log is ended although some holders have not destroyed their share."""
     tell("These have not destroyed their share: {who}.", who=all_named(holders))
     return confirm("The public log is ended now, for good. Is that right?")
@@ -75,9 +75,9 @@ class Counted:
 
     @property
     def _ended(self) -> bool:
-        return RecordFolder(self.directory / "record").has(layout.END)
+        return ElectionFolder(self.directory).record.has(layout.END)
 
-    def steps(self) -> tuple[Step, ...]:
+    def steps(self) -> tuple[GuidedStep, ...]:
         """Return the steps as the folder stands now."""
         return (self._open(), self._sign(), self._destroy(), self._end(), self._verify())
 
@@ -104,7 +104,7 @@ class Counted:
                 tell("Some lists are tied for a seat. Lots are drawn first; then the whole result is shown.")
             hold_drawings(self.directory, ties)
 
-    def _open(self) -> Step:
+    def _open(self) -> GuidedStep:
         def open_box() -> None:
             outcome = self._finish_with_lots()
             for sentence in outcome.refused:
@@ -113,7 +113,7 @@ class Counted:
             say_results(self.election.manifest, outcome)
             self.shown = outcome
 
-        return Step(
+        return GuidedStep(
             title=Phrase("The box is opened: the result"),
             does=Phrase(
                 "The parts of a quorum are put together, each count is opened, and the seats are computed. The "
@@ -126,7 +126,7 @@ class Counted:
             help=HELP_SHARES,
         )
 
-    def _sign(self) -> Step:
+    def _sign(self) -> GuidedStep:
         folder, keys = ActsFolder(self.directory), self.election.keys
         waits = folder.has(MINUTES) and not self._ended
         missing = folder.look(MINUTES, keys).need if waits else None
@@ -150,7 +150,7 @@ class Counted:
             changes = [(again, self._enter_remarks), *corrections(self.directory, ties, self.actor)]
             sign_in_turn(self.directory, MINUTES, self.visitors, changes)
 
-        return Step(
+        return GuidedStep(
             title=Phrase("The minutes are signed"),
             does=Phrase(
                 "The minutes of every contest hold the figures, the seats with every average, incidents, and who held "
@@ -188,7 +188,7 @@ class Counted:
                 file=file,
             )
 
-    def _destroy(self) -> Step:
+    def _destroy(self) -> GuidedStep:
         def destroy() -> None:
             trustees = self.election.keys.trustees
             left = [one for one in trustees if not is_file(inbox_folder(self.directory, one.id) / DESTROYED)]
@@ -206,7 +206,7 @@ class Counted:
                 trustee = left[ways.index(chosen)]
                 attempt(lambda: self._destroy_here(trustee), help_text=_HELP_DESTROY, other=OTHER)
 
-        return Step(
+        return GuidedStep(
             title=Phrase("The key shares are destroyed"),
             does=Phrase(
                 "The result can be verified without the key. Each holder destroys their share before the bureau and "
@@ -218,7 +218,7 @@ class Counted:
             help=_HELP_DESTROY,
         )
 
-    def _destroy_here(self, trustee: Trustee) -> None:
+    def _destroy_here(self, trustee: TrusteeRecord) -> None:
         if confirm(Phrase("Destroy the share of {name} for good?", name=trustee.name)):
             share, path = (
                 self.visitors.open_share(self.election.keys, trustee),
@@ -226,7 +226,7 @@ class Counted:
             )
             destroy_opened_share(self.directory, self.election, share, path)
 
-    def _end(self) -> Step:
+    def _end(self) -> GuidedStep:
         def end() -> None:
             outcome = self._finish()
             if not outcome.ended and outcome.unsigned is None:
@@ -234,7 +234,7 @@ class Counted:
                     "The log's key is not here: the result stands, the log is not ended.", check="END-1"
                 )
 
-        return Step(
+        return GuidedStep(
             title=Phrase("The log is ended"),
             does=Phrase(
                 "The signed minutes enter the record, and its last entry is written. Nothing can follow it."
@@ -245,10 +245,12 @@ class Counted:
             help=Phrase("It goes on where it was interrupted: try again."),
         )
 
-    def _verify(self) -> Step:
+    def _verify(self) -> GuidedStep:
         def verify() -> None:
             with local_engine(None) as engine, progress_bar("Verifying the finished record") as progress:
-                report = audit_record(self.directory / "record", progress=progress, means=Means(engine))
+                report = audit_record(
+                    ElectionFolder(self.directory).record.path, progress=progress, means=Means(engine)
+                )
             print_report(report)
             if not report.verified:
                 raise StateError(
@@ -256,7 +258,7 @@ class Counted:
                 )
             self.verified = True
 
-        return Step(
+        return GuidedStep(
             title=Phrase("Everything is verified once more"),
             does=Phrase(
                 "The record is verified from its files alone, as anybody in the world can. It must say VERIFIED."
@@ -274,6 +276,6 @@ class Counted:
         tell("Next, print the minutes, and sign them by hand:")
         show_command("evote minutes {directory} --out minutes", directory=self.directory)
         tell("Publish the folder of the record, and let others verify it:")
-        show_command("evote verify {record}", record=self.directory / "record")
+        show_command("evote verify {record}", record=ElectionFolder(self.directory).record.path)
         tell("Make the bundle that is kept for two years:")
         show_command("evote archive {directory} --out FILE", directory=self.directory)

@@ -11,11 +11,11 @@ from pathlib import Path
 
 from evote.board import Phase
 from evote.board.acts_folder import CLOSE, SEAL, ActsFolder
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
 from evote.box.consistency import verify_as_sealed
-from evote.box.premises import log_phase
-from evote.cli.sessions.guide import LATER, Step, leave
+from evote.box.phase import log_phase
+from evote.cli.sessions.guide import LATER, GuidedStep, leave
 from evote.cli.sessions.signing import with_signatures
 from evote.cli.terminal.console import moment
 from evote.cli.terminal.describing import tell_doubts
@@ -24,7 +24,8 @@ from evote.cli.terminal.people import Visitors, everybody
 from evote.errors import REFUSALS
 from evote.manifest import Draft
 from evote.office.checklist import CheckItem, check_set_up
-from evote.office.setup import roll_commitments, seal_election
+from evote.office.sealing import seal_election
+from evote.office.setup import roll_commitments
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
 
@@ -57,7 +58,7 @@ class Sealing:
     changes: Callable[[Draft], Sequence[Way]]
     listed: bool = False
 
-    def steps(self, draft: Draft) -> tuple[Step, ...]:
+    def steps(self, draft: Draft) -> tuple[GuidedStep, ...]:
         """Return the steps as the folder stands now."""
         sealed = self._was_sealed() and self._is_as_sealed()
         due = draft.mode == "TEST" or time.time() >= draft.timetable.opens
@@ -69,11 +70,11 @@ class Sealing:
         )
 
     def _was_sealed(self) -> bool:
-        return log_phase(self.directory / "private") != Phase.EMPTY
+        return log_phase(ElectionFolder(self.directory).private) != Phase.EMPTY
 
     def _is_as_sealed(self) -> bool:
         try:
-            election = RecordFolder(self.directory / "record").election()
+            election = ElectionFolder(self.directory).election()
             verify_as_sealed(self.directory, election)
             return (
                 not election.manifest.seals_weights
@@ -82,7 +83,7 @@ class Sealing:
         except REFUSALS:
             return False
 
-    def _list(self, draft: Draft, *, done: bool) -> Step:
+    def _list(self, draft: Draft, *, done: bool) -> GuidedStep:
         def read_out() -> None:
             items = check_set_up(self.directory)
             say_check_list(items)
@@ -94,7 +95,7 @@ class Sealing:
             again = Phrase("Something was corrected in manifest.json: look again")
             offer("What now?", [(again, lambda: None), *self.changes(draft), (LATER, leave)])
 
-        return Step(
+        return GuidedStep(
             title=Phrase("The check list of the sealing"),
             does=Phrase(
                 "The president reads every item aloud: lists, roll, hours, key, drill, counting plan, software, empty "
@@ -106,7 +107,7 @@ class Sealing:
             help=Phrase("Mend what is named as wrong, then look at the list again."),
         )
 
-    def _seal(self, draft: Draft, *, done: bool) -> Step:
+    def _seal(self, draft: Draft, *, done: bool) -> GuidedStep:
         def seal() -> None:
             reason, folder = "", ActsFolder(self.directory)
             if self._was_sealed() and SEAL not in folder.proposed() and not self._is_as_sealed():
@@ -119,7 +120,7 @@ class Sealing:
                 self.directory, self.visitors, partial(self._seal_signed, reason), self.changes(draft)
             )
 
-        return Step(
+        return GuidedStep(
             title=Phrase("The sealing"),
             does=Phrase(
                 "Lists, roll, hours, key and counting plan get one fingerprint, the election id. The bureau signs it: "
@@ -141,7 +142,7 @@ class Sealing:
             act = box.open_vote(actor=self.actor, signed=True)
         tell("The vote is open since {time}: 0 ballots, 0 attendance marks.", time=moment(act.time))
 
-    def _open(self, draft: Draft, *, done: bool) -> Step:
+    def _open(self, draft: Draft, *, done: bool) -> GuidedStep:
         def open_vote() -> None:
             if not confirm("Open the vote now?"):
                 self.listed = False
@@ -149,7 +150,7 @@ class Sealing:
                 return
             with_signatures(self.directory, self.visitors, self._open_signed)
 
-        return Step(
+        return GuidedStep(
             title=Phrase("The opening of the vote"),
             does=Phrase(
                 "The box and the attendance list are empty; the bureau signs that. From then on voters can vote until "
@@ -175,12 +176,12 @@ def say_election_id(election: PublicElection) -> None:
 
 def say_end_of_ceremony(directory: Path) -> None:
     """Say what was achieved, and what is to be done next and by when."""
-    election = RecordFolder(directory / "record").election()
-    phase = log_phase(directory / "private")
+    election = ElectionFolder(directory).election()
+    phase = log_phase(ElectionFolder(directory).private)
     if phase == Phase.ENDED:
         tell("This election is counted. Next, print the minutes and let others verify the record:")
         show_command("evote minutes {directory} --out minutes", directory=directory)
-        show_command("evote verify {record}", record=directory / "record")
+        show_command("evote verify {record}", record=ElectionFolder(directory).record.path)
         return
     if phase == Phase.CLOSED or ActsFolder(directory).has(CLOSE):
         tell("The vote is over. Next, the bureau goes on with the count:")

@@ -19,7 +19,7 @@ from evote.cli.terminal.people import Overtaken, Visitors, named
 from evote.errors import StateError
 from evote.keys.acts import sign_act, verify_waiting
 from evote.phrases import Phrase
-from evote.record.keys import KeyRecord, Trustee
+from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.quorum import is_wanted
 from evote.record.signatures import SignedAct
 from evote.tally.remarks import Remarks
@@ -108,7 +108,7 @@ class _Signing:
             attempt(way[1], help_text=HELP_SHARES, other=OTHER)
         return True
 
-    def _still_to_sign(self) -> list[Trustee]:
+    def _still_to_sign(self) -> list[TrusteeRecord]:
         self._verify_unchanged()
         collected = self.folder.look(self.name, self.keys)
         if not collected.need:
@@ -123,7 +123,7 @@ class _Signing:
         if objected or not self.folder.still_waits(self.name, self.act):
             raise Overtaken
 
-    def _sign(self, trustee: Trustee) -> None:
+    def _sign(self, trustee: TrusteeRecord) -> None:
         share = self.visitors.open_share(self.keys, trustee, self._verify_unchanged)
         self.folder.post_signature(self.name, sign_act(self.keys, self.act, share))
         tell("Signed by {who}.", who=named(trustee))

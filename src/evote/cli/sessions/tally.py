@@ -13,11 +13,11 @@ from pathlib import Path
 
 from evote.board import Phase as LogPhase
 from evote.board.cosigned import count_cosignatures
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.box import BallotBox
-from evote.box.premises import log_phase
+from evote.box.phase import log_phase
 from evote.cli.sessions.carrying import STICK, carry
-from evote.cli.sessions.guide import LATER, Leave, Step, attempt, require_terminal, run_session
+from evote.cli.sessions.guide import LATER, GuidedStep, Leave, attempt, require_terminal, run_session
 from evote.cli.sessions.outcome import Counted
 from evote.cli.sessions.signing import HELP_SHARES, OTHER, with_signatures
 from evote.cli.sessions.trustee import hold_trustee_session
@@ -29,7 +29,7 @@ from evote.errors import StateError
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.election import PublicElection
-from evote.record.keys import Trustee
+from evote.record.keys import TrusteeRecord
 from evote.record.quorum import describe_need, describe_replacements, is_wanted
 from evote.tally.memory import ServedElections
 from evote.tally.posted_shares import trustees_with_right_shares
@@ -57,11 +57,11 @@ def hold_tally(directory: Path, actor: str) -> None:
         Phrase("evote tally finish {directory}", directory=directory),
         Phrase("evote sign {directory} --share FILE --code-file FILE", directory=directory),
     )
-    if not is_folder(directory / "private"):
+    if not ElectionFolder(directory).is_office:
         hold_trustee_session(directory, Phrase("evote tally {directory}", directory=directory))
         return
-    election = RecordFolder(directory / "record").election()
-    if log_phase(directory / "private") in (LogPhase.EMPTY, LogPhase.SEALED):
+    election = ElectionFolder(directory).election()
+    if log_phase(ElectionFolder(directory).private) in (LogPhase.EMPTY, LogPhase.SEALED):
         raise StateError(
             "The vote was not opened yet; first: evote ceremony {directory}",
             directory=directory,
@@ -104,9 +104,9 @@ class TallySession:
     @property
     def record(self) -> RecordFolder:
         """The record."""
-        return RecordFolder(self.directory / "record")
+        return ElectionFolder(self.directory).record
 
-    def plan(self) -> Sequence[Step]:
+    def plan(self) -> Sequence[GuidedStep]:
         """Return the steps as the folder stands now."""
         return (
             self._close(),
@@ -116,15 +116,15 @@ class TallySession:
             *self.counted.steps(),
         )
 
-    def _close(self) -> Step:
+    def _close(self) -> GuidedStep:
         def close() -> None:
             early = self.election.manifest.mode == "TEST" and time.time() < self.election.timetable.closes
             if early and not confirm("The sealed hour has not come (mode TEST). Close the vote for good?"):
                 raise Leave
             with_signatures(self.directory, self.visitors, self._close_vote)
 
-        closed = log_phase(self.directory / "private") in (LogPhase.CLOSED, LogPhase.ENDED)
-        return Step(
+        closed = log_phase(ElectionFolder(self.directory).private) in (LogPhase.CLOSED, LogPhase.ENDED)
+        return GuidedStep(
             title=Phrase("The closing of the vote"),
             does=Phrase(
                 "The box takes no more ballots. Every ballot is published, and in every counting unit there must be as "
@@ -145,7 +145,7 @@ class TallySession:
              ballots=Phrase("{number} ballot", "{number} ballots", voters),
              marks=Phrase("{number} attendance mark", "{number} attendance marks", voters))  # fmt: skip
 
-    def _ask_witnesses(self) -> Step:
+    def _ask_witnesses(self) -> GuidedStep:
         def ask_again() -> None:
             ways = (
                 Phrase("Ask them again now"),
@@ -163,7 +163,7 @@ class TallySession:
 
         manifest = self.election.manifest
         found = count_cosignatures(self.record, manifest, layout.CLOSING_CHECKPOINT)
-        return Step(
+        return GuidedStep(
             title=Phrase("The witnesses of the closing"),
             does=Phrase(
                 "Independent witnesses sign that the whole log was shown to them. The trustees' tools wait for them."
@@ -175,7 +175,7 @@ class TallySession:
             help=Phrase("Is the network there, and do the witnesses run? Their lines can also come by file."),
         )
 
-    def _start(self) -> Step:
+    def _start(self) -> GuidedStep:
         def start() -> None:
             with local_engine(None) as engine, progress_bar("Verifying the record") as progress:
                 self.closing = start_tally(self.directory, progress, trusting_means(engine), actor=self.actor)
@@ -187,7 +187,7 @@ class TallySession:
                 "Each trustee compares it with what their own machine shows before they decrypt.",
             )
 
-        return Step(
+        return GuidedStep(
             title=Phrase("The record is verified, and the ballots are added up"),
             does=Phrase(
                 "Everything that was published is verified once more, ballot after ballot. Then the encrypted ballots "
@@ -199,7 +199,7 @@ class TallySession:
             help=Phrase("What does not verify is named; nothing can be counted before it is cleared up."),
         )
 
-    def _decrypt(self) -> Step:
+    def _decrypt(self) -> GuidedStep:
         given: tuple[str, ...] = ()
         need: Phrase | str = ""
         counted = self.record.has(layout.END) or is_folder(self.record.path / "shares")
@@ -209,7 +209,7 @@ class TallySession:
                 tell("Refused: {sentence}", sentence=sentence)
             if any(map(needs_opening, self.closing.sums.values())):
                 need = describe_need(self.election.keys, given, self.lost)
-        return Step(
+        return GuidedStep(
             title=Phrase("The trustees decrypt the counts"),
             does=Phrase(
                 "Each trustee verifies the record, adds up the ballots, and decrypts their part of each count, on a "
@@ -259,7 +259,7 @@ class TallySession:
                 instead=describe_replacements(keys, trustee.id, given, self.lost),
             )
 
-    def _declare_lost(self, holders: Sequence[Trustee], given: Sequence[str]) -> None:
+    def _declare_lost(self, holders: Sequence[TrusteeRecord], given: Sequence[str]) -> None:
         """Ask whose share is lost, and say who can act instead, or that no quorum is left."""
         keys = self.election.keys
         ways = [*map(named, holders), BACK]
@@ -274,7 +274,7 @@ class TallySession:
                 "else to do is in the manual that comes with the sources, in docs/how-to/lost-quorum.md."
             )
 
-    def _decrypt_here(self, trustee: Trustee) -> None:
+    def _decrypt_here(self, trustee: TrusteeRecord) -> None:
         if self.closing is None:
             raise StateError("The record is not verified yet.", check="SUM-1")
         keys = self.election.keys

@@ -12,9 +12,9 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from evote.board.acts_folder import MINUTES, SEAL, ActsFolder
+from evote.board.acts_folder import MINUTES, ActsFolder
 from evote.board.inbox import inbox_folder, share_name
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.cli.sessions.dealing import say_fingerprint
 from evote.cli.sessions.guide import Leave, attempt, leaving_cleanly, require_terminal
 from evote.cli.sessions.own_share import destroy_opened_share
@@ -35,7 +35,7 @@ from evote.office.trustee import keys_of_share
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.key_share import KeyShare
-from evote.record.keys import KeyRecord, KeyShareFile, Trustee
+from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
 from evote.tally.memory import ServedElections
 from evote.tally.session import post_decryption_shares
 from evote.verify import verify_closing
@@ -74,7 +74,7 @@ def hold_trustee_session(directory: Path, command: Phrase) -> None:
         Phrase("evote sign {directory} --share FILE --code-file FILE", directory=directory),
         Phrase("evote tally decrypt {directory} --share FILE --code-file FILE", directory=directory),
     )
-    record = RecordFolder(directory / "record")
+    record = ElectionFolder(directory).record
     sealed = record.has(layout.SEAL)
     mode = record.election().manifest.mode if sealed else read_draft(directory).mode
     with leaving_cleanly(command):
@@ -131,12 +131,12 @@ def _ask_share_file(directory: Path, known: Path | None) -> Path:
     return right[0] if right else path
 
 
-def _duties(directory: Path, keys: KeyRecord, trustee: Trustee, path: Path) -> Iterator[Duty]:
-    record, folder = RecordFolder(directory / "record"), ActsFolder(directory)
+def _duties(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, path: Path) -> Iterator[Duty]:
+    record, folder = ElectionFolder(directory).record, ActsFolder(directory)
     if not record.has(layout.SEAL) or record.election().keys != keys:
         yield from _drill_duties(directory, keys, trustee)
     for name in folder.proposed():
-        if (folder.proposed_election()[0] if name == SEAL else record.election()).keys != keys:
+        if folder.election_of(name).keys != keys:
             continue  # proposed before this key was dealt
         if not _has_signed(folder, name, trustee) and folder.collect(name, keys).need:
             yield Duty(Phrase("to sign the act {name}", name=name), lambda name=name: _sign(folder, name))  # type: ignore[misc]
@@ -151,20 +151,20 @@ def _duties(directory: Path, keys: KeyRecord, trustee: Trustee, path: Path) -> I
         )
 
 
-def _has_signed(folder: ActsFolder, name: str, trustee: Trustee) -> bool:
+def _has_signed(folder: ActsFolder, name: str, trustee: TrusteeRecord) -> bool:
     return trustee.id in folder.read_any(name).signers or folder.posted(name, trustee.id) is not None
 
 
 def _destroyer(directory: Path, path: Path) -> Work:
     def destroy(share: KeyShare) -> None:
         if confirm("Destroy your share for good?"):
-            election = RecordFolder(directory / "record").election()
+            election = ElectionFolder(directory).election()
             destroy_opened_share(directory, election, share, path)
 
     return destroy
 
 
-def _drill_duties(directory: Path, keys: KeyRecord, trustee: Trustee) -> Iterator[Duty]:
+def _drill_duties(directory: Path, keys: KeyRecord, trustee: TrusteeRecord) -> Iterator[Duty]:
     position, _ = keys.trustee(trustee.id)
     place, progress = (position.group, position.member), read_drill_progress(directory, keys)
 
@@ -201,10 +201,14 @@ def _sign(folder: ActsFolder, name: str) -> Work:
     return sign
 
 
-def _decryption_duties(directory: Path, keys: KeyRecord, trustee: Trustee, path: Path) -> Iterator[Duty]:
+def _decryption_duties(
+    directory: Path, keys: KeyRecord, trustee: TrusteeRecord, path: Path
+) -> Iterator[Duty]:
     def prepare() -> Work:
         with local_engine(None) as engine, progress_bar("Verifying the record") as progress:
-            closing = verify_closing(directory / "record", progress=progress, means=trusting_means(engine))
+            closing = verify_closing(
+                ElectionFolder(directory).record.path, progress=progress, means=trusting_means(engine)
+            )
         read_aloud("Closing root", closing.point.root, "It must be the one that the bureau has read aloud.")
         posted = inbox_folder(directory, trustee.id)
         wanted = [unit for unit, total in closing.sums.items() if needs_opening(total)]

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
-from evote.board.acts_folder import SEAL, ActsFolder
+from evote.board.acts_folder import ActsFolder
 from evote.board.record_folder import RecordFolder
 from evote.cli.terminal.console import moment, say, say_digest, spoken
 from evote.cli.terminal.dialogue import tell, tell_each
@@ -84,7 +84,7 @@ def saying_what_waits(directory: Path, name: str) -> Iterator[None]:
     except StateError as error:
         if (error.check, error.subject) == ("ACT-8", name):
             folder = ActsFolder(directory)
-            election = folder.proposed_election()[0] if name == SEAL else folder.record.election()
+            election = folder.election_of(name)
             describe_act(folder.read_any(name), election, folder.record)
             say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
             say("Then run this command again.")

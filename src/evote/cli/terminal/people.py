@@ -15,16 +15,16 @@ from evote.keys.share_file import open_key_share, read_share_file
 from evote.manifest import Group, KeyPolicy, Member
 from evote.phrases import Joined, Phrase
 from evote.record.key_share import KeyShare
-from evote.record.keys import KeyRecord, KeyShareFile, Trustee
+from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
 from evote.record.quorum import role_name
 
 
-def named(person: Member | Trustee) -> Phrase:
+def named(person: Member | TrusteeRecord) -> Phrase:
     """Write a person with their role: «Anne Lefèvre (president)»."""
     return Phrase("{name} ({role})", name=person.name, role=role_name(person.role))
 
 
-def all_named(people: Iterable[Member | Trustee]) -> Joined:
+def all_named(people: Iterable[Member | TrusteeRecord]) -> Joined:
     """Write several people with their roles."""
     return Joined(", ", map(named, people))
 
@@ -45,7 +45,7 @@ def _group_in_words(group: Group) -> Phrase:
     )
 
 
-def open_with_code(keys: KeyRecord, file: KeyShareFile, trustee: Trustee) -> KeyShare:
+def open_with_code(keys: KeyRecord, file: KeyShareFile, trustee: TrusteeRecord) -> KeyShare:
     """Ask a trustee for the code of their share file, again as long as it is wrong, and open the share.
 
     Raises:
@@ -79,7 +79,7 @@ class Visitors:
     folder: Path | None = None
     places: dict[str, Path] = field(default_factory=dict)
 
-    def ask_share_file(self, keys: KeyRecord, trustee: Trustee) -> Path:
+    def ask_share_file(self, keys: KeyRecord, trustee: TrusteeRecord) -> Path:
         """Ask a trustee for their share file; in a folder it is the one of this key."""
 
         def find(folder: Path) -> Path | None:
@@ -105,7 +105,7 @@ class Visitors:
         return find(path) or (others[0] if len(others) == 1 else path / f"{trustee.id}.share")
 
     def open_share(
-        self, keys: KeyRecord, trustee: Trustee, verify: Callable[[], None] = lambda: None
+        self, keys: KeyRecord, trustee: TrusteeRecord, verify: Callable[[], None] = lambda: None
     ) -> KeyShare:
         """Ask a trustee for share file and code, open the share, and check it against the commitments.
 

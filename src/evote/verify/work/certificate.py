@@ -22,12 +22,11 @@ from os import environ
 from pathlib import Path
 from typing import Annotated, ClassVar, Final, Literal, NamedTuple, TypeVar
 
-from evote.board.entries import Kind, Phase
+from evote.board.entries import Kind, LogPhase
 from evote.board.reader import LogPrefix, LogReader
 from evote.crypto.integers import encode_number, mpz
 from evote.disk import exists, paths_in
-from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier
-from evote.encoding import Part as Piece
+from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier, Part
 from evote.encoding.base64url import decode_base64url, encode_base64url
 from evote.errors import (
     REFUSALS,
@@ -41,7 +40,7 @@ from evote.files import create_file, make_folder, read_bounded, remove_file, try
 from evote.manifest.commitment import Weights, count_weights, weight_counter
 from evote.software import software_digest
 from evote.verify.work.ballots import Tallies, UnitTally
-from evote.verify.work.parts import Part, PartResult
+from evote.verify.work.parts import LogPart, PartResult
 
 _KEY_FILE: Final = "certificate.key"
 _KEY_BYTES: Final = 32
@@ -68,7 +67,7 @@ def certificates_folder(election: bytes) -> Path:
     return state_folder() / _VERIFIED / election.hex()
 
 
-class UnitSum(Piece):
+class UnitSum(Part):
     """What the ballots of one unit add up to."""
 
     unit: Identifier
@@ -76,7 +75,7 @@ class UnitSum(Piece):
     product: Bytes
 
 
-class NamedFile(Piece):
+class NamedFile(Part):
     """An entry that is no ballot."""
 
     index: Count
@@ -115,7 +114,7 @@ class Certificate(Document):
     election: Digest
     size: Count
     root: Digest
-    phase: Phase
+    phase: LogPhase
     entries: Annotated[tuple[NamedFile, ...], Field(max_length=1 << 20)]
     sums: UnitSums
     parts: Annotated[tuple[str, ...], Field(max_length=1 << 20)]
@@ -224,7 +223,7 @@ class Certificates:
 
     def _can_go_on(self, certificate: Certificate) -> bool:
         """Tell whether more ballots can be compared with those of a certificate, where more can come."""
-        if certificate.phase in (Phase.CLOSED, Phase.ENDED):
+        if certificate.phase in (LogPhase.CLOSED, LogPhase.ENDED):
             return True
         return all(self._part(certificate, name) is not None for name in certificate.parts)
 
@@ -253,7 +252,7 @@ class Certificates:
             yield found.squares
 
     @contextmanager
-    def journal(self, election: bytes) -> Iterator[Journal | None]:
+    def journal(self, election: bytes) -> Iterator[PartsDone | None]:
         """Keep the parts of a verification while it runs; None if another one runs or nothing can be kept."""
         home = self.home(election)
         with ExitStack() as stack:
@@ -263,7 +262,7 @@ class Certificates:
                 alone = stack.enter_context(try_lock(home / "lock"))
             except (OSError, ImportError):  # nothing can be written, or nothing can be locked here
                 alone = False
-            yield Journal(self, home) if alone else None
+            yield PartsDone(self, home) if alone else None
 
     def home(self, election: bytes) -> Path:
         """Return where what concerns an election is kept."""
@@ -319,7 +318,7 @@ class Certificates:
 
 
 @dataclass(frozen=True, slots=True)
-class Journal:
+class PartsDone:
     """The parts that a verification has done, kept so that it can be interrupted."""
 
     certificates: Certificates
@@ -338,7 +337,7 @@ class Journal:
         """Return a part that was done, if it is of this very log."""
         return self.certificates.read_part(election, self.home / _RUNNING / part_name(first, end, root))
 
-    def save(self, part: Part, root: bytes, result: PartResult) -> None:
+    def save(self, part: LogPart, root: bytes, result: PartResult) -> None:
         """Keep a part whose ballots are right; one that cannot be kept is verified again another time."""
         with suppress(OSError, EncodingError):  # of weights that no election can have, nothing is kept
             sums = tuple(

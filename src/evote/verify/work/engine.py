@@ -15,7 +15,7 @@ from typing import Final
 
 from evote.board.tiles import TILE_WIDTH
 from evote.software import software_digest
-from evote.verify.work.parts import Part, PartResult, verify_part
+from evote.verify.work.parts import LogPart, PartResult, verify_part
 
 _MOST_BUNDLES: Final = 16  # in one part: what a worker holds in memory
 _AHEAD: Final = 2  # parts that wait for each worker
@@ -26,7 +26,7 @@ _PATIENCE: Final = 10  # seconds after which it is asked whether a worker is sti
 _own_software: Final = cache(software_digest)
 
 
-def verify_as(software: bytes, part: Part) -> PartResult | None:
+def verify_as(software: bytes, part: LogPart) -> PartResult | None:
     """Verify a part as a worker, unless this is other software than that of who asks; an older one lacks this function.
 
     Spec: REC-9
@@ -79,9 +79,9 @@ class PartQueue:
 
     engine: Engine
     redone: int = 0
-    _waiting: deque[tuple[Part, bytes, Future[PartResult | None] | None]] = field(default_factory=deque)
+    _waiting: deque[tuple[LogPart, bytes, Future[PartResult | None] | None]] = field(default_factory=deque)
 
-    def submit(self, part: Part, root: bytes) -> Iterator[tuple[Part, bytes, PartResult]]:
+    def submit(self, part: LogPart, root: bytes) -> Iterator[tuple[LogPart, bytes, PartResult]]:
         """Hand out a part; yield those that must be done before more are handed out."""
         future = None
         if self.engine.executor is not None:
@@ -94,12 +94,12 @@ class PartQueue:
         while len(self._waiting) > (self.engine.workers * _AHEAD if self.engine.executor else 0):
             yield self._next()
 
-    def drain(self) -> Iterator[tuple[Part, bytes, PartResult]]:
+    def drain(self) -> Iterator[tuple[LogPart, bytes, PartResult]]:
         """Yield all that is left."""
         while self._waiting:
             yield self._next()
 
-    def _next(self) -> tuple[Part, bytes, PartResult]:
+    def _next(self) -> tuple[LogPart, bytes, PartResult]:
         part, root, future = self._waiting.popleft()
         result = None if future is None else self._result(future)
         if result is None or result.error:

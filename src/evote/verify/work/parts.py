@@ -15,10 +15,10 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 
 from evote.board.bundles import Source, open_source, read_ballots
-from evote.board.record_folder import AnyDocument
 from evote.board.tiles import TILE_WIDTH
 from evote.crypto.integers import mpz
 from evote.errors import REFUSALS, EvoteError, VerificationError
+from evote.files import AnyDocument
 from evote.manifest import Manifest
 from evote.phrases import Phrase
 from evote.record import layout
@@ -46,7 +46,7 @@ class BundlePart:
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class LogPart:
     """Consecutive entries of a log.
 
     Attributes:
@@ -96,7 +96,7 @@ class PartResult:
         }
 
 
-def verify_part(part: Part) -> PartResult:
+def verify_part(part: LogPart) -> PartResult:
     """Read and verify a part; never raises on bad evidence.
 
     Spec: BRD-12, BAL-1 to BAL-3, SEL-5
@@ -121,7 +121,7 @@ def verify_part(part: Part) -> PartResult:
     )
 
 
-def _read(part: Part, auditor: BallotAuditor) -> tuple[str, str, Phrase] | tuple[()]:
+def _read(part: LogPart, auditor: BallotAuditor) -> tuple[str, str, Phrase] | tuple[()]:
     """Read the bundles and hand their ballots to the auditor; return what stopped it."""
     source = open_source(part.source)
     try:

@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The phase of an election, read from its folder alone."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from pathlib import Path
+from typing import Final
+
+from evote.board import Phase as LogPhase
+from evote.board.acts_folder import CLOSE, ActsFolder
+from evote.board.log_state import STATE_FILE, LogState
+from evote.board.record_folder import ElectionFolder
+from evote.disk import exists
+from evote.files import read_document
+from evote.record import layout
+
+
+class Phase(StrEnum):
+    """What an election has come to.
+
+    GRACE lasts from `closes` until the bureau closes the vote; ballots are taken until `grace_ends`. Both are the
+    hours in force. CLOSING lasts
+    from the proposal of the closing until the bureau has signed it: no ballot is taken.
+    """
+
+    DRAFT = "draft"
+    SEALED = "sealed"
+    OPEN = "open"
+    GRACE = "grace"
+    CLOSING = "closing"
+    CLOSED = "closed"
+    TALLIED = "tallied"
+
+
+_OF_THE_LOG: Final = {
+    LogPhase.EMPTY: Phase.DRAFT,
+    LogPhase.SEALED: Phase.SEALED,
+    LogPhase.CLOSED: Phase.CLOSED,
+    LogPhase.ENDED: Phase.TALLIED,
+}
+
+
+def log_phase(private: Path) -> LogPhase:
+    """Return what the log has come to; EMPTY where none was begun."""
+    path = private / STATE_FILE
+    if not exists(path):
+        return LogPhase.EMPTY
+    return LogPhase(read_document(path, LogState).phase)
+
+
+def phase_of(directory: Path) -> Phase:
+    """Return the phase by the office's log; without a clock, GRACE reads as OPEN."""
+    folder = ElectionFolder(directory)
+    phase = log_phase(folder.private)
+    if phase != LogPhase.VOTING:
+        return _OF_THE_LOG[phase]
+    if folder.record.has(layout.CLOSE):
+        return Phase.CLOSED
+    return Phase.CLOSING if ActsFolder(directory).has(CLOSE) else Phase.OPEN

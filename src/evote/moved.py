@@ -1,0 +1,37 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Modules that released guides and examples import, and that have moved: their old names keep working."""
+
+from __future__ import annotations
+
+from importlib import import_module
+from importlib.machinery import ModuleSpec
+from types import ModuleType
+
+HOMES = {
+    "evote.board.files": "files disk",
+    "evote.box.lists": "office.lists",
+    "evote.box.ports": "box.stores.ports",
+    "evote.box.setup": "keys.ceremony manifest.draft office.sealing office.setup",
+    "evote.cli.console": "cli.terminal.console",
+    "evote.cli.electorate": "trial.electorate",
+    "evote.cli.engine": "verify.local",
+    "evote.documents.paper": "documents.pdf",
+    "evote.verify.software": "software",
+}
+
+
+class MovedModules:
+    """A finder and loader for `sys.meta_path`; Python asks it last."""
+
+    def find_spec(self, name: str, *_: object, **__: object) -> ModuleSpec | None:
+        """Claim an old name."""
+        return ModuleSpec(name, self) if name in HOMES else None  # type: ignore[arg-type]
+
+    def create_module(self, _: ModuleSpec) -> None:
+        """Leave that to Python."""
+
+    def exec_module(self, module: ModuleType) -> None:
+        """Fill a module with the names of its new homes."""
+        for home in HOMES[module.__name__].split():
+            names = vars(import_module(f"evote.{home}"))
+            vars(module).update({name: value for name, value in names.items() if not name.startswith("_")})
