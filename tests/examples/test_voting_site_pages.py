@@ -417,6 +417,14 @@ def test_a_scanned_reference_is_not_in_the_history_that_the_browser_shows(
     assert shown == {f"{site.url}/r"}
 
 
+def printed(voter: Person) -> str:
+    margins = {"displayHeaderFooter": True}  # as people print
+    pdf = voter.page.context.new_cdp_session(voter.page).send("Page.printToPDF", margins)
+    with pypdfium2.PdfDocument(base64.b64decode(pdf["data"])) as document:
+        (paper,) = (page.get_textpage().get_text_range() for page in document)
+    return paper
+
+
 def test_a_receipt_on_paper_or_in_a_file_names_neither_voter_nor_minute(
     site: VotingSite, browser: Browser
 ) -> None:
@@ -433,14 +441,18 @@ def test_a_receipt_on_paper_or_in_a_file_names_neither_voter_nor_minute(
     with paul.page.expect_download() as saved:
         paul.click("Save as a file")
     file = saved.value.path().read_text()
-    margins = {"displayHeaderFooter": True}  # as people print
-    printed = paul.page.context.new_cdp_session(paul.page).send("Page.printToPDF", margins)
-    with pypdfium2.PdfDocument(base64.b64decode(printed["data"])) as document:
-        (paper,) = (page.get_textpage().get_text_range() for page in document)
-    for text in (file.replace(site.url, ""), paper):
+    for text in (file.replace(site.url, ""), printed(paul)):
         assert reference in "".join(text.split())
         for own in ("Paul", "Besson", "1004", "example.org", ":"):
             assert own not in text
+    for hyphens in (
+        "a-" * 79 + "a",
+        "a" + "a-" * 78 + "aa",
+        "aa" + "a--" * 52 + "a",
+    ):  # one at the end of a line was lost
+        given = {"code": "", "reference": hyphens, "sections": [], "weight": 1}
+        paul.page.evaluate("given => import('/static/site/receipt.js').then(one => one.draw(given))", given)
+        assert hyphens in "".join(printed(paul).split())
     paul.visit("/proof/")
     for pasted in (file, f"{site.url}/r#{reference}"):
         paul.write("Ballot reference or code", pasted)

@@ -18,7 +18,7 @@ const SAMPLE = { code: "0000-0000-0000", reference: "A".repeat(159), sections: [
  */
 export function draw({ code, reference, sections, weight }, time) {
   find(".code").textContent = code;
-  find(".reference").textContent = reference;
+  find(".reference").replaceChildren(...withHyphensKept(reference));
   const counted = [...sections, ...(weight > 1 ? [`× ${weight}`] : [])];
   find(".counted dd").textContent = counted.join(", ");
   find(".counted").hidden = !counted.length;
@@ -31,6 +31,12 @@ export function draw({ code, reference, sections, weight }, time) {
   const lines = [...saved.map((one) => one.textContent.trim()), `${location.origin}/proof/`, ""];
   URL.revokeObjectURL(find(".save").href);
   find(".save").href = URL.createObjectURL(new Blob([lines.join("\n")], { type: "text/plain" }));
+}
+
+/** Let no line end in a hyphen: PDF readers take it for hyphenation, and drop it from what is copied. */
+function withHyphensKept(reference) {
+  const unbroken = (textContent) => Object.assign(document.createElement("span"), { textContent });
+  return reference.split(/(-+.)/).map((part) => (part.startsWith("-") ? unbroken(part) : part));
 }
 
 /** Draw one that nobody sees, before anybody votes: what this browser lacks shows now, and not after the vote. */
