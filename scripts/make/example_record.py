@@ -14,9 +14,10 @@ import tempfile
 import time
 from pathlib import Path
 
-from evote.cli.demo import _plan, _run
-from evote.cli.terminal.results import say_results
+from evote import Office, verify_record
 from evote.manifest.template import demonstration
+from evote.trial.bureau import hold_ceremony, hold_tally, plan_voters
+from evote.trial.electorate import cast_all
 from evote.verify.local import local_engine
 
 RECORD = Path(__file__).parents[2] / "examples" / "record"
@@ -32,8 +33,16 @@ def main() -> None:
     draft = draft.replace(contests=chosen, counting=draft.counting.replace(units=units))
     with tempfile.TemporaryDirectory() as folder, local_engine(None) as engine:
         election = Path(folder) / "election"
-        if not _run(election, draft, _plan(draft, VOTERS, random.Random(2024)), engine, say_results):  # noqa: S311 - choices of synthetic voters
-            raise SystemExit("The record is not right.")
+        office = Office.create(election, draft)
+        plan = plan_voters(draft, VOTERS, random.Random(2024))  # noqa: S311 - choices of synthetic voters
+        hold_ceremony(election)
+        office.import_roll(plan.roll())
+        office.seal()
+        office.open_vote()
+        cast_all(election, plan, engine, lambda *_: None)
+        office.close_vote()
+        hold_tally(election)
+        verify_record(office.record)
         shutil.rmtree(RECORD, ignore_errors=True)
         shutil.copytree(election / "record", RECORD)
 

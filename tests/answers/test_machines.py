@@ -24,8 +24,8 @@ from answers.faults import Faults
 from answers.sweep import ACCUSING
 from evote import BallotBox, CouldNotCheck, audit_record
 from evote.board import lookup
-from evote.cli.sessions import own_share
 from evote.crypto import sealing
+from evote.office import trustee
 from evote.verify.work import certificate
 from evote.web import create_app
 from support.second_verifier import SECOND
@@ -134,7 +134,7 @@ def test_a_ballot_is_late_only_by_a_date_that_the_log_has_signed(before) -> None
 
 @pytest.mark.parametrize("moment", ["begin_destruction", "finish_destruction"])
 def test_nothing_is_stated_of_a_share_whose_stick_was_pulled_out(before, monkeypatch, moment) -> None:
-    step, real = before("share destroy"), getattr(own_share, moment)
+    step, real = before("share destroy"), getattr(trustee, moment)
     statement = Path(f"e/inbox/{FIRST}/destroyed.json")
 
     def pulled(*given):
@@ -143,7 +143,7 @@ def test_nothing_is_stated_of_a_share_whose_stick_was_pulled_out(before, monkeyp
         return real(*given)
 
     with monkeypatch.context() as patch:
-        patch.setattr(own_share, moment, pulled)
+        patch.setattr(trustee, moment, pulled)
         assert step.run().status == 3
     assert step.run().status != 0
     assert not statement.exists()

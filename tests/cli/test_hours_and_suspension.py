@@ -252,12 +252,11 @@ def test_the_bureau_suspends_a_real_election_on_machines_of_its_own(stages, tmp_
 
 def test_other_software_is_accepted(at, monkeypatch) -> None:
     from evote.box import integrity
-    from evote.cli import amend
 
     folder = at("voted")
     refused("AMD-2", "amend", "software", folder, "--reason", "the same")
     other = election(folder).software.replace(release="next", digest=b"t" * 32)
-    for module, name in ((integrity, "software"), (amend, "software_here")):
+    for module, name in ((integrity, "software"), ("evote.office.office.software")):
         monkeypatch.setattr(module, name, lambda: other)
     assert "software-changed" in run("integrity", folder).stdout
     said = succeed("amend", "software", folder, "--reason", "a fault was mended")
@@ -273,12 +272,11 @@ def test_other_software_is_accepted(at, monkeypatch) -> None:
 @pytest.mark.parametrize("every", [11, SLOW])
 @pytest.mark.parametrize("change", ["hours", "suspend", "software"])
 def test_applying_is_killed_at_any_step_and_done_again(at, tmp_path, monkeypatch, change, every) -> None:
-    from evote.cli import amend
 
     folder = at("voted")
     closes = local(election(folder).timetable.closes + 600)
     other = election(folder).software.replace(release="next")
-    monkeypatch.setattr(amend, "software_here", lambda: other)
+    monkeypatch.setattr("evote.office.office.software", lambda: other)
     command = {
         "hours": ["amend", "hours", folder, "--closes", closes],
         "suspend": ["suspend", folder],

@@ -176,7 +176,7 @@ def test_the_replay_of_2024_scaled_down(tmp_path: Path) -> None:
 
 def test_other_seats_than_the_proclaimed_ones_fail(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     first, *rest = COLLEGES
-    monkeypatch.setattr("evote.cli.replay.COLLEGES", (replace(first, proclaimed=(2, 3, 0, 0, 0)), *rest))
+    monkeypatch.setattr("evote.cli.demo.COLLEGES", (replace(first, proclaimed=(2, 3, 0, 0, 0)), *rest))
     result = run(
         "demo", "--replay", "cspm-2024", tmp_path / "election",
         "--voters", 60, "--parameters", "toy-512", "--workers", 1,

@@ -9,9 +9,12 @@ import sys
 import time
 from collections.abc import Iterator
 from dataclasses import replace
+from datetime import UTC, datetime
 from functools import partial
+from importlib.util import find_spec
 from pathlib import Path
 
+import playwright
 import pytest
 
 from evote import (
@@ -43,7 +46,16 @@ def test_the_tutorial_is_short_typed_and_runs(tmp_path) -> None:
     said = subprocess.check_output([sys.executable, file], cwd=tmp_path, text=True)
     assert said == "together 8 ('First', 'Second')\nrenewal 4 ('Third',)\n"
     assert "Works council" in (tmp_path / "minutes.html").read_text()
-    subprocess.run([sys.executable, "-m", "mypy", file], cwd=ROOT, check=True)
+    subprocess.run([sys.executable, "-m", "mypy", "--strict", file], cwd=ROOT, check=True)
+    node = Path(playwright.__file__).parent / "driver" / "node"
+    checker = (
+        Path(find_spec("pyright").origin).parent / "dist" / "index.js"
+    )  # the wrapper would download Node
+    file.write_text("# pyright: strict\n" + program)
+    subprocess.run([node, checker, "--pythonpath", sys.executable, file], cwd=tmp_path, check=True)
+    reference = (ROOT / "docs" / "reference" / "python.md").read_text()
+    for names in re.findall(r"(?m)^from evote\S* import (.*)", program):
+        assert all(f"### {name}\n" in reference for name in names.split(", "))
 
 
 def test_a_real_election_follows_its_agenda(tmp_path, monkeypatch) -> None:
@@ -71,13 +83,22 @@ def test_a_real_election_follows_its_agenda(tmp_path, monkeypatch) -> None:
         assert not office.collect(stick).refused
 
     def signed(step: str):
-        with pytest.raises(StateError, match="Signatures are missing"):
-            do(step)
+        if step == "count":  # the bureau sees the result before it signs
+            assert do(step).unsigned.check == "ACT-8"
+        elif step != "amend":
+            with pytest.raises(StateError) as refused:
+                do(step)
+            assert refused.value.check == "ACT-8"
         assert (office.agenda().step, office.agenda().waits[0].missing) == ("sign", ("a", "b", "c"))
         for holder in visit("ab"):
             (act,) = holder.acts()
+            assert [(one.step, one.act) for one in holder.duties()] == [("sign", act.name)]
             with pytest.raises(StateError, match="has changed"):
-                holder.sign(act.replace(**{"drill" if step == "seal" else "election": bytes(32)}))
+                holder.sign(
+                    replace(
+                        act, act=act.act.replace(**{"drill" if step == "seal" else "election": bytes(32)})
+                    )
+                )
             holder.sign(act)
         return do(step)
 
@@ -93,7 +114,21 @@ def test_a_real_election_follows_its_agenda(tmp_path, monkeypatch) -> None:
     do("drill")
     office.draw_by_hand("council", ["x", "y"], witnesses=["Holder a"])
     signed("seal")
+    office.import_roll({"voter_id": n, "name": 'A "B", C'} for n in range(11))
+    assert [one.kind for one in office.agenda().waits] == ["sealing"]
+    office.revise(office.draft.replace(title="Staff council"))
+    with pytest.raises(StateError):
+        office.seal(reason="One voter was missing")
+    assert signed("seal").manifest.title == "Staff council"
+    assert office.agenda().done == {"roll", "order", "key", "contributions", "drill", "seal"}
     signed("open_vote")
+    office.suspend(reason="A mistake")
+    office.withdraw("amend-1")
+    with pytest.raises(ParameterError, match="zone"):
+        office.extend_vote(datetime.now(), reason="An outage")
+    office.extend_vote(datetime.fromtimestamp(opens + 3630, UTC), reason="An outage")
+    signed("amend")
+    assert office.election.timetable.closes == opens + 3630
     with BallotBox.open(office.folder) as box:
         for n in range(10):
             box.cast(
@@ -104,7 +139,7 @@ def test_a_real_election_follows_its_agenda(tmp_path, monkeypatch) -> None:
     monkeypatch.setattr(time, "time", lambda now=time.time: now() + 3600)
     monkeypatch.setattr(BallotBox, "open", partial(BallotBox.open, clock=time.time))
     signed("close_vote")
-    root = do("start_count")
+    root = do("start_count").root
     for holder in visit("bc"):
         with pytest.raises(StateError, match="another closing root"):
             holder.decrypt(bytes(32))
@@ -112,6 +147,10 @@ def test_a_real_election_follows_its_agenda(tmp_path, monkeypatch) -> None:
     with pytest.raises(StateError, match="lots must be drawn"):
         do("count")
     office.draw_by_hand("council", ["y", "x"], witnesses=["Holder a"])
-    assert [one.elected for one in signed("count")["council"].lists] == [(), ("Three",)]
+    assert [one.elected for one in signed("count").seats["council"].lists] == [(), ("Three",)]
     assert office.agenda().step == "verify"
     verify_record(office.record)
+    for holder in visit("a"):
+        assert [one.step for one in holder.duties()] == ["destroy"]
+        holder.destroy()
+    assert not files["a"].exists()

@@ -11,8 +11,8 @@ from contextlib import suppress
 from typing import cast
 
 from evote.board import Checkpoint, Entry, Kind, LogWriter, write_durably
-from evote.board import Phase as LogPhase
 from evote.board.acts_folder import CLOSE, OPEN
+from evote.board.entries import LogPhase
 from evote.board.journal import SERVICE
 from evote.box import locks
 from evote.box.census import Census

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from evote.board import Kind, LogWriter
-from evote.board import Phase as LogPhase
+from evote.board.entries import LogPhase
 from evote.box import locks
 from evote.box.phase import log_phase
 from evote.box.premises import Premises

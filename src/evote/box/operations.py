@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 
-from evote.board import Phase as LogPhase
+from evote.board.entries import LogPhase
 from evote.board.journal import SERVICE, Journal, publish_events
 from evote.box.phase import log_phase
 from evote.box.premises import Premises

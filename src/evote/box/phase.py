@@ -7,8 +7,8 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Final
 
-from evote.board import Phase as LogPhase
 from evote.board.acts_folder import CLOSE, ActsFolder
+from evote.board.entries import LogPhase
 from evote.board.log_state import STATE_FILE, LogState
 from evote.board.record_folder import ElectionFolder
 from evote.disk import exists

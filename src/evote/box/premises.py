@@ -16,10 +16,10 @@ from pathlib import Path
 from typing import Self, cast
 
 from evote.board import LogWriter
-from evote.board import Phase as LogPhase
 from evote.board.acts_folder import ActsFolder
 from evote.board.cosigned import count_cosignatures
 from evote.board.cosigning import CosignResult, cosign_published, verify_newest
+from evote.board.entries import LogPhase
 from evote.board.journal import Journal
 from evote.board.log_state import LOG_KEY
 from evote.board.record_folder import ElectionFolder, RecordFolder

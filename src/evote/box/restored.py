@@ -14,7 +14,7 @@ from functools import partial
 from threading import Thread
 from typing import TYPE_CHECKING, Final, Protocol, runtime_checkable
 
-from evote.board import Phase as LogPhase
+from evote.board.entries import LogPhase
 from evote.box.alerts import Alert, AlertKind
 from evote.errors import StateError
 

@@ -14,53 +14,66 @@ from typing import Any, Final
 
 import click
 
-from evote.cli.terminal.console import say, spoken
 from evote.cli.terminal.ending import answering, in_one_sentence
-from evote.cli.terminal.options import Commands
 from evote.cli.terminal.speech import localised, speaking
+from evote.cli.terminal.voice import spoken_text
+from evote.phrases import Phrase
 
-_HOMES: Final = {
-    "new": "office",
-    "stores": "office",
-    "lists": "lists",
-    "draw": "draw",
-    "roll": "roll",
-    "ceremony": "ceremony",
-    "share": "share",
-    "export": "exchange",
-    "collect": "exchange",
-    "seal": "office",
-    "open": "office:open_",
-    "sign": "acts",
-    "withdraw": "acts",
-    "status": "status",
-    "integrity": "service",
-    "vote": "voter",
-    "publish": "service",
-    "check": "voter",
-    "amend": "amend",
-    "suspend": "amend",
-    "resume": "amend",
-    "close": "office",
-    "attendance": "attendance",
-    "tally": "tally",
-    "archive": "archive",
-    "purge": "archive",
-    "minutes": "documents",
-    "results": "documents",
-    "verify": "verifying.verifier",
-    "inspect": "verifying.inspecting",
-    "selftest": "verifying.selftest",
-    "events": "events",
-    "board": "board",
-    "witness": "witness",
-    "demo": "demo",
-    "bench": "bench",
+_SECTIONS: Final = {
+    Phrase("Start here"): {
+        "demo": ("demo", Phrase("Run a whole election with synthetic voters.")),
+        "status": ("status", Phrase("Show where an election stands and what to type next.")),
+    },
+    Phrase("Before the vote"): {
+        "new": ("office", Phrase("Create an election folder.")),
+        "stores": ("office", Phrase("Choose the two databases.")),
+        "lists": ("lists", Phrase("Import and print the lists of candidates.")),
+        "draw": ("draw", Phrase("Draw lots for the order of the lists, or for a tie.")),
+        "roll": ("roll", Phrase("Import or show the electoral roll.")),
+        "ceremony": ("ceremony", Phrase("Guide the bureau from the key to the opening.")),
+        "seal": ("office", Phrase("Check the set-up and seal the election.")),
+        "open": ("office:open_", Phrase("Open the vote.")),
+    },
+    Phrase("Trustees"): {
+        "share": ("share", Phrase("Show, check, recode or destroy a key share.")),
+        "export": ("exchange", Phrase("Copy the files for trustees to a USB stick.")),
+        "collect": ("exchange", Phrase("Bring their work back from the stick.")),
+        "sign": ("acts", Phrase("Sign the bureau's pending acts.")),
+        "withdraw": ("acts", Phrase("Withdraw a pending act.")),
+    },
+    Phrase("During the vote"): {
+        "vote": ("voter", Phrase("Encrypt and cast a ballot.")),
+        "publish": ("service", Phrase("Publish the ballots that are due.")),
+        "integrity": ("service", Phrase("Check that register, box and record agree.")),
+        "amend": ("amend", Phrase("Change the closing time, the software or a service key.")),
+        "suspend": ("amend", Phrase("Suspend voting.")),
+        "resume": ("amend", Phrase("Resume voting.")),
+    },
+    Phrase("After the vote"): {
+        "close": ("office", Phrase("Close the vote.")),
+        "tally": ("tally", Phrase("Guide the bureau from the closing to the result.")),
+        "minutes": ("documents", Phrase("Write the minutes as HTML, PDF or PNG.")),
+        "results": ("documents", Phrase("Print the results as CSV or JSON.")),
+        "attendance": ("attendance", Phrase("Prove, export or check who has voted.")),
+        "archive": ("archive", Phrase("Make or verify the archive.")),
+        "purge": ("archive", Phrase("Destroy what may no longer be kept.")),
+    },
+    Phrase("For anybody"): {
+        "check": ("voter", Phrase("Check a ballot reference, or look up a code.")),
+        "verify": ("verifying.verifier", Phrase("Verify a published record.")),
+        "inspect": ("verifying.inspecting", Phrase("Explain a file of a record.")),
+        "selftest": ("verifying.selftest", Phrase("Test a verifier on genuine and forged records.")),
+        "events": ("events", Phrase("Print the log of operations.")),
+        "board": ("board", Phrase("Monitor the public log, or add cosignatures.")),
+        "witness": ("witness", Phrase("Act as a witness of the public log.")),
+        "bench": ("bench", Phrase("Measure this machine.")),
+    },
 }
-"""Command -> module below `evote.cli`, and its name there where that is another one."""
+"""Heading of the help -> command -> its module below `evote.cli` (and its name there, if another), and a summary."""
+_HOMES: Final = {name: home for section in _SECTIONS.values() for name, (home, _) in section.items()}
 
 
-class LateCommands(Commands):
+class LateCommands(click.Group):
     """Commands whose modules are loaded when they are asked for, in the order of an election."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:  # noqa: ARG002 - click passes it
@@ -75,6 +88,12 @@ class LateCommands(Commands):
         module, _, name = home.partition(":")
         command = getattr(import_module(f"evote.cli.{module}"), name or cmd_name)
         return localised(command) if isinstance(command, click.Command) else None
+
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:  # noqa: ARG002
+        """List the commands without loading any."""
+        for heading, section in _SECTIONS.items():
+            with formatter.section(spoken_text(heading)):
+                formatter.write_dl([(f"{name:10}", spoken_text(text)) for name, (_, text) in section.items()])
 
     def invoke(self, ctx: click.Context) -> Any:
         """Run a command."""
@@ -98,6 +117,7 @@ class LateCommands(Commands):
 
 def _say_version(ctx: click.Context, _option: click.Parameter, asked: bool) -> None:
     if asked:
+        from evote.cli.terminal.console import say, spoken
         from evote.software import software
 
         found = software()
@@ -112,10 +132,4 @@ def _say_version(ctx: click.Context, _option: click.Parameter, asked: bool) -> N
 @click.option("--version", is_flag=True, is_eager=True, expose_value=False, callback=_say_version,
               help="Show release and digest of this software, and exit.")  # fmt: skip
 def main() -> None:
-    """Verifiable elections by list ballot.
-
-    Commissioners: new, stores, lists, draw, roll, ceremony, share, export, collect, seal, open, sign, withdraw,
-    status, integrity, publish, amend, suspend, resume, close, attendance, tally, archive, purge. Voters: vote, check,
-    attendance check. Anybody: verify, inspect, selftest, minutes, results, events, board monitor, witness, bench.
-    To see a whole election first: evote demo.
-    """
+    """Verifiable elections by list ballot."""

@@ -4,37 +4,34 @@
 from __future__ import annotations
 
 import os
-import time
 from pathlib import Path
 
 import click
 
 from evote.board.acts_folder import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
-from evote.cli.terminal.console import progress_bar, say, verify_is_no_record
-from evote.cli.terminal.describing import describe_act
+from evote.cli.terminal.console import say, verify_is_no_record
+from evote.cli.terminal.holder import open_holder, read_out_act
 from evote.cli.terminal.options import (
+    A_FOLDER,
     actor_option,
     code_file_option,
     folder_argument,
     share_option,
     workers_option,
 )
-from evote.cli.terminal.reading import ask_code
 from evote.errors import CouldNotCheck, StateError
 from evote.files import make_folder
-from evote.keys.acts import sign_act, verify_waiting
-from evote.keys.share_file import open_key_share, read_share_file
-from evote.office.proposals import office_command, withdraw_act
+from evote.keys.share_file import read_share_file
+from evote.office.office import Office
+from evote.office.proposals import office_command
+from evote.office.trustee import Proposal, Trustee
 from evote.phrases import Phrase
-from evote.record.key_share import KeyShare
 from evote.record.quorum import describe_need, role_name
 from evote.tally.remarks import Remarks
-from evote.verify import Means
-from evote.verify.local import local_engine, trusting_means
 
 
-@click.command(short_help="Sign the acts of the bureau that wait, as a trustee.")
+@click.command()
 @folder_argument
 @share_option
 @code_file_option
@@ -47,7 +44,7 @@ from evote.verify.local import local_engine, trusting_means
 )
 @click.option(
     "--out",
-    type=click.Path(file_okay=False, path_type=Path),
+    type=A_FOLDER,
     help="Write the signature below this folder, where DIR cannot be written.",
 )
 @workers_option
@@ -72,42 +69,30 @@ def sign(
         raise StateError("No act waits for signatures here.", check="ACT-8")
     target = ActsFolder(out or directory)
     _verify_writable(target.signature_path(names[0], file.header.trustee).parent)
-    share: KeyShare | None = None
-    with local_engine(workers) as engine:
-        for name in names:
-            share = _sign(folder, name, target, (share, share_file, code_file), trusting_means(engine))
+    holder = None
+    for name in names:
+        Remarks(directory).verify_none_waits()
+        proposal = read_out_act(
+            directory, name, workers, Phrase("What follows was verified with the record that is here.")
+        )
+        holder = holder or open_holder(directory, share_file, code_file, proposal.election.keys, out)
+        _sign(holder, proposal)
 
 
-def _sign(
-    folder: ActsFolder,
-    name: str,
-    target: ActsFolder,
-    holder: tuple[KeyShare | None, Path, Path | None],
-    means: Means,
-) -> KeyShare:
-    """Verify, show and sign one act; the code is asked for once, after what is signed was shown."""
-    Remarks(folder.directory).verify_none_waits()
-    with progress_bar("Verifying what is signed") as progress:
-        act, election = verify_waiting(folder, name, time.time(), means=means, progress=progress)
-    say("What follows was verified with the record that is here.")
-    describe_act(act, election, folder.record)
-    share, share_file, code_file = holder
-    if share is None:
-        file = read_share_file(share_file)
-        share = open_key_share(election.keys, file, ask_code(file.header.name, code_file))
-    Remarks(folder.directory).verify_none_waits()
-    folder.verify_still_waits(name, act)
-    path, trustee = target.post_signature(name, sign_act(election.keys, act, share)), share.trustee
+def _sign(holder: Trustee, proposal: Proposal) -> None:
+    """Sign an act, and say what it still needs."""
+    path, trustee, keys = holder.sign(proposal), holder.person, proposal.election.keys
     say("Signed by {name} ({role}): {path}", name=trustee.name, role=role_name(trustee.role), path=path)
-    others = folder.look(name, election.keys).act.signers
-    need = describe_need(election.keys, {*others, trustee.id})
-    if not ElectionFolder(target.directory).is_office:  # a copy, on the trustee's own machine
-        say("Give {inbox} to the bureau.", inbox=target.directory / "inbox")
+    need = describe_need(keys, {*ActsFolder(holder.folder).look(proposal.name, keys).act.signers, trustee.id})
+    if not ElectionFolder(holder.out or holder.folder).is_office:
+        say("Give {inbox} to the bureau.", inbox=path.parents[1])
     if need:
         say("Still needed: {need}.", need=need)
     else:
-        say("A quorum has signed. Next, at the bureau: evote {command} DIR", command=office_command(name))
-    return share
+        say(
+            "A quorum has signed. Next, at the bureau: evote {command} DIR",
+            command=office_command(proposal.name),
+        )
 
 
 def _verify_writable(folder: Path) -> None:
@@ -128,7 +113,7 @@ def _verify_writable(folder: Path) -> None:
     )
 
 
-@click.command(short_help="Take back an act that waits for signatures.")
+@click.command()
 @folder_argument
 @click.argument("name", metavar="ACT")
 @click.option("--reason", default="", help="Why; published in the log of operations.")
@@ -141,7 +126,7 @@ def withdraw(directory: Path, name: str, reason: str, actor: str) -> None:
 
     Example: evote withdraw election close --reason "The clock of the server was wrong"
     """
-    withdraw_act(directory, name, actor=actor, reason=reason)
+    Office(directory, actor).withdraw(name, reason=reason)
     if name == SEAL:
         say("The seal is taken back. Signatures of it count again only if the very same seal is proposed.")
     else:

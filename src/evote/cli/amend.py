@@ -3,9 +3,7 @@
 
 from __future__ import annotations
 
-import time
 from pathlib import Path
-from typing import cast
 
 import click
 
@@ -14,7 +12,7 @@ from evote.cli.terminal.console import say
 from evote.cli.terminal.describing import describe_act, name_contests
 from evote.cli.terminal.hour import Hour, hour_everywhere
 from evote.cli.terminal.options import Commands, actor_option, folder_argument
-from evote.office.amending import apply_amendment, propose_change, propose_reference_key
+from evote.office.office import Office
 from evote.record.amendments import Amendment
 from evote.record.changes import (
     Cause,
@@ -26,7 +24,6 @@ from evote.record.changes import (
     SuspendChange,
 )
 from evote.record.election import PublicElection
-from evote.software import software as software_here
 
 reason_option = click.option("--reason", required=True, help="What happened, in words; published.")
 contest_option = click.option(
@@ -48,23 +45,18 @@ def _say_proposed(directory: Path, act: Amendment) -> None:
     say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
 
 
-def _propose(directory: Path, change: Change, reason: str) -> None:
-    _say_proposed(directory, propose_change(directory, change, reason=reason, now=time.time()))
-
-
 @amend.command(name="reference-key", short_help="Make a new key of ballot references.")
 @folder_argument
 @click.option(
     "--cause", required=True, type=click.Choice(["lost", "stolen"]), help="Why the key is withdrawn."
 )
 @reason_option
-def reference_key(directory: Path, cause: str, reason: str) -> None:
+def reference_key(directory: Path, cause: Cause, reason: str) -> None:
     """Make a new key of ballot references and write the act that the bureau signs to put it into use.
 
     Example: evote amend reference-key election --cause lost --reason "Disk of the server failed"
     """
-    act = propose_reference_key(directory, cause=cast("Cause", cause), reason=reason, now=time.time())
-    _say_proposed(directory, act)
+    _say_proposed(directory, Office(directory).replace_reference_key(cause, reason=reason))
 
 
 @amend.command(short_help="Let the vote close later.")
@@ -85,9 +77,7 @@ def hours(directory: Path, closes: int, grace_ends: int | None, reason: str) -> 
 
     Example: evote amend hours election --closes "2024-06-18 18:00" --reason "No network from 10 to 11"
     """
-    now = ElectionFolder(directory).election().timetable
-    until = grace_ends if grace_ends is not None else closes + now.grace_ends - now.closes
-    _propose(directory, HoursChange.make(closes=closes, grace_ends=until), reason)
+    _say_proposed(directory, Office(directory).extend_vote(closes, reason=reason, grace_ends=grace_ends))
 
 
 @amend.command(short_help="Accept the software that is installed here.")
@@ -98,17 +88,10 @@ def software(directory: Path, reason: str) -> None:
 
     Example: evote amend software election --reason "Release 0.9.1 mends the export"
     """
-    _propose(directory, SoftwareChange.make(software=software_here()), reason)
+    _say_proposed(directory, Office(directory).accept_software(reason=reason))
 
 
-def _in_order(directory: Path, contests: tuple[str, ...]) -> tuple[str, ...]:
-    """Return the contests named, each once, in the manifest's order; an unknown one is refused."""
-    manifest = ElectionFolder(directory).election().manifest
-    named = {manifest.contest(one).id for one in contests}
-    return tuple(one.id for one in manifest.contests if one.id in named)
-
-
-@click.command(short_help="Suspend the vote, or some contests.")
+@click.command()
 @folder_argument
 @contest_option
 @reason_option
@@ -119,10 +102,10 @@ def suspend(directory: Path, contests: tuple[str, ...], reason: str) -> None:
 
     Example: evote suspend election --contest cspm-2 --reason "A list was shown with a wrong name"
     """
-    _propose(directory, SuspendChange.make(contests=_in_order(directory, contests)), reason)
+    _say_proposed(directory, Office(directory).suspend(*contests, reason=reason))
 
 
-@click.command(short_help="Resume what was suspended.")
+@click.command()
 @folder_argument
 @contest_option
 @reason_option
@@ -131,7 +114,7 @@ def resume(directory: Path, contests: tuple[str, ...], reason: str) -> None:
 
     Example: evote resume election --reason "The page is right again"
     """
-    _propose(directory, ResumeChange.make(contests=_in_order(directory, contests)), reason)
+    _say_proposed(directory, Office(directory).resume(*contests, reason=reason))
 
 
 @amend.command(name="apply", short_help="Put a signed amendment into force.")
@@ -142,7 +125,7 @@ def apply_(directory: Path, actor: str) -> None:
 
     Example: evote amend apply election
     """
-    act = apply_amendment(directory, actor=actor, now=time.time())
+    act = Office(directory, actor).amend()
     say("Amendment {amendment} is in force and in the log.", amendment=act.number)
     _say_result(ElectionFolder(directory).election(), act.change)
 

@@ -12,11 +12,13 @@ from pathlib import Path
 import click
 
 from evote.board.record_folder import ElectionFolder
-from evote.cli.sessions.guide import SessionCommands
-from evote.cli.terminal.console import moment, progress_bar, say, say_digest, sentence_of, spoken_text
+from evote.cli.terminal.console import moment, progress_bar, say, say_digest
 from evote.cli.terminal.dialogue import confirm
 from evote.cli.terminal.new_codes import ask_new_code
 from evote.cli.terminal.options import (
+    A_FILE,
+    A_FOLDER,
+    SessionCommands,
     actor_option,
     code_file_option,
     folder_argument,
@@ -24,15 +26,13 @@ from evote.cli.terminal.options import (
     workers_option,
 )
 from evote.cli.terminal.reading import ask_code, ask_unseen, read_codes
-from evote.crypto.sealing import STANDARD_COST, TOY_COST
+from evote.cli.terminal.voice import sentence_of, spoken_text
 from evote.disk import is_file, is_folder, printable
-from evote.documents.whole import all_documents
 from evote.errors import ParameterError
 from evote.files import create_file
 from evote.keys.codes import verify_new_code
-from evote.manifest import Mode
-from evote.office.archive import ArchiveOrder, Lock, make_archive
 from evote.office.bundle import audit_bundle, open_bundle, open_sealed_roll
+from evote.office.office import Office
 from evote.office.purge import (
     ITEMS,
     delete_due,
@@ -71,7 +71,7 @@ def archive() -> None:
 @click.option(
     "--out", required=True, type=click.Path(path_type=Path), help="A folder or a .tar file to be made."
 )
-@click.option("--codes", type=click.Path(dir_okay=False, path_type=Path),
+@click.option("--codes", type=A_FILE,
               help="Who can open the roll, any one of them, at least two: lines of name, TAB, code.")  # fmt: skip
 @click.option("--reason", default="", help="Why roll and attendance are exported, for the log of operations.")
 @actor_option
@@ -83,24 +83,11 @@ def make(
 
     Example: evote archive election --out /media/archive/cspm-2024.tar
     """
-    manifest = ElectionFolder(directory).election().manifest
-    given = _read_keepers(codes, manifest.mode) if codes else _ask_keepers()
-    if len(given) < _FEWEST_KEEPERS:
-        raise ParameterError(
-            "Name at least two people who can open the roll: if one code is lost, the other opens it.",
-            check="ARC-2",
-        )
+    ElectionFolder(directory).election()  # a mistyped folder is refused before anybody types a code
+    given = read_codes(codes) if codes else _ask_keepers()
+    office = Office(directory, actor, workers=workers)
     with progress_bar("Verifying the record first") as progress:
-        documents, verified = all_documents(directory, workers, progress)
-    order = ArchiveOrder(
-        actor=actor,
-        reason=reason or "archive",
-        now=time.time(),
-        locks=tuple(Lock(name, code) for name, code in given.items()),
-        cost=TOY_COST if manifest.sizes.toy else STANDARD_COST,
-        documents=documents,
-    )
-    made = make_archive(directory, out, order)
+        made, verified = office.archive(out, given, reason=reason, progress=progress)
     say(
         Phrase(
             "{path}: {number} file and its contents list.",
@@ -118,14 +105,6 @@ def make(
     if not verified:
         say("The record is NOT verified to its end; run: evote verify")
         raise SystemExit(1)
-
-
-def _read_keepers(path: Path, mode: Mode) -> dict[str, str]:
-    """Return the codes that a script gives."""
-    given = read_codes(path)
-    for holder, code in given.items():
-        verify_new_code(code, (holder,), rehearsed=mode == "TEST")
-    return given
 
 
 def _ask_keepers() -> dict[str, str]:
@@ -173,9 +152,7 @@ def verify(bundle: Path) -> None:
 
 @archive.command(name="open-roll")
 @bundle_argument
-@click.option(
-    "--out", required=True, type=click.Path(dir_okay=False, path_type=Path), help="File to be made."
-)
+@click.option("--out", required=True, type=A_FILE, help="File to be made.")
 @code_file_option
 def open_roll(bundle: Path, out: Path, code_file: Path | None) -> None:
     """Open the sealed roll with the attendance marks, for a contest or a request of a voter; then destroy the file.
@@ -188,7 +165,7 @@ def open_roll(bundle: Path, out: Path, code_file: Path | None) -> None:
     say("{path} holds roll and attendance in clear; destroy it when it has served.", path=out)
 
 
-@click.command(short_help="Say what must be destroyed when, and destroy what is due.")
+@click.command()
 @click.argument("folder", metavar="DIR|BUNDLE", type=click.Path(path_type=Path))
 @click.option("--done", "item", metavar="ITEM", help="Note that people destroyed this.")
 @click.option("--delete", "deleting", is_flag=True, help="Delete what lies here and is due, and note it.")
@@ -200,7 +177,7 @@ def open_roll(bundle: Path, out: Path, code_file: Path | None) -> None:
     "places",
     multiple=True,
     metavar="FOLDER",
-    type=click.Path(file_okay=False, path_type=Path),
+    type=A_FOLDER,
     help="Look for ballots of this election there too: web folders, archive media, backups. Can be repeated.",
 )
 @click.option("--yes", is_flag=True, help="Delete without asking.")

@@ -13,7 +13,14 @@ from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.premises import Premises
 from evote.cli.terminal.console import moment, say, say_digest
-from evote.cli.terminal.options import Commands, actor_option, folder_argument, json_option
+from evote.cli.terminal.options import (
+    A_FILE,
+    Commands,
+    actor_option,
+    folder_argument,
+    json_option,
+    record_option,
+)
 from evote.disk import printable
 from evote.errors import REFUSALS, VerificationError
 from evote.files import read_bounded, write_durably
@@ -33,10 +40,7 @@ from evote.verify.claims.attendance import (
     verify_roll,
 )
 
-_file_argument = click.argument("file", metavar="FILE", type=click.Path(dir_okay=False, path_type=Path))
-_record_option = click.option(
-    "--record", required=True, type=click.Path(file_okay=False, path_type=Path), help="The record's folder."
-)
+_file_argument = click.argument("file", metavar="FILE", type=A_FILE)
 
 
 @click.group(cls=Commands)
@@ -48,9 +52,7 @@ def attendance() -> None:
 @folder_argument
 @click.option("--voter", required=True, help="Voter id as on the roll.")
 @click.option("--contest", required=True, help="Contest id.")
-@click.option(
-    "--out", type=click.Path(dir_okay=False, path_type=Path), help="File to write; by default it is printed."
-)
+@click.option("--out", type=A_FILE, help="File to write; by default it is printed.")
 def prove(directory: Path, voter: str, contest: str, out: Path | None) -> None:
     """Make a voter's proof that the closing has them as having voted, or as not having voted.
 
@@ -70,7 +72,7 @@ def prove(directory: Path, voter: str, contest: str, out: Path | None) -> None:
 
 @attendance.command(short_help="Check a voter's proof of attendance against a record; offline.")
 @_file_argument
-@_record_option
+@record_option
 @json_option
 def check(file: Path, record: Path, *, as_json: bool) -> None:
     """Check a voter's proof of attendance against a record; offline.
@@ -126,7 +128,7 @@ def _tell(
 
 @attendance.command(short_help="Write the bureau's attendance list; secret.")
 @folder_argument
-@click.option("--out", required=True, type=click.Path(dir_okay=False, path_type=Path), help="File to write.")
+@click.option("--out", required=True, type=A_FILE, help="File to write.")
 @click.option("--reason", required=True, help="Why the list is exported; published in the log of operations.")
 @actor_option
 def export(directory: Path, out: Path, reason: str, actor: str) -> None:
@@ -151,11 +153,11 @@ def export(directory: Path, out: Path, reason: str, actor: str) -> None:
 
 @attendance.command(short_help="Check the bureau's list against seal and closing; offline.")
 @_file_argument
-@_record_option
+@record_option
 @click.option(
     "--roll",
     "roll_file",
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=A_FILE,
     help="The bureau's own file of the roll, to compare every voter with.",
 )
 def check_list(file: Path, record: Path, roll_file: Path | None) -> None:

@@ -11,8 +11,9 @@ from typing import Final
 import click
 from rich.table import Table
 
-from evote.cli.terminal.console import console, progress_bar, say, say_json, spoken_text
+from evote.cli.terminal.console import console, progress_bar, say, say_json
 from evote.cli.terminal.options import json_option
+from evote.cli.terminal.voice import spoken_text
 from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import product
 from evote.params import DEFAULT_PARAMETERS, MAX_OPTIONS, PARAMETER_NAMES
@@ -52,7 +53,7 @@ class _Results:
     ballot_bytes: int
 
 
-@click.command(short_help="Measure this machine.")
+@click.command()
 @click.option(
     "--parameters", default=DEFAULT_PARAMETERS, show_default=True, type=click.Choice(PARAMETER_NAMES)
 )

@@ -10,9 +10,10 @@ import click
 from evote.board.cosigned import count_cosignatures, import_cosignatures
 from evote.board.monitor import open_place, sealed_log_key, watch_log
 from evote.board.record_folder import ElectionFolder
-from evote.cli.terminal.console import Refusal, say, say_digest, verify_is_no_record
+from evote.cli.terminal.console import say, say_digest, verify_is_no_record
 from evote.cli.terminal.ending import in_one_sentence
-from evote.cli.terminal.options import Commands, folder_argument
+from evote.cli.terminal.options import A_FILE, Commands, folder_argument
+from evote.cli.terminal.voice import Refusal
 from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
 from evote.errors import StateError
 from evote.files import read_bounded
@@ -33,7 +34,7 @@ def board() -> None:
 
 @board.command()
 @folder_argument
-@click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
+@click.argument("file", type=A_FILE)
 def cosign(directory: Path, file: Path) -> None:
     """Add to the record the cosignatures that a witness sent in a file.
 
@@ -62,7 +63,7 @@ def cosign(directory: Path, file: Path) -> None:
 
 @board.command()
 @click.argument("place")
-@click.option("--saved", required=True, type=click.Path(dir_okay=False, path_type=Path),
+@click.option("--saved", required=True, type=A_FILE,
               help="Where the checkpoint is kept from run to run; the first run makes it.")  # fmt: skip
 @click.option("--key", "pinned", default="", metavar="KEY",
               help="Key of the log, as text; by default the one that the record's seal names.")  # fmt: skip

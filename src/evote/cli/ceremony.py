@@ -11,25 +11,30 @@ import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.cli.sessions.dealing import say_fingerprint
-from evote.cli.sessions.guide import SessionCommands
-from evote.cli.sessions.own_share import check_sealed_share
-from evote.cli.share import out_option
 from evote.cli.terminal.console import say, waiting
+from evote.cli.terminal.holder import check_share, open_holder
 from evote.cli.terminal.new_codes import ask_new_code
-from evote.cli.terminal.options import actor_option, code_file_option, folder_argument, share_option
+from evote.cli.terminal.options import (
+    A_FILE,
+    A_FOLDER,
+    SessionCommands,
+    actor_option,
+    code_file_option,
+    folder_argument,
+    out_option,
+    share_option,
+)
 from evote.cli.terminal.people import named
-from evote.cli.terminal.reading import ask_code, ask_unseen, read_codes
-from evote.errors import ParameterError, StateError
+from evote.cli.terminal.reading import ask_unseen, read_codes
 from evote.keys.ceremony import (
     is_dealt_anew,
     read_keys,
     read_verified_keys,
-    take_part_in_drill,
     verify_code_of,
 )
 from evote.keys.codes import random_code
 from evote.keys.drill_progress import read_drill_progress
-from evote.keys.share_file import open_key_share, read_share_file
+from evote.keys.share_file import read_share_file
 from evote.manifest import Draft
 from evote.manifest.draft import read_draft
 from evote.notices import notice
@@ -66,9 +71,9 @@ def session(directory: Path, actor: str) -> None:
 
 @ceremony.command()
 @folder_argument
-@click.option("--out", "shares", required=True, type=click.Path(file_okay=False, path_type=Path),
+@click.option("--out", "shares", required=True, type=A_FOLDER,
               help="Folder for the share files, on a medium that the holders take away.")  # fmt: skip
-@click.option("--codes", type=click.Path(dir_okay=False, path_type=Path),
+@click.option("--codes", type=A_FILE,
               help="Activation codes for scripted runs: lines of trustee, TAB, code.")  # fmt: skip
 @click.option("--again", is_flag=True, help="Deal anew; the earlier shares become useless.")
 @actor_option
@@ -83,7 +88,7 @@ def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again
     with ExitStack() as shown:
 
         def chosen() -> dict[str, str]:
-            found = _choose_codes(office.draft, codes)
+            found = read_codes(codes) if codes else _choose_codes(office.draft)
             bits = office.draft.sizes.modulus_bits // 2
             shown.enter_context(waiting(Phrase("Searching two safe primes of {bits} bits", bits=bits)))
             return found
@@ -96,23 +101,10 @@ def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again
     say("Next: each trustee runs, twice: evote ceremony check {directory} --share FILE", directory=directory)
 
 
-def _choose_codes(draft: Draft, path: Path | None) -> dict[str, str]:
+def _choose_codes(draft: Draft) -> dict[str, str]:
     """Return an activation code for every holder before anything is generated."""
-    given = read_codes(path) if path else {}
     chosen: dict[str, str] = {}
     for _, member in draft.policy.members:
-        if path and member.id not in given:
-            raise ParameterError(
-                "{path} has no code for {trustee}.",
-                path=path,
-                trustee=member.id,
-                check="KEY-9",
-                subject=member.id,
-            )
-        if path:
-            verify_code_of(member, given[member.id], chosen, draft, rehearsed=draft.mode == "TEST")
-            chosen[member.id] = given[member.id]
-            continue
         verify = partial(verify_code_of, member, others=chosen, draft=draft)
         chosen[member.id] = ask_new_code(named(member), verify, partial(ask_unseen, option="--codes"))
     return chosen
@@ -147,22 +139,19 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
     """
     file, record = read_share_file(share_file), ElectionFolder(directory).record
     if record.has(layout.SEAL) and (election := record.election()).seal.keys == file.header.keys:
-        sealed = open_key_share(election.keys, file, ask_code(file.header.name, code_file))
+        sealed = open_holder(directory, share_file, code_file, election.keys, out)
         if not record.has(layout.OPEN) and is_dealt_anew(directory, election.keys):
             notice(
                 "A new key was dealt after the sealing; this share is of the old one, and will count nothing."
             )
-        check_sealed_share(directory, election, sealed, out)
+        check_share(sealed)
         return
     keys = read_verified_keys(directory, read_draft(directory))
-    share = open_key_share(keys, file, ask_code(file.header.name, code_file))
-    if read_keys(directory) != keys:
-        raise StateError("Another key was dealt meanwhile; this share is void.", check="KEY-8")
-    say("The share of {who} is right.", who=named(share.trustee))
-    say_fingerprint(keys)
-    before = read_drill_progress(directory, keys, out)
+    holder = open_holder(directory, share_file, code_file, keys, out)
     with waiting(Phrase("Making the shares of the drill")):
-        contributed, posted = take_part_in_drill(directory, keys, share, before, out)
+        contributed, posted = holder.drill()
+    say("The share of {who} is right.", who=named(holder.person))
+    say_fingerprint(keys)
     if contributed:
         say("Contributed to the drill.")
     if posted:

@@ -17,47 +17,36 @@ import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
-from evote.cli.replay import MADE_UP, REPLAYS, print_replay
-from evote.cli.terminal.console import moment, progress_bar, say, spoken, spoken_text, waiting
+from evote.cli.terminal.console import moment, progress_bar, say, spoken, waiting
 from evote.cli.terminal.findings import print_report
-from evote.cli.terminal.results import say_results
+from evote.cli.terminal.options import A_FOLDER
+from evote.cli.terminal.results import say_result, say_results
+from evote.cli.terminal.voice import spoken_text
 from evote.disk import exists
 from evote.errors import StateError, TallyMismatch
 from evote.keys.ceremony import read_keys
-from evote.keys.share_file import open_key_share
 from evote.manifest import Draft
 from evote.manifest.draft import DRAFT_FILE
+from evote.manifest.figures_2024 import COLLEGES, College
 from evote.manifest.template import demonstration, replay_2024
-from evote.office.sealing import seal_election
-from evote.office.setup import create_election_folder, import_roll
+from evote.office.office import Office
 from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
 from evote.phrases import Phrase
-from evote.record.keys import KeyShareFile
-from evote.record.quorum import role_name
-from evote.tally.memory import ServedElections
-from evote.tally.session import Outcome, finish_tally, post_decryption_shares, start_tally
-from evote.trial.bureau import QUORUM, hold_ceremony
-from evote.trial.electorate import FIRST_VOTER, Plan, cast_all
+from evote.record.tally import SeatsRecord
+from evote.tally.session import Outcome
+from evote.trial import bureau
+from evote.trial.bureau import plan_voters
+from evote.trial.electorate import Plan, cast_all
 from evote.trial.june_2024 import plan_2024
-from evote.verify import Engine, Means, audit_record, verify_closing
-from evote.verify.local import local_engine, trusting_means
-from evote.verify.report import silent
+from evote.verify import Engine, Means, audit_record
+from evote.verify.local import local_engine
 
-
-def _plan(draft: Draft, voters: int, source: random.Random) -> Plan:
-    """Give every voter one CSPM college, and some of them CSN and CD."""
-    colleges = [contest.id for contest in draft.contests if contest.id.startswith("cspm")]
-    choices: dict[str, dict[str, str]] = {}
-    for number in range(voters):
-        mine = [colleges[number % len(colleges)], *("csn", "cd")[: source.randrange(3)]]
-        choices[str(FIRST_VOTER + number)] = {contest: _choose(draft, contest, source) for contest in mine}
-    return Plan(choices)
-
-
-def _choose(draft: Draft, contest_id: str, source: random.Random) -> str:
-    ids = [one.id for one in draft.contest(contest_id).lists]
-    weights = [1.0 / place for place in range(1, len(ids) + 1)]
-    return str(source.choices([*ids, "blank"], [*weights, 0.3])[0])
+REPLAYS = ("cspm-2024",)
+MADE_UP = Phrase("""\
+Published: 94,379 electors, a turnout of about one in ten, the lists, the votes of CSPM college 2, the percentages
+of the first two lists of CSPM college 1, the seats of both. Made up, in proportion: the sizes of colleges and
+disciplines, all blank votes, the split of the last 591 votes of college 2, the other votes of college 1, all of
+CSPM college 3, of the CSN and of the CD. The candidates' names are invented, and so are the voters.""")
 
 
 @contextmanager
@@ -68,10 +57,8 @@ def _chapter(title: LiteralString, **values: object) -> Iterator[None]:
     say("   {seconds:.1f} s", seconds=time.monotonic() - start)
 
 
-@click.command(short_help="Run a whole election with synthetic voters.")
-@click.argument(
-    "directory", metavar="[DIR]", required=False, type=click.Path(file_okay=False, path_type=Path)
-)
+@click.command()
+@click.argument("directory", metavar="[DIR]", required=False, type=A_FOLDER)
 @click.option("--replay", type=click.Choice(REPLAYS), help="Replay a real election, at its real size.")
 @click.option(
     "--voters",
@@ -119,7 +106,7 @@ def demo(
         say(MADE_UP)
     else:
         draft = demonstration(opens, parameters, lists or 10)
-        plan = _plan(draft, voters or 60, source)
+        plan = plan_voters(draft, voters or 60, source)
     folder = directory or Path(tempfile.mkdtemp(prefix="evote-demo-"))
     with local_engine(workers) as engine:
         verified = _run(folder, draft, plan, engine, print_replay if replay else say_results)
@@ -132,15 +119,14 @@ def _run(
     """Hold the election; return whether everything in it is right."""
     start = time.monotonic()
     with _chapter("Key ceremony: (president or secretary) and two of four delegates"):
-        create_election_folder(folder, draft)
-        _deal(folder)
+        office = Office.create(folder, draft)
+        hold_ceremony(folder, draft)
     with _chapter("A roll of {electors:,} electors", electors=plan.electors):
-        import_roll(folder, plan.roll())
+        office.import_roll(plan.roll())
     with _chapter("Seal and open"):
-        election = seal_election(folder, reason="")
+        election = office.seal()
         say("   Election id {id} …", id=spoken(election.id[:8]))
-        with BallotBox.open(folder) as box:
-            box.open_vote()
+        office.open_vote()
     with (
         _chapter(
             "{voters:,} voters cast {ballots:,} ballots", voters=len(plan.choices), ballots=plan.ballots
@@ -150,8 +136,8 @@ def _run(
         references = cast_all(folder, plan, engine, bar)
     with _chapter("Close"):
         _close(folder, references)
-    with _chapter("Tally by the secretary and two delegates: {names}", names=", ".join(QUORUM)):
-        outcome = _count(folder, engine)
+    with _chapter("Tally by the secretary and two delegates: {names}", names=", ".join(bureau.QUORUM)):
+        outcome = hold_tally(folder, engine)
         _verify_counts(draft, plan, outcome)
     right = show(draft, outcome) is not False
     with _chapter("Verification from the record alone"), progress_bar("Verifying") as bar:
@@ -184,13 +170,14 @@ def _own_command() -> str:
     return str(program) if program.name == "evote" else f"{sys.executable} -m evote"
 
 
-def _deal(folder: Path) -> None:
+def hold_ceremony(folder: Path, draft: Draft) -> None:
+    """Deal and drill the key; the released demonstration site calls this too."""
     with waiting("Searching two safe primes"):
-        hold_ceremony(folder)
+        bureau.hold_ceremony(folder)
     keys = read_keys(folder)
     say(
         "   {parameters}: key {fingerprint} …, {shares} shares",
-        parameters=keys.parameters,
+        parameters=draft.parameters,
         fingerprint=spoken(keys.digest()[:8]),
         shares=len(keys.trustees),
     )
@@ -214,32 +201,10 @@ def _close(folder: Path, references: Sequence[str]) -> None:
                 raise StateError("A reference was not found in the published log.", check="REF-4")
 
 
-def _count(folder: Path, engine: Engine) -> Outcome:
-    """Let each trustee of the quorum post their shares, and open the sums.
-
-    All of them trust this machine: a ballot is verified once and not five times.
-    """
-    means = trusting_means(engine)
+def hold_tally(folder: Path, engine: Engine) -> Outcome:
+    """Let a quorum decrypt, and count; the released demonstration site calls this too."""
     with progress_bar("Verifying the record") as progress:
-        start_tally(folder, progress, means)
-    codes = dict(line.split("\t") for line in (folder / "shares" / "codes.tsv").read_text().splitlines())
-    for trustee in QUORUM:
-        closing = verify_closing(ElectionFolder(folder).record.path, means=means)
-        path = folder / "shares" / f"{trustee}.share"
-        share = open_key_share(
-            closing.election.keys, KeyShareFile.from_bytes(path.read_bytes()), codes[trustee]
-        )
-        memory = ServedElections((path.with_name(path.name + ".served"),))
-        with waiting("Decrypting"):
-            made = post_decryption_shares(folder, closing, share, memory, time.time())
-        say(
-            "   {name} ({role}) made shares of {sums} sums.",
-            name=share.trustee.name,
-            role=role_name(share.trustee.role),
-            sums=len(made),
-        )
-    with waiting("Opening the sums"):
-        return finish_tally(folder, silent, means)
+        return bureau.hold_tally(folder, progress, engine.workers)
 
 
 def _verify_counts(draft: Draft, plan: Plan, outcome: Outcome) -> None:
@@ -252,3 +217,40 @@ def _verify_counts(draft: Draft, plan: Plan, outcome: Outcome) -> None:
                 subject=contest.id,
             )
     say("   All {contests} counts are what the synthetic voters chose.", contests=len(draft.contests))
+
+
+def print_replay(draft: Draft, outcome: Outcome) -> bool:
+    """Print the CSPM in full and every other contest in a line; tell whether the seats are those proclaimed."""
+    for contest, seats in outcome.seats.items():
+        if not contest.startswith("cspm"):
+            say(_in_a_line(seats))
+    for college in COLLEGES:
+        say_result(draft.contest(college.contest), outcome.seats[college.contest])
+    verdicts = [_compare(college, outcome) for college in COLLEGES if college.proclaimed]
+    return all(verdicts)
+
+
+def _in_a_line(seats: SeatsRecord) -> Phrase:
+    won = ", ".join(f"{one.list} {one.seats}" for one in seats.lists if one.seats)
+    return Phrase(
+        "{contest}: votes cast {votes}, blank {blank}; seats: {seats}.",
+        contest=seats.contest,
+        votes=seats.votes_cast,
+        blank=seats.blank,
+        seats=won or Phrase("none"),
+    )
+
+
+def _compare(college: College, outcome: Outcome) -> bool:
+    """Say whether a college's seats are those that were proclaimed."""
+    lists = outcome.seats[college.contest].lists
+    same = tuple(one.seats for one in lists) == college.proclaimed
+    proclaimed = ", ".join(f"{one.list} {n}" for one, n in zip(lists, college.proclaimed, strict=True) if n)
+    say(
+        "{contest}: as proclaimed in 2024 ({seats})."
+        if same
+        else "{contest}: NOT as proclaimed in 2024 ({seats}).",
+        contest=college.contest,
+        seats=proclaimed,
+    )
+    return same

@@ -10,7 +10,8 @@ import click
 
 from evote.board.record_folder import RecordFolder
 from evote.board.tiles import CHECKPOINT
-from evote.cli.terminal.console import say, say_json, spoken_text
+from evote.cli.terminal.console import say, say_json
+from evote.cli.terminal.voice import spoken_text
 from evote.files import read_document, write_durably
 from evote.record import layout
 from evote.record.ballot import Ballot

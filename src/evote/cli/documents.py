@@ -11,27 +11,27 @@ from zoneinfo import ZoneInfo
 import click
 
 from evote.board.record_folder import RecordFolder
-from evote.cli.terminal.console import language_chosen, progress_bar, say, spoken_text
-from evote.cli.terminal.options import workers_option
+from evote.cli.terminal.console import progress_bar, say
+from evote.cli.terminal.options import A_FILE, A_FOLDER, workers_option
+from evote.cli.terminal.voice import language_chosen, spoken_text
 from evote.documents.blocks import Paper
 from evote.documents.composition import compose
 from evote.documents.lists import lists_paper
 from evote.documents.minutes import minutes_paper
 from evote.documents.reading import Reading
 from evote.documents.results import results_csv, results_json
+from evote.documents.whole import all_documents as all_documents  # noqa: PLC0414 - released here
 from evote.documents.whole import read_verified, record_in, render
 from evote.documents.wording import Wording
 from evote.files import write_durably
 from evote.languages import DEFAULT_ZONE, Language, zone_of
 
-record_argument = click.argument(
-    "folder", metavar="RECORD|DIR", type=click.Path(file_okay=False, path_type=Path)
-)
+record_argument = click.argument("folder", metavar="RECORD|DIR", type=A_FOLDER)
 _out_option = click.option(
     "--out",
     required=True,
     metavar="FOLDER",
-    type=click.Path(file_okay=False, path_type=Path),
+    type=A_FOLDER,
     help="Where the documents go.",
 )
 
@@ -61,7 +61,7 @@ def _leave(reading: Reading) -> None:
         raise SystemExit(1)
 
 
-@click.command(short_help="Make the minutes as HTML, PDF and PNG.")
+@click.command()
 @record_argument
 @_out_option
 @click.option(
@@ -135,12 +135,12 @@ def print_lists(
     _write(lists_paper(election, contests or None), "lists", election.manifest.languages, hours, forms, out)
 
 
-@click.command(short_help="Print the results as CSV or JSON.")
+@click.command()
 @record_argument
 @click.option("--csv", "form", flag_value="csv", help="One line for each list of each contest.")
 @click.option("--json", "form", flag_value="json", default="json", help="One JSON object (the default).")
 @click.option("--excel", is_flag=True, help="CSV with a byte order mark and semicolons.")
-@click.option("--out", type=click.Path(dir_okay=False, path_type=Path), help="Write to a file.")
+@click.option("--out", type=A_FILE, help="Write to a file.")
 @workers_option
 def results(folder: Path, form: str, out: Path | None, workers: int | None, *, excel: bool) -> None:
     """Verify a record and print its results for other programs.

@@ -7,23 +7,21 @@ from pathlib import Path
 
 import click
 
-from evote.board.record_folder import ElectionFolder
 from evote.cli.sessions.drawing import confirm_order
-from evote.cli.terminal.console import Refusal, language_in_use, say, say_digest
+from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.dialogue import confirm
 from evote.cli.terminal.keyboard import is_attended
-from evote.cli.terminal.options import Commands, actor_option, folder_argument
+from evote.cli.terminal.options import A_FILE, A_FOLDER, Commands, actor_option, folder_argument
 from evote.cli.terminal.reading import ask_phrase
+from evote.cli.terminal.voice import Refusal, language_in_use
 from evote.errors import ParameterError, StateError
 from evote.files import read_bounded
 from evote.manifest import Drawing
 from evote.manifest.drawing import announcements_digest, tidy_name
 from evote.office.corrections import correct_drawing
-from evote.office.lists import lists_to_draw, put_in_drawn_order
-from evote.record import layout
+from evote.office.lists import drawing_tables, put_in_drawn_order
 from evote.tally.draw_files import Announcement, Revelation, parse_step
 from evote.tally.draws import DrawingTable, next_step
-from evote.tally.ties import ties_called
 
 _MAX_STEP = 1 << 20
 
@@ -34,12 +32,12 @@ participant_option = click.option("--participant", required=True, metavar="NAME"
 secret_option = click.option(
     "--secret",
     "own",
-    type=click.Path(file_okay=False, path_type=Path),
+    type=A_FOLDER,
     help="On a machine of one's own: the folder that keeps the secret until it is revealed.",
 )
 phrase_file_option = click.option(
     "--phrase-file",
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=A_FILE,
     help="Read the words from a file instead of asking; an empty file for none.",
 )
 
@@ -53,31 +51,9 @@ def draw() -> None:
     """
 
 
-def _tables(directory: Path, contests: tuple[str, ...], own: Path | None = None) -> list[DrawingTable]:
-    """Return what is to be drawn now: orders of lists before the vote, ties after it."""
-    record = ElectionFolder(directory).record
-    if not record.has(layout.CLOSE):
-        subjects = lists_to_draw(directory, contests)
-    else:
-        election = record.election()
-        calls = ties_called(directory, election)
-        for contest in contests:
-            election.manifest.contest(contest)
-            if contest not in calls:
-                raise StateError(
-                    "No tie in {contest} waits for lots; evote tally finish says where one does.",
-                    contest=contest,
-                    check="LOT-6",
-                )
-        subjects = [one for contest, one in calls.items() if contest in (contests or calls)]
-    if not subjects:
-        raise StateError("Nothing is to be drawn.", check="LOT-6")
-    return [DrawingTable(directory, one, own) for one in subjects]
-
-
 def _begun(directory: Path, contests: tuple[str, ...], own: Path | None = None) -> list[DrawingTable]:
     """Return the same; if no contests are named, only those in which somebody has committed, if there are any."""
-    tables = _tables(directory, contests, own)
+    tables = drawing_tables(directory, contests, own)
     return [table for table in tables if contests or table.state().committed] or tables
 
 
@@ -97,7 +73,7 @@ def commit(
 
     Example: evote draw commit election --participant "Anne Lefèvre"
     """
-    tables, name = _tables(directory, contests, own), tidy_name(participant)
+    tables, name = drawing_tables(directory, contests, own), tidy_name(participant)
     waiting = [table for table in tables if name not in table.state().committed]
     for table in waiting or tables:
         table.verify_open(name)
@@ -229,9 +205,7 @@ def _say_next(directory: Path, tables: list[DrawingTable]) -> None:
 
 @draw.command(short_help="Take files that participants bring.")
 @folder_argument
-@click.argument(
-    "files", nargs=-1, required=True, metavar="FILE...", type=click.Path(dir_okay=False, path_type=Path)
-)
+@click.argument("files", nargs=-1, required=True, metavar="FILE...", type=A_FILE)
 def accept(directory: Path, files: tuple[Path, ...]) -> None:
     """Take the commitment or revelation of a participant who works on a machine of their own.
 
@@ -241,7 +215,7 @@ def accept(directory: Path, files: tuple[Path, ...]) -> None:
     """
     for file in files:
         data = read_bounded(file, _MAX_STEP)
-        (table,) = _tables(directory, (parse_step(data).subject.contest,))
+        (table,) = drawing_tables(directory, (parse_step(data).subject.contest,))
         step = table.accept(data)
         if isinstance(step, Announcement):
             _say_announced(step)
@@ -313,7 +287,7 @@ def by_hand(
 
     Example: evote draw by-hand election --contest cspm-1 --order list-b,list-a --witness "Anne Lefèvre"
     """
-    (table,) = _tables(directory, (contest,))
+    (table,) = drawing_tables(directory, (contest,))
     if not witnesses and not reason:
         raise click.MissingParameter(param_type="option", param_hint="'--witness'")
     names = [one.strip() for one in order.split(",")]

@@ -10,8 +10,9 @@ import click
 
 from evote.board.journal import Journal, read_chain
 from evote.board.record_folder import ElectionFolder
-from evote.cli.terminal.console import console, moment, say_json, spoken_text
-from evote.cli.terminal.options import json_option
+from evote.cli.terminal.console import console, moment, say_json
+from evote.cli.terminal.options import A_FOLDER, json_option
+from evote.cli.terminal.voice import spoken_text
 from evote.disk import is_file, printable
 from evote.errors import StateError
 from evote.phrases import Phrase
@@ -33,8 +34,8 @@ def _events_in(folder: Path) -> Iterator[Event]:
         yield event
 
 
-@click.command(short_help="Print the log of operations.")
-@click.argument("folder", metavar="DIR|RECORD", type=click.Path(file_okay=False, path_type=Path))
+@click.command()
+@click.argument("folder", metavar="DIR|RECORD", type=A_FOLDER)
 @json_option
 def events(folder: Path, *, as_json: bool) -> None:
     """Print what was done on the system, by whom, when and why: of an election folder, or of a record.

@@ -9,11 +9,11 @@ import click
 
 from evote.cli.sessions.carrying import say_collected
 from evote.cli.terminal.console import say
-from evote.cli.terminal.options import actor_option, folder_argument
-from evote.office.exchange import collect_posts, export_election
+from evote.cli.terminal.options import A_FOLDER, actor_option, folder_argument
+from evote.office.office import Office
 from evote.phrases import Phrase
 
-medium_argument = click.argument("folder", metavar="FOLDER", type=click.Path(file_okay=False, path_type=Path))
+medium_argument = click.argument("folder", metavar="FOLDER", type=A_FOLDER)
 
 
 @click.command()
@@ -27,7 +27,7 @@ def export(directory: Path, folder: Path) -> None:
 
     Example: evote export election /media/usb/election
     """
-    done = export_election(directory, folder)
+    done = Office(directory).export(folder)
     say(
         Phrase(
             "{folder} holds {number} file of the election, {written} of them new or changed.",
@@ -59,7 +59,7 @@ def collect(directory: Path, folder: Path, actor: str, *, new_key: bool) -> None
 
     Example: evote collect election /media/usb/election
     """
-    found = collect_posts(directory, folder, new_key=new_key, actor=actor)
+    found = Office(directory, actor).collect(folder, new_key=new_key)
     say_collected(found)
     if found.refused:
         raise SystemExit(1)

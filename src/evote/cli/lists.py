@@ -11,10 +11,8 @@ from evote.cli.documents import print_lists
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.dialogue import confirm
 from evote.cli.terminal.keyboard import is_attended
-from evote.cli.terminal.options import Commands, folder_argument
-from evote.files import read_bounded
-from evote.office.list_import import MAX_LISTS_BYTES, import_lists
-from evote.office.lists import bind_profession
+from evote.cli.terminal.options import A_FILE, Commands, folder_argument
+from evote.office.office import Office
 from evote.phrases import Phrase
 
 
@@ -25,7 +23,7 @@ def lists() -> None:
 
 @lists.command(name="import", short_help="Import lists from a spreadsheet.")
 @folder_argument
-@click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
+@click.argument("file", type=A_FILE)
 @click.option("--namesakes", is_flag=True, help="Candidates of one name in a contest are different people.")
 def import_(directory: Path, file: Path, *, namesakes: bool) -> None:
     """Import lists from a CSV or .xlsx file with the columns contest,list,name,affiliation,unions,candidate,age.
@@ -41,7 +39,7 @@ def import_(directory: Path, file: Path, *, namesakes: bool) -> None:
     def two_people(twice: Phrase) -> bool:
         return namesakes or (is_attended() and confirm(Phrase("{twice}. Are these two people?", twice=twice)))
 
-    found = import_lists(directory, read_bounded(file, MAX_LISTS_BYTES), two_people=two_people)
+    found = Office(directory).import_lists(file, namesakes=two_people)
     for contest, entered in found.contests.items():
         candidates = sum(len(one.candidates) for one in entered)
         say(
@@ -64,13 +62,13 @@ def import_(directory: Path, file: Path, *, namesakes: bool) -> None:
 @folder_argument
 @click.argument("contest")
 @click.argument("list_id", metavar="LIST")
-@click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
+@click.argument("file", type=A_FILE)
 def profession(directory: Path, contest: str, list_id: str, file: Path) -> None:
     """Copy a list's profession de foi into the election folder; its digest is sealed with the manifest.
 
     Example: evote lists profession election cspm-1 list-a statement.pdf
     """
-    made = bind_profession(directory, contest, list_id, file)
+    made = Office(directory).add_profession(contest, list_id, file)
     say("{list} of {contest}: professions/{file}", list=list_id, contest=contest, file=made.file)
     say("SHA-256:")
     say_digest(made.digest)

@@ -17,16 +17,14 @@ from evote.cli.sessions.sealing import say_check_list
 from evote.cli.terminal.console import moment, say, say_digest
 from evote.cli.terminal.describing import saying_what_waits, tell_doubts, tell_hours, tell_minimum
 from evote.cli.terminal.dialogue import confirm
-from evote.cli.terminal.options import actor_option, folder_argument, signed_option
+from evote.cli.terminal.options import A_FOLDER, actor_option, folder_argument, signed_option
 from evote.manifest import roll_digest
 from evote.manifest.candidates import namesakes
 from evote.manifest.company import name_unsure
 from evote.manifest.draft import odd_hours, read_draft
 from evote.manifest.template import cspm_2024, small
-from evote.office.checklist import check_set_up
+from evote.office.office import Office
 from evote.office.rehearsal import create_from_rehearsal
-from evote.office.sealing import seal_election
-from evote.office.setup import configure_stores, create_election_folder
 from evote.phrases import Phrase
 
 _HOUR = 3600
@@ -38,7 +36,7 @@ _TEMPLATES = {"cspm-2024": cspm_2024, "small": small}
 @folder_argument
 @click.option("--template", default="cspm-2024", show_default=True, type=click.Choice(sorted(_TEMPLATES)),
               help="24 contests of hospital doctors, or one contest with two lists.")  # fmt: skip
-@click.option("--from", "rehearsal", type=click.Path(file_okay=False, path_type=Path),
+@click.option("--from", "rehearsal", type=A_FOLDER,
               help="Folder of a rehearsal: take its manifest, in mode REAL, and nothing else of it.")  # fmt: skip
 def new(directory: Path, template: str, rehearsal: Path | None) -> None:
     """Make an election folder with an editable manifest.json.
@@ -58,7 +56,7 @@ def new(directory: Path, template: str, rehearsal: Path | None) -> None:
         say("Next: evote ceremony {directory}", directory=directory)
         return
     opens = (int(time.time()) // _HOUR + 24) * _HOUR
-    create_election_folder(directory, _TEMPLATES[template](opens))
+    Office.create(directory, _TEMPLATES[template](opens))
     say(
         "Made {directory}/manifest.json from the template {template}, in mode TEST. Edit it: lists, hours, bureau.",
         directory=directory,
@@ -81,7 +79,7 @@ def stores(directory: Path, register: str, box: str, spare: str) -> None:
     Example: evote stores election --register postgresql+psycopg://evote_register@db/register
     --box postgresql+psycopg://evote_box@db/box
     """
-    configure_stores(directory, register, box, spare)
+    Office(directory).use_stores(register, box, spare)
     own = Phrase("a database of its own")
     say("Register: {store}.", store=own if register else "private/register.db")
     say("Box:      {store}.", store=own if box else "private/box.db")
@@ -89,7 +87,7 @@ def stores(directory: Path, register: str, box: str, spare: str) -> None:
     say("Next: evote roll import {directory} voters.csv", directory=directory)
 
 
-@click.command(short_help="Check the whole set-up and seal the election.")
+@click.command()
 @folder_argument
 @click.option("--reason", default="", help="Why an election that was sealed before is sealed again.")
 @click.option(
@@ -108,12 +106,12 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
     Example: evote seal election
     """
     if only_check:
-        items = check_set_up(directory)
+        items = Office(directory).check_list()
         say_check_list(items)
         raise SystemExit(0 if all(item.right for item in items) else 1)
     tell_doubts(odd_hours(directory))
     with saying_what_waits(directory, SEAL):
-        election = seal_election(directory, reason=reason, actor=actor, signed=signed)
+        election = Office(directory, actor, signed).seal(reason=reason)
     manifest = election.manifest
     say(
         "Sealed: {event}, {title}, mode {mode}, {parameters}.",
@@ -145,7 +143,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
     )
 
 
-@click.command(name="open", short_help="Open the vote.")
+@click.command(name="open")
 @folder_argument
 @signed_option
 @actor_option
@@ -156,15 +154,15 @@ def open_(directory: Path, actor: str, *, signed: bool) -> None:
 
     Example: evote open election
     """
-    with BallotBox.open(directory) as box:
-        with saying_what_waits(directory, OPEN):
-            act = box.open_vote(actor=actor, signed=signed)
-        early = _EARLY if act.early else ""
-        say("Open since {time}{early}: 0 ballots, 0 attendance marks.", time=moment(act.time), early=early)
-        say("The vote closes {time}.", time=moment(box.public.timetable.closes))
+    office = Office(directory, actor, signed)
+    with saying_what_waits(directory, OPEN):
+        act = office.open_vote()
+    early = _EARLY if act.early else ""
+    say("Open since {time}{early}: 0 ballots, 0 attendance marks.", time=moment(act.time), early=early)
+    say("The vote closes {time}.", time=moment(office.election.timetable.closes))
 
 
-@click.command(short_help="Close the vote.")
+@click.command()
 @folder_argument
 @signed_option
 @actor_option

@@ -9,12 +9,11 @@ import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say, say_digest, say_json
-from evote.cli.terminal.options import Commands, actor_option, folder_argument, json_option
-from evote.files import read_bounded
+from evote.cli.terminal.options import A_FILE, Commands, actor_option, folder_argument, json_option
 from evote.keys.ceremony import is_key_dealt
 from evote.manifest import roll_digest
-from evote.office.roll_import import MAX_ROLL_BYTES
-from evote.office.setup import import_roll, roll_commitments
+from evote.office.office import Office
+from evote.office.setup import roll_commitments
 from evote.phrases import Phrase
 
 
@@ -25,7 +24,7 @@ def roll() -> None:
 
 @roll.command(name="import")
 @folder_argument
-@click.argument("voters", type=click.Path(dir_okay=False, path_type=Path))
+@click.argument("voters", type=A_FILE)
 @actor_option
 def import_(directory: Path, voters: Path, actor: str) -> None:
     """Import the roll from a CSV or .xlsx file with the columns voter_id,name,contests.
@@ -36,7 +35,7 @@ def import_(directory: Path, voters: Path, actor: str) -> None:
     Example: evote roll import election voters.csv
     """
     sealed = ElectionFolder(directory).is_sealed
-    counted = import_roll(directory, read_bounded(voters, MAX_ROLL_BYTES), actor=actor)
+    counted = Office(directory, actor).import_roll(voters)
     say(
         "{voters} imported, {ballots} to cast.",
         voters=Phrase("{number} voter", "{number} voters", counted.voters),

@@ -10,8 +10,9 @@ import click
 
 from evote.box import BallotBox, Phase
 from evote.box.stores.troubles import ClockWatch
-from evote.cli.terminal.console import say, say_json, spoken_text
+from evote.cli.terminal.console import say, say_json
 from evote.cli.terminal.options import actor_option, folder_argument, json_option
+from evote.cli.terminal.voice import spoken_text
 from evote.errors import StateError, StorageError
 
 _LOOK_AGAIN = 5
@@ -84,7 +85,7 @@ def _say_unpublished(error: StorageError) -> None:
     say("Not published, tried again in {seconds} s: {error}", seconds=_LOOK_AGAIN, error=error)
 
 
-@click.command(short_help="Compare everything of the service with everything else.")
+@click.command()
 @folder_argument
 @click.option("--reason", default="", help="Why; published in the log of operations.")
 @actor_option

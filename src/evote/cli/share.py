@@ -10,14 +10,16 @@ from pathlib import Path
 import click
 
 from evote.board.record_folder import ElectionFolder
-from evote.cli.sessions.own_share import check_sealed_share, destroy_opened_share
 from evote.cli.terminal.console import moment, say, say_digest
+from evote.cli.terminal.holder import check_share, destroy_share, open_holder
 from evote.cli.terminal.new_codes import ask_new_code
 from evote.cli.terminal.options import (
+    A_FILE,
     Commands,
     code_file_option,
     folder_argument,
     json_option,
+    out_option,
     share_option,
     workers_option,
 )
@@ -26,7 +28,7 @@ from evote.crypto.sealing import TOY_COST
 from evote.disk import is_file
 from evote.keys.ceremony import is_dealt_anew
 from evote.keys.codes import verify_new_code
-from evote.keys.share_file import open_key_share, read_share_file
+from evote.keys.share_file import read_share_file
 from evote.keys.share_medium import (
     destroy_share_file,
     finish_destruction,
@@ -36,16 +38,9 @@ from evote.keys.share_medium import (
 )
 from evote.office.posted import read_statements
 from evote.phrases import Phrase
-from evote.record.election import PublicElection
-from evote.record.key_share import KeyShare
 from evote.record.quorum import describe_need, role_name
 
-file_argument = click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
-out_option = click.option(
-    "--out",
-    type=click.Path(file_okay=False, path_type=Path),
-    help="Post to FOLDER/inbox instead, for evote collect, if DIR is read-only.",
-)
+file_argument = click.argument("file", type=A_FILE)
 
 
 @click.group(cls=Commands)
@@ -82,7 +77,7 @@ def show(file: Path) -> None:
 @code_file_option
 @click.option(
     "--new-code-file",
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=A_FILE,
     help="Read the new code from a file instead of asking.",
 )
 def recode(file: Path, code_file: Path | None, new_code_file: Path | None) -> None:
@@ -103,12 +98,6 @@ def recode(file: Path, code_file: Path | None, new_code_file: Path | None) -> No
     say("{file} opens with the new code. Copies of it elsewhere still have the old one.", file=file)
 
 
-def _open(directory: Path, share_file: Path, code_file: Path | None) -> tuple[PublicElection, KeyShare]:
-    file = read_share_file(share_file)
-    election = ElectionFolder(directory).election()
-    return election, open_key_share(election.keys, file, ask_code(file.header.name, code_file))
-
-
 @share.command()
 @folder_argument
 @share_option
@@ -119,14 +108,12 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
 
     Example: evote share check election --share moreau.share
     """
-    election, opened = _open(directory, share_file, code_file)
-    check_sealed_share(directory, election, opened, out)
+    check_share(open_holder(directory, share_file, code_file, ElectionFolder(directory).election().keys, out))
 
 
 @share.command()
 @folder_argument
-@click.option("--share", "share_file", required=True, type=click.Path(dir_okay=False, path_type=Path),
-              help="Share file.")  # fmt: skip
+@share_option
 @code_file_option
 @out_option
 @click.option("--by-hand", is_flag=True, help="The medium cannot be overwritten and is destroyed by hand.")
@@ -154,8 +141,8 @@ def destroy(
             finish_destruction(share_file, out or directory)
         say("{file}: the destruction that was interrupted is finished.", file=share_file)
         return
-    election, opened = _open(directory, share_file, code_file)
-    destroy_opened_share(directory, election, opened, share_file, out=out, workers=workers, by_hand=by_hand)
+    holder = open_holder(directory, share_file, code_file, ElectionFolder(directory).election().keys, out)
+    destroy_share(holder, workers, by_hand=by_hand)
 
 
 @share.command()

@@ -12,34 +12,29 @@ import click
 
 from evote.board.cosigned import count_cosignatures
 from evote.board.journal import Journal, publish_events
-from evote.board.log_state import LOG_KEY, STATE_FILE
+from evote.board.log_state import STATE_FILE
 from evote.board.record_folder import ElectionFolder, RecordFolder
-from evote.board.tiles import CHECKPOINT
-from evote.board.writer import LogWriter
+from evote.board.writer import open_log
 from evote.box import BallotBox, Phase, locks
 from evote.cli.sessions.dealing import remind_of_handover
-from evote.cli.terminal.console import moment, say, say_json, spoken_text, verify_is_no_record
+from evote.cli.terminal.console import moment, say, say_json, verify_is_no_record
 from evote.cli.terminal.dialogue import say_mode, show_command, tell
 from evote.cli.terminal.options import folder_argument, json_option
-from evote.crypto.notes import NoteSigner
 from evote.disk import is_file
-from evote.errors import REFUSALS, ParameterError, StateError
-from evote.keys.ceremony import is_dealt_anew, is_drilled, is_key_dealt, read_keys
+from evote.errors import REFUSALS, ParameterError
+from evote.keys.ceremony import is_dealt_anew, is_key_dealt
 from evote.keys.handover import not_handed_over
 from evote.manifest.draft import DRAFT_FILE, read_draft
 from evote.office.agenda import (
     Agenda,
-    standing_of_set_up,
-    standing_of_vote,
-    standing_without_service,
-    with_acts,
+    is_without_service,
 )
+from evote.office.office import Office
 from evote.office.posted import read_statements
 from evote.office.setup import count_roll
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Closing
-from evote.record.election import PublicElection
 from evote.verify.claims.availability import Availability
 
 _WORDS = {
@@ -70,34 +65,37 @@ _NAMES = {
 """Facts that `evote status` says, as JSON names them -> for people."""
 
 
-def _set_up_state(directory: Path) -> tuple[dict[str, Any], Agenda]:
-    """Say what of the set-up is done; a manifest that breaks a rule is refused."""
-    draft, standing = read_draft(directory), standing_of_set_up(directory)
-    key = is_key_dealt(directory)
-    drill = key and is_drilled(directory, read_keys(directory))
-    state = {
+def _set_up_state(directory: Path, agenda: Agenda) -> dict[str, Any]:
+    """Say how much of the set-up is done."""
+    draft = read_draft(directory)
+    return {
         "phase": Phase.DRAFT.value,
         "mode": draft.mode,
         "contests": f"{len(draft.contests)}",
         **({"voters on the roll": f"{count_roll(directory)}"} if ElectionFolder(directory).is_office else {}),
-        "key": Phrase("dealt") if key else Phrase("not dealt"),
-        "drill": Phrase("passed") if drill else Phrase("not held"),
+        "key": Phrase("dealt") if is_key_dealt(directory) else Phrase("not dealt"),
+        "drill": Phrase("passed") if "drill" in agenda.done else Phrase("not held"),
     }
-    return state, standing
 
 
-def _sealed_state(box: BallotBox, directory: Path) -> tuple[dict[str, Any], Agenda]:
-    """Say what has come of a sealed election."""
-    public, phase, record = box.public, box.phase, ElectionFolder(directory).record
-    manifest = public.manifest
-    state: dict[str, Any] = {
+def _public_state(record: RecordFolder, phase: Phase) -> dict[str, Any]:
+    """Say what the record alone shows."""
+    public = record.election()
+    return {
         "phase": phase.value,
-        "mode": manifest.mode,
+        "mode": public.manifest.mode,
         "election": public.id.hex(),
         "opens": public.timetable.opens,
-        **_closing_hours(public, record),
-        "turnout": box.turnout(),
+        "closes": public.timetable.closes,
+        **({"closed": record.read(layout.CLOSE, Closing).time} if record.has(layout.CLOSE) else {}),
     }
+
+
+def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
+    """Say what the office knows of a sealed election."""
+    public, phase, record = box.public, box.phase, ElectionFolder(directory).record
+    manifest = public.manifest
+    state = _public_state(record, phase) | {"turnout": box.turnout()}
     if phase == Phase.SEALED and is_dealt_anew(directory, public.keys):
         state["shares"] = Phrase(
             "a new key was dealt after the sealing; with the sealed one nothing is counted"
@@ -114,29 +112,7 @@ def _sealed_state(box: BallotBox, directory: Path) -> tuple[dict[str, Any], Agen
     closed = phase == Phase.CLOSED and record.has(layout.CLOSING_CHECKPOINT)
     if closed and manifest.witness_quorum:
         state["witnesses"] = count_cosignatures(record, manifest, layout.CLOSING_CHECKPOINT).phrase
-    return state, standing_of_vote(directory, public, phase)
-
-
-def _closing_hours(public: PublicElection, record: RecordFolder) -> dict[str, int]:
-    """Return when the vote closes, and when it was closed."""
-    closed = {"closed": record.read(layout.CLOSE, Closing).time} if record.has(layout.CLOSE) else {}
-    return {"closes": public.timetable.closes, **closed}
-
-
-def _state_without_service(directory: Path) -> tuple[dict[str, Any], Agenda]:
-    """Say what the record alone shows, where the server is lost, or on a trustee's copy."""
-    record = ElectionFolder(directory).record
-    public = record.election()
-    acts = ((layout.END, Phase.TALLIED), (layout.CLOSE, Phase.CLOSED), (layout.OPEN, Phase.OPEN))
-    phase = next((phase for name, phase in acts if record.has(name)), Phase.SEALED)
-    state: dict[str, Any] = {
-        "phase": phase.value,
-        "mode": public.manifest.mode,
-        "election": public.id.hex(),
-        "opens": public.timetable.opens,
-        **_closing_hours(public, record),
-    }
-    return state, standing_without_service(directory, public)
+    return state
 
 
 def _shares_in_words(shares: Availability) -> Phrase:
@@ -164,43 +140,43 @@ def status(directory: Path, *, as_json: bool) -> None:
         raise ParameterError(
             "{directory} is not an election folder; make one with: evote new {directory}", directory=directory
         )
-    state, standing = _state(directory)
-    standing = with_acts(directory, standing)
+    folder = ElectionFolder(directory)
+    _settle(folder)
+    agenda = Office(directory).agenda()
+    state = _state(folder, agenda)
     left = not_handed_over(directory)
     if as_json:
         state |= {"handover": [file.header.trustee for file in left.values()]} if left else {}
-        waits = [{"kind": one.kind, "missing": one.missing} for one in standing.waits]
-        say_json({**state, "waits": waits, "next": str(standing.command), "session": str(standing.session)})
+        waits = [{"kind": one.kind, "missing": one.missing} for one in agenda.waits]
+        say_json(
+            {
+                **state,
+                "waits": waits,
+                "next": str(agenda.command),
+                "session": str(agenda.session or agenda.command),
+            }
+        )
     else:
         _say_state(state)
         remind_of_handover(left)
-        _say_standing(standing)
+        _say_agenda(agenda, state)
 
 
-def _state(directory: Path) -> tuple[dict[str, Any], Agenda]:
-    begun = ElectionFolder(directory).record.has(CHECKPOINT)
-    if begun and not is_file(ElectionFolder(directory).private / STATE_FILE):
-        return _state_without_service(directory)
-    if not ElectionFolder(directory).is_office:
-        return _set_up_state(directory)
-    _settle(ElectionFolder(directory).private, ElectionFolder(directory).record)
-    try:
-        with BallotBox.open(directory) as box:
-            if box.phase != Phase.DRAFT:
-                box.publish()  # what is due
-                return _sealed_state(box, directory)
-    except StateError as error:
-        if error.check != "ACT-1":
-            raise
-    return _set_up_state(directory)  # nothing is sealed, or a sealing was interrupted
+def _state(folder: ElectionFolder, agenda: Agenda) -> dict[str, Any]:
+    if agenda.phase == Phase.DRAFT:
+        return _set_up_state(folder.path, agenda)
+    if is_without_service(folder):
+        return _public_state(folder.record, agenda.phase)
+    with BallotBox.open(folder.path) as box:
+        box.publish()  # what is due
+        return _sealed_state(box, folder.path)
 
 
-def _settle(private: Path, record: RecordFolder) -> None:
-    """Let the log remove what a crash left beside it: the record is copied and verified next."""
-    with suppress(*REFUSALS):
-        signer = NoteSigner.load(private / LOG_KEY)
-        with locks.sequencing(private), LogWriter(record.path, private, signer) as log:
-            publish_events(record, Journal(private), log)
+def _settle(folder: ElectionFolder) -> None:
+    """Let the log remove what a crash left behind: the record is copied and verified next."""
+    if is_file(folder.private / STATE_FILE):
+        with suppress(*REFUSALS), locks.sequencing(folder.private), open_log(folder.path) as log:
+            publish_events(folder.record, Journal(folder.private), log)
 
 
 def _say_state(state: dict[str, Any]) -> None:
@@ -215,14 +191,15 @@ def _say_state(state: dict[str, Any]) -> None:
             _say_fact(_NAMES[name], moment(value) if isinstance(value, int) else value)
 
 
-def _say_standing(standing: Agenda) -> None:
-    for one in standing.waits:
+def _say_agenda(agenda: Agenda, state: dict[str, Any]) -> None:
+    for one in agenda.waits:
         tell("Still missing: {what}", what=one.text)
-    tell("At the closing ({time}):", time=moment(standing.closes)) if standing.closes else tell("Next:")
-    show_command(standing.session)
-    if spoken_text(standing.command) != spoken_text(standing.session):
-        tell("Until then:") if standing.closes else tell("or, step by step:")
-        show_command(standing.command)
+    voting = agenda.step == "vote"
+    tell("At the closing ({time}):", time=moment(state["closes"])) if voting else tell("Next:")
+    if agenda.session and agenda.session is not agenda.command:
+        show_command(agenda.session)
+        tell("Until then:" if voting else "or, step by step:")
+    show_command(agenda.command)
 
 
 def _say_turnout(turnout: dict[str, int]) -> None:

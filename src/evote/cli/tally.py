@@ -3,52 +3,42 @@
 
 from __future__ import annotations
 
-import time
 from pathlib import Path
 
 import click
 
 from evote.board.inbox import inbox_folder
 from evote.board.record_folder import ElectionFolder
-from evote.cli.sessions.guide import SessionCommands
-from evote.cli.terminal.console import (
-    moment,
-    progress_bar,
-    say,
-    say_digest,
-    spoken_text,
-    verify_is_no_record,
-    waiting,
-)
+from evote.cli.terminal.console import moment, progress_bar, say, say_digest, verify_is_no_record, waiting
 from evote.cli.terminal.findings import print_report
+from evote.cli.terminal.holder import open_holder
 from evote.cli.terminal.options import (
+    A_FILE,
+    SessionCommands,
     actor_option,
     code_file_option,
     folder_argument,
+    out_option,
     share_option,
     signed_option,
     workers_option,
 )
-from evote.cli.terminal.reading import ask_code, read_text
+from evote.cli.terminal.reading import read_text
 from evote.cli.terminal.results import say_results
+from evote.cli.terminal.voice import spoken_text
 from evote.disk import printable
 from evote.errors import StateError
-from evote.keys.share_file import open_key_share, read_share_file
+from evote.keys.share_file import read_share_file
 from evote.notices import notice
+from evote.office.office import Office
+from evote.office.trustee import read_verified_closing
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.quorum import describe_need, role_name
-from evote.tally.memory import ServedElections
 from evote.tally.posted_shares import posted_trustees
 from evote.tally.remarks import Remarks
-from evote.tally.session import (
-    finish_tally,
-    post_decryption_shares,
-    start_tally,
-)
 from evote.tally.shares import machine_in_use
-from evote.verify import Means, VerifiedClosing, audit_record, verify_closing
-from evote.verify.local import local_engine, trusting_means
+from evote.verify import VerifiedClosing
 from evote.verify.sums import needs_opening
 
 
@@ -87,7 +77,7 @@ def _describe(closing: VerifiedClosing) -> None:
         units=", ".join(to_open) or Phrase("none"),
     )
     say("Closing root, for comparison aloud:")
-    say_digest(closing.point.root)
+    say_digest(closing.root)
 
 
 @tally.command()
@@ -99,8 +89,8 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
 
     Example: evote tally start election
     """
-    with local_engine(workers) as engine, progress_bar("Verifying the record") as progress:
-        closing = start_tally(directory, progress, trusting_means(engine), actor=actor)
+    with progress_bar("Verifying the record") as progress:
+        closing = Office(directory, actor, workers=workers).start_count(progress=progress)
     _describe(closing)
     if ElectionFolder(directory).record.has(layout.END):
         say(
@@ -124,8 +114,7 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
 @code_file_option
 @click.option("--common-machine", "common", is_flag=True,
               help="The bureau lets several trustees decrypt on this machine; the minutes name it.")  # fmt: skip
-@click.option("--out", type=click.Path(file_okay=False, path_type=Path),
-              help="Post to FOLDER/inbox instead, for evote collect, if DIR is read-only.")  # fmt: skip
+@out_option
 @workers_option
 def decrypt(
     directory: Path,
@@ -142,7 +131,7 @@ def decrypt(
 
     Example: evote tally decrypt election --share moreau.share
     """
-    file = read_share_file(share_file)
+    read_share_file(share_file)  # a mistyped name is refused before anything takes time
     verify_is_no_record(directory)
     if ElectionFolder(directory).record.has(layout.END):
         raise StateError(
@@ -152,23 +141,20 @@ def decrypt(
         )
     mode = ElectionFolder(directory).election().manifest.mode
     machine_in_use(directory, mode, common=common)  # before anything takes time
-    with local_engine(workers) as engine, progress_bar("Verifying the record first") as progress:
-        closing = verify_closing(
-            ElectionFolder(directory).record.path, progress=progress, means=trusting_means(engine)
-        )
+    with progress_bar("Verifying the record first") as progress:
+        closing = read_verified_closing(directory, workers, progress)
     _describe(closing)
     keys = closing.election.keys
-    share = open_key_share(keys, file, ask_code(file.header.name, code_file))
-    memory = ServedElections.of_share_file(share_file, share.trustee.id, keys.digest())
+    holder = open_holder(directory, share_file, code_file, keys, out)
     with waiting("Decrypting"):
-        made = post_decryption_shares(directory, closing, share, memory, time.time(), common=common, out=out)
-    trustee = share.trustee
+        made = holder.decrypt(closing, common_machine=common)
+    trustee = holder.person
     need = describe_need(keys, {*posted_trustees(directory, closing), trustee.id})
     say(
         "Share of {name} ({role}) posted for {sums}.",
         name=trustee.name,
         role=role_name(trustee.role),
-        sums=Phrase("{number} sum", "{number} sums", len(made)),
+        sums=Phrase("{number} sum", "{number} sums", made),
     )
     say(
         "It is in {folder}; from a machine of your own, evote collect brings it.",
@@ -186,9 +172,7 @@ def decrypt(
 @folder_argument
 @signed_option
 @click.option("--remarks", default=None, metavar="TEXT", help="Observations and complaints for the minutes.")
-@click.option(
-    "--remarks-file", type=click.Path(dir_okay=False, path_type=Path), help="Read them from a file."
-)
+@click.option("--remarks-file", type=A_FILE, help="Read them from a file.")
 @workers_option
 @actor_option
 def finish(
@@ -211,13 +195,13 @@ def finish(
         remarks = read_text(remarks_file).rstrip("\n")
     remarks = Remarks(directory).changed_to(remarks)
     before = "" if remarks is None else Remarks(directory).proposed()
-    with local_engine(workers) as engine, progress_bar("Verifying the record first") as progress:
-        means = trusting_means(engine)
-        outcome = finish_tally(directory, progress, means, actor=actor, signed=signed, remarks=remarks)
+    office = Office(directory, actor, signed, workers)
+    with progress_bar("Verifying the record first") as progress:
+        outcome = office.count(remarks=remarks, progress=progress)
     _say_what_is_left_out(directory, before, remarks)
     for sentence in outcome.refused:
         say("Refused: {sentence}", sentence=sentence)
-    say_results(ElectionFolder(directory).election().manifest, outcome)
+    say_results(office.election.manifest, outcome)
     if outcome.unsigned is not None:
         say(
             "The minutes wait for the bureau. Next: trustees run: evote sign {directory} --share FILE",
@@ -229,8 +213,8 @@ def finish(
         say("The results are in {folder}. Next: evote minutes {directory} --out FOLDER",
             folder=outcome.folder, directory=directory)  # fmt: skip
         return
-    with local_engine(workers) as engine, progress_bar("Verifying the finished record") as progress:
-        report = audit_record(ElectionFolder(directory).record.path, progress=progress, means=Means(engine))
+    with progress_bar("Verifying the finished record") as progress:
+        report = office.verify(progress=progress)
     print_report(report)
     raise SystemExit(0 if report.verified else 1)
 

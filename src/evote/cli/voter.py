@@ -20,10 +20,11 @@ from evote.board.lookup import FoundBallot, check_reference_in, find_code_in
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase
 from evote.cli.disputes import complain, settle
-from evote.cli.terminal.console import Unchecked, moment, say, say_json, spoken_text
+from evote.cli.terminal.console import moment, say, say_json
 from evote.cli.terminal.dialogue import ask
-from evote.cli.terminal.options import folder_argument, json_option
+from evote.cli.terminal.options import A_FILE, folder_argument, json_option, record_option
 from evote.cli.terminal.reading import ask_unseen
+from evote.cli.terminal.voice import Unchecked, spoken_text
 from evote.disk import exists
 from evote.encoding.text import decode_text
 from evote.errors import AlreadyVoted, InvalidBallot, ParameterError, StateError
@@ -41,7 +42,7 @@ _OF_A_REFERENCE = re.compile(r"[\w-]{20}|^[ \t]*r[eé]f", re.IGNORECASE | re.MUL
 """What no code has, and a reference has even if it was cut: a long word, or its label."""
 
 
-@click.command(short_help="Encrypt, cast, and check the receipt.")
+@click.command()
 @folder_argument
 @click.option("--voter", required=True, help="Voter id as on the roll.")
 @click.option("--contest", required=True, help="Contest id.")
@@ -54,13 +55,13 @@ _OF_A_REFERENCE = re.compile(r"[\w-]{20}|^[ \t]*r[eé]f", re.IGNORECASE | re.MUL
 @click.option(
     "--ballot",
     "ballot_file",
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=A_FILE,
     help="Keep the encrypted ballot in this file; if it was cast, the same command gives its receipt again.",
 )
 @click.option(
     "--qr",
     "qr_file",
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=A_FILE,
     help="Draw the reference's QR code into this file, .svg or .png (extra evote[qr]); needs --host.",
 )
 @click.option("--host", default="", help="Host of the page that checks references, as vote.example.org.")
@@ -88,36 +89,11 @@ def vote(
         verify_drawable(qr_file.name, host)  # before anything is marked
     with BallotBox.open(directory) as box:
         box.publish()  # what is due
-        election = box.public
         if ballot_file and exists(ballot_file) and (cast := _receipt_again(box, ballot_file, contest)):
             ballot, receipt = cast
         else:
-            offered, asking = election.manifest.contest(contest), not choice and sys.stdin.isatty()
-            if not asking:
-                choice = choice or sys.stdin.readline().strip()
-                offered.option(choice)  # before anything is marked
-            slot = box.slot(voter=voter, contest=contest)
-            if box.status(voter)[contest] == "voted":
-                raise AlreadyVoted(
-                    "This voter has voted in this contest; a vote is final.", check="BOX-7", subject=contest
-                )
-            _show_place(election, slot, voter)
-            if asking:
-                choice = _ask_choice(offered)
-            ballot = encrypt_ballot(election, slot, Choice(choice))
-            _keep(ballot_file, ballot)
-            try:
-                receipt = box.cast(voter=voter, ballot=ballot.to_bytes())
-            except InvalidBallot as refusal:
-                if refusal.check != "BAL-4":
-                    raise
-                say("Somebody has cast a copy of your ballot: report it. It is encrypted afresh.")
-                ballot = encrypt_ballot(election, slot, Choice(choice))
-                _keep(ballot_file, ballot)
-                receipt = box.cast(voter=voter, ballot=ballot.to_bytes())
-        replace(ballot, election=box.public).check_receipt(
-            receipt
-        )  # the election may have been amended since
+            ballot, receipt = _cast(box, voter, contest, choice, ballot_file)
+        replace(ballot, election=box.public).check_receipt(receipt)  # with any amendment made meanwhile
     lines = (
         Phrase("Your ballot is in the box. The receipt is checked: keep it."),
         Phrase("Code:      {code}", code=receipt.code),
@@ -132,6 +108,36 @@ def vote(
     if qr_file is not None:
         write_durably(qr_file, draw_qr(qr_file.name, receipt.reference, host), mode=0o600)
         say("QR code:   {path}", path=qr_file)
+
+
+def _cast(
+    box: BallotBox, voter: str, contest: str, choice: str, ballot_file: Path | None
+) -> tuple[EncryptedBallot, Receipt]:
+    election = box.public
+    offered, asking = election.manifest.contest(contest), not choice and sys.stdin.isatty()
+    if not asking:
+        choice = choice or sys.stdin.readline().strip()
+        offered.option(choice)  # before anything is marked
+    slot = box.slot(voter=voter, contest=contest)
+    if box.status(voter)[contest] == "voted":
+        raise AlreadyVoted(
+            "This voter has voted in this contest; a vote is final.", check="BOX-7", subject=contest
+        )
+    _show_place(election, slot, voter)
+    if asking:
+        choice = _ask_choice(offered)
+    ballot = encrypt_ballot(election, slot, Choice(choice))
+    _keep(ballot_file, ballot)
+    try:
+        receipt = box.cast(voter=voter, ballot=ballot.to_bytes())
+    except InvalidBallot as refusal:
+        if refusal.check != "BAL-4":
+            raise
+        say("Somebody has cast a copy of your ballot: report it. It is encrypted afresh.")
+        ballot = encrypt_ballot(election, slot, Choice(choice))
+        _keep(ballot_file, ballot)
+        receipt = box.cast(voter=voter, ballot=ballot.to_bytes())
+    return ballot, receipt
 
 
 def _show_place(election: PublicElection, slot: Slot, voter: str) -> None:
@@ -204,27 +210,25 @@ def _receipt_again(box: BallotBox, ballot_file: Path, contest: str) -> tuple[Enc
     return ballot, receipt
 
 
-@click.command(short_help="Check a ballot reference, or look a code up.")
+@click.command()
 @click.argument("text", required=False, metavar="REFERENCE|CODE")
-@click.option(
-    "--record", required=True, type=click.Path(file_okay=False, path_type=Path), help="The record's folder."
-)
+@record_option
 @click.option(
     "--ballot",
     "ballot_file",
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=A_FILE,
     help="With --complain: the encrypted ballot that was kept when it was cast.",
 )
 @click.option(
     "--complain",
     "out",
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=A_FILE,
     help="Write a dispute file: reference, ballot and this record's checkpoints, no secret.",
 )
 @click.option(
     "--dispute",
     "dispute_file",
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=A_FILE,
     help="Settle such a file: is the complaint made up, or the box altered?",
 )
 @json_option

@@ -11,15 +11,16 @@ import click
 from evote.board.cosigning import cosign_record
 from evote.board.record_folder import RecordFolder, log_key
 from evote.board.witness import KEY_FILE, Witness
-from evote.cli.terminal.console import Refusal, say, say_digest
-from evote.cli.terminal.options import Commands
+from evote.cli.terminal.console import say, say_digest
+from evote.cli.terminal.options import A_FILE, A_FOLDER, Commands
+from evote.cli.terminal.voice import Refusal
 from evote.crypto.notes import NoteKey
 from evote.disk import is_file, is_folder, printable
 from evote.errors import EncodingError, ParameterError, WrongFile, reason_of
 from evote.files import write_durably
 
 _MOST_REQUESTS = 64
-folder_of_witness = click.argument("folder", type=click.Path(file_okay=False, path_type=Path))
+folder_of_witness = click.argument("folder", type=A_FOLDER)
 
 
 @click.group(cls=Commands)
@@ -118,9 +119,9 @@ def _open_door(listen: str) -> socket.socket:
 
 @witness.command()
 @folder_of_witness
-@click.argument("record", type=click.Path(file_okay=False, path_type=Path))
+@click.argument("record", type=A_FOLDER)
 @click.option("--out", default="cosignature.txt", show_default=True,
-              type=click.Path(dir_okay=False, path_type=Path), help="Where to write the cosignature.")  # fmt: skip
+              type=A_FILE, help="Where to write the cosignature.")  # fmt: skip
 def cosign(folder: Path, record: Path, out: Path) -> None:
     """Cosign the checkpoint of a record at hand, without a network.
 

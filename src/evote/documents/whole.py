@@ -15,12 +15,13 @@ from evote.documents.pdf import PIXELS_PER_INCH, render_pdf, render_png
 from evote.documents.reading import Reading, read_record, verify_so_far
 from evote.documents.results import results_csv, results_json
 from evote.documents.wording import Wording
-from evote.errors import StateError
-from evote.languages import own_zone
+from evote.errors import ParameterError, StateError
+from evote.files import write_durably
+from evote.languages import Language, own_zone
 from evote.record import layout
 from evote.verify.local import local_engine
 from evote.verify.log import Progress
-from evote.verify.report import silent
+from evote.verify.report import Report, silent
 from evote.verify.state import Means
 
 
@@ -75,3 +76,16 @@ def render(document: Plain, form: str, name: str) -> list[tuple[str, bytes]]:
         return [(f"{name}.pdf", render_pdf(document))]
     pages = render_png(document, PIXELS_PER_INCH)
     return [(f"{name}-{number:0{len(str(len(pages)))}}.png", page) for number, page in enumerate(pages, 1)]
+
+
+def write_minutes(
+    folder: Path, file: Path, language: Language | None, workers: int | None, progress: Progress
+) -> Report:
+    """Write the minutes as one file; see `Office.write_minutes`."""
+    form = file.suffix.lower()[1:]
+    if form not in ("html", "pdf"):
+        raise ParameterError("Name a file that ends in .html or .pdf.")
+    reading = read_verified(folder, workers, progress)
+    wording = Wording(language or reading.election.manifest.languages[0], own_zone())
+    write_durably(file, render(compose(minutes_paper(reading), wording), form, "minutes")[0][1])
+    return reading.report

@@ -8,12 +8,28 @@ from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from evote.office.agenda import Agenda, Wait
+    from evote.office.checklist import CheckItem
+    from evote.office.exchange import Collected, Exported
+    from evote.office.list_import import ImportedLists
+    from evote.office.trustee import Duty, Proposal
+    from evote.tally.session import Outcome
 
-__all__ = ["Agenda", "Wait"]
+__all__ = [
+    "Agenda",
+    "CheckItem",
+    "Collected",
+    "Duty",
+    "Exported",
+    "ImportedLists",
+    "Outcome",
+    "Proposal",
+    "Wait",
+]
+_HOMES = {"Wait": "agenda", "Duty": "trustee", "Proposal": "trustee"}
 
 
 def __getattr__(name: str) -> Any:
     """Load a public name on first use, so that a command loads only what it needs."""
     if name not in __all__:
         raise AttributeError(name)
-    return getattr(import_module("evote.office.agenda"), name)
+    return getattr(import_module(f"evote.office.{_HOMES.get(name, 'office')}"), name)

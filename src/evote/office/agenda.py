@@ -6,35 +6,39 @@ Spec: BOX-18
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+import time
+from collections.abc import Collection, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Final, Literal
+from typing import Final, Literal, get_args
 
 from evote.board import Kind
 from evote.board.acts_folder import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, act_name, amendment_number
 from evote.board.cosigned import count_cosignatures
 from evote.board.inbox import inbox_folder, share_name
-from evote.board.record_folder import ElectionFolder, RecordFolder, counted_beside
+from evote.board.log_state import STATE_FILE
+from evote.board.record_folder import ElectionFolder, counted_beside
+from evote.board.tiles import CHECKPOINT
 from evote.box.consistency import verify_as_sealed
-from evote.box.phase import Phase
-from evote.disk import is_folder, paths_in
-from evote.errors import REFUSALS
+from evote.box.phase import Phase, phase_of
+from evote.disk import is_file, is_folder, paths_in
+from evote.errors import REFUSALS, StateError
 from evote.files import read_document
 from evote.keys.ceremony import is_drilled, is_key_dealt, read_keys, read_verified_keys
-from evote.keys.drill_progress import Place, read_drill_progress
+from evote.keys.drill_progress import read_drill_progress
 from evote.keys.holders import changed_holders
 from evote.manifest.draft import read_draft
+from evote.manifest.drawing import DrawingSubject
+from evote.manifest.model import Draft
 from evote.manifest.rules import undrawn
 from evote.office.proposals import office_command
-from evote.office.setup import count_roll
+from evote.office.setup import count_roll, roll_commitments
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.quorum import describe_need, names_at
-from evote.record.signatures import SignedAct
 from evote.record.tally import DecryptionShare, Sum
 from evote.tally.draws import DrawingTable, next_step
 from evote.tally.remarks import Remarks
@@ -45,12 +49,16 @@ NextStep = Literal[
     "import_roll", "deal_keys", "drill", "draw", "seal", "sign", "open_vote", "vote", "amend", "close_vote",
     "start_count", "decrypt", "count", "remarks", "write_minutes", "verify",
 ]  # fmt: skip
+Milestone = Literal[
+    "roll", "order", "key", "contributions", "drill", "seal", "opening", "closing", "witnesses", "decryption", "end"
+]  # fmt: skip
 _INTO_FORCE: Final[dict[str, NextStep]] = {
     SEAL: "seal",
     OPEN: "open_vote",
     CLOSE: "close_vote",
     MINUTES: "count",
 }
+_CLOSE: Final = Phrase("evote close {directory}")
 _BEFORE_THAT: Final[dict[str, NextStep]] = {"signatures": "sign", "remarks": "remarks"}
 
 
@@ -59,10 +67,10 @@ class Wait:
     """Something that the election waits for.
 
     Attributes:
-        kind: One of roll, key, drill, lots, sealing, signatures, act, service, closing, witnesses,
-            decryption-shares; for programs.
+        kind: For programs: `roll`, `key`, `drill`, `lots`, `sealing`, `signatures`, `act`, `remarks`, `service`,
+            `closing`, `witnesses` or `decryption-shares`.
         text: The same for people.
-        missing: Ids of the trustees who can bring it, where it is theirs.
+        missing: Ids of the trustees who can supply it, if trustees do.
     """
 
     kind: str
@@ -72,238 +80,196 @@ class Wait:
 
 @dataclass(frozen=True, slots=True)
 class Agenda:
-    """What an election waits for, and what comes next.
+    """How far an election has come, what it waits for, and what comes next.
 
     Attributes:
-        step: What comes next; most are the name of a method of `Office` or `Trustee`.
-        waits: In the order in which they are needed.
-        session: The guided session that leads on, or the command if there is none.
-        command: The single command that comes next, unattended.
-        closes: While the vote is open, when it closes: the session is for then, the command for until then.
+        step: What comes next: the name of a method of `Office` or `Trustee`, or `draw`, `vote` or `remarks`.
+        command: The command that does it.
+        waits: What is missing, in the order in which it is needed.
+        done: Milestones reached, among `roll`, `order` (of the lists), `key`, `contributions` (to the drill),
+            `drill`, `seal`, `opening`, `closing`, `witnesses`, `decryption` and `end`.
+        phase: As in `BallotBox.phase`.
+        session: The guided session that includes the step, if one does.
     """
 
     step: NextStep
-    waits: tuple[Wait, ...]
-    session: Phrase
     command: Phrase
-    closes: int = 0
+    waits: tuple[Wait, ...] = ()
+    done: frozenset[Milestone] = frozenset()
+    phase: Phase = Phase.DRAFT
+    session: Phrase | None = None
+
+    def missing(self, kind: str) -> tuple[str, ...]:
+        """Return the ids of the trustees who can end the waits of one kind."""
+        return tuple(trustee for one in self.waits if one.kind == kind for trustee in one.missing)
 
 
-def standing_of_set_up(directory: Path) -> Agenda:
-    """Say what the set-up of an election that is not sealed waits for.
+def read_agenda(directory: Path) -> Agenda:
+    """Read the agenda of an election folder, or of a copy; see `Office.agenda`."""
+    folder = ElectionFolder(directory)
+    phase = _phase(folder)
+    session = Phrase("evote tally {directory}", directory=directory)
+    if phase in (Phase.DRAFT, Phase.SEALED):
+        session = Phrase("evote ceremony {directory}", directory=directory)
+    found = _next(folder, phase)
+    guided = found.step not in ("verify", "write_minutes")
+    command = found.command if found.command.values else found.command.filled(directory=directory)
+    return _with_acts(
+        directory, replace(found, command=command, phase=phase, session=session if guided else None)
+    )
 
-    Args:
-        directory: The election folder.
 
-    Raises:
-        StateError: It is none (BOX-12).
-        EncodingError: The manifest, the roll or the key cannot be read.
-        VerificationError: The key is not fit for the manifest (KEY, MOD).
+def is_without_service(folder: ElectionFolder) -> bool:
+    """Tell whether the log has begun and cannot be written here: the server is lost, or this is a copy (RES-5)."""
+    return folder.record.has(CHECKPOINT) and not is_file(folder.private / STATE_FILE)
 
-    Spec: BOX-18
-    """
-    draft = read_draft(directory)
-    session = Phrase("evote ceremony {directory}", directory=directory)
-    if ElectionFolder(directory).is_office and not count_roll(directory):
+
+def _phase(folder: ElectionFolder) -> Phase:
+    if is_without_service(folder):
+        acts = ((layout.END, Phase.TALLIED), (layout.CLOSE, Phase.CLOSED), (layout.OPEN, Phase.OPEN))
+        return next((phase for name, phase in acts if folder.record.has(name)), Phase.SEALED)
+    phase = phase_of(folder.path)
+    if phase == Phase.SEALED and not folder.is_sealed:  # a resealing was interrupted
+        return Phase.DRAFT
+    return Phase.GRACE if phase == Phase.OPEN and time.time() >= folder.election().timetable.closes else phase
+
+
+def _up_to(last: Milestone) -> frozenset[Milestone]:
+    milestones = get_args(Milestone)
+    return frozenset(milestones[: milestones.index(last) + 1])
+
+
+def _next(folder: ElectionFolder, phase: Phase) -> Agenda:
+    if is_without_service(folder):
+        return _without_service(folder, phase)
+    match phase:
+        case Phase.DRAFT:
+            return _set_up(folder)
+        case Phase.SEALED:
+            return _before_the_opening(folder)
+        case Phase.OPEN:
+            return Agenda("vote", Phrase("evote publish {directory} --watch"), (), _up_to("opening"))
+        case Phase.GRACE | Phase.CLOSING:
+            return Agenda("close_vote", _CLOSE, (), _up_to("opening"))
+    return _after_the_vote(folder, ended=phase == Phase.TALLIED)
+
+
+def _set_up(folder: ElectionFolder) -> Agenda:
+    draft = read_draft(folder.path)
+    found, unordered = _key_ceremony(folder.path, draft), undrawn(draft)
+    done: frozenset[Milestone] = found.done if unordered else found.done | {"order"}
+    if folder.is_office and not count_roll(folder.path):
         wait = Wait("roll", Phrase("the electoral roll"))
-        return Agenda(
-            "import_roll", (wait,), session, Phrase("evote roll import {directory} FILE", directory=directory)
-        )
+        return Agenda("import_roll", Phrase("evote roll import {directory} FILE"), (wait,), done)
+    if unordered and found.step == "seal":
+        table = DrawingTable(folder.path, unordered[0].list_drawing(draft.origin))
+        text = Phrase("the order of the lists of {contest}, to be drawn", contest=unordered[0].id)
+        found = Agenda("draw", next_step(folder.path, table), (Wait("lots", text),))
+    return replace(found, done=done | {"roll"})
+
+
+def _key_ceremony(directory: Path, draft: Draft) -> Agenda:
     if not is_key_dealt(directory):
         wait = Wait("key", Phrase("the key, which is not dealt"))
-        return Agenda(
-            "deal_keys",
-            (wait,),
-            session,
-            Phrase("evote ceremony deal {directory} --out SHARES", directory=directory),
-        )
+        return Agenda("deal_keys", Phrase("evote ceremony deal {directory} --out SHARES"), (wait,))
     if change := changed_holders(read_keys(directory), draft):
-        again = Phrase("evote ceremony deal {directory} --out SHARES --again", directory=directory)
-        return Agenda(
-            "deal_keys", (Wait("key", Phrase("a new key. {reason}", reason=change)),), session, again
-        )
+        wait = Wait("key", Phrase("a new key. {reason}", reason=change))
+        return Agenda("deal_keys", Phrase("evote ceremony deal {directory} --out SHARES --again"), (wait,))
     keys = read_verified_keys(directory, draft)
     if is_drilled(directory, keys):
-        for contest in undrawn(draft):
-            table = DrawingTable(directory, contest.list_drawing(draft.origin))
-            wait = Wait(
-                "lots", Phrase("the order of the lists of {contest}, to be drawn", contest=contest.id)
-            )
-            return Agenda("draw", (wait,), session, next_step(directory, table))
-        return Agenda("seal", (), session, Phrase("evote seal {directory}", directory=directory))
+        return Agenda(
+            "seal", Phrase("evote seal {directory}"), (), frozenset({"key", "contributions", "drill"})
+        )
     progress = read_drill_progress(directory, keys)
-    missing = progress.without_contribution or progress.without_shares
-    if not missing:
-        return Agenda("drill", (), session, Phrase("evote ceremony drill {directory}", directory=directory))
-    names = names_at(keys, missing)
-    text = (
-        Phrase("contributions to the drill: {names}", names=names)
-        if progress.without_contribution
-        else Phrase("shares of the drill: {names}", names=names)
-    )
-    wait = Wait("drill", text, _holders(keys, missing))
-    return Agenda(
-        "drill",
-        (wait,),
-        session,
-        Phrase("evote ceremony check {directory} --share FILE", directory=directory),
-    )
+    done = frozenset[Milestone]({"key", "contributions"})
+    if missing := progress.without_contribution:
+        text = Phrase("contributions to the drill: {names}", names=names_at(keys, missing))
+        done -= {"contributions"}
+    elif missing := progress.without_shares:
+        text = Phrase("shares of the drill: {names}", names=names_at(keys, missing))
+    else:
+        return Agenda("drill", Phrase("evote ceremony drill {directory}"), (), done)
+    wait = Wait("drill", text, tuple(one.id for one in keys.trustees if position_of(keys, one.id) in missing))
+    return Agenda("drill", Phrase("evote ceremony check {directory} --share FILE"), (wait,), done)
 
 
-def _holders(keys: KeyRecord, places: Iterable[Place]) -> tuple[str, ...]:
-    wanted = set(places)
-    return tuple(
-        one.id for g, group in enumerate(keys.groups, 1) for one in group.trustees if (g, one.index) in wanted
-    )
-
-
-def standing_of_vote(directory: Path, election: PublicElection, phase: Phase) -> Agenda:
-    """Say what an election that is sealed waits for.
-
-    Args:
-        directory: The election folder.
-        election: From its record.
-        phase: Any but DRAFT.
-
-    Spec: BOX-18
-    """
-    if phase in (Phase.CLOSED, Phase.TALLIED):
-        return standing_of_count(directory, election, ended=phase == Phase.TALLIED)
-    if phase == Phase.SEALED:
-        return _standing_before_the_opening(directory, election)
-    tally = Phrase("evote tally {directory}", directory=directory)
-    if phase == Phase.OPEN:
-        publish = Phrase("evote publish {directory} --watch", directory=directory)
-        return Agenda("vote", (), tally, publish, election.timetable.closes)
-    return Agenda("close_vote", (), tally, Phrase("evote close {directory}", directory=directory))
-
-
-def _standing_before_the_opening(directory: Path, election: PublicElection) -> Agenda:
-    """Say that the vote can be opened, or why it must be sealed again before."""
+def _before_the_opening(folder: ElectionFolder) -> Agenda:
+    """Say that the vote can be opened, or why it must be sealed again first."""
+    election = folder.election()
     try:
-        verify_as_sealed(directory, election)
+        verify_as_sealed(folder.path, election)
+        if election.manifest.seals_weights and roll_commitments(folder.path) != election.manifest.roll:
+            raise StateError("The roll has changed since the sealing.", check="ACT-2")
     except REFUSALS as error:
         wait = Wait("sealing", Phrase("a new sealing. {reason}", reason=error))
     else:
-        return Agenda(
-            "open_vote",
-            (),
-            Phrase("evote ceremony {directory}", directory=directory),
-            Phrase("evote open {directory}", directory=directory),
-        )
-    if is_key_dealt(directory) and not _is_key_ready(directory):
-        drill = standing_of_set_up(directory)
-        return Agenda(drill.step, (wait, *drill.waits), drill.session, drill.command)
-    seal = Phrase('evote seal {directory} --reason "why"', directory=directory)
-    return Agenda("seal", (wait,), Phrase("evote ceremony {directory}", directory=directory), seal)
+        return Agenda("open_vote", Phrase("evote open {directory}"), (), _up_to("seal"))
+    with suppress(*REFUSALS):  # the wait names a draft that cannot be read
+        if (first := _set_up(folder)).step != "seal":
+            return replace(first, waits=(wait, *first.waits))
+    return Agenda("seal", Phrase('evote seal {directory} --reason "why"'), (wait,), _up_to("drill"))
 
 
-def _is_key_ready(directory: Path) -> bool:
-    keys = read_keys(directory)
-    with suppress(*REFUSALS):  # a draft that cannot be read is named as the reason for the new sealing
-        if changed_holders(keys, read_draft(directory)):
-            return False
-    return is_drilled(directory, keys)
-
-
-def standing_without_service(directory: Path, election: PublicElection) -> Agenda:
-    """Say what an election waits for where the log cannot be written: the server is lost, or this is a copy.
-
-    Args:
-        directory: A folder with a sealed record, without `private/` or without the log's state in it.
-        election: From its record.
-
-    Raises:
-        VerificationError: The record's log is damaged.
-
-    Spec: BOX-18, RES-5
-    """
-    record = ElectionFolder(directory).record
+def _without_service(folder: ElectionFolder, phase: Phase) -> Agenda:
+    record = folder.record
     if record.has(layout.CLOSING_CHECKPOINT):
-        ended = any(entry.kind == Kind.END for _, entry in record.log(election).entries())
-        return standing_of_count(directory, election, logged=False, ended=ended)
-    verify = Phrase("evote verify {record} --until {stage}", record=record.path, stage=_stage(record))
-    text = Phrase("the office's private folder, which is not here")
-    return Agenda("verify", (Wait("service", text),), verify, verify)
+        entries = record.log(folder.election()).entries()
+        return _after_the_vote(folder, ended=any(entry.kind == Kind.END for _, entry in entries))
+    stage = "sealed" if phase == Phase.SEALED else "open"
+    verify = Phrase("evote verify {record} --until {stage}", record=record.path, stage=stage)
+    wait = Wait("service", Phrase("the office's private folder, which is not here"))
+    return Agenda("verify", verify, (wait,), _up_to("seal" if phase == Phase.SEALED else "opening"))
 
 
-def _stage(record: RecordFolder) -> str:
-    return "open" if record.has(layout.OPEN) else "sealed"
-
-
-def standing_of_count(
-    directory: Path, election: PublicElection, *, logged: bool = True, ended: bool = False
-) -> Agenda:
-    """Say what an election that is closed waits for.
-
-    Args:
-        directory: The election folder, or a copy of it.
-        election: From its record.
-        logged: Whether the log can be written here.
-        ended: Whether the log is ended.
-
-    Spec: BOX-18
-    """
-    record = ElectionFolder(directory).record
-    session = Phrase("evote tally {directory}", directory=directory)
+def _after_the_vote(folder: ElectionFolder, *, ended: bool) -> Agenda:
+    record, election = folder.record, folder.election()
     if ended:
-        verify = Phrase("evote verify {record}", record=record.path)
-        return Agenda("verify", (), verify, verify)
-    close = Phrase("evote close {directory}", directory=directory)
+        return Agenda("verify", Phrase("evote verify {record}", record=record.path), (), _up_to("end"))
     if not record.has(layout.CLOSING_CHECKPOINT):
-        return Agenda(
-            "close_vote",
-            (Wait("closing", Phrase("the end of the closing, which was interrupted")),),
-            session,
-            close,
-        )
+        wait = Wait("closing", Phrase("the end of the closing, which was interrupted"))
+        return Agenda("close_vote", _CLOSE, (wait,), _up_to("opening"))
     found = count_cosignatures(record, election.manifest, layout.CLOSING_CHECKPOINT)
     if not found.complete:
         text = Phrase(
             "witnesses of the closing: {found} (close again to ask them, or bring their lines with: evote board cosign "
             "{directory} FILE)",
             found=found.phrase,
-            directory=directory,
+            directory=folder.path,
         )
-        return Agenda("close_vote", (Wait("witnesses", text),), session, close)
-    names = record.names_in("sums") if is_folder(record.path / "sums") else []
-    if not names and logged:
-        return Agenda(
-            "start_count", (), session, Phrase("evote tally start {directory}", directory=directory)
-        )
-    if not is_folder(record.path / "shares"):
-        wanted = [one for one in (record.read(name, Sum) for name in names) if needs_opening(one)]
-        given = [one.id for one in election.keys.trustees if _has_posted(directory, one.id, wanted)]
-        if (wanted or not names) and (need := describe_need(election.keys, given)):
-            wait = Wait(
-                "decryption-shares",
-                Phrase("decryption shares: {need}", need=need),
-                _left(election.keys, given),
-            )
-            return Agenda(
-                "decrypt",
-                (wait,),
-                session,
-                Phrase("evote tally decrypt {directory} --share FILE", directory=directory),
-            )
-    if not logged and counted_beside(directory, election.manifest):
+        return Agenda("close_vote", _CLOSE, (Wait("witnesses", text),), _up_to("closing"))
+    if is_folder(record.path / "shares"):
+        return replace(_count(folder, election), done=_up_to("decryption"))
+    return replace(_decryption(folder, election) or _count(folder, election), done=_up_to("witnesses"))
+
+
+def _decryption(folder: ElectionFolder, election: PublicElection) -> Agenda | None:
+    sums, keys = list[Sum](), election.keys
+    with suppress(*REFUSALS):  # starting the count again rewrites a damaged sum
+        sums = [folder.record.read(name, Sum) for name in folder.record.names_in("sums")]
+    if not sums and not is_without_service(folder):
+        return Agenda("start_count", Phrase("evote tally start {directory}"))
+    wanted = [one for one in sums if needs_opening(one)]
+    given = [one.id for one in keys.trustees if _has_posted(folder.path, one.id, wanted)]
+    if (wanted or not sums) and (need := describe_need(keys, given)):
+        wait = Wait("decryption-shares", Phrase("decryption shares: {need}", need=need), _left(keys, given))
+        return Agenda("decrypt", Phrase("evote tally decrypt {directory} --share FILE"), (wait,))
+    return None
+
+
+def _count(folder: ElectionFolder, election: PublicElection) -> Agenda:
+    if is_without_service(folder) and counted_beside(folder.path, election.manifest):
         wait = Wait("service", Phrase("the office's private folder, from a backup, to end the log"))
-        minutes = Phrase("evote minutes {directory} --out FOLDER", directory=directory)
-        return Agenda("write_minutes", (wait,), minutes, minutes)
-    if ties := open_ties(directory, election):
-        waits = [
-            Wait(
-                "lots",
-                Phrase(
-                    "lots between {lists} of {contest}",
-                    lists=", ".join(one.subject.items),
-                    contest=one.subject.contest,
-                ),
-            )
-            for one in ties
-        ]
-        return Agenda("draw", tuple(waits), session, next_step(directory, ties[0]))
-    return Agenda("count", (), session, Phrase("evote tally finish {directory}", directory=directory))
+        return Agenda("write_minutes", Phrase("evote minutes {directory} --out FOLDER"), (wait,))
+    with suppress(*REFUSALS):  # the count rewrites a damaged call for lots, or names the file
+        if ties := open_ties(folder.path, election):
+            return Agenda("draw", next_step(folder.path, ties[0]), tuple(_tie(one.subject) for one in ties))
+    return Agenda("count", Phrase("evote tally finish {directory}"))
+
+
+def _tie(tie: DrawingSubject) -> Wait:
+    return Wait(
+        "lots", Phrase("lots between {lists} of {contest}", lists=", ".join(tie.items), contest=tie.contest)
+    )
 
 
 def _left(keys: KeyRecord, given: Collection[str]) -> tuple[str, ...]:
@@ -317,62 +283,38 @@ def _left(keys: KeyRecord, given: Collection[str]) -> tuple[str, ...]:
     )
 
 
-def _has_posted(directory: Path, trustee: str, wanted: Iterable[Sum]) -> bool:
-    """Tell whether a trustee has posted a share of every sum, of this trustee and sum as far as one can see."""
-    sums, folder = list(wanted), inbox_folder(directory, trustee)
-    if not sums:  # not made yet: a share of any
-        return any(map(_is_share, paths_in(folder, "[!.]*.json")))
-    return all(_is_posted(folder / share_name(one.unit), trustee, one) for one in sums)
+def _has_posted(directory: Path, trustee: str, wanted: Sequence[Sum]) -> bool:
+    """Tell whether a trustee seems to have posted a share of every sum; the count verifies the proofs."""
+    posted = set()
+    for path in paths_in(inbox_folder(directory, trustee), "[!.]*.json"):
+        with suppress(*REFUSALS):
+            share = read_document(path, DecryptionShare)
+            if (share.trustee, share_name(share.unit)) == (trustee, path.name):
+                posted.add((share.election, share.unit))
+    return bool(posted) and all((one.election, one.unit) in posted for one in wanted)
 
 
-def _is_share(path: Path) -> bool:
-    try:
-        read_document(path, DecryptionShare)
-    except REFUSALS:
-        return False
-    return True
-
-
-def _is_posted(path: Path, trustee: str, total: Sum) -> bool:
-    try:
-        found = read_document(path, DecryptionShare)
-    except REFUSALS:
-        return False
-    return (found.trustee, found.unit, found.election) == (trustee, total.unit, total.election)
-
-
-def with_acts(directory: Path, standing: Agenda) -> Agenda:
-    """Add the acts that were proposed and are not in force: who still signs them, or how they are put into force.
-
-    No guided session leads through an amendment: the one that comes later would close the vote.
-
-    Args:
-        directory: The election folder.
-        standing: Without acts.
-
-    Spec: BOX-18, ACT-8
-    """
-    found = [_waiting_act(ActsFolder(directory), name) for name in ActsFolder(directory).proposed()]
-    if not found or any(
-        one.kind in ("key", "drill") for one in standing.waits
-    ):  # those are of an earlier key
-        return standing
+def _with_acts(directory: Path, agenda: Agenda) -> Agenda:
+    """Put first the acts that are proposed and not in force (ACT-8)."""
+    folder = ActsFolder(directory)
+    names = folder.proposed()
+    if not names or any(one.kind in ("key", "drill") for one in agenda.waits):  # proposed with an earlier key
+        return agenda
+    found = [_waiting_act(folder, name) for name in names]
     if Remarks(directory).is_begun():
         wait = Wait("remarks", Phrase("observations that were typed, and are not in the minutes yet"))
-        found.insert(0, (wait, standing.session))
-    waits, command = (*(wait for wait, _ in found), *standing.waits), found[0][1]
-    step = _BEFORE_THAT.get(waits[0].kind) or _INTO_FORCE.get(ActsFolder(directory).proposed()[0], "amend")
-    if any(map(amendment_number, ActsFolder(directory).proposed())):
-        return Agenda(step, waits, command, command)
-    return Agenda(step, waits, standing.session, command)
+        found.insert(0, (wait, agenda.session or agenda.command))
+    waits = (*(wait for wait, _ in found), *agenda.waits)
+    step = _BEFORE_THAT.get(waits[0].kind) or _INTO_FORCE.get(names[0], "amend")
+    session = None if any(map(amendment_number, names)) else agenda.session  # which would close the vote
+    return replace(agenda, step=step, command=found[0][1], waits=waits, session=session)
 
 
 def _waiting_act(folder: ActsFolder, name: str) -> tuple[Wait, Phrase]:
     """Return what an act waits for, and the command that comes next."""
     election = folder.election_of(name)
-    act, keys = folder.read_any(name), election.keys
-    given = [*act.signers, *(one.id for one in keys.trustees if _has_signed(folder, name, one.id, act))]
-    need, what = describe_need(keys, given), act_name(name)
+    keys, signing, what = election.keys, folder.look(name, election.keys), act_name(name)
+    given, need = signing.act.signers, signing.need
     free = election.manifest.mode == "TEST" and bool(amendment_number(name)) and not given
     if need and not free:
         text = Phrase("signatures of {act}: {need}", act=what, need=need)
@@ -384,10 +326,7 @@ def _waiting_act(folder: ActsFolder, name: str) -> tuple[Wait, Phrase]:
     ), command
 
 
-def _has_signed(folder: ActsFolder, name: str, trustee: str, act: SignedAct) -> bool:
-    """Tell whether a trustee has posted a signature of this very act, as far as one can see."""
-    try:
-        found = folder.posted(name, trustee)
-    except REFUSALS:
-        return False
-    return found is not None and found.act == act.signed_bytes()
+def position_of(keys: KeyRecord, trustee: str) -> tuple[int, int]:
+    """Return a trustee's group and number in it; a substitute has those of the holder."""
+    position, _ = keys.trustee(trustee)
+    return position.group, position.member

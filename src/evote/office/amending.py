@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import Final
 
 from evote.board import Entry, Kind
-from evote.board import Phase as LogPhase
 from evote.board.acts_folder import CLOSE, ActsFolder, amendment_name
+from evote.board.entries import LogPhase
 from evote.board.journal import Journal, publish_events
 from evote.board.record_folder import ElectionFolder
 from evote.board.writer import open_log
@@ -206,9 +206,12 @@ def apply_amendment(directory: Path, *, actor: str, now: float) -> Amendment:
         with open_log(directory) as log:
             publish_events(record, Journal(private), log)  # a damaged journal refuses here
             logged = sum(entry.kind == Kind.AMEND for entry in log.acts())
-            begun = len(election.amendments) > logged
-            number = logged + (begun or folder.has(amendment_name(logged + 1)))
-            if not (begun or folder.has(amendment_name(number or 1))):
+            begun = len(election.amendments) > logged  # in the record, and interrupted before the log
+            if begun or folder.has(amendment_name(logged + 1)):
+                number = logged + 1
+            elif logged and folder.has(amendment_name(logged)):  # logged, and interrupted before the clean-up
+                number = logged
+            else:
                 raise StateError("No amendment waits to be put into force; propose one first.", check="ACT-7")
             act = None
             if number > logged:

@@ -33,6 +33,7 @@ from evote.office.posted import DEALT_KEYS, PostedFiles
 from evote.record import layout
 from evote.record.acts import Seal
 from evote.record.keys import DrillContribution, KeyRecord
+from evote.record.tally import DecryptionShare
 from evote.tally.draw_files import FOLDER as DRAWS
 from evote.verify.keys import verify_key_record
 
@@ -163,7 +164,7 @@ def _exported_names(directory: Path) -> Iterator[str]:
     for trustee in files.trustees:
         for name in _names_below(directory, f"{INBOX}/{trustee}"):
             kind = files.kind(Path(name).name)
-            if kind is not None and kind.__name__ != "DecryptionShare":
+            if kind not in (None, DecryptionShare):
                 yield name
 
 

@@ -18,6 +18,8 @@ from evote.files import read_bounded, write_durably
 from evote.manifest import CandidateList, Contest, Draft, Drawing, DrawingSubject, Profession, verify_election
 from evote.manifest.draft import read_draft, write_draft
 from evote.record import layout
+from evote.tally.draws import DrawingTable
+from evote.tally.ties import ties_called
 
 MAX_PROFESSION_BYTES: Final = 64 << 20
 _SUFFIX: Final = re.compile(r"\.[a-z0-9]{1,8}", re.ASCII)
@@ -125,3 +127,25 @@ def bind_profession(directory: Path | str, contest_id: str, list_id: str, file: 
 
     write_draft(directory, replace_contest(draft, contest.replace(lists=tuple(map(bound, contest.lists)))))
     return profession
+
+
+def drawing_tables(directory: Path, contests: Sequence[str], own: Path | None = None) -> list[DrawingTable]:
+    """Return what is to be drawn now: orders of lists before the vote, ties after it."""
+    record = ElectionFolder(directory).record
+    if not record.has(layout.CLOSE):
+        subjects = lists_to_draw(directory, contests)
+    else:
+        election = record.election()
+        calls = ties_called(directory, election)
+        for contest in contests:
+            election.manifest.contest(contest)
+            if contest not in calls:
+                raise StateError(
+                    "No tie in {contest} waits for lots; evote tally finish says where one does.",
+                    contest=contest,
+                    check="LOT-6",
+                )
+        subjects = [one for contest, one in calls.items() if contest in (contests or calls)]
+    if not subjects:
+        raise StateError("Nothing is to be drawn.", check="LOT-6")
+    return [DrawingTable(directory, one, own) for one in subjects]

@@ -3,132 +3,160 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from datetime import datetime
 from pathlib import Path
-from typing import Self
+from typing import Self, TypedDict, Unpack
 
-from evote.board import Phase as LogPhase
-from evote.board.log_state import STATE_FILE
-from evote.board.record_folder import ElectionFolder, RecordFolder
-from evote.board.tiles import CHECKPOINT
+from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
-from evote.box.phase import log_phase
 from evote.box.stores.roll import Roll
-from evote.disk import is_file
-from evote.documents.composition import compose
-from evote.documents.minutes import minutes_paper
-from evote.documents.whole import read_verified, render
-from evote.documents.wording import Wording
-from evote.errors import ParameterError, StateError
-from evote.files import write_durably
+from evote.crypto.sealing import STANDARD_COST, TOY_COST
+from evote.errors import ParameterError
 from evote.keys.ceremony import deal_sealed, dealing, hold_drill, read_verified_keys, verify_code_of
+from evote.keys.codes import verify_new_code
 from evote.keys.handover import hand_out_together, verify_free
-from evote.languages import Language, own_zone
+from evote.languages import Language
 from evote.manifest import Draft
-from evote.manifest.draft import read_draft
+from evote.manifest.draft import read_draft, write_draft
+from evote.manifest.drawing import Drawing
+from evote.manifest.model import Profession
 from evote.manifest.rules import verify_election
-from evote.notices import notice
+from evote.office import amending
 from evote.office.agenda import (
     Agenda,
-    standing_of_set_up,
-    standing_of_vote,
-    standing_without_service,
-    with_acts,
+    read_agenda,
 )
+from evote.office.checklist import CheckItem, check_set_up
 from evote.office.exchange import Collected, Exported, collect_posts, export_election
 from evote.office.list_import import MAX_LISTS_BYTES, ImportedLists, import_lists
-from evote.office.lists import lists_to_draw, put_in_drawn_order
+from evote.office.lists import (
+    bind_profession,
+    drawing_tables,
+    put_in_drawn_order,
+    verify_lists_open,
+)
+from evote.office.proposals import withdraw_act
 from evote.office.sealing import seal_election
-from evote.office.setup import create_election_folder, import_roll, table_bytes
+from evote.office.setup import Table, configure_stores, create_election_folder, import_roll, table_bytes
 from evote.office.trustee import Trustee
-from evote.record import layout
+from evote.phrases import Phrase
+from evote.record import changes
 from evote.record.acts import Closing, Opening
+from evote.record.amendments import Amendment
+from evote.record.archive import Archive
 from evote.record.election import PublicElection
-from evote.record.tally import SeatsRecord
-from evote.tally.draws import DrawingTable
+from evote.software import software
 from evote.tally.remarks import Remarks
-from evote.tally.session import finish_tally, start_tally
-from evote.tally.ties import ties_called
+from evote.tally.session import Outcome, finish_tally, start_tally
+from evote.verify.audit import VerifiedClosing, audit_record
 from evote.verify.local import local_engine, trusting_means
 from evote.verify.log import Progress
 from evote.verify.report import Report, silent
+from evote.verify.state import Means
 
 Codes = Mapping[str, str]
 
 
+class Settings(TypedDict, total=False):
+    """The optional attributes of an `Office`."""
+
+    actor: str
+    signed: bool
+    workers: int | None
+
+
 @dataclass(frozen=True, slots=True)
 class Office:
-    """An election's folder, as its office works on it. It keeps nothing open, and prints nothing.
+    """An election folder, as its office works on it. It keeps nothing open and prints nothing.
 
-    A step that was interrupted can be called again. In mode REAL, `seal`, `open_vote`, `close_vote` and `count` first
-    propose their act and raise a `StateError` (ACT-8) that names who must sign; after `Trustee.sign` they go on.
+    Call an interrupted step again to finish it. Where the bureau signs, `seal`, `open_vote` and `close_vote` first
+    propose their act and raise a `StateError` (ACT-8) that names who must sign; call them again after `Trustee.sign`.
+    Long steps take `progress`, which is called with (what, done, total). Reasons and remarks are published.
 
     Attributes:
         folder: The election folder.
-        actor: Who acts, for the log of operations; published.
+        actor: Who acts; published in the log of operations.
+        signed: Whether the bureau signs its acts in mode TEST too. In mode REAL it always does.
+        workers: How many processes verify ballots; None for one per core.
     """
 
     folder: Path
     actor: str = "office"
+    signed: bool = False
+    workers: int | None = 1
 
     @classmethod
-    def create(cls, folder: Path | str, draft: Draft, *, actor: str = "office") -> Self:
-        """Make the folder of a new election."""
+    def create(cls, folder: Path | str, draft: Draft, **settings: Unpack[Settings]) -> Self:
+        """Create the folder of a new election. `settings` are `actor`, `signed` and `workers`."""
         verify_election(draft)
         create_election_folder(folder, draft)
-        return cls(Path(folder), actor)
+        return cls(Path(folder), **settings)
 
     @classmethod
-    def open(cls, folder: Path | str, *, actor: str = "office") -> Self:
-        """Go on with an election that exists."""
-        office = cls(Path(folder), actor)
-        if not RecordFolder(office.record).has(layout.SEAL):
+    def open(cls, folder: Path | str, **settings: Unpack[Settings]) -> Self:
+        """Continue with an existing election."""
+        if not ElectionFolder(Path(folder)).is_sealed:
             read_draft(folder)
-        return office
+        return cls(Path(folder), **settings)
 
     @property
     def draft(self) -> Draft:
-        """The draft as it is now."""
+        """The current draft."""
         return read_draft(self.folder)
 
     @property
+    def election(self) -> PublicElection:
+        """The sealed election, with its amendments."""
+        return ElectionFolder(self.folder).election()
+
+    @property
     def record(self) -> Path:
-        """The folder that is published."""
+        """The folder to publish."""
         return ElectionFolder(self.folder).record.path
 
     def agenda(self) -> Agenda:
-        """Say what comes next, and what and whom the election waits for."""
-        record = RecordFolder(self.record)
-        if log_phase(ElectionFolder(self.folder).private) != LogPhase.EMPTY:
-            with BallotBox.open(self.folder) as box:
-                found = standing_of_vote(self.folder, box.public, box.phase)
-        elif record.has(CHECKPOINT) and not is_file(ElectionFolder(self.folder).private / STATE_FILE):
-            found = standing_without_service(self.folder, record.election())
-        else:
-            found = standing_of_set_up(self.folder)
-        return with_acts(self.folder, found)
+        """Say what is done, what comes next, and whom the election waits for (BOX-18)."""
+        return read_agenda(self.folder)
 
-    def import_roll(self, table: Path | str | bytes) -> Roll:
-        """Replace the roll with a CSV or `.xlsx` table: its path, its bytes, or its text of several lines."""
+    def revise(self, draft: Draft) -> None:
+        """Replace the draft, until the vote opens. A sealed election must then be sealed again."""
+        verify_lists_open(self.folder)
+        verify_election(draft)
+        write_draft(self.folder, draft)
+
+    def use_stores(self, register: str, box: str, spare: Path | str = "") -> None:
+        """Use two database URLs instead of SQLite files; `spare` is a folder for a copy of the slot key (BOX-2)."""
+        configure_stores(self.folder, register, box, str(spare))
+
+    def import_roll(self, table: Table) -> Roll:
+        """Replace the roll with a table: the path, bytes or text of a CSV or `.xlsx` file, or rows as dictionaries.
+
+        The columns are `voter_id`, `name` and, if there are several, `contests`. A bad row imports nothing (BOX-1).
+        """
         return import_roll(self.folder, table, actor=self.actor)
 
-    def import_lists(self, table: Path | str | bytes, *, namesakes: bool = False) -> ImportedLists:
-        """Replace lists of candidates with such a table; `namesakes` says that two of one name are two people."""
-        return import_lists(self.folder, table_bytes(table, MAX_LISTS_BYTES), two_people=lambda _: namesakes)
+    def import_lists(
+        self, table: Table, *, namesakes: Callable[[Phrase], bool] = lambda _: False
+    ) -> ImportedLists:
+        """Replace lists of candidates with a table. `namesakes` is asked whether two of one name are two people."""
+        return import_lists(self.folder, table_bytes(table, MAX_LISTS_BYTES), two_people=namesakes)
+
+    def add_profession(self, contest: str, list_id: str, file: Path | str) -> Profession:
+        """Attach a list's statement to voters (profession de foi); the seal covers its digest."""
+        return bind_profession(self.folder, contest, list_id, file)
 
     def draw_by_hand(
         self, contest: str, order: Sequence[str], *, witnesses: Sequence[str], remark: str = ""
-    ) -> None:
-        """Record a draw from a hat: of a contest's lists before the sealing, or of its tie at the count."""
-        record = RecordFolder(self.record)
-        if not record.has(layout.CLOSE):
-            table = DrawingTable(self.folder, lists_to_draw(self.folder, [contest])[0])
-            put_in_drawn_order(self.folder, table.draw_by_hand(order, witnesses, remark))
-        elif tie := ties_called(self.folder, record.election()).get(contest):
-            DrawingTable(self.folder, tie).draw_by_hand(order, witnesses, remark)
-        else:
-            raise StateError("Nothing is to be drawn.", check="LOT-6", subject=contest)
+    ) -> Drawing:
+        """Record list ids as drawn from a hat: their order before the sealing, or a tie at the count."""
+        (table,) = drawing_tables(self.folder, [contest])
+        drawing = table.draw_by_hand(order, witnesses, remark)
+        if drawing.subject.purpose == "lists":
+            put_in_drawn_order(self.folder, drawing)
+        return drawing
 
     def deal_keys(
         self, codes: Codes | Callable[[], Codes], out: Path | str, *, again: bool = False
@@ -136,7 +164,7 @@ class Office:
         """Make the key, split it, and forget it. Return each trustee's share file, by trustee id.
 
         Args:
-            codes: Trustee id -> activation code; or what asks for them once a deal is known to be possible. Secret.
+            codes: Trustee id -> activation code; or a function that asks for them once dealing is possible. Secret.
             out: Folder for the share files, which their holders then take away.
             again: Give up a key that was dealt before.
         """
@@ -147,7 +175,7 @@ class Office:
             for _, member in draft.policy.members:
                 if member.id not in chosen:
                     raise ParameterError(
-                        "{path} has no code for {trustee}.", path="codes", trustee=member.id, check="KEY-9"
+                        "There is no code for {trustee}.", trustee=member.id, subject=member.id, check="KEY-9"
                     )
                 verify_code_of(member, chosen[member.id], chosen, draft, rehearsed=draft.mode == "TEST")
             dealt = deal_sealed(draft, chosen)
@@ -156,73 +184,137 @@ class Office:
 
     def drill(self, present: Iterable[Trustee] = ()) -> None:
         """Show that every required quorum can open the key; absent trustees have called `Trustee.drill`."""
-        for trustee in [*present] * 2:
+        for trustee in [*present] * 2:  # the drill has two rounds
             trustee.drill()
         hold_drill(self.folder, read_verified_keys(self.folder, self.draft), actor=self.actor)
 
+    def check_list(self) -> tuple[CheckItem, ...]:
+        """Check the whole set-up, item by item, and change nothing."""
+        return check_set_up(self.folder)
+
     def seal(self, *, reason: str = "") -> PublicElection:
-        """Check the whole set-up and seal it; to seal again after a change takes a reason."""
-        return seal_election(self.folder, reason=reason, actor=self.actor)
+        """Check the set-up and seal it. Sealing again after a change needs a reason."""
+        return seal_election(self.folder, reason=reason, actor=self.actor, signed=self.signed)
 
     def open_vote(self) -> Opening:
         """Open the vote; from now on `BallotBox` takes ballots."""
         with BallotBox.open(self.folder) as box:
-            return box.open_vote(actor=self.actor)
+            return box.open_vote(actor=self.actor, signed=self.signed)
 
     def close_vote(self) -> Closing:
-        """Close the vote, and publish all ballots."""
+        """Close the vote and publish all ballots."""
         with BallotBox.open(self.folder) as box:
-            return box.close_vote(actor=self.actor)
+            return box.close_vote(actor=self.actor, signed=self.signed)
+
+    def extend_vote(
+        self, closes: datetime | int, *, reason: str, grace_ends: datetime | int | None = None
+    ) -> Amendment:
+        """Propose a later closing time; by default the grace period keeps its length. `amend` applies it."""
+        old, new = self.election.timetable, _seconds(closes)
+        until = new + old.grace_ends - old.closes if grace_ends is None else _seconds(grace_ends)
+        return self._propose(changes.HoursChange.make(closes=new, grace_ends=until), reason)
+
+    def suspend(self, *contests: str, reason: str) -> Amendment:
+        """Propose to stop taking ballots in some contests, or in all. `amend` applies it."""
+        return self._propose(changes.SuspendChange.make(contests=self._in_order(contests)), reason)
+
+    def resume(self, *contests: str, reason: str) -> Amendment:
+        """Propose to take ballots again. `amend` applies it."""
+        return self._propose(changes.ResumeChange.make(contests=self._in_order(contests)), reason)
+
+    def accept_software(self, *, reason: str) -> Amendment:
+        """Propose the software installed here instead of the sealed one. `amend` applies it."""
+        return self._propose(changes.SoftwareChange.make(software=software()), reason)
+
+    def replace_reference_key(self, cause: changes.Cause, *, reason: str) -> Amendment:
+        """Propose a new key for ballot references, the old one being `lost` or `stolen`. `amend` applies it."""
+        return amending.propose_reference_key(self.folder, cause=cause, reason=reason, now=time.time())
+
+    def _propose(self, change: changes.Change, reason: str) -> Amendment:
+        return amending.propose_change(self.folder, change, reason=reason, now=time.time())
+
+    def _in_order(self, contests: Iterable[str]) -> tuple[str, ...]:
+        manifest = self.election.manifest
+        named = {manifest.contest(one).id for one in contests}
+        return tuple(one.id for one in manifest.contests if one.id in named)
+
+    def amend(self) -> Amendment:
+        """Put the proposed amendment into force; in mode REAL, once a quorum has signed it."""
+        return amending.apply_amendment(self.folder, actor=self.actor, now=time.time())
+
+    def withdraw(self, act: str, *, reason: str = "") -> None:
+        """Withdraw a proposal that no quorum has signed: `seal`, `open`, `amend-1`, `close` or `minutes`."""
+        withdraw_act(self.folder, act, actor=self.actor, reason=reason)
 
     def export(self, stick: Path | str) -> Exported:
         """Copy what trustees need on their own machines; nothing secret is copied."""
         return export_election(self.folder, Path(stick))
 
-    def collect(self, stick: Path | str) -> Collected:
-        """Take in what trustees made on such a copy; `refused` names what was wrong."""
-        return collect_posts(self.folder, Path(stick), actor=self.actor)
+    def collect(self, stick: Path | str, *, new_key: bool = False) -> Collected:
+        """Check and take in what trustees made on such a copy; with `new_key`, a key dealt there replaces ours."""
+        return collect_posts(self.folder, Path(stick), new_key=new_key, actor=self.actor)
 
-    def start_count(self, *, progress: Progress = silent, workers: int | None = 1) -> bytes:
-        """Verify the record and publish the sums; return the closing root, which trustees compare with theirs."""
-        with local_engine(workers) as engine:
-            return start_tally(self.folder, progress, trusting_means(engine), actor=self.actor).point.root
+    def start_count(self, *, progress: Progress = silent) -> VerifiedClosing:
+        """Verify the record and publish the encrypted sums. Announce the result's `root` to the trustees."""
+        with trusting_means(self.workers) as means:
+            return start_tally(self.folder, progress, means, actor=self.actor)
 
-    def count(
-        self, *, remarks: str | None = None, progress: Progress = silent, workers: int | None = 1
-    ) -> dict[str, SeatsRecord]:
-        """Open the sums that a quorum has decrypted, and adopt the minutes. Return votes and seats by contest id.
+    def count(self, *, remarks: str | None = None, progress: Progress = silent) -> Outcome:
+        """Open the sums that a quorum has decrypted, allocate the seats, adopt the minutes and end the log.
 
-        Args:
-            remarks: Observations and complaints for the minutes.
-            progress: Told about the ballots.
-            workers: Processes that verify ballots; None for one on each core.
+        Where the bureau signs, it sees the result first: the outcome's `unsigned` says who must sign the minutes before
+        the next call ends the log. `remarks` are observations and complaints; None keeps those given before.
+
+        Raises:
+            StateError: No quorum has decrypted yet (RES-3), or a tie must be drawn first (SEA-6).
         """
         remarks = Remarks(self.folder).changed_to(remarks)
-        with local_engine(workers) as engine:
-            outcome = finish_tally(
-                self.folder, progress, trusting_means(engine), actor=self.actor, remarks=remarks
+        with trusting_means(self.workers) as means:
+            return finish_tally(
+                self.folder, progress, means, actor=self.actor, signed=self.signed, remarks=remarks
             )
-        for sentence in outcome.refused:
-            notice("Refused: {sentence}", sentence=sentence)
-        if outcome.unlogged:
-            notice("Opened, log not ended: {reason}", reason=outcome.unlogged)
-        if outcome.unsigned:
-            raise outcome.unsigned
-        return outcome.seats
+
+    def verify(self, *, progress: Progress = silent) -> Report:
+        """Audit the finished record from its files alone, as anybody can."""
+        with local_engine(self.workers) as engine:
+            return audit_record(self.record, progress=progress, means=Means(engine))
 
     def write_minutes(
-        self,
-        file: Path | str,
-        *,
-        language: Language | None = None,
-        progress: Progress = silent,
-        workers: int | None = 1,
+        self, file: Path | str, *, language: Language | None = None, progress: Progress = silent
     ) -> Report:
-        """Verify the record and write its minutes as `.html` or `.pdf`; if it is not verified, they say so."""
-        form = Path(file).suffix.lower()[1:]
-        if form not in ("html", "pdf"):
-            raise ParameterError("Name a file that ends in .html or .pdf.")
-        reading = read_verified(self.folder, workers, progress)
-        wording = Wording(language or reading.election.manifest.languages[0], own_zone())
-        write_durably(file, render(compose(minutes_paper(reading), wording), form, "minutes")[0][1])
-        return reading.report
+        """Verify the record and write its minutes as `.html` or `.pdf`; if it does not verify, they say so."""
+        from evote.documents.whole import write_minutes
+
+        return write_minutes(self.folder, Path(file), language, self.workers, progress)
+
+    def archive(
+        self, out: Path | str, keepers: Codes, *, reason: str = "", progress: Progress = silent
+    ) -> tuple[Archive, bool]:
+        """Write the bundle to keep, as a folder or `.tar` file. Return its contents and whether the record verifies.
+
+        `keepers` maps at least two names to secret codes, each of which opens the sealed roll in the bundle.
+        """
+        from evote.documents.whole import all_documents
+        from evote.office.archive import ArchiveOrder, Lock, make_archive
+
+        manifest = self.election.manifest
+        for name, code in keepers.items():
+            verify_new_code(code, (name,), rehearsed=manifest.mode == "TEST")
+        if len(keepers) < 2:
+            raise ParameterError(
+                "Name at least two people who can open the roll: if one code is lost, the other opens it.",
+                check="ARC-2",
+            )
+        documents, verified = all_documents(self.folder, self.workers, progress)
+        locks = tuple(Lock(name, code) for name, code in keepers.items())
+        cost = TOY_COST if manifest.sizes.toy else STANDARD_COST
+        order = ArchiveOrder(self.actor, reason or "archive", time.time(), locks, cost, documents)
+        return make_archive(self.folder, Path(out), order), verified
+
+
+def _seconds(moment: datetime | int) -> int:
+    if isinstance(moment, int):
+        return moment
+    if moment.tzinfo is None:
+        raise ParameterError("Give a time with its zone, such as datetime.now(UTC).")
+    return int(moment.timestamp())

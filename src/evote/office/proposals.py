@@ -61,24 +61,8 @@ def withdraw_act(
                 check="ACT-8",
                 subject=name,
             )
-        destroyed, unread = (
-            read_destructions(directory, folder.record.election()) if name == MINUTES else ([], [])
-        )
-        if unread:
-            raise StateError(
-                "A share may have been destroyed, so the minutes stay until this statement is explained: {sentence}",
-                sentence=unread[0],
-                check="ACT-8",
-                subject=name,
-            )
-        if destroyed:
-            raise StateError(
-                "{trustee} has destroyed the share after signing the minutes and could not sign others; they stay.",
-                trustee=destroyed[0].trustee,
-                check="ACT-8",
-                subject=name,
-            )
         if name == MINUTES:
+            _verify_no_share_destroyed(folder)
             Remarks(directory).pass_on()
         Journal(private).record(
             "act-withdrawn",
@@ -91,6 +75,24 @@ def withdraw_act(
         folder.clear(name)
         if name == SEAL:
             remove_tree(private / PROPOSED_KEYS)
+
+
+def _verify_no_share_destroyed(folder: ActsFolder) -> None:
+    destroyed, unread = read_destructions(folder.directory, folder.record.election())
+    if unread:
+        raise StateError(
+            "A share may have been destroyed, so the minutes stay until this statement is explained: {sentence}",
+            sentence=unread[0],
+            check="ACT-8",
+            subject=MINUTES,
+        )
+    if destroyed:
+        raise StateError(
+            "{trustee} has destroyed the share after signing the minutes and could not sign others; they stay.",
+            trustee=destroyed[0].trustee,
+            check="ACT-8",
+            subject=MINUTES,
+        )
 
 
 def _can_be_put_into_force(directory: Path, name: str, now: float) -> bool:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Final, Literal
 
-from evote.board import Phase as LogPhase
+from evote.board.entries import LogPhase
 from evote.board.log_state import STATE_FILE
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.box.phase import log_phase

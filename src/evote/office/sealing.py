@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import cast
 
 from evote.board import Entry, Kind, LogWriter, write_durably
-from evote.board import Phase as LogPhase
 from evote.board.acts_folder import SEAL, ActsFolder
+from evote.board.entries import LogPhase
 from evote.board.journal import SERVICE, Journal, publish_events
 from evote.board.record_folder import RecordFolder
 from evote.box import locks
@@ -140,14 +140,11 @@ def _seal(premises: Premises, reason: str, actor: str, *, signed: bool) -> Publi
     prepared, folder = _prepare(premises), ActsFolder(directory)
     resealing, home = pending_resealing(private, record), private
     if resealing is not None:  # interrupted
-        set_aside(directory, resealing.election)
-        place_proposed_keys(private)
+        _replace_history(premises, resealing)
     elif log_phase(private) == LogPhase.SEALED:
         present = record.election()
         if _same_seal(present.seal, prepared):
-            publish_operations(premises)
-            if not folder.has(SEAL) or folder.is_in_force(SEAL):
-                folder.clear(SEAL)
+            _finish_sealed(premises)
             return present
         resealing = _resealing(present, folder, reason)
         home = private / PROPOSED_KEYS  # a key never signs two histories
@@ -157,8 +154,7 @@ def _seal(premises: Premises, reason: str, actor: str, *, signed: bool) -> Publi
         seal = _signed_by_bureau(premises, folder, seal, prepared)
     if resealing is not None and home != private:
         write_durably(private / RESEALING_FILE, resealing.to_bytes(), mode=0o600)
-        set_aside(directory, resealing.election)
-        place_proposed_keys(private)
+        _replace_history(premises, resealing)
     _write(record, prepared)
     premises.register.assign_units(prepared.manifest.counting.units)
     if resealing is not None:
@@ -167,6 +163,18 @@ def _seal(premises: Premises, reason: str, actor: str, *, signed: bool) -> Publi
     remove_file(private / RESEALING_FILE)
     folder.clear(SEAL)
     return record.election()
+
+
+def _replace_history(premises: Premises, resealing: Resealing) -> None:
+    set_aside(premises.directory, resealing.election)
+    place_proposed_keys(premises.private)
+
+
+def _finish_sealed(premises: Premises) -> None:
+    """Do what an interrupted sealing left undone after its seal came into force."""
+    publish_operations(premises)
+    if not premises.acts.has(SEAL) or premises.acts.is_in_force(SEAL):
+        premises.acts.clear(SEAL)
 
 
 def _resealing(present: PublicElection, folder: ActsFolder, reason: str) -> Resealing:

@@ -6,12 +6,14 @@ Spec: BOX-12
 
 from __future__ import annotations
 
+import csv
+import io
 import secrets
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Final
 
-from evote.board import Phase as LogPhase
+from evote.board.entries import LogPhase
 from evote.board.journal import SERVICE
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
@@ -23,7 +25,7 @@ from evote.box.stores.local_disk import warn_if_remote
 from evote.box.stores.places import Places, places_configured
 from evote.box.stores.roll import Roll
 from evote.disk import exists, is_file, printable
-from evote.errors import StateError, storage_error
+from evote.errors import ParameterError, StateError, storage_error
 from evote.files import make_folder, read_bounded, write_durably
 from evote.manifest import Draft, RollCommitment
 from evote.manifest.draft import DRAFT_FILE, read_draft, write_draft
@@ -34,6 +36,7 @@ from evote.office.preparation import (
 from evote.office.roll_import import MAX_ROLL_BYTES, parse_roll
 from evote.office.sealing import verify_not_opened
 
+Table = Path | str | bytes | Iterable[Mapping[str, object]]
 _SALT_BYTES: Final = 32
 
 
@@ -105,7 +108,7 @@ def configure_stores(directory: Path | str, register: str, box: str, spare: str)
 
 
 def import_roll(
-    directory: Path | str, data: bytes | Path | str, *, places: Places | None = None, actor: str = SERVICE
+    directory: Path | str, data: Table, *, places: Places | None = None, actor: str = SERVICE
 ) -> Roll:
     """Import the electoral roll in the place of the one before.
 
@@ -168,8 +171,18 @@ def roll_commitments(directory: Path, *, places: Places | None = None) -> tuple[
         return premises.roll(manifest).commitments(manifest, premises.register.roll_salt())
 
 
-def table_bytes(table: bytes | Path | str, limit: int) -> bytes:
-    """Return a table that is given as bytes, as a path, or as a text of several lines."""
+def table_bytes(table: Table, limit: int) -> bytes:
+    """Return a table that is given as bytes, as a path, as a text of several lines, or as rows."""
+    if isinstance(table, bytes | bytearray):
+        return table
     if isinstance(table, str) and "\n" in table:
         return table.encode()
-    return read_bounded(table, limit) if isinstance(table, str | Path) else table
+    if isinstance(table, str | Path):
+        return read_bounded(table, limit)
+    rows, text = list(table), io.StringIO()
+    if not all(isinstance(row, Mapping) for row in rows):
+        raise ParameterError("Give each row as a dictionary whose keys name the columns.")
+    writer = csv.DictWriter(text, list(dict.fromkeys(key for row in rows for key in row)))
+    writer.writeheader()
+    writer.writerows(rows)
+    return text.getvalue().encode()

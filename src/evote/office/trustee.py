@@ -4,111 +4,219 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Self
+from typing import Literal, Self
 
-from evote.board.acts_folder import SEAL, ActsFolder
+from evote.board.acts_folder import MINUTES, SEAL, ActsFolder
+from evote.board.inbox import CHECKED, DESTROYED, post
 from evote.board.record_folder import ElectionFolder
+from evote.disk import is_folder
 from evote.errors import StateError
 from evote.keys.acts import sign_act, verify_waiting
 from evote.keys.ceremony import is_key_dealt, read_keys, read_verified_keys, take_part_in_drill
 from evote.keys.drill_progress import read_drill_progress
 from evote.keys.share_file import open_key_share, read_share_file
+from evote.keys.share_medium import begin_destruction, finish_destruction
+from evote.keys.statements import state_destruction, state_share_opens, verify_not_needed
 from evote.manifest.draft import read_draft
+from evote.office.agenda import position_of
+from evote.phrases import Phrase
 from evote.record import layout
+from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
-from evote.record.keys import KeyRecord, KeyShareFile
+from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
 from evote.record.signatures import SignedAct
 from evote.tally.memory import ServedElections
 from evote.tally.remarks import Remarks
 from evote.tally.session import post_decryption_shares
-from evote.verify.audit import verify_closing
-from evote.verify.local import local_engine, trusting_means
+from evote.verify.audit import VerifiedClosing, verify_closing
+from evote.verify.local import trusting_means
 from evote.verify.log import Progress
 from evote.verify.report import silent
 
 
 @dataclass(frozen=True, slots=True)
+class Proposal:
+    """An act that waits for signatures, verified against the record. Show it to the holder before they sign.
+
+    Attributes:
+        name: `seal`, `open`, `amend-1`, `close` or `minutes`.
+        act: What would be signed.
+        election: For a seal, the election that it would seal.
+    """
+
+    name: str
+    act: SignedAct
+    election: PublicElection
+
+    @classmethod
+    def read(
+        cls, folder: Path | str, name: str, *, workers: int | None = 1, progress: Progress = silent
+    ) -> Self:
+        """Read and verify one act; this needs no share."""
+        acts = ActsFolder(Path(folder))
+        with trusting_means(workers) as means:
+            return cls(name, *verify_waiting(acts, name, time.time(), means=means, progress=progress))
+
+
+@dataclass(frozen=True, slots=True)
+class Duty:
+    """Something that is due from a trustee.
+
+    Attributes:
+        step: The method of `Trustee` that does it.
+        text: The same for people.
+        act: The name of the act to sign, if any.
+    """
+
+    step: Literal["drill", "sign", "decrypt", "destroy"]
+    text: Phrase
+    act: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class Trustee:
-    """A holder with their share opened. What they make goes into the folder's inbox, for `Office.collect`.
+    """A holder whose share is open. They post to the folder's inbox; `Office.collect` brings that in from a copy.
 
     Attributes:
         folder: The election folder, or the copy that `Office.export` wrote.
         file: The share file.
+        out: The folder to post to instead, if the copy is read-only.
     """
 
     folder: Path
     file: Path
     _keys: KeyRecord = field(repr=False)
     _share: KeyShare = field(repr=False)
+    out: Path | None = None
 
     @classmethod
-    def open(cls, folder: Path | str, file: Path | str, code: str) -> Self:
-        """Open a share file with its activation code, and check it against the election's key."""
+    def open(
+        cls,
+        folder: Path | str,
+        file: Path | str,
+        code: str,
+        *,
+        keys: KeyRecord | None = None,
+        out: Path | str | None = None,
+    ) -> Self:
+        """Open a share file with its activation code, and check it against `keys`: by default those in the folder.
+
+        Raises:
+            StateError: The code is wrong (KEY-9), or the share belongs to another key (KEY-8).
+        """
         found = read_share_file(Path(file))
-        keys = keys_of_share(Path(folder), found)
-        return cls(Path(folder), Path(file), keys, open_key_share(keys, found, code))
+        keys = keys or keys_of_share(Path(folder), found)
+        return cls(
+            Path(folder), Path(file), keys, open_key_share(keys, found, code), Path(out) if out else None
+        )
 
     @property
-    def id(self) -> str:
-        """As in the manifest, and in what an `Agenda` waits for."""
-        return self._share.trustee.id
+    def person(self) -> TrusteeRecord:
+        """The holder's `id`, `name` and `role`."""
+        return self._share.trustee
 
-    def drill(self) -> None:
-        """Do what is due in the drill: once to contribute, and once more when everybody has."""
+    def duties(self) -> list[Duty]:
+        """Say what is due from this holder now."""
+        return list(duties_of(self.folder, self._keys, self.person.id))
+
+    def drill(self) -> tuple[bool, bool]:
+        """Do what is due in the drill, and say for each of its two rounds whether it was done now."""
         if read_keys(self.folder) != self._keys:
             raise StateError("Another key was dealt meanwhile; this share is void.", check="KEY-8")
-        take_part_in_drill(self.folder, self._keys, self._share, read_drill_progress(self.folder, self._keys))
+        progress = read_drill_progress(self.folder, self._keys, self.out)
+        return take_part_in_drill(self.folder, self._keys, self._share, progress, self.out)
 
-    def acts(self, *, progress: Progress = silent) -> list[SignedAct]:
-        """Verify the acts that wait for signatures and return them, to be shown to the holder."""
-        folder = ActsFolder(self.folder)
-        return [
-            verify_waiting(folder, name, time.time(), means=trusting_means(), progress=progress)[0]
-            for name in folder.proposed()
-        ]
+    def acts(self, *, workers: int | None = 1, progress: Progress = silent) -> list[Proposal]:
+        """Verify and return all acts that wait for signatures."""
+        names = ActsFolder(self.folder).proposed()
+        return [Proposal.read(self.folder, name, workers=workers, progress=progress) for name in names]
 
-    def sign(self, act: SignedAct) -> None:
-        """Sign an act that was shown; refuse if another has taken its place."""
-        folder = ActsFolder(self.folder)
+    def sign(self, proposal: Proposal) -> Path:
+        """Sign an act unless it has changed since it was read (ACT-8). Return the file posted."""
         Remarks(self.folder).verify_none_waits()
-        for name in folder.proposed():
-            waiting, election = verify_waiting(folder, name, time.time(), means=trusting_means())
-            if waiting.signed_bytes() == act.signed_bytes():
-                folder.post_signature(name, sign_act(election.keys, act, self._share))
-                return
-        raise StateError(
-            "The act has changed since it was shown, so nothing was signed; read it again.", check="ACT-8"
-        )
+        ActsFolder(self.folder).verify_still_waits(proposal.name, proposal.act)
+        signature = sign_act(proposal.election.keys, proposal.act, self._share)
+        return ActsFolder(self.out or self.folder).post_signature(proposal.name, signature)
+
+    def check(self) -> Path:
+        """State, at any time after the sealing, that the share still opens (KEY-10). Return the file posted."""
+        statement = state_share_opens(ElectionFolder(self.folder).election(), self._share, time.time())
+        return post(self.out or self.folder, self.person.id, CHECKED, statement)
 
     def decrypt(
         self,
-        root: bytes,
+        closing: bytes | VerifiedClosing,
         *,
         common_machine: bool = False,
-        progress: Progress = silent,
         workers: int | None = 1,
-    ) -> None:
-        """Verify the record, add up its ballots, and decrypt this holder's part of each sum.
+        progress: Progress = silent,
+    ) -> int:
+        """Decrypt this holder's part of every sum, and return the number of sums. A share opens one box only (SHR-5).
 
-        Args:
-            root: The closing root that the bureau announced; a share opens one box only.
-            common_machine: The bureau lets trustees decrypt at the office; the minutes say so.
-            progress: Told about the ballots.
-            workers: Processes that verify ballots; None for one on each core.
+        `closing` is the root that the bureau announced: the record is then verified and its ballots added up here.
+        A closing that this same program has verified serves too. `common_machine` lets trustees decrypt at the office
+        in mode REAL; the minutes will say so.
         """
-        with local_engine(workers) as engine:
-            closing = verify_closing(
-                ElectionFolder(self.folder).record.path, progress=progress, means=trusting_means(engine)
-            )
-        if closing.point.root != root:
-            raise StateError(
-                "This record has another closing root than the one announced; nothing was decrypted.",
-                check="SHR-5",
-            )
-        memory = ServedElections.of_share_file(self.file, self.id, self._keys.digest())
-        post_decryption_shares(self.folder, closing, self._share, memory, time.time(), common=common_machine)
+        if not isinstance(closing, VerifiedClosing):
+            announced, closing = closing, read_verified_closing(self.folder, workers, progress)
+            if closing.root != announced:
+                raise StateError(
+                    "This record has another closing root than the one announced; nothing was decrypted.",
+                    check="SHR-5",
+                )
+        memory = ServedElections.of_share_file(self.file, self.person.id, closing.election.keys.digest())
+        made = post_decryption_shares(
+            self.folder, closing, self._share, memory, time.time(), common=common_machine, out=self.out
+        )
+        return len(made)
+
+    def destroy(self, *, by_hand: bool = False, workers: int | None = 1, progress: Progress = silent) -> Path:
+        """Overwrite the share file and post a signed statement; refused while it may be needed (KEY-12).
+
+        With `by_hand` only the statement is made, and the holder destroys the medium. Return the file posted.
+        """
+        election, target = ElectionFolder(self.folder).election(), self.out or self.folder
+        with trusting_means(workers) as means:
+            verify_not_needed(self.folder, election, self._share, progress, means)
+        statement = state_destruction(
+            election, self._share, time.time(), "by-hand" if by_hand else "overwritten"
+        )
+        if by_hand:
+            return post(target, self.person.id, DESTROYED, statement)
+        begin_destruction(self.file, statement, target)
+        return finish_destruction(self.file, target)
+
+
+def read_verified_closing(directory: Path, workers: int | None, progress: Progress) -> VerifiedClosing:
+    """Verify a folder's record up to its closing, and add up its ballots; this needs no share."""
+    with trusting_means(workers) as means:
+        return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
+
+
+def duties_of(directory: Path, keys: KeyRecord, trustee: str) -> Iterator[Duty]:
+    """Yield what is due from a trustee; this needs no share."""
+    record, acts = ElectionFolder(directory).record, ActsFolder(directory)
+
+    def is_due(name: str) -> bool:
+        signing = acts.look(name, keys)
+        return bool(signing.need) and trustee not in signing.act.signers
+
+    if not record.has(layout.SEAL) or record.election().keys != keys:
+        place, progress = position_of(keys, trustee), read_drill_progress(directory, keys)
+        if place in progress.without_contribution:
+            yield Duty("drill", Phrase("the contribution to the drill"))
+        elif not progress.without_contribution and place in progress.without_shares:
+            yield Duty("drill", Phrase("the shares of the drill"))
+    for name in acts.proposed():
+        if acts.election_of(name).keys == keys and is_due(name):  # else proposed with an earlier key
+            yield Duty("sign", Phrase("to sign the act {name}", name=name), name)
+    if record.has(layout.CLOSING_CHECKPOINT) and not is_folder(record.path / "shares"):
+        yield Duty("decrypt", Phrase("to decrypt your part of the counts"))
+    if record.has(layout.END) or (acts.has(MINUTES) and not is_due(MINUTES)):
+        yield Duty("destroy", Phrase("to destroy your share, which nothing needs any more"))
 
 
 def keys_of_share(directory: Path, file: KeyShareFile) -> KeyRecord:

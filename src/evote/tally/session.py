@@ -55,16 +55,16 @@ from evote.verify.sums import needs_opening
 
 @dataclass(slots=True)
 class Outcome:
-    """What `finish_tally` achieved.
+    """The result of a count.
 
     Attributes:
-        results: Group of units -> opening.
-        seats: Contest id -> seats.
-        refused: What was wrong with shares in the inbox: one sentence each, with the trustee.
-        ended: Whether the log is ended: False for «opened, log not ended».
+        seats: Votes, seats and elected candidates, by contest id.
+        results: The opened sums, by group of counting units.
+        refused: One sentence for each posted file that was wrong.
+        ended: Whether the minutes are adopted and the log has ended.
+        unsigned: Who must still sign the minutes (ACT-8), or None.
+        unlogged: Why the log could not be written (RES-5), or None.
         folder: Where the results are.
-        unlogged: Why the log could not be written, or None.
-        unsigned: Why the minutes are not adopted: who is still needed (ACT-8); None where nothing waits.
     """
 
     folder: Path
@@ -285,6 +285,14 @@ def finish_tally(
             raise
         outcome.unsigned = error
         return outcome
+    _end_log(directory, stages, closing, act, actor, outcome)
+    return outcome
+
+
+def _end_log(
+    directory: Path, stages: _Stages, closing: VerifiedClosing, act: Document, actor: str, outcome: Outcome
+) -> None:
+    """Publish the adopted minutes, the statements of destruction and the last entry."""
     stages.record.write(layout.MINUTES, act)
     destroyed, wrong = read_destructions(directory, closing.election)
     outcome.refused += wrong
@@ -301,7 +309,6 @@ def finish_tally(
     cosign_published(stages.record, closing.election, ElectionFolder(directory).private)
     ActsFolder(directory).clear(MINUTES)
     outcome.ended = True
-    return outcome
 
 
 def _mend_count(directory: Path, stages: _Stages, closing: VerifiedClosing) -> None:

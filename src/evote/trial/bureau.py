@@ -1,15 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A bureau that is played by the program; its share files and codes lie in `shares/`."""
+"""A demonstration: voters and a bureau played by the program, with share files and codes in `shares/`."""
 
 from __future__ import annotations
 
+import random
 from pathlib import Path
 from typing import Final
 
 from evote.files import write_durably
 from evote.keys.codes import random_code
+from evote.manifest import Draft
 from evote.office.office import Office
 from evote.office.trustee import Trustee
+from evote.tally.session import Outcome
+from evote.trial.electorate import FIRST_VOTER, Plan
 from evote.verify.log import Progress
 from evote.verify.report import silent
 
@@ -26,11 +30,27 @@ def hold_ceremony(folder: Path) -> None:
     office.drill(Trustee.open(folder, file, codes[one]) for one, file in files.items())
 
 
-def hold_tally(folder: Path, progress: Progress = silent, workers: int | None = None) -> None:
+def hold_tally(folder: Path, progress: Progress = silent, workers: int | None = None) -> Outcome:
     """Let a quorum decrypt, and count. All trust this machine, so a ballot is verified once."""
-    office = Office.open(folder)
-    root = office.start_count(progress=progress, workers=workers)
+    office = Office.open(folder, workers=workers)
+    closing = office.start_count(progress=progress)
     codes = dict(line.split("\t") for line in (folder / "shares" / "codes.tsv").read_text().splitlines())
     for one in QUORUM:
-        Trustee.open(folder, folder / "shares" / f"{one}.share", codes[one]).decrypt(root)
-    office.count()
+        Trustee.open(folder, folder / "shares" / f"{one}.share", codes[one]).decrypt(closing)
+    return office.count()
+
+
+def plan_voters(draft: Draft, voters: int, source: random.Random) -> Plan:
+    """Give every voter one CSPM college, and some of them CSN and CD."""
+    colleges = [contest.id for contest in draft.contests if contest.id.startswith("cspm")]
+    choices: dict[str, dict[str, str]] = {}
+    for number in range(voters):
+        mine = [colleges[number % len(colleges)], *("csn", "cd")[: source.randrange(3)]]
+        choices[str(FIRST_VOTER + number)] = {contest: _choose(draft, contest, source) for contest in mine}
+    return Plan(choices)
+
+
+def _choose(draft: Draft, contest_id: str, source: random.Random) -> str:
+    ids = [one.id for one in draft.contest(contest_id).lists]
+    weights = [1.0 / place for place in range(1, len(ids) + 1)]
+    return str(source.choices([*ids, "blank"], [*weights, 0.3])[0])

@@ -81,6 +81,11 @@ class VerifiedClosing:
     closing: Closing
     sums: dict[str, Sum]
 
+    @property
+    def root(self) -> bytes:
+        """The closing root, which everybody compares before decrypting."""
+        return self.point.root
+
 
 def audit_record(
     path: Path | str,

@@ -20,11 +20,6 @@ def free_cores() -> int:
     return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
 
 
-def trusting_means(engine: Engine | None = None) -> Means:
-    """Return means that take this user's own earlier verifications for done."""
-    return Means(engine or Engine(), Certificates.of_user(), trusting=True)
-
-
 @contextmanager
 def local_engine(workers: int | None) -> Iterator[Engine]:
     """Start worker processes; none for a single worker."""
@@ -41,3 +36,10 @@ def local_engine(workers: int | None) -> Iterator[Engine]:
         yield Engine(pool, count, least=_WORTH_WORKERS)
     finally:
         pool.shutdown(cancel_futures=True)
+
+
+@contextmanager
+def trusting_means(workers: int | None = 1) -> Iterator[Means]:
+    """Verify with local workers, and skip what this user has verified before."""
+    with local_engine(workers) as engine:
+        yield Means(engine, Certificates.of_user(), trusting=True)

@@ -7,11 +7,13 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.inbox import INBOX
-from evote.cli.terminal.console import sentence_of
+from evote.board.journal import SERVICE
 from evote.cli.terminal.dialogue import BACK, Back, ask_folder, ask_path, choose, confirm, show_command, tell
+from evote.cli.terminal.voice import sentence_of
 from evote.errors import StateError
 from evote.keys.handover import share_files
-from evote.office.exchange import Collected, collect_posts, export_election
+from evote.office.exchange import Collected
+from evote.office.office import Office
 from evote.phrases import Phrase
 
 STICK: Final = Phrase("A USB stick: take files to the trustees' own machines, or bring them back")
@@ -37,8 +39,9 @@ def carry(directory: Path, trustees_command: Phrase) -> None:
     chosen = choose("What is to be done?", ways)
     if ways[chosen] is BACK:
         raise Back
+    office = Office(directory, SERVICE)
     if chosen == 1:
-        say_collected(collect_posts(directory, ask_path("Folder on the stick:")))
+        say_collected(office.collect(ask_path("Folder on the stick:")))
         return
     folder = ask_folder("Folder on the stick:")
     if owners := sorted({file.header.name for _, file in share_files(folder)}):
@@ -50,7 +53,7 @@ def carry(directory: Path, trustees_command: Phrase) -> None:
         if not confirm("Write the files to it all the same?"):
             raise Back
     try:
-        done = export_election(directory, folder)
+        done = office.export(folder)
     except StateError as error:
         if error.subject != INBOX:
             raise
@@ -58,8 +61,8 @@ def carry(directory: Path, trustees_command: Phrase) -> None:
             "This stick holds what trustees posted, and that is not here yet. Bring it back first?"
         ):
             raise Back from None
-        say_collected(collect_posts(directory, folder))
-        done = export_election(directory, folder)
+        say_collected(office.collect(folder))
+        done = office.export(folder)
     tell(
         "{folder} holds {number} files of the election. Nothing secret is among them.",
         folder=folder,

@@ -10,10 +10,11 @@ from pathlib import Path
 from typing import Final
 
 from evote.cli.sessions.guide import LATER, Leave, attempt
+from evote.cli.sessions.visitors import Visitors
 from evote.cli.terminal.console import waiting
 from evote.cli.terminal.dialogue import Back, ask_folder, choose, confirm, press_enter, read_aloud, tell
 from evote.cli.terminal.new_codes import ask_new_code
-from evote.cli.terminal.people import Visitors, named
+from evote.cli.terminal.people import named
 from evote.disk import printable
 from evote.errors import EvoteError
 from evote.files import make_folder, remove_file
@@ -82,8 +83,8 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
     codes = _ask_codes(draft)
     title = Phrase("Searching two safe primes of {bits} bits", bits=draft.sizes.modulus_bits // 2)
     tell("The key is being made. This can take a minute or two.")
-    with waiting(title) as progress:
-        dealt = deal_sealed(draft, codes, progress)
+    with waiting(title):
+        dealt = deal_sealed(draft, codes)
     try:
         for _, member in draft.policy.members:
             _hand_out(dealt, member, common, visitors)

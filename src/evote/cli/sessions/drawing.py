@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
+from functools import partial
 from pathlib import Path
 
 from evote.board.record_folder import ElectionFolder
-from evote.cli.sessions.guide import LATER, Leave
-from evote.cli.terminal.console import language_in_use
+from evote.cli.sessions.guide import LATER, leave
 from evote.cli.terminal.dialogue import (
     BACK,
     Way,
@@ -21,10 +21,12 @@ from evote.cli.terminal.dialogue import (
     ask_new_secret,
     choose,
     confirm,
+    offer,
     read_aloud,
     tell,
     tell_each,
 )
+from evote.cli.terminal.voice import language_in_use
 from evote.disk import printable
 from evote.manifest import DrawingSubject
 from evote.manifest.draft import read_draft
@@ -79,16 +81,10 @@ def _go_on(directory: Path, tables: Sequence[DrawingTable]) -> None:
     another = Phrase("Somebody commits to secret words")
     announce = Phrase("All have committed: read the commitments aloud")
     by_hand = Phrase("Lots were drawn by hand, from a hat: enter what was drawn")
-    ways = [another, *((announce,) if len(state.committed) > 1 else ()), by_hand, LATER]
-    chosen = ways[choose("How are lots drawn?", ways)]
-    if chosen is another:
-        _commit(tables)
-    elif chosen is announce:
-        _announce(tables)
-    elif chosen is by_hand:
-        _enter(directory, tables)
-    else:
-        raise Leave
+    ways: list[Way] = [(another, partial(_commit, tables))]
+    if len(state.committed) > 1:
+        ways.append((announce, partial(_announce, tables)))
+    offer("How are lots drawn?", [*ways, (by_hand, partial(_enter, directory, tables)), (LATER, leave)])
 
 
 def _commit(tables: Sequence[DrawingTable]) -> None:
@@ -118,27 +114,22 @@ def _reveal(tables: Sequence[DrawingTable], missing: Sequence[str]) -> None:
             table.finish()
         return
     never = Phrase("Somebody will not reveal: this attempt is void, and a new one begins")
-    ways = [*(Phrase("{name} reveals", name=name) for name in missing), never, LATER]
-    chosen = choose("Who reveals?", ways)
-    if chosen < len(missing):
-        name = missing[chosen]
-        words = ask_hidden(Phrase("Words of {name} (not shown):", name=name))
-        for table in tables:
-            table.reveal(name, tidy_name(words))
-        tell("{name} has revealed.", name=name)
-    elif ways[chosen] is never:
-        if not confirm(
-            Phrase(
-                "The record will say that {names} did not reveal. Void this attempt?",
-                names=", ".join(missing),
-            )
-        ):
-            return
+    ways = [(Phrase("{name} reveals", name=name), partial(_reveal_one, tables, name)) for name in missing]
+    offer("Who reveals?", [*ways, (never, partial(_void, tables, ", ".join(missing))), (LATER, leave)])
+
+
+def _reveal_one(tables: Sequence[DrawingTable], name: str) -> None:
+    words = ask_hidden(Phrase("Words of {name} (not shown):", name=name))
+    for table in tables:
+        table.reveal(name, tidy_name(words))
+    tell("{name} has revealed.", name=name)
+
+
+def _void(tables: Sequence[DrawingTable], names: str) -> None:
+    if confirm(Phrase("The record will say that {names} did not reveal. Void this attempt?", names=names)):
         for table in tables:
             table.declare_void()
-        tell("Void: {names} did not reveal. This stays recorded.", names=", ".join(missing))
-    else:
-        raise Leave
+        tell("Void: {names} did not reveal. This stays recorded.", names=names)
 
 
 def _enter(directory: Path, tables: Sequence[DrawingTable]) -> None:

@@ -8,39 +8,22 @@ import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from typing import ClassVar, Final, NoReturn
+from typing import Final, NoReturn
 
-import click
-
-from evote.cli.terminal.console import Refusal, say, spoken_text
+from evote.cli.terminal.console import say
 from evote.cli.terminal.dialogue import Back, choose, heading, say_failure, show_command, tell
 from evote.cli.terminal.keyboard import handling, keyboard
-from evote.cli.terminal.options import Commands
+from evote.cli.terminal.people import everybody
+from evote.cli.terminal.voice import Refusal, spoken_text
 from evote.errors import EvoteError
-from evote.manifest import Mode
+from evote.manifest.model import Election
 from evote.notices import gathered, leave_alone
+from evote.office.agenda import Agenda
+from evote.office.office import Office
 from evote.phrases import Phrase
 
 _KEPT: Final = Phrase("Nothing is lost: what was done is kept.")
 LATER: Final = Phrase("Later: everything that was done is kept, leave now")
-
-
-class SessionCommands(Commands):
-    """A group in which a first word that is no command is the folder of a guided session."""
-
-    SESSION: ClassVar[str] = "guided"
-
-    def collect_usage_pieces(self, ctx: click.Context) -> list[str]:
-        """Say in the usage line that a folder can stand there."""
-        options, *others = super().collect_usage_pieces(ctx)
-        return [options, "DIR |", *others]
-
-    def resolve_command(
-        self, ctx: click.Context, args: list[str]
-    ) -> tuple[str | None, click.Command | None, list[str]]:
-        """Find the command that is asked for; the guided session for a folder."""
-        is_folder = bool(args) and not args[0].startswith("-") and args[0] not in self.commands
-        return super().resolve_command(ctx, [self.SESSION, *args] if is_folder else args)
 
 
 class Leave(KeyboardInterrupt):
@@ -62,7 +45,6 @@ class GuidedStep:
     Attributes:
         title: What is done, as a heading.
         does: The same in two or three sentences.
-        present: Who must be present.
         done: Whether the folder holds the outcome already.
         perform: Does it, or a part of it; called again as long as `done` is false.
         help: What to try when it fails.
@@ -71,20 +53,22 @@ class GuidedStep:
 
     title: Phrase
     does: Phrase
-    present: Phrase
     done: bool
-    perform: Callable[[], None]
+    perform: Callable[[], object]
     help: Phrase
     missing: Phrase | str = ""
 
 
-def run_session(command: Phrase, mode: Mode, plan: Callable[[], Sequence[GuidedStep]]) -> None:
+SessionPlan = tuple[Election, Sequence[GuidedStep]]
+
+
+def run_session(command: Phrase, office: Office, plan: Callable[[Agenda], SessionPlan]) -> None:
     """Lead through all steps that are not done, one after the other.
 
     Args:
         command: What to type to go on after an interruption.
-        mode: Of the election; shown with every step.
-        plan: Reads the folder and returns the steps; asked again after each.
+        office: Asked for its agenda after every step.
+        plan: Returns the draft or manifest, and the steps for an agenda.
 
     Raises:
         Refusal: Standard input is no terminal.
@@ -92,37 +76,32 @@ def run_session(command: Phrase, mode: Mode, plan: Callable[[], Sequence[GuidedS
     """
     with leaving_cleanly(command):
         shown = ""
-        while (following := _following(steps := _read(plan))) is not None:
-            number, step = following
-            title = spoken_text(step.title)
-            if shown != title:
-                _open_step(number, len(steps), step, mode)
-            elif step.missing:
+        while True:
+            election, steps = _read(lambda: plan(office.agenda()))
+            step = next((one for one in steps if not one.done), None)
+            if step is None:
+                return
+            if shown != str(step.title):
+                shown, number = str(step.title), steps.index(step) + 1
+                title = Phrase(
+                    "Step {step} of {total} — {title}", step=number, total=len(steps), title=step.title
+                )
+                heading(title, election.mode)
+                tell(step.does)
+                tell("Present: {who}", who=everybody(election.policy))
+            if step.missing:
                 tell("Still missing: {what}", what=step.missing)
-            shown = title
             attempt(step.perform, help_text=step.help)
 
 
-def _read(plan: Callable[[], Sequence[GuidedStep]]) -> Sequence[GuidedStep]:
-    """Return the steps; where the folder cannot be read, say why and ask what to do."""
-    found: list[Sequence[GuidedStep]] = []
+def _read(plan: Callable[[], SessionPlan]) -> SessionPlan:
+    """Return the plan; where the folder cannot be read, say why and ask what to do."""
+    found: list[SessionPlan] = []
     attempt(
         lambda: found.append(plan()),
         help_text=Phrase("The folder cannot be read as it is: mend what is named, then try again."),
     )
     return found[-1]
-
-
-def _following(steps: Sequence[GuidedStep]) -> tuple[int, GuidedStep] | None:
-    return next(((number, step) for number, step in enumerate(steps, 1) if not step.done), None)
-
-
-def _open_step(number: int, total: int, step: GuidedStep, mode: Mode) -> None:
-    heading(Phrase("Step {step} of {total} — {title}", step=number, total=total, title=step.title), mode)
-    tell(step.does)
-    tell("Present: {who}", who=step.present)
-    if step.missing:
-        tell("Still missing: {what}", what=step.missing)
 
 
 @contextmanager

@@ -5,46 +5,37 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from pathlib import Path
+from functools import partial
 from typing import Final
 
 from evote.board.acts_folder import MINUTES, ActsFolder
 from evote.board.inbox import DESTROYED, inbox_folder
-from evote.board.record_folder import ElectionFolder
-from evote.cli.sessions.carrying import STICK, carry
 from evote.cli.sessions.drawing import corrections, hold_drawings
-from evote.cli.sessions.guide import LATER, GuidedStep, Leave, attempt
+from evote.cli.sessions.guide import LATER, GuidedStep, leave
 from evote.cli.sessions.observations import write_observations
-from evote.cli.sessions.own_share import destroy_opened_share
-from evote.cli.sessions.signing import HELP_SHARES, OTHER, sign_in_turn
-from evote.cli.terminal.console import progress_bar, spoken_text
-from evote.cli.terminal.dialogue import choose, confirm, show_command, tell
+from evote.cli.sessions.signing import HELP_SHARES, HERE, by_stick, sign_in_turn, turns
+from evote.cli.sessions.visitors import Visitors
+from evote.cli.terminal.console import progress_bar
+from evote.cli.terminal.dialogue import Way, confirm, offer, show_command, tell
 from evote.cli.terminal.findings import print_report
-from evote.cli.terminal.people import Visitors, all_named, everybody, named
+from evote.cli.terminal.holder import destroy_share
+from evote.cli.terminal.people import all_named
 from evote.cli.terminal.results import say_results
+from evote.cli.terminal.voice import spoken_text
 from evote.disk import is_file
 from evote.errors import StateError
-from evote.office.proposals import withdraw_act
+from evote.office.office import Office
 from evote.phrases import Phrase
-from evote.record import layout
 from evote.record.election import PublicElection
 from evote.record.keys import TrusteeRecord
 from evote.tally.destroyed import read_destructions
 from evote.tally.remarks import Remarks
-from evote.tally.session import Outcome, finish_tally
+from evote.tally.session import Outcome
 from evote.tally.ties import open_ties, ties_called
-from evote.verify import Means, VerifiedClosing, audit_record
-from evote.verify.local import local_engine, trusting_means
 
 _HELP_DESTROY: Final = Phrase(
     "A stick that cannot be written is destroyed by hand: evote share destroy --help"
 )
-
-
-def _agree_to_end(holders: Sequence[TrusteeRecord]) -> bool:
-    """Ask whether the log is ended although some holders have not destroyed their share."""
-    tell("These have not destroyed their share: {who}.", who=all_named(holders))
-    return confirm("The public log is ended now, for good. Is that right?")
 
 
 @dataclass(slots=True)
@@ -52,45 +43,35 @@ class Counted:
     """The steps from the opening of the counts to the verified end.
 
     Attributes:
-        directory: The election folder.
-        actor: Who does it, for the log of operations.
         election: From the record.
         visitors: Where share files are.
-        closing: Verified in this session.
         shown: The result that was shown in this session.
         asked: Whether the bureau was asked for observations in this session.
         destroyed: Whether the bureau said that no other share is destroyed before the end.
         verified: Whether the finished record was verified in this session.
     """
 
-    directory: Path
-    actor: str
+    office: Office
     election: PublicElection
     visitors: Visitors
-    closing: VerifiedClosing | None = None
     shown: Outcome | None = None
     asked: bool = False
     destroyed: bool = False
     verified: bool = False
 
-    @property
-    def _ended(self) -> bool:
-        return ElectionFolder(self.directory).record.has(layout.END)
-
-    def steps(self) -> tuple[GuidedStep, ...]:
+    def steps(self, *, ended: bool) -> tuple[GuidedStep, ...]:
         """Return the steps as the folder stands now."""
-        return (self._open(), self._sign(), self._destroy(), self._end(), self._verify())
+        return (
+            self._open(),
+            self._sign(ended=ended),
+            self._destroy(ended=ended),
+            self._end(ended=ended),
+            self._verify(),
+        )
 
     def _finish(self, remarks: str | None = None) -> Outcome:
-        with local_engine(None) as engine, progress_bar("Opening the counts") as progress:
-            return finish_tally(
-                self.directory,
-                progress,
-                trusting_means(engine),
-                actor=self.actor,
-                signed=True,
-                remarks=remarks,
-            )
+        with progress_bar("Opening the counts") as progress:
+            return self.office.count(remarks=remarks, progress=progress)
 
     def _finish_with_lots(self) -> Outcome:
         """Open the counts; where ties wait for lots, draw them first."""
@@ -98,11 +79,11 @@ class Counted:
             try:
                 return self._finish()
             except StateError as error:
-                ties = open_ties(self.directory, self.election) if error.check == "SEA-6" else ()
+                ties = open_ties(self.office.folder, self.election) if error.check == "SEA-6" else ()
                 if not ties:
                     raise
                 tell("Some lists are tied for a seat. Lots are drawn first; then the whole result is shown.")
-            hold_drawings(self.directory, ties)
+            hold_drawings(self.office.folder, ties)
 
     def _open(self) -> GuidedStep:
         def open_box() -> None:
@@ -119,16 +100,15 @@ class Counted:
                 "The parts of a quorum are put together, each count is opened, and the seats are computed. The "
                 "president reads the result aloud."
             ),
-            present=everybody(self.election.manifest.policy),
             done=self.shown is not None
-            or Remarks(self.directory).are_final(),  # to open it again would end the log
+            or Remarks(self.office.folder).are_final(),  # to open it again would end the log
             perform=open_box,
             help=HELP_SHARES,
         )
 
-    def _sign(self) -> GuidedStep:
-        folder, keys = ActsFolder(self.directory), self.election.keys
-        waits = folder.has(MINUTES) and not self._ended
+    def _sign(self, *, ended: bool) -> GuidedStep:
+        folder, keys = ActsFolder(self.office.folder), self.election.keys
+        waits = folder.has(MINUTES) and not ended
         missing = folder.look(MINUTES, keys).need if waits else None
 
         def sign() -> None:
@@ -137,18 +117,21 @@ class Counted:
             if not folder.has(MINUTES):
                 self._finish()
             ask = not self.asked and not folder.is_signed(MINUTES, keys)
-            if Remarks(self.directory).is_begun() or (
+            if Remarks(self.office.folder).is_begun() or (
                 ask and confirm("Are there observations or complaints to enter in the minutes?")
             ):
                 self._enter_remarks()
             self.asked = True
-            if Remarks(self.directory).are_final():
+            if Remarks(self.office.folder).are_final():
                 return
             tell("Whoever objects says so now: once a quorum has signed, the minutes are final.")
             again = Phrase("Add or correct observations; who has signed already signs again")
-            ties = ties_called(self.directory, self.election).values()
-            changes = [(again, self._enter_remarks), *corrections(self.directory, ties, self.actor)]
-            sign_in_turn(self.directory, MINUTES, self.visitors, changes)
+            ties = ties_called(self.office.folder, self.election).values()
+            changes = [
+                (again, self._enter_remarks),
+                *corrections(self.office.folder, ties, self.office.actor),
+            ]
+            sign_in_turn(self.office.folder, MINUTES, self.visitors, changes)
 
         return GuidedStep(
             title=Phrase("The minutes are signed"),
@@ -156,31 +139,30 @@ class Counted:
                 "The minutes of every contest hold the figures, the seats with every average, incidents, and who held "
                 "a share. The bureau enters its observations and the complaints that it received, and signs."
             ),
-            present=everybody(self.election.manifest.policy),
             missing=missing or "",
-            done=self._ended or (waits and not missing),
+            done=ended or (waits and not missing),
             perform=sign,
             help=HELP_SHARES,
         )
 
     def _enter_remarks(self) -> None:
         """Let the bureau write its observations, and propose minutes that hold them."""
-        folder, remarks = ActsFolder(self.directory), Remarks(self.directory)
+        folder, remarks = ActsFolder(self.office.folder), Remarks(self.office.folder)
         with remarks.writing():
             text = write_observations(remarks)
-            if remarks.are_final() or any(read_destructions(self.directory, self.election)):
+            if remarks.are_final() or any(read_destructions(self.office.folder, self.election)):
                 remarks.set_aside()
                 self._say_late_remarks()
                 return
             if text != remarks.proposed():
                 if folder.has(MINUTES) and folder.is_signed(MINUTES, self.election.keys):
                     reason = spoken_text("The observations are corrected.")
-                    withdraw_act(self.directory, MINUTES, actor=self.actor, reason=reason)
+                    self.office.withdraw(MINUTES, reason=reason)
                 self._finish(remarks=text)
             remarks.finish()
 
     def _say_late_remarks(self) -> None:
-        remarks = Remarks(self.directory)
+        remarks = Remarks(self.office.folder)
         for file in filter(is_file, (remarks.late, remarks.file)):
             tell(
                 "The observations in {file} came too late: a quorum had signed, or a signer had destroyed their "
@@ -188,23 +170,22 @@ class Counted:
                 file=file,
             )
 
-    def _destroy(self) -> GuidedStep:
+    def _destroy(self, *, ended: bool) -> GuidedStep:
         def destroy() -> None:
             trustees = self.election.keys.trustees
-            left = [one for one in trustees if not is_file(inbox_folder(self.directory, one.id) / DESTROYED)]
+            left = [
+                one for one in trustees if not is_file(inbox_folder(self.office.folder, one.id) / DESTROYED)
+            ]
             enough = Phrase("No other share is destroyed now; later ones are entered in the archive")
-            ways = [*(Phrase("{who}, at this machine", who=named(one)) for one in left), STICK, enough, LATER]
-            chosen = ways[choose("Whose share is destroyed?", ways)]
-            if chosen is STICK:
-                command = Phrase("evote share destroy FOLDER --share FILE")
-                attempt(lambda: carry(self.directory, command), help_text=_HELP_DESTROY, other=OTHER)
-            elif chosen is enough:
-                self.destroyed = not left or _agree_to_end(left)
-            elif chosen is LATER:
-                raise Leave
-            else:
-                trustee = left[ways.index(chosen)]
-                attempt(lambda: self._destroy_here(trustee), help_text=_HELP_DESTROY, other=OTHER)
+            ways: list[Way] = [
+                *turns(HERE, left, self._destroy_here, _HELP_DESTROY),
+                by_stick(
+                    self.office.folder, Phrase("evote share destroy FOLDER --share FILE"), _HELP_DESTROY
+                ),
+                (enough, partial(self._agree_to_end, left)),
+                (LATER, leave),
+            ]
+            offer("Whose share is destroyed?", ways)
 
         return GuidedStep(
             title=Phrase("The key shares are destroyed"),
@@ -212,21 +193,21 @@ class Counted:
                 "The result can be verified without the key. Each holder destroys their share before the bureau and "
                 "says so, signed; the record keeps it. What is not destroyed is kept under seal by its holder."
             ),
-            present=everybody(self.election.manifest.policy),
-            done=self._ended or self.destroyed,
+            done=ended or self.destroyed,
             perform=destroy,
             help=_HELP_DESTROY,
         )
 
     def _destroy_here(self, trustee: TrusteeRecord) -> None:
         if confirm(Phrase("Destroy the share of {name} for good?", name=trustee.name)):
-            share, path = (
-                self.visitors.open_share(self.election.keys, trustee),
-                self.visitors.places[trustee.id],
-            )
-            destroy_opened_share(self.directory, self.election, share, path)
+            destroy_share(self.visitors.open_share(self.election.keys, trustee))
 
-    def _end(self) -> GuidedStep:
+    def _agree_to_end(self, left: Sequence[TrusteeRecord]) -> None:
+        if left:
+            tell("These have not destroyed their share: {who}.", who=all_named(left))
+        self.destroyed = not left or confirm("The public log is ended now, for good. Is that right?")
+
+    def _end(self, *, ended: bool) -> GuidedStep:
         def end() -> None:
             outcome = self._finish()
             if not outcome.ended and outcome.unsigned is None:
@@ -239,18 +220,15 @@ class Counted:
             does=Phrase(
                 "The signed minutes enter the record, and its last entry is written. Nothing can follow it."
             ),
-            present=everybody(self.election.manifest.policy),
-            done=self._ended,
+            done=ended,
             perform=end,
             help=Phrase("It goes on where it was interrupted: try again."),
         )
 
     def _verify(self) -> GuidedStep:
         def verify() -> None:
-            with local_engine(None) as engine, progress_bar("Verifying the finished record") as progress:
-                report = audit_record(
-                    ElectionFolder(self.directory).record.path, progress=progress, means=Means(engine)
-                )
+            with progress_bar("Verifying the finished record") as progress:
+                report = self.office.verify(progress=progress)
             print_report(report)
             if not report.verified:
                 raise StateError(
@@ -263,7 +241,6 @@ class Counted:
             does=Phrase(
                 "The record is verified from its files alone, as anybody in the world can. It must say VERIFIED."
             ),
-            present=everybody(self.election.manifest.policy),
             done=self.verified,
             perform=verify,
             help=Phrase("The report names what does not check."),
@@ -274,8 +251,8 @@ class Counted:
         tell("Done: the count is finished and verified.")
         self._say_late_remarks()
         tell("Next, print the minutes, and sign them by hand:")
-        show_command("evote minutes {directory} --out minutes", directory=self.directory)
+        show_command("evote minutes {directory} --out minutes", directory=self.office.folder)
         tell("Publish the folder of the record, and let others verify it:")
-        show_command("evote verify {record}", record=ElectionFolder(self.directory).record.path)
+        show_command("evote verify {record}", record=self.office.record)
         tell("Make the bundle that is kept for two years:")
-        show_command("evote archive {directory} --out FILE", directory=self.directory)
+        show_command("evote archive {directory} --out FILE", directory=self.office.folder)

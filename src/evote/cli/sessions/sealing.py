@@ -7,25 +7,19 @@ import time
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from functools import partial
-from pathlib import Path
 
-from evote.board import Phase
-from evote.board.acts_folder import CLOSE, SEAL, ActsFolder
-from evote.board.record_folder import ElectionFolder
-from evote.box import BallotBox
-from evote.box.consistency import verify_as_sealed
-from evote.box.phase import log_phase
+from evote.board.acts_folder import SEAL, ActsFolder
+from evote.box.phase import Phase
 from evote.cli.sessions.guide import LATER, GuidedStep, leave
 from evote.cli.sessions.signing import with_signatures
+from evote.cli.sessions.visitors import Visitors
 from evote.cli.terminal.console import moment
 from evote.cli.terminal.describing import tell_doubts
 from evote.cli.terminal.dialogue import BACK, Way, ask, confirm, offer, read_aloud, show_command, tell
-from evote.cli.terminal.people import Visitors, everybody
-from evote.errors import REFUSALS
 from evote.manifest import Draft
-from evote.office.checklist import CheckItem, check_set_up
-from evote.office.sealing import seal_election
-from evote.office.setup import roll_commitments
+from evote.office.agenda import Agenda
+from evote.office.checklist import CheckItem
+from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
 
@@ -45,47 +39,30 @@ class Sealing:
     """The steps from the check list to the open vote.
 
     Attributes:
-        directory: The election folder.
-        actor: Who does it, for the log of operations.
         visitors: Where share files are.
         changes: What the bureau can still change.
         listed: Whether the bureau has heard the check list in this session, and agreed.
     """
 
-    directory: Path
-    actor: str
+    office: Office
     visitors: Visitors
     changes: Callable[[Draft], Sequence[Way]]
     listed: bool = False
 
-    def steps(self, draft: Draft) -> tuple[GuidedStep, ...]:
+    def steps(self, draft: Draft, agenda: Agenda) -> tuple[GuidedStep, ...]:
         """Return the steps as the folder stands now."""
-        sealed = self._was_sealed() and self._is_as_sealed()
+        sealed = "seal" in agenda.done
         due = draft.mode == "TEST" or time.time() >= draft.timetable.opens
-        proposed = ActsFolder(self.directory).has(SEAL)
+        proposed = ActsFolder(self.office.folder).has(SEAL)
         return (
             self._list(draft, done=sealed or self.listed or proposed),
-            self._seal(draft, done=sealed),
+            self._seal(draft, again=agenda.phase == Phase.SEALED, done=sealed),
             self._open(draft, done=sealed and not due),
         )
 
-    def _was_sealed(self) -> bool:
-        return log_phase(ElectionFolder(self.directory).private) != Phase.EMPTY
-
-    def _is_as_sealed(self) -> bool:
-        try:
-            election = ElectionFolder(self.directory).election()
-            verify_as_sealed(self.directory, election)
-            return (
-                not election.manifest.seals_weights
-                or roll_commitments(self.directory) == election.manifest.roll
-            )
-        except REFUSALS:
-            return False
-
     def _list(self, draft: Draft, *, done: bool) -> GuidedStep:
         def read_out() -> None:
-            items = check_set_up(self.directory)
+            items = self.office.check_list()
             say_check_list(items)
             if not all(item.right for item in items):
                 tell("Not everything is right yet; it is not sealed.")
@@ -101,23 +78,22 @@ class Sealing:
                 "The president reads every item aloud: lists, roll, hours, key, drill, counting plan, software, empty "
                 "box. Nothing is sealed as long as one of them is wrong."
             ),
-            present=everybody(draft.policy),
             done=done,
             perform=read_out,
             help=Phrase("Mend what is named as wrong, then look at the list again."),
         )
 
-    def _seal(self, draft: Draft, *, done: bool) -> GuidedStep:
+    def _seal(self, draft: Draft, *, again: bool, done: bool) -> GuidedStep:
         def seal() -> None:
-            reason, folder = "", ActsFolder(self.directory)
-            if self._was_sealed() and SEAL not in folder.proposed() and not self._is_as_sealed():
+            reason, folder = "", ActsFolder(self.office.folder)
+            if again and SEAL not in folder.proposed():
                 tell(
                     "Manifest, roll, key or software have changed since the sealing. A new seal gives a "
                     "new election id."
                 )
                 reason = ask("Why it is sealed again (published):")
             with_signatures(
-                self.directory, self.visitors, partial(self._seal_signed, reason), self.changes(draft)
+                self.office.folder, self.visitors, partial(self._seal_signed, reason), self.changes(draft)
             )
 
         return GuidedStep(
@@ -126,7 +102,6 @@ class Sealing:
                 "Lists, roll, hours, key and counting plan get one fingerprint, the election id. The bureau signs it: "
                 "as many as it takes to open the box. From now on none of them can change without everybody seeing it."
             ),
-            present=everybody(draft.policy),
             done=done,
             perform=seal,
             help=Phrase(
@@ -135,11 +110,10 @@ class Sealing:
         )
 
     def _seal_signed(self, reason: str) -> None:
-        say_election_id(seal_election(self.directory, reason=reason, actor=self.actor, signed=True))
+        say_election_id(self.office.seal(reason=reason))
 
     def _open_signed(self) -> None:
-        with BallotBox.open(self.directory) as box:
-            act = box.open_vote(actor=self.actor, signed=True)
+        act = self.office.open_vote()
         tell("The vote is open since {time}: 0 ballots, 0 attendance marks.", time=moment(act.time))
 
     def _open(self, draft: Draft, *, done: bool) -> GuidedStep:
@@ -148,7 +122,7 @@ class Sealing:
                 self.listed = False
                 offer("What now?", [(LATER, leave), *self.changes(draft), (BACK, lambda: None)])
                 return
-            with_signatures(self.directory, self.visitors, self._open_signed)
+            with_signatures(self.office.folder, self.visitors, self._open_signed)
 
         return GuidedStep(
             title=Phrase("The opening of the vote"),
@@ -157,7 +131,6 @@ class Sealing:
                 "{time}.",
                 time=moment(draft.timetable.closes),
             ),
-            present=everybody(draft.policy),
             done=done,
             perform=open_vote,
             help=Phrase("In a real election the vote opens at the sealed hour, not before."),
@@ -174,21 +147,19 @@ def say_election_id(election: PublicElection) -> None:
     )
 
 
-def say_end_of_ceremony(directory: Path) -> None:
+def say_end_of_ceremony(office: Office) -> None:
     """Say what was achieved, and what is to be done next and by when."""
-    election = ElectionFolder(directory).election()
-    phase = log_phase(ElectionFolder(directory).private)
-    if phase == Phase.ENDED:
+    directory, election, phase = office.folder, office.election, office.agenda().phase
+    if phase == Phase.TALLIED:
         tell("This election is counted. Next, print the minutes and let others verify the record:")
         show_command("evote minutes {directory} --out minutes", directory=directory)
-        show_command("evote verify {record}", record=ElectionFolder(directory).record.path)
+        show_command("evote verify {record}", record=office.record)
         return
-    if phase == Phase.CLOSED or ActsFolder(directory).has(CLOSE):
+    if phase in (Phase.CLOSING, Phase.CLOSED):
         tell("The vote is over. Next, the bureau goes on with the count:")
         show_command("evote tally {directory}", directory=directory)
         return
     if phase == Phase.SEALED:
-        verify_as_sealed(directory, election)
         tell("Done: the election is sealed.")
         say_election_id(election)
         tell("Next, on {time}, the bureau opens the vote:", time=moment(election.timetable.opens))

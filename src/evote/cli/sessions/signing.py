@@ -3,8 +3,7 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -12,24 +11,36 @@ from pathlib import Path
 from evote.board.acts_folder import MINUTES, ActsFolder
 from evote.cli.sessions.carrying import STICK, carry
 from evote.cli.sessions.guide import LATER, attempt, leave
-from evote.cli.terminal.console import progress_bar
-from evote.cli.terminal.describing import describe_act
+from evote.cli.sessions.visitors import Overtaken, Visitors
 from evote.cli.terminal.dialogue import Way, choose, tell
-from evote.cli.terminal.people import Overtaken, Visitors, named
+from evote.cli.terminal.holder import read_out_act
+from evote.cli.terminal.people import named
 from evote.errors import StateError
-from evote.keys.acts import sign_act, verify_waiting
+from evote.office.trustee import Proposal
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.quorum import is_wanted
-from evote.record.signatures import SignedAct
 from evote.tally.remarks import Remarks
-from evote.verify.local import trusting_means
 
 HELP_SHARES = Phrase(
     "Is the USB stick plugged in, and is it this trustee's own? A code is typed exactly as it was chosen: look at Caps "
     "Lock and at the keyboard's layout. If a share or code stays lost, another holder acts, or the substitute."
 )
 OTHER = Phrase("Another trustee first")
+HERE = Phrase("{who}, at this machine")
+
+
+def turns(
+    line: Phrase, people: Iterable[TrusteeRecord], visit: Callable[[TrusteeRecord], object], help_text: Phrase
+) -> list[Way]:
+    """Return a line of a menu for each trustee; when a visit fails, another trustee may go first."""
+    tried = partial(attempt, help_text=help_text, other=OTHER)
+    return [(line.filled(who=named(one)), partial(tried, partial(visit, one))) for one in people]
+
+
+def by_stick(directory: Path, command: Phrase, help_text: Phrase = HELP_SHARES) -> Way:
+    """Return the line of a menu for trustees who type `command` on their own machines."""
+    return STICK, partial(attempt, partial(carry, directory, command), help_text=help_text, other=OTHER)
 
 
 def with_signatures(
@@ -69,13 +80,9 @@ def sign_in_turn(directory: Path, name: str, visitors: Visitors, changes: Sequen
     Returns:
         Whether it is signed; False if it was changed, here or elsewhere, and has to be read out anew.
     """
-    folder = ActsFolder(directory)
-    with progress_bar("Verifying what is signed") as progress:
-        act, election = verify_waiting(folder, name, time.time(), means=trusting_means(), progress=progress)
-    tell("This is what the bureau signs:")
-    describe_act(act, election, folder.record)
+    proposal = read_out_act(directory, name, 1, Phrase("This is what the bureau signs:"))
     try:
-        return _Signing(folder, name, act, election.keys, visitors).collect(changes)
+        return _Signing(ActsFolder(directory), proposal, proposal.election.keys, visitors).collect(changes)
     except Overtaken:
         tell(
             "Another window has changed this act since it was read out. Nobody signs what they have not heard."
@@ -88,29 +95,24 @@ class _Signing:
     """An act as it was read out, and those who sign it."""
 
     folder: ActsFolder
-    name: str
-    act: SignedAct
+    proposal: Proposal
     keys: KeyRecord
     visitors: Visitors
 
     def collect(self, changes: Sequence[Way]) -> bool:
-        stick = partial(carry, self.folder.directory, Phrase("evote tally FOLDER"))
+        stick = by_stick(self.folder.directory, Phrase("evote tally FOLDER"))
         while left := self._still_to_sign():
-            signs: list[Way] = [
-                (Phrase("{who} signs, at this machine", who=named(one)), partial(self._sign, one))
-                for one in left
-            ]
-            ways: list[Way] = [*signs, (STICK, stick), *changes, (LATER, leave)]
+            signs = turns(Phrase("{who} signs, at this machine"), left, self._sign, HELP_SHARES)
+            ways: list[Way] = [*signs, stick, *changes, (LATER, leave)]
             way = ways[choose("Who is next?", [words for words, _ in ways])]
+            way[1]()
             if way in changes:
-                way[1]()
                 return False
-            attempt(way[1], help_text=HELP_SHARES, other=OTHER)
         return True
 
     def _still_to_sign(self) -> list[TrusteeRecord]:
         self._verify_unchanged()
-        collected = self.folder.look(self.name, self.keys)
+        collected = self.folder.look(self.proposal.name, self.keys)
         if not collected.need:
             return []
         for sentence in collected.refused:
@@ -119,11 +121,10 @@ class _Signing:
         return [one for one in self.keys.trustees if is_wanted(self.keys, one, collected.act.signers)]
 
     def _verify_unchanged(self) -> None:
-        objected = self.name == MINUTES and Remarks(self.folder.directory).is_begun()
-        if objected or not self.folder.still_waits(self.name, self.act):
+        objected = self.proposal.name == MINUTES and Remarks(self.folder.directory).is_begun()
+        if objected or not self.folder.still_waits(self.proposal.name, self.proposal.act):
             raise Overtaken
 
     def _sign(self, trustee: TrusteeRecord) -> None:
-        share = self.visitors.open_share(self.keys, trustee, self._verify_unchanged)
-        self.folder.post_signature(self.name, sign_act(self.keys, self.act, share))
+        self.visitors.open_share(self.keys, trustee, self._verify_unchanged).sign(self.proposal)
         tell("Signed by {who}.", who=named(trustee))

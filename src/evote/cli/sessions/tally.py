@@ -9,33 +9,40 @@ from __future__ import annotations
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 
-from evote.board import Phase as LogPhase
 from evote.board.cosigned import count_cosignatures
+from evote.board.entries import LogPhase
 from evote.board.record_folder import ElectionFolder, RecordFolder
-from evote.box import BallotBox
 from evote.box.phase import log_phase
-from evote.cli.sessions.carrying import STICK, carry
-from evote.cli.sessions.guide import LATER, GuidedStep, Leave, attempt, require_terminal, run_session
+from evote.cli.sessions.guide import (
+    LATER,
+    GuidedStep,
+    Leave,
+    SessionPlan,
+    attempt,
+    leave,
+    require_terminal,
+    run_session,
+)
 from evote.cli.sessions.outcome import Counted
-from evote.cli.sessions.signing import HELP_SHARES, OTHER, with_signatures
+from evote.cli.sessions.signing import HELP_SHARES, HERE, OTHER, by_stick, with_signatures
 from evote.cli.sessions.trustee import hold_trustee_session
+from evote.cli.sessions.visitors import Visitors
 from evote.cli.terminal.console import moment, progress_bar, waiting
-from evote.cli.terminal.dialogue import BACK, choose, confirm, read_aloud, show_command, tell
-from evote.cli.terminal.people import Visitors, everybody, named
-from evote.disk import is_folder
+from evote.cli.terminal.dialogue import BACK, Way, choose, confirm, offer, read_aloud, show_command, tell
+from evote.cli.terminal.people import named
 from evote.errors import StateError
+from evote.office.agenda import Agenda
+from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.election import PublicElection
 from evote.record.keys import TrusteeRecord
 from evote.record.quorum import describe_need, describe_replacements, is_wanted
-from evote.tally.memory import ServedElections
 from evote.tally.posted_shares import trustees_with_right_shares
-from evote.tally.session import post_decryption_shares, start_tally
 from evote.verify import VerifiedClosing
-from evote.verify.local import local_engine, trusting_means
 from evote.verify.sums import needs_opening
 
 
@@ -67,7 +74,7 @@ def hold_tally(directory: Path, actor: str) -> None:
             directory=directory,
             check="ACT-3",
         )
-    TallySession(directory, actor, election).run()
+    TallySession(Office(directory, actor, signed=True, workers=None), election, Visitors(directory)).run()
 
 
 @dataclass(slots=True)
@@ -75,55 +82,47 @@ class TallySession:
     """What the session knows besides the folder: what was verified here, and how the trustees work.
 
     Attributes:
-        directory: The election folder.
-        actor: Who does it, for the log of operations.
         election: From the record.
         closing: Verified in this session.
         common: Whether the bureau has chosen this machine as a common machine.
         lost: Trustees whose share or code was said to be lost.
     """
 
-    directory: Path
-    actor: str
+    office: Office
     election: PublicElection
+    visitors: Visitors
     closing: VerifiedClosing | None = None
     common: bool = False
     lost: set[str] = field(default_factory=set)
-    visitors: Visitors = field(default_factory=Visitors)
     counted: Counted = field(init=False)
 
     def __post_init__(self) -> None:
-        self.counted = Counted(self.directory, self.actor, self.election, self.visitors)
+        self.counted = Counted(self.office, self.election, self.visitors)
 
     def run(self) -> None:
         """Lead through all that is not done."""
-        command = Phrase("evote tally {directory}", directory=self.directory)
-        run_session(command, self.election.manifest.mode, self.plan)
+        command = Phrase("evote tally {directory}", directory=self.office.folder)
+        run_session(command, self.office, self.plan)
         self.counted.say_end()
 
-    @property
-    def record(self) -> RecordFolder:
-        """The record."""
-        return ElectionFolder(self.directory).record
-
-    def plan(self) -> Sequence[GuidedStep]:
-        """Return the steps as the folder stands now."""
-        return (
-            self._close(),
-            *((self._ask_witnesses(),) if self.election.manifest.witness_quorum else ()),
-            self._start(),
-            self._decrypt(),
-            *self.counted.steps(),
+    def plan(self, agenda: Agenda) -> SessionPlan:
+        """Return the steps as the agenda has them."""
+        manifest, done = self.election.manifest, agenda.done
+        return manifest, (
+            self._close(done="closing" in done),
+            *((self._ask_witnesses(done="witnesses" in done),) if manifest.witness_quorum else ()),
+            self._start(done=self.closing is not None or "end" in done),
+            self._decrypt(counted="decryption" in done),
+            *self.counted.steps(ended="end" in done),
         )
 
-    def _close(self) -> GuidedStep:
+    def _close(self, *, done: bool) -> GuidedStep:
         def close() -> None:
             early = self.election.manifest.mode == "TEST" and time.time() < self.election.timetable.closes
             if early and not confirm("The sealed hour has not come (mode TEST). Close the vote for good?"):
                 raise Leave
-            with_signatures(self.directory, self.visitors, self._close_vote)
+            with_signatures(self.office.folder, self.visitors, self._close_vote)
 
-        closed = log_phase(ElectionFolder(self.directory).private) in (LogPhase.CLOSED, LogPhase.ENDED)
         return GuidedStep(
             title=Phrase("The closing of the vote"),
             does=Phrase(
@@ -131,59 +130,51 @@ class TallySession:
                 "many ballots as attendance marks. The sealed hour is {time}.",
                 time=moment(self.election.timetable.closes),
             ),
-            present=everybody(self.election.manifest.policy),
-            done=closed and self.record.has(layout.CLOSING_CHECKPOINT),
+            done=done,
             perform=close,
             help=Phrase("In a real election the vote is closed at the sealed hour, not before."),
         )
 
     def _close_vote(self) -> None:
-        with BallotBox.open(self.directory) as box, waiting("Closing"):
-            act = box.close_vote(actor=self.actor, signed=True)
+        with waiting("Closing"):
+            act = self.office.close_vote()
         voters = sum(one.voters for one in act.marks)
         tell("Closed {time}: {ballots}, {marks}.", time=moment(act.time),
              ballots=Phrase("{number} ballot", "{number} ballots", voters),
              marks=Phrase("{number} attendance mark", "{number} attendance marks", voters))  # fmt: skip
 
-    def _ask_witnesses(self) -> GuidedStep:
-        def ask_again() -> None:
-            ways = (
-                Phrase("Ask them again now"),
-                Phrase("Their lines come by file: say how"),
-                LATER,
-            )
-            chosen = choose("What now?", ways)
-            if chosen == 0:
-                self._close_vote()
-            elif chosen == 1:
-                show_command("evote board cosign {directory} FILE", directory=self.directory)
-                tell("Type this in another terminal, then choose here to ask again.")
-            else:
-                raise Leave
+    def _ask_witnesses(self, *, done: bool) -> GuidedStep:
+        def say_how() -> None:
+            show_command("evote board cosign {directory} FILE", directory=self.office.folder)
+            tell("Type this in another terminal, then choose here to ask again.")
 
-        manifest = self.election.manifest
-        found = count_cosignatures(self.record, manifest, layout.CLOSING_CHECKPOINT)
+        ways: list[Way] = [
+            (Phrase("Ask them again now"), self._close_vote),
+            (Phrase("Their lines come by file: say how"), say_how),
+            (LATER, leave),
+        ]
+        found = count_cosignatures(
+            RecordFolder(self.office.record), self.election.manifest, layout.CLOSING_CHECKPOINT
+        )
         return GuidedStep(
             title=Phrase("The witnesses of the closing"),
             does=Phrase(
                 "Independent witnesses sign that the whole log was shown to them. The trustees' tools wait for them."
             ),
-            present=everybody(manifest.policy),
             missing="" if found.complete else found.phrase,
-            done=found.complete,
-            perform=ask_again,
+            done=done,
+            perform=partial(offer, "What now?", ways),
             help=Phrase("Is the network there, and do the witnesses run? Their lines can also come by file."),
         )
 
-    def _start(self) -> GuidedStep:
+    def _start(self, *, done: bool) -> GuidedStep:
         def start() -> None:
-            with local_engine(None) as engine, progress_bar("Verifying the record") as progress:
-                self.closing = start_tally(self.directory, progress, trusting_means(engine), actor=self.actor)
-            self.counted.closing = self.closing
+            with progress_bar("Verifying the record") as progress:
+                self.closing = self.office.start_count(progress=progress)
             tell("The record is right up to the closing, {time}.", time=moment(self.closing.closing.time))
             read_aloud(
                 "Closing root",
-                self.closing.point.root,
+                self.closing.root,
                 "Each trustee compares it with what their own machine shows before they decrypt.",
             )
 
@@ -193,18 +184,16 @@ class TallySession:
                 "Everything that was published is verified once more, ballot after ballot. Then the encrypted ballots "
                 "of each counting unit are multiplied: the product is the encrypted count. No ballot is ever opened."
             ),
-            present=everybody(self.election.manifest.policy),
-            done=self.closing is not None or self.record.has(layout.END),
+            done=done,
             perform=start,
             help=Phrase("What does not verify is named; nothing can be counted before it is cleared up."),
         )
 
-    def _decrypt(self) -> GuidedStep:
+    def _decrypt(self, *, counted: bool) -> GuidedStep:
         given: tuple[str, ...] = ()
         need: Phrase | str = ""
-        counted = self.record.has(layout.END) or is_folder(self.record.path / "shares")
         if self.closing is not None and not counted:
-            given, refused = trustees_with_right_shares(self.directory, self.closing)
+            given, refused = trustees_with_right_shares(self.office.folder, self.closing)
             for sentence in refused:
                 tell("Refused: {sentence}", sentence=sentence)
             if any(map(needs_opening, self.closing.sums.values())):
@@ -215,7 +204,6 @@ class TallySession:
                 "Each trustee verifies the record, adds up the ballots, and decrypts their part of each count, on a "
                 "machine of their own. Nobody can open anything alone."
             ),
-            present=everybody(self.election.manifest.policy),
             missing=need,
             done=counted or (self.closing is not None and not need),
             perform=lambda: self._next_trustee(given),
@@ -228,36 +216,23 @@ class TallySession:
         due = sorted(left, key=lambda one: not is_wanted(keys, one, given)) if self.common else []
         here = Phrase("Trustees work at this machine: a common machine, which the minutes will name")
         lost = Phrase("A share or a code is lost or faulty: who can act instead?")
-        ways = [
-            *(Phrase("{who}, at this machine", who=named(one)) for one in due),
-            STICK,
-            *(() if self.common else (here,)),
-            lost,
-            LATER,
+        ways: list[Way] = [
+            *((HERE.filled(who=named(one)), partial(self._visit, one, given)) for one in due),
+            by_stick(self.office.folder, Phrase("evote tally FOLDER")),
+            *(() if self.common else ((here, self._choose_this_machine),)),
+            (lost, partial(self._declare_lost, [one for one in left if one.id not in self.lost], given)),
+            (LATER, leave),
         ]
-        chosen = ways[choose("Who is next?", ways)]
-        if chosen is STICK:
-            attempt(
-                lambda: carry(self.directory, Phrase("evote tally FOLDER")),
-                help_text=HELP_SHARES,
-                other=OTHER,
-            )
-        elif chosen is here:
-            self.common = confirm(
-                "A common machine could keep what is typed into it. Does the bureau choose this machine for all?"
-            )
-        elif chosen is lost:
-            self._declare_lost([one for one in left if one.id not in self.lost], given)
-        elif chosen is LATER:
-            raise Leave
-        else:
-            trustee = due[ways.index(chosen)]
-            attempt(
-                lambda: self._decrypt_here(trustee),
-                help_text=HELP_SHARES,
-                other=OTHER,
-                instead=describe_replacements(keys, trustee.id, given, self.lost),
-            )
+        offer("Who is next?", ways)
+
+    def _choose_this_machine(self) -> None:
+        self.common = confirm(
+            "A common machine could keep what is typed into it. Does the bureau choose this machine for all?"
+        )
+
+    def _visit(self, trustee: TrusteeRecord, given: Sequence[str]) -> None:
+        instead = describe_replacements(self.election.keys, trustee.id, given, self.lost)
+        attempt(partial(self._decrypt_here, trustee), help_text=HELP_SHARES, other=OTHER, instead=instead)
 
     def _declare_lost(self, holders: Sequence[TrusteeRecord], given: Sequence[str]) -> None:
         """Ask whose share is lost, and say who can act instead, or that no quorum is left."""
@@ -277,10 +252,8 @@ class TallySession:
     def _decrypt_here(self, trustee: TrusteeRecord) -> None:
         if self.closing is None:
             raise StateError("The record is not verified yet.", check="SUM-1")
-        keys = self.election.keys
-        share, path = self.visitors.open_share(keys, trustee), self.visitors.places[trustee.id]
-        memory = ServedElections.of_share_file(path, trustee.id, keys.digest())
+        holder = self.visitors.open_share(self.election.keys, trustee)
         tell("Decrypting.")
         with waiting("Decrypting"):
-            post_decryption_shares(self.directory, self.closing, share, memory, time.time(), common=True)
+            holder.decrypt(self.closing, common_machine=True)
         tell("{who} has decrypted their part.", who=named(trustee))

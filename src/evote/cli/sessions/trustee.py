@@ -6,56 +6,33 @@ Everything is verified and shown before the code is asked for.
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
-from evote.board.acts_folder import MINUTES, ActsFolder
-from evote.board.inbox import inbox_folder, share_name
 from evote.board.record_folder import ElectionFolder
 from evote.cli.sessions.dealing import say_fingerprint
 from evote.cli.sessions.guide import Leave, attempt, leaving_cleanly, require_terminal
-from evote.cli.sessions.own_share import destroy_opened_share
 from evote.cli.sessions.signing import HELP_SHARES
+from evote.cli.sessions.visitors import open_with_code
 from evote.cli.terminal.console import progress_bar, waiting
-from evote.cli.terminal.describing import describe_act
 from evote.cli.terminal.dialogue import ask_path, confirm, heading, read_aloud, tell, tell_each
-from evote.cli.terminal.people import named, open_with_code
-from evote.disk import is_file, is_folder, printable
+from evote.cli.terminal.holder import destroy_share, read_out_act, take_part
+from evote.cli.terminal.people import named
+from evote.disk import is_folder, printable
 from evote.errors import StateError
-from evote.keys.acts import sign_act, verify_waiting
-from evote.keys.ceremony import take_part_in_drill
-from evote.keys.drill_progress import read_drill_progress
 from evote.keys.handover import share_files
 from evote.keys.share_file import read_share_file
 from evote.manifest.draft import read_draft
-from evote.office.trustee import keys_of_share
+from evote.office.trustee import Duty, Proposal, Trustee, duties_of, keys_of_share, read_verified_closing
 from evote.phrases import Phrase
 from evote.record import layout
-from evote.record.key_share import KeyShare
 from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
-from evote.tally.memory import ServedElections
-from evote.tally.session import post_decryption_shares
-from evote.verify import verify_closing
-from evote.verify.local import local_engine, trusting_means
-from evote.verify.sums import needs_opening
+from evote.tally.posted_shares import posted_trustees
+from evote.verify.audit import VerifiedClosing
 
-Work = Callable[[KeyShare], None]
-
-
-@dataclass(frozen=True, slots=True)
-class Duty:
-    """Something that is due from a trustee.
-
-    Attributes:
-        what: In words.
-        prepare: Verifies and shows what it is about; returns what is done with the opened share.
-    """
-
-    what: Phrase
-    prepare: Callable[[], Work]
+Work = Callable[[Trustee], None]
 
 
 def hold_trustee_session(directory: Path, command: Phrase) -> None:
@@ -99,18 +76,18 @@ def hold_trustee_session(directory: Path, command: Phrase) -> None:
 def _serve(directory: Path, path: Path, file: KeyShareFile) -> None:
     keys = keys_of_share(directory, file)
     _, trustee = keys.trustee(file.header.trustee)
-    duties = list(_duties(directory, keys, trustee, path))
+    duties = list(duties_of(directory, keys, trustee.id))
     if not duties:
         tell("Nothing is due from {who} now.", who=named(trustee))
         return
     tell("This is due from {who}:", who=named(trustee))
-    tell_each(one.what for one in duties)
-    work = [one.prepare() for one in duties]
+    tell_each(one.text for one in duties)
+    work = [_prepare(directory, keys, trustee, one) for one in duties]
     if not confirm("Do you agree?"):
         raise Leave
-    share = open_with_code(keys, file, trustee)
+    holder = open_with_code(directory, path, keys, trustee)
     for one in work:
-        one(share)
+        one(holder)
 
 
 def _ask_share_file(directory: Path, known: Path | None) -> Path:
@@ -131,97 +108,35 @@ def _ask_share_file(directory: Path, known: Path | None) -> Path:
     return right[0] if right else path
 
 
-def _duties(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, path: Path) -> Iterator[Duty]:
-    record, folder = ElectionFolder(directory).record, ActsFolder(directory)
-    if not record.has(layout.SEAL) or record.election().keys != keys:
-        yield from _drill_duties(directory, keys, trustee)
-    for name in folder.proposed():
-        if folder.election_of(name).keys != keys:
-            continue  # proposed before this key was dealt
-        if not _has_signed(folder, name, trustee) and folder.collect(name, keys).need:
-            yield Duty(Phrase("to sign the act {name}", name=name), lambda name=name: _sign(folder, name))  # type: ignore[misc]
-    if record.has(layout.CLOSING_CHECKPOINT) and not is_folder(record.path / "shares"):
-        yield from _decryption_duties(directory, keys, trustee, path)
-    adopted = folder.has(MINUTES) and (
-        not folder.collect(MINUTES, keys).need or _has_signed(folder, MINUTES, trustee)
-    )
-    if adopted or record.has(layout.END):
-        yield Duty(
-            Phrase("to destroy your share, which nothing needs any more"), lambda: _destroyer(directory, path)
-        )
+def _prepare(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, duty: Duty) -> Work:
+    """Verify and show what a duty is about; return what to do once the share is open."""
+    match duty.step:
+        case "drill":
+            say_fingerprint(keys)
+            return take_part
+        case "sign":
+            return partial(_sign, read_out_act(directory, duty.act, None))
+        case "destroy":
+            return _destroy
+    with progress_bar("Verifying the record") as progress:
+        closing = read_verified_closing(directory, None, progress)
+    read_aloud("Closing root", closing.root, "It must be the one that the bureau has read aloud.")
+    if trustee.id in posted_trustees(directory, closing):
+        tell("Your part was posted already; it is made again.")
+    return partial(_decrypt, closing)
 
 
-def _has_signed(folder: ActsFolder, name: str, trustee: TrusteeRecord) -> bool:
-    return trustee.id in folder.read_any(name).signers or folder.posted(name, trustee.id) is not None
+def _sign(proposal: Proposal, holder: Trustee) -> None:
+    holder.sign(proposal)
+    tell("Signed by {who}.", who=named(holder.person))
 
 
-def _destroyer(directory: Path, path: Path) -> Work:
-    def destroy(share: KeyShare) -> None:
-        if confirm("Destroy your share for good?"):
-            election = ElectionFolder(directory).election()
-            destroy_opened_share(directory, election, share, path)
-
-    return destroy
+def _decrypt(closing: VerifiedClosing, holder: Trustee) -> None:
+    with waiting("Decrypting"):
+        counts = Phrase("{number} count", "{number} counts", holder.decrypt(closing))
+    tell("{who} has decrypted their part of {counts}.", who=named(holder.person), counts=counts)
 
 
-def _drill_duties(directory: Path, keys: KeyRecord, trustee: TrusteeRecord) -> Iterator[Duty]:
-    position, _ = keys.trustee(trustee.id)
-    place, progress = (position.group, position.member), read_drill_progress(directory, keys)
-
-    def prepare() -> Work:
-        say_fingerprint(keys)
-        return take_part
-
-    def take_part(share: KeyShare) -> None:
-        with waiting("Working with the share"):
-            contributed, posted = take_part_in_drill(directory, keys, share, progress)
-        if contributed:
-            tell("{who} has contributed to the drill.", who=named(trustee))
-        if posted:
-            tell("{who} has posted the shares of the drill.", who=named(trustee))
-
-    if place in progress.without_contribution:
-        yield Duty(Phrase("the contribution to the drill"), prepare)
-    elif not progress.without_contribution and place in progress.without_shares:
-        yield Duty(Phrase("the shares of the drill"), prepare)
-
-
-def _sign(folder: ActsFolder, name: str) -> Work:
-    with local_engine(None) as engine, progress_bar("Verifying what is signed") as progress:
-        act, election = verify_waiting(
-            folder, name, time.time(), means=trusting_means(engine), progress=progress
-        )
-    describe_act(act, election, folder.record)
-
-    def sign(share: KeyShare) -> None:
-        folder.verify_still_waits(name, act)
-        folder.post_signature(name, sign_act(election.keys, act, share))
-        tell("Signed by {who}.", who=named(share.trustee))
-
-    return sign
-
-
-def _decryption_duties(
-    directory: Path, keys: KeyRecord, trustee: TrusteeRecord, path: Path
-) -> Iterator[Duty]:
-    def prepare() -> Work:
-        with local_engine(None) as engine, progress_bar("Verifying the record") as progress:
-            closing = verify_closing(
-                ElectionFolder(directory).record.path, progress=progress, means=trusting_means(engine)
-            )
-        read_aloud("Closing root", closing.point.root, "It must be the one that the bureau has read aloud.")
-        posted = inbox_folder(directory, trustee.id)
-        wanted = [unit for unit, total in closing.sums.items() if needs_opening(total)]
-        if all(is_file(posted / share_name(unit)) for unit in wanted):
-            tell("Your part was posted already; it is made again.")
-
-        def decrypt(share: KeyShare) -> None:
-            memory = ServedElections.of_share_file(path, trustee.id, keys.digest())
-            with waiting("Decrypting"):
-                made = post_decryption_shares(directory, closing, share, memory, time.time())
-            tell("{who} has decrypted their part of {counts}.", who=named(trustee),
-                 counts=Phrase("{number} count", "{number} counts", len(made)))  # fmt: skip
-
-        return decrypt
-
-    yield Duty(Phrase("to decrypt your part of the counts"), prepare)
+def _destroy(holder: Trustee) -> None:
+    if confirm("Destroy your share for good?"):
+        destroy_share(holder)

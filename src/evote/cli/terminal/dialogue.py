@@ -19,8 +19,9 @@ from urllib.parse import unquote
 
 from rich.text import Text
 
-from evote.cli.terminal.console import console, say, say_digest, sentence_of, spoken_text
+from evote.cli.terminal.console import console, say, say_digest
 from evote.cli.terminal.keyboard import Shown, keyboard
+from evote.cli.terminal.voice import sentence_of, spoken_text
 from evote.disk import exists, printable
 from evote.encoding.characters import is_visible
 from evote.encoding.text import without_marks

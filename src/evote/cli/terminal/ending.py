@@ -7,6 +7,7 @@ Spec: ANS-2
 from __future__ import annotations
 
 import gc
+import json
 import os
 import sys
 import traceback
@@ -16,8 +17,7 @@ from typing import Final
 
 import click
 
-from evote.cli.terminal.console import Refusal, Unchecked, say_json, spoken_text, visible
-from evote.cli.terminal.options import WANTS_JSON
+from evote.cli.terminal.voice import Refusal, Unchecked, spoken_text, visible
 from evote.disk import printable
 from evote.errors import REFUSALS, EvoteError, storage_error
 from evote.interrupts import interrupts
@@ -25,6 +25,7 @@ from evote.notices import Notices, gathered
 from evote.phrases import Phrase
 
 _INTERRUPTED: Final = Phrase("Interrupted; run the command again, it goes on from where it was.")
+WANTS_JSON: Final = "evote.json"
 _MOST_NAMED: Final = 1000
 
 
@@ -67,7 +68,7 @@ def answering(context: click.Context) -> Iterator[None]:
         except Unchecked as answer:
             if context.meta.get(WANTS_JSON):
                 with suppress(OSError):  # standard output may be what failed
-                    say_json({"unchecked": answer.reason, "verified": None})
+                    click.echo(json.dumps({"unchecked": answer.reason, "verified": None}, ensure_ascii=False))
             raise
         finally:
             _tell(noticed)

@@ -5,8 +5,9 @@ from __future__ import annotations
 
 from rich.table import Table
 
-from evote.cli.terminal.console import console, spoken_text, visible
+from evote.cli.terminal.console import console
 from evote.cli.terminal.dialogue import tell
+from evote.cli.terminal.voice import spoken_text, visible
 from evote.phrases import Phrase
 from evote.verify import Report
 from evote.verify.report import Finding, Stage

@@ -8,7 +8,8 @@ from typing import Any
 
 import click
 
-from evote.cli.terminal.console import moment, spoken_text
+from evote.cli.terminal.console import moment
+from evote.cli.terminal.voice import spoken_text
 from evote.languages import odd_offset, own_zone
 from evote.notices import notice
 

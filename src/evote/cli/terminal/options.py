@@ -5,13 +5,16 @@ from __future__ import annotations
 
 from getpass import getuser
 from pathlib import Path
+from typing import ClassVar
 
 import click
 
+from evote.cli.terminal.ending import WANTS_JSON
 from evote.cli.terminal.keyboard import keyboard
 from evote.disk import printable
 
-WANTS_JSON = "evote.json"
+A_FILE = click.Path(dir_okay=False, path_type=Path)
+A_FOLDER = click.Path(file_okay=False, path_type=Path)
 
 
 def _note_json(context: click.Context, _option: click.Parameter, wanted: bool) -> bool:
@@ -26,7 +29,7 @@ def _silence_keys(context: click.Context, _option: click.Parameter, code_file: P
     return code_file
 
 
-folder_argument = click.argument("directory", metavar="DIR", type=click.Path(file_okay=False, path_type=Path))
+folder_argument = click.argument("directory", metavar="DIR", type=A_FOLDER)
 
 
 json_option = click.option(
@@ -38,14 +41,14 @@ share_option = click.option(
     "--share",
     "share_file",
     required=True,
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=A_FILE,
     help="Share file.",
 )
 
 
 code_file_option = click.option(
     "--code-file",
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=A_FILE,
     callback=_silence_keys,
     help="Read the activation code from a file instead of asking.",
 )
@@ -89,3 +92,29 @@ workers_option = click.option(
     metavar="N",
     help="Processes that verify ballots; by default one for each free core.",
 )
+
+
+class SessionCommands(Commands):
+    """A group in which a first word that is no command is the folder of a guided session."""
+
+    SESSION: ClassVar[str] = "guided"
+
+    def collect_usage_pieces(self, ctx: click.Context) -> list[str]:
+        """Say in the usage line that a folder can stand there."""
+        options, *others = super().collect_usage_pieces(ctx)
+        return [options, "DIR |", *others]
+
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
+        """Find the command that is asked for; the guided session for a folder."""
+        is_folder = bool(args) and not args[0].startswith("-") and args[0] not in self.commands
+        return super().resolve_command(ctx, [self.SESSION, *args] if is_folder else args)
+
+
+out_option = click.option(
+    "--out",
+    type=A_FOLDER,
+    help="Post to FOLDER/inbox instead, for evote collect, if DIR is read-only.",
+)
+record_option = click.option("--record", required=True, type=A_FOLDER, help="The record's folder.")

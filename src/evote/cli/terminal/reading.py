@@ -9,8 +9,8 @@ from pathlib import Path
 
 import click
 
-from evote.cli.terminal.console import Refusal, spoken_text
 from evote.cli.terminal.keyboard import keyboard
+from evote.cli.terminal.voice import Refusal, spoken_text
 from evote.disk import printable
 from evote.encoding.text import text_of
 from evote.errors import ParameterError

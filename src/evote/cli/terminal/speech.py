@@ -20,7 +20,7 @@ from typing import Any, Final, cast
 
 import click
 
-from evote.cli.terminal.console import language_in_use, spoken_text, use_language
+from evote.cli.terminal.voice import language_in_use, spoken_text, use_language
 from evote.languages import CATALOGUES, DOMAIN, LANGUAGES, Language
 
 _OPTION: Final = "--lang"

@@ -14,7 +14,7 @@ from contextlib import contextmanager, suppress
 from threading import Thread
 from typing import Any, Final, TypeVar, cast
 
-from evote.cli.terminal.console import Refusal
+from evote.cli.terminal.voice import Refusal
 from evote.disk import printable
 from evote.errors import CouldNotCheck
 from evote.notices import notice

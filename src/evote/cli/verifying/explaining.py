@@ -5,8 +5,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote.cli.terminal.console import console, progress_bar, say, say_json, spoken_text, visible
+from evote.cli.terminal.console import console, progress_bar, say, say_json
 from evote.cli.terminal.findings import tell_finding
+from evote.cli.terminal.voice import spoken_text, visible
 from evote.errors import REFUSALS
 from evote.phrases import Phrase
 from evote.verify import Means

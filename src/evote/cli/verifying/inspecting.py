@@ -22,7 +22,8 @@ from evote.board.tiles import (
     split_hashes,
     unpack_entries,
 )
-from evote.cli.terminal.console import console, moment, say, spoken, spoken_text, visible
+from evote.cli.terminal.console import console, moment, say, spoken
+from evote.cli.terminal.voice import spoken_text, visible
 from evote.crypto.notes import parse_signature, split_note
 from evote.encoding import decode_base64url
 from evote.errors import EncodingError, ParameterError

@@ -18,8 +18,9 @@ from typing import Final
 
 import click
 
-from evote.cli.terminal.console import Refusal, say, say_json
+from evote.cli.terminal.console import say, say_json
 from evote.cli.terminal.options import json_option
+from evote.cli.terminal.voice import Refusal
 from evote.cli.verifying.specimens import SENTENCES
 from evote.disk import printable
 from evote.errors import CouldNotCheck, reason_of

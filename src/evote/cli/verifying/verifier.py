@@ -8,9 +8,10 @@ from typing import cast
 
 import click
 
-from evote.cli.terminal.console import progress_bar, say_json, spoken_text
+from evote.cli.terminal.console import progress_bar, say_json
 from evote.cli.terminal.findings import print_report, report_data
 from evote.cli.terminal.options import json_option, workers_option
+from evote.cli.terminal.voice import spoken_text
 from evote.cli.verifying.cluster import cluster_engine
 from evote.cli.verifying.explaining import explain
 from evote.verify import Certificates, Means, audit_record, audit_since

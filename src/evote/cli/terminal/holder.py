@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a holder does with their share, as commands and sessions both show it."""
+
+from __future__ import annotations
+
+import time
+from pathlib import Path
+
+from evote.board.record_folder import ElectionFolder
+from evote.cli.terminal.console import moment, progress_bar, say, waiting
+from evote.cli.terminal.describing import describe_act
+from evote.cli.terminal.dialogue import tell
+from evote.cli.terminal.people import named
+from evote.cli.terminal.reading import ask_code
+from evote.keys.share_file import read_share_file
+from evote.office.trustee import Proposal, Trustee
+from evote.phrases import Phrase
+from evote.record.keys import KeyRecord
+from evote.record.quorum import role_name
+
+
+def open_holder(
+    directory: Path, share_file: Path, code_file: Path | None, keys: KeyRecord, out: Path | None
+) -> Trustee:
+    """Ask for the code of a share file, unless a file holds it, and open the share."""
+    code = ask_code(read_share_file(share_file).header.name, code_file)
+    return Trustee.open(directory, share_file, code, keys=keys, out=out)
+
+
+def read_out_act(
+    directory: Path, name: str, workers: int | None, introduction: Phrase | None = None
+) -> Proposal:
+    """Verify an act that waits, and show it."""
+    with progress_bar("Verifying what is signed") as progress:
+        proposal = Proposal.read(directory, name, workers=workers, progress=progress)
+    if introduction:
+        tell(introduction)
+    describe_act(proposal.act, proposal.election, ElectionFolder(directory).record)
+    return proposal
+
+
+def take_part(holder: Trustee) -> None:
+    """Do what is due in the drill."""
+    with waiting("Working with the share"):
+        contributed, posted = holder.drill()
+    if contributed:
+        tell("{who} has contributed to the drill.", who=named(holder.person))
+    if posted:
+        tell("{who} has posted the shares of the drill.", who=named(holder.person))
+
+
+def check_share(holder: Trustee) -> None:
+    """State that a share opens and is the sealed one."""
+    path = holder.check()
+    say(
+        "The share of {name} ({role}) opens and is the sealed one: {time}.",
+        name=holder.person.name,
+        role=role_name(holder.person.role),
+        time=moment(int(time.time())),
+    )
+    say("The statement is in {path}; from a machine of your own, evote collect brings it.", path=path)
+
+
+def destroy_share(holder: Trustee, workers: int | None = None, *, by_hand: bool = False) -> None:
+    """Destroy a share, and say what is left for its holder to do."""
+    with progress_bar("Verifying the record first") as progress:
+        path = holder.destroy(by_hand=by_hand, workers=workers, progress=progress)
+    if by_hand:
+        tell("Destroy the medium now, before the bureau: the statement says that it is destroyed.")
+    else:
+        tell("The share of {name} is overwritten and removed.", name=holder.person.name)
+    tell("The statement is in {path}; from a machine of your own, evote collect brings it.", path=path)
+    tell(
+        "USB sticks and solid-state disks may keep old copies of what is overwritten, which the activation code still "
+        "seals: destroy the stick itself, and its envelope with the code. Destroy other copies of the file too."
+    )

@@ -1,0 +1,99 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Texts and refusals in the language in use. `evote --help` loads this module, so it imports nothing heavy."""
+
+from __future__ import annotations
+
+import re
+import sys
+from typing import Any, LiteralString
+
+import click
+
+from evote.disk import printable
+from evote.errors import EvoteError
+from evote.languages import Language, language_of_locale, say_in
+from evote.phrases import Phrase
+
+_KEPT = ("\u00a0", "\u202f")
+_SPACES = re.compile("[\u00a0\u202f]|[^\u00a0\u202f]+")
+_language: Language | None = None
+
+
+class Refusal(click.ClickException):
+    """A refusal: one sentence on standard error, exit status 1.
+
+    Args:
+        text: A template, a phrase, or an error of this library.
+        values: What fills a template.
+    """
+
+    exit_code = 1
+
+    def __init__(self, text: LiteralString | Phrase | EvoteError, **values: object) -> None:
+        super().__init__(sentence_of(text) if isinstance(text, EvoteError) else spoken_text(text, **values))
+
+    def show(self, file: Any = None) -> None:
+        """Print the sentence."""
+        click.echo(f"evote: {visible(self.message)}", file=file or sys.stderr)
+
+
+class Unchecked(Refusal):
+    """The third answer: one sentence on standard error, exit status 3.
+
+    Attributes:
+        reason: In English, for programs.
+
+    Spec: ANS-2
+    """
+
+    exit_code = 3
+
+    def __init__(self, text: LiteralString | Phrase | EvoteError, **values: object) -> None:
+        super().__init__(
+            Phrase("Could not be checked or finished: {reason}", reason=Refusal(text, **values).message)
+        )
+        self.reason = str(Phrase(text, **values) if isinstance(text, str) else text)
+
+
+def sentence_of(error: EvoteError) -> str:
+    """Write an error as one line, with its subject and check."""
+    text = spoken_text(error)
+    told = error.subject in text or error.subject in str(error)
+    where = "" if told else f"{error.subject}: "
+    return f"{where}{text}" + (f" [{error.check}]" if error.check else "")
+
+
+def visible(text: str) -> str:
+    """Return a text without characters that a terminal would obey; the spaces of French punctuation stay."""
+    return _SPACES.sub(lambda found: found[0] if found[0] in _KEPT else printable(found[0]), text)
+
+
+def use_language(language: Language | None) -> None:
+    """Speak this language from now on; None for the locale's."""
+    global _language  # noqa: PLW0603 - one process speaks to one person
+    _language = language
+
+
+def language_chosen() -> Language | None:
+    """Return the language of `--lang`; None where it was not given."""
+    return _language
+
+
+def language_in_use() -> Language:
+    """Return the language that commands speak: `--lang`, or the locale's."""
+    return _language or language_of_locale()
+
+
+def spoken_text(
+    text: LiteralString | Phrase | Exception, plural: LiteralString = "", number: int = 1, /, **values: object
+) -> str:
+    """Return a text in the language in use.
+
+    Args:
+        text: A template, a phrase, or an error.
+        plural: The template for any other number than one.
+        number: What decides between the two.
+        values: What fills a template.
+    """
+    phrase = Phrase(text, plural, number, **values) if isinstance(text, str) else text
+    return say_in(language_in_use(), phrase)
