@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How Sphinx makes the site, from the repository's own Markdown pages and a reference from the code."""
+"""How Sphinx makes the site, from the repository's own Markdown pages."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ sys.path.insert(0, str(Path(__file__).parent))
 project = "evote"
 author = project_copyright = "the authors of evote"
 version = release = version_of("evote")
-extensions = ["myst_parser", "sphinx.ext.autodoc", "sphinx.ext.napoleon", "pages"]
+extensions = ["myst_parser", "pages"]
 
 root_doc = "README"
 include_patterns = ["*.md", "docs/**.md", "tests/*/README.md", "clients/*/README.md"]
@@ -20,14 +20,6 @@ exclude_patterns = [".*", "build", "dist", "site", "src"]
 
 myst_heading_anchors = 4  # as code hosts make them
 myst_fence_as_directive = ["equation"]
-
-toc_object_entries_show_parents = "hide"
-autodoc_member_order = "bysource"
-autodoc_typehints_format = "short"
-autodoc_default_options = {"members": True, "exclude-members": "model_config, model_post_init"}
-napoleon_numpy_docstring = False
-napoleon_use_ivar = True
-napoleon_custom_sections = [("Spec", "returns_style")]
 
 suppress_warnings = ["misc.highlighting_failure"]  # psql's own commands are not SQL
 

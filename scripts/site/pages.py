@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the site adds to the pages as they are: lists of pages, reference, equations, files that they link to."""
+"""What the site adds to the pages as they are: lists of pages, equations, files that they link to."""
 
 from __future__ import annotations
 
@@ -11,7 +11,6 @@ from typing import Any, ClassVar, Final
 from docutils import nodes
 from equations import to_mathml
 from navigation import CONTENTS, FRENCH
-from reference import commands, finish_docstring, python, read_docstring, signature_of
 from rules import find_definitions, link_rules
 from sphinx import addnodes
 from sphinx.application import Sphinx
@@ -19,7 +18,6 @@ from sphinx.transforms import SphinxTransform
 from sphinx.util.docutils import SphinxDirective
 
 ROOT: Final = Path(__file__).parents[2]
-_MARKERS: Final = {"<!-- commands -->": commands, "<!-- python -->": python}
 _FILE: Final = """<!DOCTYPE html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>{name}</title>
 <link rel="stylesheet" href="{home}_static/pygments.css"><link rel="stylesheet" href="{home}_static/site.css">
@@ -30,10 +28,7 @@ _linked: Final[set[Path]] = set()
 
 
 def add_contents(_app: Sphinx, page: str, source: list[str]) -> None:
-    """Put the reference where a page has a marker for it, and the list of the pages below a page at its end."""
-    for marker, text in _MARKERS.items():
-        if marker in source[0]:
-            source[0] = source[0].replace(marker, text())
+    """List the pages below a page at its end."""
     for caption, below in CONTENTS.get(page, {}).items():
         options = [":hidden:", ":glob:", *([f":caption: {caption}"] if caption else [])]
         source[0] += "\n".join(
@@ -120,11 +115,6 @@ def open_folders(app: Sphinx, error: Exception | None) -> None:
         shutil.copyfile(page, page.with_name("index.html"))
 
 
-def set_dashes(_app: Sphinx, page: nodes.document, _name: str) -> None:
-    """Write the dashes between a parameter and what it is as dashes."""
-    for text in list(page.findall(nodes.Text)):
-        if text == " -- ":
-            text.parent.replace(text, nodes.Text(" – "))
 
 
 def setup(app: Sphinx) -> dict[str, Any]:
@@ -132,14 +122,8 @@ def setup(app: Sphinx) -> dict[str, Any]:
     app.add_directive("equation", Equation)
     app.add_transform(RepositoryLinks)
     app.connect("source-read", add_contents)
-    app.connect("autodoc-process-docstring", lambda *event: read_docstring(event[1], event[-1]), priority=400)
-    app.connect("autodoc-process-docstring", lambda *event: finish_docstring(event[-1]), priority=600)
-    app.connect(
-        "autodoc-process-signature", lambda _app, kind, _name, value, *_rest: signature_of(kind, value)
-    )
     app.connect("doctree-read", find_definitions)
     app.connect("doctree-resolved", link_rules)
-    app.connect("doctree-resolved", set_dashes)
     app.connect("html-page-context", name_language)
     app.connect("build-finished", show_files)
     app.connect("build-finished", open_folders)

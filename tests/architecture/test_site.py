@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 import subprocess
 import sys
+from functools import cache
 from html.parser import HTMLParser
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
@@ -78,6 +79,28 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder / "site"
 
 
+def test_links_between_pages_lead_somewhere() -> None:
+    """As a code host shows them."""
+
+    def prose(page: Path) -> str:
+        return re.sub(r"(?s)```.*?```", "", page.read_text(encoding="utf-8"))
+
+    @cache
+    def anchors(page: Path) -> set[str]:
+        return {
+            re.sub(r"[^\w -]", "", one.lower()).replace(" ", "-")
+            for one in re.findall(r"(?m)^#+ (.*)", prose(page))
+        }
+
+    dead = []
+    for page in (*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("tests/*/README.md")):
+        for path, anchor in re.findall(r"\]\(([^):#\s]*)(?:#([^)\s]*))?\)", prose(page)):
+            target = (page.parent / path).resolve() if path else page
+            if not target.exists() or (anchor and unquote(anchor) not in anchors(target)):
+                dead.append(f"{page.relative_to(ROOT)}: {path}#{anchor}")
+    assert not dead, "\n".join(dead)
+
+
 @pytest.mark.slow
 def test_the_site_is_whole(site: Path) -> None:
     assert faults(site) == []
@@ -91,7 +114,10 @@ def test_the_site_is_whole(site: Path) -> None:
     assert read["index.html"] == read["README.html"]
     assert '<html class="no-js" lang="fr"' in read["docs/fr/actes.html"]
     assert '<html class="no-js" lang="en"' in read["docs/how-to/acts.html"]
-    assert all(f'id="evote.{name}"' in read["docs/reference/python.html"] for name in evote.__all__)
+    assert all(
+        f'href="#{name.lower().replace("_", "-")}"' in read["docs/reference/python.html"]
+        for name in evote.__all__
+    )
     assert 'id="evote-tally-finish"' in read["docs/reference/commands.html"]
     assert "<munder><mo>∏</mo><mi>b</mi></munder>" in read["docs/spec/tally.html"]
     assert 'href="../spec/box.html#box-7"' in read["docs/reference/python.html"]
