@@ -568,7 +568,7 @@ class Verifier:
     def data(self, path: str, rule: str = "REC-2", limit: int = 2**26) -> bytes:
         check(path in self.files or path in self.record.left, f"{rule} {path} (missing, or no plain file)")
         data = self.record.read(path, limit + 1)
-        check(len(data) <= limit, f"{'ENC-6' if path.endswith('.json') else rule} {path} (too large)")
+        check(len(data) <= limit, f"{'REC-2' if path.endswith('.json') else rule} {path} (too large)")
         return data
 
     def read(self, path: str, kind: str, missing: str = "REC-2") -> Object:
@@ -1106,10 +1106,10 @@ class Verifier:
             result = self.derived(at, "result", "RES-1", contest=c.id, unit=name)
             m, nonce, options = result.value, result.nonce, len(c.lists) + 1
             check(self.invertible(nonce), f"OPN-1 {at}")
-            check((1 + m * self.n) * pow(nonce, self.n, self.nn) % self.nn == total.ciphertext, f"OPN-2 {at}")
             check(m < 2 ** (c.b * options), f"OPN-3 {at}")
             digits = [(m >> c.b * i) % 2**c.b for i in range(options)]
             check(sum(digits) == total.weight, f"OPN-4 {at}")
+            check((1 + m * self.n) * pow(nonce, self.n, self.nn) % self.nn == total.ciphertext, f"OPN-2 {at}")
             check(digits == result.counts, f"RES-2 {at}")
             counts[c.id] = [x + y for x, y in zip(counts[c.id], digits)]  # RES-4
         check({*self.below("results/")} == {f"results/{name}.json" for name in self.totals}, "RES-1 results")
