@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`examples/record-eventful` is what the specification promises to authors of verifiers."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from evote.verify import audit_record
+from support.second_verifier import SECOND
+from support.simulator import load_json, save_json
+
+RECORD = Path(__file__).parents[2] / "examples" / "record-eventful"
+
+
+def test_both_verifiers_accept_it() -> None:
+    report = audit_record(RECORD)
+    assert report.verified, report.failures
+    assert SECOND.Verifier(SECOND.Record(str(RECORD)), "end", b"").verify()
+
+
+def test_it_has_amendments_merged_units_lots_and_signed_acts() -> None:
+    amendments = [load_json(path) for path in RECORD.glob("amendments/*.json")]
+    kinds = {one["change"]["what"] for one in amendments}
+    assert kinds == {"reference-key", "hours", "software", "suspend", "resume"}
+    assert sorted(len(load_json(path)["units"]) for path in RECORD.glob("sums/*.json")) == [1, 2]
+    assert load_json(RECORD / "manifest.json")["contests"][0]["drawing"][0]["method"] == "by-hand"
+    assert load_json(RECORD / "lots" / "council.json")["method"] == "commit-reveal"
+    assert load_json(RECORD / "seats" / "council.json")["steps"][-1]["decided_by"] == "lot"
+    acts = [load_json(RECORD / f"{name}.json") for name in ("seal", "open", "close", "minutes")]
+    assert all(act["signatures"] for act in acts + amendments)
+
+
+@pytest.mark.parametrize(
+    ("name", "field", "value", "rule"),
+    [
+        pytest.param("seal.json", "reason", "x" * 2**20, "REC-2", id="too long"),
+        pytest.param("seal.json", "keys", "A" * 42 + "B", "ENC-5", id="unused bits"),
+        pytest.param("results/council-south.json", "value", "A" * 86, "OPN-4", id="no votes"),
+    ],
+)
+def test_both_name_the_rule_that_the_specification_names(tmp_path, name, field, value, rule) -> None:
+    record = shutil.copytree(RECORD, tmp_path / "record")
+    save_json(record / name, {**load_json(record / name), field: value})
+    assert rule in {finding.check for finding in audit_record(record).failures}
+    second = SECOND.Verifier(SECOND.Record(str(record)), "end", b"")
+    assert not second.verify()
+    assert rule in str(second.findings)
