@@ -18,8 +18,8 @@ PAGE = Path(__file__).resolve().parent.parent / "docs" / "explanation" / "unlink
 SLOTS = 8  # the vote of 2024 lasted eight days: one publication a day, the last one at closing
 PROFILES: Mapping[str, Sequence[int]] = {
     "at closing only": (1,),
-    "daily, as many voters every day": (1,) * SLOTS,
-    "daily, half of those to come every day": tuple(2 ** (SLOTS - 1 - slot) for slot in range(SLOTS)),
+    "daily, even turnout": (1,) * SLOTS,
+    "daily, turnout halving each day": tuple(2 ** (SLOTS - 1 - slot) for slot in range(SLOTS)),
 }
 
 
@@ -75,8 +75,8 @@ def table() -> str:
         )  # fmt: skip
         rows.append([name, *(f"{number:,}" for number in numbers)])
     heads = [
-        "publication", "least k", "k of 1 % of the ballots at most", "… of 10 %", "… of half", "ballots with k < 10",
-        "… with k < 30", f"right guesses among {sum(contests.values()):,}",
+        "publication", "smallest k", "1st percentile", "10th percentile", "median", "ballots with k < 10",
+        "… with k < 30", f"correct guesses among {sum(contests.values()):,}",
     ]  # fmt: skip
     return _table(heads, rows)
 

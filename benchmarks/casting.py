@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Casting against a private PostgreSQL server: how much a cast takes beside its verification, and how long voters wait.
 
-python -m benchmarks.casting                # half an hour; writes the tables of docs/explanation/performance.md anew
+python -m benchmarks.casting                # half an hour; updates docs/explanation/measurements.md
 python -m benchmarks.casting --quick        # toy keys, few ballots; prints and leaves the page alone
 python -m benchmarks.casting --full-box     # only how long people wait beside 25,000 and 250,000 ballots; likewise
 
@@ -25,7 +25,7 @@ from dataclasses import dataclass
 from multiprocessing import get_context
 from pathlib import Path
 
-from benchmarks.report import _number, _table, write_page
+from benchmarks.report import PAGE, _number, _table, measurements
 from benchmarks.synthetic import Machine
 from benchmarks.waiting import Waiting, growth_table, measure_filled, waiting_table
 
@@ -36,7 +36,6 @@ from support.honest_server import Clock, open_office
 from support.postgres import Servers, find_programs
 from support.simulator import contest, draft
 
-PAGE = Path(__file__).resolve().parent.parent / "docs" / "explanation" / "performance.md"
 CONTEST, UNIT, LISTS = "one", "one-all", 10
 PROCESSES, THREADS, WARM_UP = 2, 32, 60
 SIZES = (25_000, 250_000)
@@ -182,7 +181,7 @@ def table(found: dict[str, Casting]) -> str:
     rate = next(iter(found.values())).rate
     heads = [
         "milliseconds", "verification alone", "whole cast", "times", "casts a second, one thread",
-        f"at {rate:.0f} a second: half within", "95 % within", "99 % within", "longest",
+        f"at {rate:.0f} a second: median", "95 % within", "99 % within", "longest",
     ]  # fmt: skip
     return _table(heads, rows)
 
@@ -219,7 +218,7 @@ def main() -> None:
     if not arguments.quick:
         found |= full_tables(arguments.ballots, arguments.rate / 2)
     if "casting" in found and "waiting" in found:
-        PAGE.write_text(write_page(PAGE.read_text(encoding="utf-8"), found), encoding="utf-8")
+        PAGE.write_text(measurements(PAGE.read_text(encoding="utf-8"), found), encoding="utf-8")
     sys.stdout.write("\n\n".join(found.values()) + "\n")
 
 

@@ -152,7 +152,7 @@ def waiting_table(found: Sequence[Waiting]) -> str:
     """Write how long people waited."""
     heads = ["milliseconds from arrival to receipt, while …"]
     for one in found:
-        heads += [f"{one.ballots:,} ballots: half within", "99 % within", "longest"]
+        heads += [f"{one.ballots:,} ballots: median", "99 % within", "longest"]
     rows = [
         [what, *(_number(one.wait(what, percent) * 1000) for one in found for percent in (50, 99, 100))]
         for what in found[0].waits

@@ -2,7 +2,7 @@
 """Nothing can be left out of what is hashed, and no check out of the verifier, without a test that turns red.
 
 Always: every item that prover and verifier hash, against written bytes alone. With --run-slow: every check and condition, against the tests
-that scripts/mutation/mutants.py names. Survivors are exactly those that docs/explanation/mutation.md explains.
+that scripts/mutation/mutants.py names. Survivors are exactly those that scripts/mutation/survivors.toml explains.
 """
 
 from __future__ import annotations
