@@ -14,15 +14,15 @@ from evote.cli import main
 
 ROOT = Path(__file__).parents[2]
 COMPLIANCE = ROOT / "docs" / "compliance"
-CODE, CNIL = COMPLIANCE / "code-de-la-fonction-publique.md", COMPLIANCE / "cnil-2019-053.md"
+CODE, CNIL = COMPLIANCE / "code-de-la-fonction-publique.md", COMPLIANCE / "cnil-2026-045.md"
 PAGES = (
     COMPLIANCE / "README.md",
     CNIL,
     CODE,
-    ROOT / "docs" / "explanation" / "threat-model.md",
+    ROOT / "docs" / "limitations.md",
     ROOT / "SECURITY.md",
 )
-OBJECTIVES = {1: 11, 2: 7, 3: 5}  # how many of each level
+OBJECTIVES = {1: 11, 2: 9, 3: 5}  # how many of each level
 
 every_page = pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
 
@@ -80,6 +80,8 @@ def test_every_rule_that_is_named_is_defined_on_the_page_that_is_linked(page: Pa
 def test_every_command_that_is_named_is_one(page: Path) -> None:
     for typed in re.findall(r"`evote ([a-z][a-z -]*)`", page.read_text(encoding="utf-8")):
         name, command, rest = main.resolve_command(click.Context(main), typed.split())
+        while isinstance(command, click.Group) and rest and not rest[0].startswith("-"):
+            name, command, rest = command.resolve_command(click.Context(command), rest)
         assert command is not None, name
         assert all(any(word in option.opts for option in command.params) for word in rest), typed
 
@@ -106,3 +108,21 @@ def test_every_objective_has_one_row() -> None:
     assert named == [
         f"{level}-{number:02}" for level, most in OBJECTIVES.items() for number in range(1, most + 1)
     ]
+
+
+def test_every_objective_is_marked_as_second_hand() -> None:
+    """Remove a mark only after comparing its row with the CNIL's own text."""
+    marked = re.findall(r"^\| \*\*\d-\d\d\*\* † ", CNIL.read_text(encoding="utf-8"), re.MULTILINE)
+    assert len(marked) == sum(OBJECTIVES.values())
+
+
+@pytest.mark.parametrize("page", [CNIL, CODE], ids=lambda page: page.name)
+def test_what_is_covered_names_a_test_and_what_is_not_says_what_remains(page: Path) -> None:
+    rows = re.findall(r"^\| \*\*(.+)\|(.+)\|(.+)\|(.+)\|$", page.read_text(encoding="utf-8"), re.MULTILINE)
+    assert rows
+    for requirement, verdict, evidence, remains in rows:
+        if verdict.startswith(" **Couvert"):
+            assert "](../../tests/" in evidence, requirement
+        else:
+            assert verdict.startswith((" **En partie", " **Non couvert", " **Organisateur")), requirement
+            assert remains.strip(), requirement
