@@ -21,8 +21,7 @@ from support.honest_server import set_up
 DOCS = Path(__file__).parents[2] / "docs"
 PAIRS = (
     ("trustee", "detenteur"),
-    ("lost-code", "code-perdu"),
-    ("lost-quorum", "quorum-perdu"),
+    ("lost-shares", "fragments-perdus"),
     ("incident", "incident"),
     ("acts", "actes"),
     ("lots", "tirage-au-sort"),
@@ -60,9 +59,9 @@ def test_every_command_is_one(page: Path) -> None:
 @pytest.mark.parametrize(("english", "french"), PAIRS)
 def test_both_languages_have_the_same_commands(english: str, french: str) -> None:
     def untranslated(page: Path) -> list[str]:
-        """Remarks and corrections are written in the page's language."""
+        """Remarks and reasons are written in the page's language."""
         return [
-            re.sub(r"(--remarks?|--correct)\0[^\0]*", r"\1", "\0".join([who, *words]))
+            re.sub(r"(--remarks?|--reason|--hold)\0[^\0]*", r"\1", "\0".join([who, *words]))
             for who, words in commands(page)
         ]
 
