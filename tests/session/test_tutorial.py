@@ -31,23 +31,27 @@ def hold(told: Tutorial) -> None:
 
 
 def _introduce(told: Tutorial) -> None:
-    told.explain("# Une séance entière, fautes comprises")
+    told.explain("# Une séance complète, erreurs comprises")
     told.explain(
-        "Cette page montre la répétition d'une élection, telle que le bureau la voit à l'écran, du premier au dernier geste. Tout ce qui peut\n"
-        "mal tourner y tourne mal une fois : un code trop facile, un code faux deux fois, une clé USB retirée, un quorum qui n'en est pas un,\n"
-        "une panne de courant au milieu du déchiffrement. Elle est refaite par les tests à chaque changement du logiciel. Ce qui est secret n'est\n"
-        "jamais affiché ; les empreintes, qui changent à chaque fois, sont remplacées par des points."
+        "Cette page reproduit une répétition de bout en bout, telle que le bureau la voit à l'écran. Les\n"
+        "incidents s'y succèdent : code trop simple, erreurs de saisie, clé USB débranchée, quorum non\n"
+        "atteint, coupure de courant en plein déchiffrement. Les tests rejouent cette séance à chaque\n"
+        "modification du logiciel. Aucun secret n'est affiché ; les empreintes, différentes à chaque\n"
+        "exécution, sont remplacées par des points."
     )
     told.explain(
-        "La veille, un dossier `repetition` a été préparé avec `evote new`, et son `manifest.json` rempli : deux scrutins, leurs listes, les heures, le\n"
-        "bureau. L'ordinateur n'a pas de réseau. Le bureau est au complet ; chaque détenteur a sa clé USB et une enveloppe."
+        "La veille, le bureau a créé le dossier `repetition` avec `evote new` et renseigné dans\n"
+        "`manifest.json` les deux scrutins, leurs listes, les horaires et sa propre composition.\n"
+        "L'ordinateur est hors ligne. Tous les détenteurs sont présents, munis chacun d'une clé USB et\n"
+        "d'une enveloppe."
     )
 
 
 def _set_up(told: Tutorial) -> None:
     told.explain("## Le scellement")
     told.explain(
-        "Une seule commande conduit toute la séance. Anne Lefèvre choisit d'abord un code trop facile ; puis on s'interrompt, pour la pause, avec Ctrl-C."
+        "Une seule commande guide toute la séance. Anne Lefèvre choisit d'abord un code trop simple, puis\n"
+        "le bureau interrompt le programme avec Ctrl-C pour faire une pause."
     )
     with told.sit("ceremony", "repetition") as person:
         person.agree("Is all of this right?")
@@ -68,9 +72,10 @@ def _set_up(told: Tutorial) -> None:
 
 def _deal_and_check(told: Tutorial) -> None:
     told.explain(
-        "Rien n'était encore fabriqué. On reprend avec la même commande : la liste électorale est déjà là. Chacun tape son code deux fois, pendant\n"
-        "que les autres détournent le regard, et reçoit son fragment sur sa propre clé USB. Paul Garnier se trompe de dossier ; rien n'est écrit ailleurs\n"
-        "que sur sa clé."
+        "La clé n'a pas encore été générée. Le bureau relance la commande, sans avoir à réimporter la liste\n"
+        "électorale. Chacun saisit deux fois son code à l'abri des regards et reçoit son fragment sur sa\n"
+        "clé USB. Paul Garnier se trompe de dossier, mais le logiciel l'avertit avant d'écrire quoi que ce\n"
+        "soit."
     )
     with told.sit("ceremony", "repetition") as person:
         person.agree("Is all of this right?")
@@ -93,10 +98,11 @@ def _deal_and_check(told: Tutorial) -> None:
             person.see("{who} has contributed to the drill.")
         person.choose("Later: everything that was done is kept, leave now")
         assert person.terminal.end() == 1
-    told.explain("À tout moment, on peut demander où l'on en est :")
+    told.explain("Le bureau peut faire le point à tout moment :")
     told.run("status", "repetition")
     told.explain(
-        "La clé USB de Claire Petit n'est pas branchée quand elle s'assied ; la séance le dit, et propose de continuer avec quelqu'un d'autre."
+        "Claire Petit a oublié de brancher sa clé USB. Le logiciel le signale et propose de passer à un\n"
+        "autre détenteur."
     )
     with told.sit("ceremony", "repetition") as person:
         pulled = told.folder / "cles" / "petit"
@@ -130,14 +136,18 @@ def _seal_and_open_in(person) -> None:
 
 def _seal_and_open(told: Tutorial) -> None:
     told.explain(
-        "L'élection est scellée et le scrutin ouvert. La suppléante Jeanne Noël a signé l'ouverture à la place de Philippe Moreau : leurs fragments sont\n"
-        "le même, et comptent une fois."
+        "L'élection est scellée et le vote est ouvert. Jeanne Noël, suppléante de Philippe Moreau, a signé\n"
+        "l'ouverture à sa place : ils détiennent le même fragment, qui ne compte qu'une fois dans le\n"
+        "quorum."
     )
 
 
 def _vote(told: Tutorial) -> None:
     told.explain("## Le vote")
-    told.explain("On vote d'ordinaire sur le site. Pour la répétition, quelques bulletins suffisent :")
+    told.explain(
+        "Les électeurs votent normalement sur le site. Pour la répétition, quelques bulletins saisis au\n"
+        "terminal suffisent :"
+    )
     told.now = OPENS + 7200
     for voter, contest, choice in VOTES:
         with told.sit("vote", "repetition", "--voter", voter, "--contest", contest) as person:
@@ -148,10 +158,12 @@ def _vote(told: Tutorial) -> None:
 def _close_and_decrypt(told: Tutorial) -> None:
     told.explain("## La clôture et le dépouillement")
     told.explain(
-        "Le soir, une autre commande conduit de la clôture au résultat vérifié. Par défaut chaque détenteur travaille sur sa propre machine, et les\n"
-        "fichiers voyagent par clé USB ; ici le bureau choisit une machine commune, et le procès-verbal le dira. Philippe Moreau se trompe deux fois de\n"
-        "code. La clé USB de Claire Petit est retirée. Trois délégués ne font pas un quorum : il manque le président ou le secrétaire. Enfin, au milieu du\n"
-        "déchiffrement, le courant est coupé."
+        "Le soir, une seconde commande guide le bureau de la clôture à la vérification du résultat. En\n"
+        "principe, chaque détenteur utilise sa propre machine et les fichiers circulent sur clé USB. Ici,\n"
+        "le bureau opte pour une machine commune, ce que mentionnera le procès-verbal. Philippe Moreau se\n"
+        "trompe deux fois de code, puis la clé USB de Claire Petit est débranchée. Trois délégués ne\n"
+        "suffisent pas à atteindre le quorum : il faut aussi le président ou le secrétaire. Enfin, une\n"
+        "coupure de courant survient en plein déchiffrement."
     )
     told.now = CLOSES + 600
     with told.sit("tally", "repetition", until_the_power_fails=True) as person:
@@ -184,8 +196,9 @@ def _close_and_decrypt(told: Tutorial) -> None:
 
 def _finish(told: Tutorial) -> None:
     told.explain(
-        "Le courant revient. La même commande reprend : ce qui était fait l'est toujours. Le procès-verbal reçoit une réclamation, le bureau signe, les\n"
-        "détenteurs détruisent leurs fragments, et tout est vérifié une dernière fois."
+        "Une fois le courant rétabli, la même commande reprend la séance là où elle s'était arrêtée. Le\n"
+        "bureau inscrit une réclamation au procès-verbal et le signe. Un détenteur détruit son fragment,\n"
+        "puis le dossier public est vérifié une dernière fois."
     )
     with told.sit("tally", "repetition") as person:
         person.choose("Trustees work at this machine: a common machine, which the minutes will name")
