@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A ballot box in a FastAPI application. Environment: ELECTION, USERS, SECRET, HOST; docs/how-to/fastapi.md."""
+"""A ballot box in a FastAPI application. Environment: ELECTION, USERS, SECRET, HOST; docs/how-to/embed.md."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A ballot box beside a Flask site. Environment: ELECTION, USERS, SECRET, HOST; docs/how-to/flask.md."""
+"""A ballot box beside a Flask site. Environment: ELECTION, USERS, SECRET, HOST; docs/how-to/embed.md."""
 
 from __future__ import annotations
 

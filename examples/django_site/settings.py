@@ -54,7 +54,7 @@ if "REGISTER_HOST" in os.environ:  # PostgreSQL: a role that may read `voters`, 
         "HOST": os.environ["REGISTER_HOST"],
         "PORT": os.environ.get("REGISTER_PORT", "5432"),
         "NAME": "evote_register",
-        "USER": "site",  # its password stands in ~/.pgpass
+        "USER": "site",  # its password is in ~/.pgpass
         "ATOMIC_REQUESTS": False,
         "OPTIONS": {"sslmode": os.environ.get("REGISTER_SSL", "verify-full")},
     }

@@ -28,9 +28,13 @@ def test_what_is_installed_is_the_clone_one_stands_in(page) -> None:
             assert set(extras[1].split(",")) <= known
 
 
-@pytest.mark.parametrize("name", ["fastapi", "flask", "django"])
-def test_an_example_is_installed_with_all_that_it_imports(name) -> None:
-    install, run = list(blocks((ROOT / "docs" / "how-to" / f"{name}.md").read_text(encoding="utf-8")))[:2]
+@pytest.mark.parametrize(
+    ("name", "page", "heading"),
+    [("fastapi", "embed", "## FastAPI"), ("flask", "embed", "## Flask"), ("django", "django", "# ")],
+)
+def test_an_example_is_installed_with_all_that_it_imports(name, page, heading) -> None:
+    guide = (ROOT / "docs" / "how-to" / f"{page}.md").read_text(encoding="utf-8")
+    install, run = list(blocks(guide.partition(heading)[2]))[:2]
     assert "'.[web" in install
     assert run.startswith("cd examples\n")
     example = EXAMPLES / f"{name}_app.py"

@@ -17,7 +17,7 @@ def run(program: str) -> subprocess.CompletedProcess[str]:
 
 
 def test_the_page_runs_as_printed() -> None:
-    page = (ROOT / "docs" / "how-to" / "one-ballot.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs" / "explanation" / "one-ballot.md").read_text(encoding="utf-8")
     (program,) = re.findall(r"```python\n(.+?)```", page, re.DOTALL)
     done = run(program)
     assert done.returncode == 0, done.stderr
