@@ -10,34 +10,37 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
         "Start": "docs/README docs/glossary docs/limitations",
         "Commissioners": """
             docs/tutorial/first-election docs/how-to/rehearsal docs/how-to/acts docs/how-to/lots docs/how-to/trustee
-            docs/how-to/incident docs/how-to/lost-code docs/how-to/lost-quorum docs/how-to/minutes
+            docs/how-to/incident docs/how-to/lost-shares docs/how-to/minutes
             docs/how-to/archive
         """,
         "En français": """
             docs/tutorial/seance docs/fr/repetition docs/fr/actes docs/fr/tirage-au-sort
-            docs/fr/detenteur docs/fr/incident docs/fr/code-perdu docs/fr/quorum-perdu
+            docs/fr/detenteur docs/fr/incident docs/fr/fragments-perdus
             docs/fr/proces-verbaux docs/fr/archive docs/compliance/README
         """,
         "Integrators": """
-            docs/tutorial/python docs/reference/commands docs/reference/python docs/how-to/fastapi docs/how-to/flask
+            docs/tutorial/python docs/reference/commands docs/reference/python docs/how-to/embed
             docs/how-to/django docs/how-to/voting-site docs/how-to/javascript clients/js/README
-            docs/how-to/web-server docs/how-to/postgresql
+            docs/how-to/web-server docs/how-to/postgresql docs/how-to/upgrade
         """,
         "Researchers": """
             docs/tutorial/verify docs/spec/README tests/vectors/README tests/fuzz/README docs/adr/README docs/attacks
-            docs/how-to/one-ballot docs/how-to/selftest docs/explanation/second-verifier docs/explanation/mutation
-            docs/explanation/threat-model docs/explanation/unlinkability docs/explanation/performance
-            docs/how-to/witness docs/how-to/cluster docs/bibliography
+            docs/explanation/one-ballot
+            docs/how-to/selftest docs/explanation/second-verifier docs/explanation/mutation
+            docs/explanation/mutants docs/explanation/unlinkability docs/explanation/performance
+            docs/explanation/measurements docs/how-to/witness docs/how-to/cluster docs/bibliography
         """,
-        "Project": "CONTRIBUTING CHANGELOG SECURITY docs/how-to/release",
+        "Project": "CONTRIBUTING CHANGELOG SECURITY",
     },
     "docs/spec/README": {
         "": """
-            docs/spec/parameters docs/spec/encoding docs/spec/transcript docs/spec/keys
+            docs/spec/verifying docs/spec/parameters docs/spec/encoding docs/spec/transcript docs/spec/keys
             docs/spec/manifest docs/spec/selection docs/spec/ballot docs/spec/board docs/spec/witness
-            docs/spec/reference docs/spec/box docs/spec/weights docs/spec/attendance docs/spec/amendments docs/spec/web
+            docs/spec/reference docs/spec/box docs/spec/office
+            docs/spec/weights docs/spec/attendance docs/spec/amendments docs/spec/web
             docs/spec/exchange docs/spec/archive docs/spec/tally docs/spec/seats docs/spec/drawing
-            docs/spec/record docs/spec/answers docs/spec/documents docs/spec/languages
+            docs/spec/record docs/spec/acts docs/spec/checks
+            docs/spec/answers docs/spec/documents docs/spec/languages
             docs/spec/tables docs/spec/sessions
         """,
     },
@@ -45,7 +48,7 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
         "": "docs/adr/0*",
     },
     "docs/compliance/README": {
-        "": "docs/compliance/cnil-2019-053 docs/compliance/code-de-la-fonction-publique",
+        "": "docs/compliance/cnil-2026-045 docs/compliance/code-de-la-fonction-publique",
     },
 }
 """Page -> heading in the list -> pages below it."""

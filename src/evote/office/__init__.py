@@ -11,6 +11,8 @@ if TYPE_CHECKING:
     from evote.office.checklist import CheckItem
     from evote.office.exchange import Collected, Exported
     from evote.office.list_import import ImportedLists
+    from evote.office.sealing import seal_election
+    from evote.office.setup import import_roll
     from evote.office.trustee import Duty, Proposal
     from evote.tally.session import Outcome
 
@@ -24,6 +26,8 @@ __all__ = [
     "Outcome",
     "Proposal",
     "Wait",
+    "import_roll",
+    "seal_election",
 ]
 _HOMES = {"Wait": "agenda", "Duty": "trustee", "Proposal": "trustee"}
 
