@@ -276,16 +276,16 @@ KILLED = """
 import os, signal, sys
 from pathlib import Path
 from evote.verify import Certificates, Engine, Means, audit_record
-from evote.verify.work.certificate import Journal
+from evote.verify.work.certificate import PartsDone
 
-save, count = Journal.save, int(sys.argv[3])
+save, count = PartsDone.save, int(sys.argv[3])
 def save_some(*arguments):
     global count
     save(*arguments)
     count -= 1
     if not count:
         os.kill(os.getpid(), signal.SIGKILL)
-Journal.save = save_some
+PartsDone.save = save_some
 means = Means(Engine(workers=3), Certificates(Path(sys.argv[2]), b"s" * 32))
 audit_record(sys.argv[1], until="open", means=means)
 """
