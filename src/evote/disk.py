@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The one way to ask what is on a disk: only «no such file» means absent, and leftovers are passed over.
+"""All queries of the file system. Only «no such file» counts as absent, and leftover files are skipped.
 
 Every function raises `CouldNotCheck` where the system gives no answer.
 
@@ -48,7 +48,7 @@ def unreadable(path: Path | str, error: OSError) -> StorageError:
 
 
 def mode_of(path: Path, *, follow: bool = True) -> int:
-    """Return kind and permissions of what is there, as `stat` reads them; 0 if nothing is."""
+    """Return the `st_mode` of a path, or 0 if it does not exist."""
     try:
         return path.stat(follow_symlinks=follow).st_mode
     except ValueError:  # a name that no file can have
@@ -60,7 +60,7 @@ def mode_of(path: Path, *, follow: bool = True) -> int:
 
 
 def exists(path: Path) -> bool:
-    """Tell whether anything has this name, be it a link that leads nowhere."""
+    """Tell whether a path exists, even as a broken link."""
     return bool(mode_of(path, follow=False))
 
 
@@ -80,17 +80,17 @@ def is_link(path: Path) -> bool:
 
 
 def is_leftover(name: str) -> bool:
-    """Tell whether a relative path is, or lies in, something that systems and editors leave behind."""
+    """Tell whether any part of a relative path is a leftover of an operating system or editor."""
     return any(map(_LEFTOVER.fullmatch, name.split("/")))
 
 
 def entries_of(folder: Path, *, leftovers: bool = False, most: int | None = None) -> list[os.DirEntry[str]]:
-    """Return what a folder holds, by name; nothing if there is no such folder.
+    """Return a folder's entries sorted by name; none if the folder does not exist.
 
     Args:
         folder: Untrusted.
         leftovers: Return them too; by default they are noted as left alone.
-        most: How many are looked at.
+        most: Maximum number of entries to read.
     """
     try:
         with os.scandir(folder) as listing:
@@ -105,7 +105,7 @@ def entries_of(folder: Path, *, leftovers: bool = False, most: int | None = None
 
 
 def paths_in(folder: Path, pattern: str = "*", *, leftovers: bool = False) -> list[Path]:
-    """Return what a folder holds under names that match a pattern of the shell; see `entries_of`."""
+    """Return the paths in a folder whose names match a shell pattern; see `entries_of`."""
     entries = entries_of(folder, leftovers=leftovers)
     return [Path(entry.path) for entry in entries if fnmatchcase(entry.name, pattern)]
 

@@ -3,27 +3,29 @@
 
 A refusal says that the caller is at fault (`ParameterError`, `StateError`, `WrongFile`, `EncodingError`, the voting
 errors), that a live counterpart is (`ProtocolError`), or that published evidence does not check (`VerificationError`).
-`CouldNotCheck` says that a machine failed, and nothing of anybody. `check` is an identifier of the specification,
+`CouldNotCheck` means that a machine failed, and blames nobody. `check` is the identifier of a specification rule,
 `subject` the file, entry or person concerned.
 """
 
 from __future__ import annotations
 
 import errno
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Final, LiteralString
 
 from evote.phrases import Phrase
 
 
 class EvoteError(Exception):
-    """Root of all errors of this library.
+    """Base class of all errors raised by this library.
 
     Args:
         message: One sentence that says what is wrong and what to do, as a template: `{name}` stands for a value.
-            Or a text that is there already. Never holds a secret.
+            A ready-made `Phrase` is also accepted. Never contains a secret.
         check: Identifier of the specification's rule that was broken, or "".
         subject: The file, entry, contest or person concerned, or "".
-        values: What fills the template.
+        values: The values for the template.
 
     Attributes:
         phrase: The sentence, to be rendered in the reader's language; `str` of the error is English.
@@ -61,11 +63,11 @@ _SYSTEM: Final = {
     errno.EROFS: Phrase("Read-only file system"),
     errno.ESTALE: _GONE,
 }
-"""The system's reasons that people meet; others are said in the system's words."""
+"""Translatable texts for common system errors; the others keep the system's wording."""
 
 
 def reason_of(error: OSError) -> Phrase | str:
-    """Return why the system refused, for people."""
+    """Return a readable reason for a system error."""
     if isinstance(error, EvoteError):
         reason = error.phrase.values.get("reason")
         return reason if isinstance(reason, Phrase | str) else error.phrase
@@ -81,15 +83,15 @@ class StateError(EvoteError, RuntimeError):
 
 
 class StorageError(EvoteError, OSError):
-    """A file or database cannot be used. Unless it is a `WrongFile`, this says nothing of what it holds."""
+    """A file or database cannot be used. Only the subclass `WrongFile` says anything about its contents."""
 
 
 class WrongFile(StorageError):
-    """The system has answered: the file is missing, exists already, is too long, or is another kind of thing."""
+    """The file is missing, already exists, is too long, or is not the expected kind of file."""
 
 
 class CouldNotCheck(StorageError):
-    """Neither right nor wrong: a disk, a database, a network or the memory failed. Try again.
+    """No verdict was reached because a disk, database, network or memory failed. Try again.
 
     Spec: ANS-1
     """
@@ -104,7 +106,7 @@ class NotEligible(EvoteError):
 
 
 class AlreadyVoted(EvoteError):
-    """The voter's one ballot in this contest is in the box already."""
+    """The voter has already cast a ballot in this contest."""
 
 
 class NotOpen(StateError):
@@ -120,15 +122,15 @@ class ProtocolError(EvoteError):
 
 
 class FaultyTrustee(ProtocolError):
-    """A trustee's contribution does not check; `subject` names the trustee."""
+    """A trustee's contribution fails verification; `subject` names the trustee."""
 
 
 class FaultyBoard(ProtocolError):
-    """The board showed something that an honest board does not show."""
+    """The board published something that an honest board never would."""
 
 
 class VerificationError(EvoteError):
-    """Published evidence does not check; says nothing about who is at fault."""
+    """Published evidence fails verification. This does not say who is at fault."""
 
 
 class InvalidProof(VerificationError):
@@ -140,11 +142,11 @@ class InvalidSignature(VerificationError):
 
 
 class BoardInconsistency(VerificationError):
-    """Log, entries and checkpoints do not belong together."""
+    """The log, its entries and its checkpoints are inconsistent."""
 
 
 class TallyMismatch(VerificationError):
-    """Sums, openings, counts or seats are not what the record gives."""
+    """Sums, openings, counts or seats differ from those computed from the record."""
 
 
 REFUSALS: Final = (
@@ -158,7 +160,7 @@ REFUSALS: Final = (
     ProtocolError,
     VerificationError,
 )
-"""All errors but the third answer: what to catch where something is concluded from an error."""
+"""The errors that amount to a verdict, unlike `CouldNotCheck`. Catch these to draw a conclusion from an error."""
 _ABOUT_THE_FILE: Final = (
     errno.ENOENT,
     errno.ENOTDIR,
@@ -170,16 +172,26 @@ _ABOUT_THE_FILE: Final = (
 
 
 def is_about_the_file(error: OSError) -> bool:
-    """Tell whether the system says what is there under a name; any other error is about the machine.
+    """Tell whether a system error concerns the file itself rather than the machine.
 
     Spec: ANS-1
     """
     return isinstance(error, WrongFile) or error.errno in _ABOUT_THE_FILE
 
 
+@contextmanager
+def concerning(subject: str, *kinds: type[EvoteError]) -> Iterator[None]:
+    """Set the subject of any error of these kinds that the block raises."""
+    try:
+        yield
+    except kinds as error:
+        error.subject = subject
+        raise
+
+
 def storage_error(
     error: OSError, sentence: LiteralString, /, *, check: str = "", subject: str = "", **values: object
 ) -> StorageError:
-    """Return this library's error for one of the system; `{reason}` in the sentence stands for the system's."""
+    """Wrap a system error in a `StorageError`; its reason fills `{reason}` in the sentence."""
     kind = WrongFile if is_about_the_file(error) else CouldNotCheck
     return kind(sentence, reason=reason_of(error), check=check, subject=subject, **values)

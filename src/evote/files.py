@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Files that survive a crash, and reading that hostile files cannot abuse.
+"""Crash-safe writing, and reading that is safe against hostile files.
 
 Spec: BRD-16
 """
@@ -19,7 +19,7 @@ from typing import BinaryIO, Final, LiteralString, TypeVar
 
 from evote.disk import entries_of, is_folder, is_leftover, mode_of, printable
 from evote.encoding import Document
-from evote.errors import EncodingError, StorageError, WrongFile, storage_error
+from evote.errors import EncodingError, StorageError, WrongFile, concerning, storage_error
 from evote.owner import create_owned, make_owned_folder, open_owned
 
 _TEMPORARY_SUFFIX: Final = ".tmp"
@@ -56,7 +56,7 @@ def sync_folder(folder: Path) -> None:
 
 
 def make_folder(folder: Path, *, mode: int = 0o755) -> None:
-    """Make a folder and its missing parents durably; one that exists is no error.
+    """Create a folder and its missing parents durably, unless it already exists.
 
     Raises:
         OSError: It cannot be made.
@@ -75,15 +75,15 @@ def make_folder(folder: Path, *, mode: int = 0o755) -> None:
 
 
 def write_durably(path: Path | str, data: bytes, *, mode: int = 0o644) -> None:
-    """Replace a file as a whole: after a crash at any moment it holds the old bytes or the new ones.
+    """Replace a file atomically: after a crash it contains either the old bytes or the new ones.
 
-    Temporary file, fsync, rename, fsync of the folder. Missing folders are made. A crash can leave a
-    temporary file beside `path`; `remove_temporary_files` takes it away.
+    Writes and syncs a temporary file, renames it, then syncs the folder. Creates missing folders. A crash can leave a
+    temporary file next to `path`; `remove_temporary_files` removes it.
 
     Args:
         path: The file; overwritten if it exists.
-        data: What it holds afterwards.
-        mode: Permissions; 0o600 for what is private.
+        data: The new contents.
+        mode: Permissions; use 0o600 for private files.
 
     Raises:
         StorageError: The file cannot be written; the old one is still there.
@@ -107,9 +107,9 @@ def write_durably(path: Path | str, data: bytes, *, mode: int = 0o644) -> None:
 
 @contextmanager
 def hold_lock(path: Path) -> Iterator[None]:
-    """Be the only one, among threads and processes, inside this block; waits for the others.
+    """Hold an exclusive lock across threads and processes, waiting for it if necessary.
 
-    The system gives the lock back when a process dies. POSIX only.
+    The system releases the lock when a process dies. POSIX only.
 
     Raises:
         StorageError: The lock file cannot be opened.
@@ -121,10 +121,10 @@ def hold_lock(path: Path) -> Iterator[None]:
 
 @contextmanager
 def checkpoint_lock(private: Path) -> Iterator[None]:
-    """Be the only one who replaces a checkpoint of a record; waits for the others. POSIX only.
+    """Hold the lock for replacing a record's checkpoint, waiting for it if necessary. POSIX only.
 
     Args:
-        private: The private folder beside the record. Where there is none, nobody writes the log.
+        private: The private folder next to the record. Without one nobody writes the log, so no lock is taken.
 
     Spec: WIT-8
     """
@@ -137,7 +137,7 @@ def checkpoint_lock(private: Path) -> Iterator[None]:
 
 @contextmanager
 def try_lock(path: Path) -> Iterator[bool]:
-    """Tell whether this block is the only one, among threads and processes; does not wait. POSIX only.
+    """Try to take an exclusive lock without waiting, and yield whether it was taken. POSIX only.
 
     Raises:
         StorageError: The lock file cannot be opened.
@@ -148,7 +148,7 @@ def try_lock(path: Path) -> Iterator[bool]:
 
 @contextmanager
 def lock_file(path: Path) -> Iterator[Callable[..., bool]]:
-    """Yield what takes the lock of a file, `shared` or not, with or without `wait`, and tells whether it has it.
+    """Yield a function `take(shared=, wait=)` that locks the file and returns whether it succeeded.
 
     Raises:
         StorageError: The file cannot be opened or locked.
@@ -219,7 +219,7 @@ def read_bounded(path: Path | str, limit: int) -> bytes:
 
     Args:
         path: The file; its content is not trusted.
-        limit: Greatest size in bytes; no more than this is ever held in memory.
+        limit: Maximum size in bytes; no more than this is ever held in memory.
 
     Raises:
         WrongFile: Missing, not a plain file, or longer than `limit`.
@@ -246,15 +246,12 @@ def read_document(path: Path, kind: type[AnyDocument]) -> AnyDocument:
         StorageError: See `read_bounded`.
         EncodingError: Not the canonical bytes of this kind (ENC); `subject` is the file.
     """
-    try:
+    with concerning(printable(path), EncodingError):
         return kind.from_bytes(read_bounded(path, kind.max_bytes))
-    except EncodingError as error:
-        error.subject = printable(path)
-        raise
 
 
 def holds(path: Path, data: bytes) -> bool:
-    """Tell whether a file is there with just these bytes."""
+    """Tell whether a file exists and contains exactly these bytes."""
     try:
         return read_bounded(path, len(data)) == data
     except WrongFile:
@@ -279,7 +276,7 @@ def remove_temporary_files(folder: Path) -> None:
 
 
 def remove_tree(folder: Path) -> None:
-    """Remove a folder with all that it holds; one that is gone already is no error, and a link is left.
+    """Remove a folder and its contents if it exists; a symbolic link is left alone.
 
     Raises:
         StorageError: It cannot be removed.
@@ -292,7 +289,7 @@ def remove_tree(folder: Path) -> None:
 
 
 def remove_file(path: Path) -> None:
-    """Remove a file; one that is gone already is no error.
+    """Remove a file if it exists.
 
     Raises:
         StorageError: It cannot be removed.

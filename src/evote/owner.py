@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whose files are, and who may read them.
+"""File ownership and permissions.
 
 Spec: ANS-5
 """
@@ -35,7 +35,7 @@ def _where_kept(path: Path) -> Iterator[None]:
 
 
 def other_owner(folder: Path) -> os.stat_result | None:
-    """Return whose folder this is, if root works in another user's election, witness or spare folder."""
+    """Return the folder's `stat` if root is working in another user's election, witness or spare folder."""
     if os.name != "posix" or os.geteuid():
         return None
     found = folder.stat()
@@ -52,7 +52,7 @@ def _hand_over(path: Path, descriptor: int, mode: int, owner: os.stat_result) ->
 
 
 def create_owned(path: Path, mode: int) -> int:
-    """Make a file that belongs to whom its folder belongs, and return its descriptor.
+    """Create a file with the same owner as its folder, and return its descriptor.
 
     Raises:
         OSError: It exists, or cannot be made.
@@ -65,7 +65,7 @@ def create_owned(path: Path, mode: int) -> int:
 
 
 def open_owned(path: Path) -> int:
-    """Open a private file for writing in place, or make it. One that is there keeps its owner: it may be a link.
+    """Open or create a private file for writing in place. An existing one keeps its owner, as it may be a link.
 
     Raises:
         OSError: It cannot be opened.
@@ -78,7 +78,7 @@ def open_owned(path: Path) -> int:
 
 
 def make_owned_folder(path: Path, mode: int) -> None:
-    """Make a folder that belongs to whom its parent belongs.
+    """Create a folder with the same owner as its parent.
 
     Raises:
         OSError: It exists, or cannot be made.
@@ -101,7 +101,7 @@ def is_exposed(private: Path) -> bool:
 
 
 def _close(path: Path) -> None:
-    """Take the rights of others away; to open a database for that would drop this process's locks on it."""
+    """Remove other users' permissions by path: opening a database would drop this process's locks on it."""
     with _where_kept(path), suppress(FileNotFoundError):
         found = path.lstat()
         if found.st_mode & _OTHERS and (stat.S_ISDIR(found.st_mode) or found.st_nlink == 1):
@@ -110,7 +110,7 @@ def _close(path: Path) -> None:
 
 
 def protect(private: Path) -> None:
-    """Close a private folder that is open to others, and say so."""
+    """Restrict an exposed private folder to its owner, and tell the user."""
     if not is_exposed(private):
         return
     if not is_link(private):  # a folder that somebody has sent may lead anywhere

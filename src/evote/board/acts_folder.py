@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Acts that wait for the bureau's signatures: `acts/` beside the record, and the signatures in `inbox/`.
+"""Acts that wait for the bureau's signatures: `acts/` next to the record, and the signatures in `inbox/`.
 
 A proposal and its signatures travel as files between the office and the machines of the trustees.
 
@@ -58,10 +58,10 @@ def amendment_name(number: int) -> str:
 
 
 def act_name(name: str) -> Phrase:
-    """Return what people call an act.
+    """Return the display name of an act.
 
     Args:
-        name: As its file is called.
+        name: Its file name, without the extension.
     """
     number = amendment_number(name)
     return Phrase("amendment {amendment}", amendment=number) if number else _NAMES[name]
@@ -79,9 +79,13 @@ def signature_file(name: str) -> str:
 
 
 def act_of_signature(file: str) -> str:
-    """Return the act of which a posted file of this name is a signature; "" for another file."""
+    """Return the name of the act that a posted signature file belongs to; "" for any other file."""
     found = _SIGNATURE.fullmatch(file)
-    return found[1] if found and (found[1] in _KINDS or amendment_number(found[1])) else ""
+    return found[1] if found and _is_act(found[1]) else ""
+
+
+def _is_act(name: str) -> bool:
+    return name in _KINDS or bool(amendment_number(name))
 
 
 def _rank(name: str) -> tuple[int, int]:
@@ -96,7 +100,7 @@ class Signing:
     Attributes:
         act: With every right signature.
         need: Who is still needed; false for a lawful quorum.
-        refused: One sentence for each signature that is not right.
+        refused: One sentence for each signature that is invalid.
     """
 
     act: SignedAct
@@ -114,22 +118,24 @@ class ActsFolder:
     def __init__(self, directory: Path) -> None:
         self.directory = directory
         self.record = ElectionFolder(directory).record
+        self._acts = directory / "acts"
+        self._proposed = RecordFolder(self._acts / "proposed")
 
     # What waits
 
     def path(self, name: str) -> Path:
-        """Return the file of an act that waits.
+        """Return the file of a pending act.
 
         Raises:
             ParameterError: No act has this name (ACT-8).
         """
-        if name not in _KINDS and not amendment_number(name):
+        if not _is_act(name):
             raise ParameterError(
                 "There is no act {name}; an act is seal, open, amend-1, close or minutes.",
                 name=name,
                 check="ACT-8",
             )
-        return self.directory / "acts" / f"{name}.json"
+        return self._acts / f"{name}.json"
 
     def has(self, name: str) -> bool:
         """Tell whether an act is proposed, in force or not."""
@@ -137,17 +143,15 @@ class ActsFolder:
 
     def proposed(self) -> tuple[str, ...]:
         """Return the names of all acts that are proposed and not in force, in the order of an election."""
-        folder = self.directory / "acts"
-        names = [path.stem for path in paths_in(folder, "*.json")]
-        known = [name for name in names if name in _KINDS or amendment_number(name)]
+        known = [path.stem for path in paths_in(self._acts, "*.json") if _is_act(path.stem)]
         return tuple(name for name in sorted(known, key=_rank) if not self.is_in_force(name))
 
     def still_waits(self, name: str, act: SignedAct) -> bool:
-        """Tell whether the act that waits is still this one, whoever has signed it since."""
+        """Tell whether the pending act is still this one, whoever has signed it since."""
         return self.has(name) and self.read_any(name).signed_bytes() == act.signed_bytes()
 
     def verify_still_waits(self, name: str, act: SignedAct) -> None:
-        """Check the same.
+        """Check that the pending act is still this one.
 
         Raises:
             StateError: It is not (ACT-8).
@@ -168,7 +172,7 @@ class ActsFolder:
         return self.record.has(layout.amendment_path(number) if number else f"{name}.json")
 
     def read(self, name: str, kind: type[AnyAct]) -> AnyAct:
-        """Read an act that waits.
+        """Read a pending act.
 
         Raises:
             StorageError: It is not there, or cannot be read.
@@ -177,7 +181,7 @@ class ActsFolder:
         return read_document(self.path(name), kind)
 
     def read_any(self, name: str) -> SignedAct:
-        """Read an act that waits, of whatever kind its name says.
+        """Read a pending act, of whatever kind its name says.
 
         Raises:
             StateError: No act of this name waits (ACT-8).
@@ -189,18 +193,18 @@ class ActsFolder:
         return self.read(name, Amendment if amendment_number(name) else _KINDS[name])
 
     def election_of(self, name: str) -> PublicElection:
-        """Return the election of an act that waits: for a seal, the one that it would seal."""
+        """Return the election of a pending act: for a seal, the one that it would seal."""
         return self.proposed_election()[0] if name == SEAL else self.record.election()
 
     def proposed_election(self) -> tuple[PublicElection, Drill]:
-        """Read the seal that waits with manifest, keys and drill as they are proposed.
+        """Read the pending seal with manifest, keys and drill as they are proposed.
 
         Raises:
             StorageError: A file is missing or cannot be read.
             EncodingError: A file is not canonical (ENC).
             VerificationError: The seal names other files (ACT-1).
         """
-        folder = RecordFolder(self.directory / "acts" / "proposed")
+        folder = self._proposed
         manifest = folder.read(layout.MANIFEST, Manifest)
         keys, drill = folder.read(layout.KEYS, KeyRecord), folder.read(layout.DRILL, Drill)
         return PublicElection(self.read(SEAL, Seal), manifest, keys), drill
@@ -208,26 +212,26 @@ class ActsFolder:
     # The office
 
     def propose(self, name: str, act: SignedAct, documents: Mapping[str, Document] | None = None) -> None:
-        """Write a proposal in the place of the one before; signatures of another act do not count for it.
+        """Write a proposal, replacing any earlier one; signatures of a different act do not count for it.
 
         Args:
             name: Of the act.
             act: Without signatures.
-            documents: What it stands on and is not in the record yet, by file name; for a seal.
+            documents: For a seal, the documents it refers to that are not yet in the record, by file name.
 
         Raises:
             StorageError: It cannot be written.
         """
         for file, document in (documents or {}).items():
-            write_durably(self.directory / "acts" / "proposed" / file, document.to_bytes())
+            self._proposed.write(file, document)
         write_durably(self.path(name), act.to_bytes())
 
     def renew(self, name: str, make: Callable[[int], AnyAct], moment: int) -> AnyAct:
-        """Return an act of the first second from a moment on whose proposal was not taken back.
+        """Make an act dated `moment`, or the first later second at which it differs from all withdrawn proposals.
 
         Args:
             name: Of the act.
-            make: Makes it, of a time.
+            make: Builds the act for a given time.
             moment: POSIX seconds.
 
         Raises:
@@ -239,14 +243,14 @@ class ActsFolder:
         return next(act for act in map(make, count(moment)) if withdrawal(name, act) not in withdrawn)
 
     def is_withdrawn(self, name: str) -> bool:
-        """Tell whether the act that waits was taken back, and a crash has left it; a seal can come again the same.
+        """Tell whether the pending act was withdrawn but left behind by a crash; a seal may be proposed again.
 
         Spec: ACT-11
         """
         return name != SEAL and withdrawal(name, self.read_any(name)) in self._withdrawn()
 
     def verify_not_withdrawn(self, name: str) -> None:
-        """Check that the act that waits was not taken back.
+        """Check that the pending act was not withdrawn.
 
         Raises:
             StateError: It was (ACT-11).
@@ -262,7 +266,7 @@ class ActsFolder:
             )
 
     def _withdrawn(self) -> set[str]:
-        """Return what the operations say of acts that were taken back: the office's own, and those published."""
+        """Return what the operations say of acts that were withdrawn: the office's own, and those published."""
         return {
             event.detail
             for home in (ElectionFolder(self.directory).private, self.record.path)
@@ -271,7 +275,7 @@ class ActsFolder:
         }
 
     def look(self, name: str, keys: KeyRecord) -> Signing:
-        """Return the act that waits with the signatures that have come so far; nothing is written.
+        """Return the pending act with the signatures that have come so far; nothing is written.
 
         An act with a lawful quorum takes no more: it stays the same, whatever comes later.
 
@@ -304,7 +308,7 @@ class ActsFolder:
         return Signing(act, describe_need(keys, act.signers), refused)
 
     def collect(self, name: str, keys: KeyRecord) -> Signing:
-        """Take the signatures that trustees have posted into the act that waits; see `look`.
+        """Take the signatures that trustees have posted into the pending act; see `look`.
 
         Raises:
             StateError: No such act waits (ACT-8).
@@ -318,11 +322,11 @@ class ActsFolder:
         return collected
 
     def require(self, name: str, keys: KeyRecord) -> SignedAct:
-        """Return the act that waits once a lawful quorum has signed it.
+        """Return the pending act once a lawful quorum has signed it.
 
         Raises:
             StateError: Not yet; the sentence names who is still needed, and what signature was refused (ACT-8); it was
-                taken back (ACT-11).
+                withdrawn (ACT-11).
 
         Spec: ACT-8, ACT-11
         """
@@ -343,11 +347,11 @@ class ActsFolder:
         )
 
     def is_signed(self, name: str, keys: KeyRecord) -> bool:
-        """Tell whether somebody has signed the act that waits."""
+        """Tell whether somebody has signed the pending act."""
         return bool(self.look(name, keys).act.signatures)
 
     def clear(self, name: str) -> None:
-        """Forget a proposal with its signatures: it is in force, or withdrawn. Done again, it goes on.
+        """Remove a proposal and its signatures once it is in force or withdrawn. Safe to repeat.
 
         Raises:
             StorageError: A file cannot be removed.
@@ -357,7 +361,7 @@ class ActsFolder:
         remove_file(self.path(name))
         if name == SEAL:
             for file in layout.SET_UP_FILES:
-                remove_file(self.directory / "acts" / "proposed" / file)
+                remove_file(self._proposed.path / file)
 
     # The trustees
 

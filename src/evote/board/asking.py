@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Asking witnesses for cosignatures: all at once, none trusted, none waited for longer than a moment.
+"""Asking untrusted witnesses for cosignatures, in parallel and with a short timeout.
 
 Spec: WIT-7
 """
@@ -10,9 +10,11 @@ import re
 import threading
 import time
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import partial
 from queue import Empty, SimpleQueue
-from typing import Final
+from typing import Final, LiteralString
 
 from evote.board.checkpoint import Checkpoint
 from evote.board.fetch import WebAnswer, ask_server
@@ -43,7 +45,7 @@ Prover = Callable[[int], list[bytes]]
 
 @dataclass(frozen=True, slots=True)
 class Reply:
-    """What came of asking one witness.
+    """The outcome of asking one witness.
 
     Attributes:
         name: Of the witness.
@@ -58,6 +60,10 @@ class Reply:
     ahead: int = 0
     conflict: bool = False
     failure: Phrase | None = None
+
+
+def _unanswered(name: str, sentence: LiteralString, /, **values: object) -> Reply:
+    return Reply(name, failure=Phrase(sentence, name=name, **values))
 
 
 def ask_witness(
@@ -81,15 +87,12 @@ def ask_witness(
             url = witness.url.rstrip("/") + ADD_CHECKPOINT
             answer = ask_server(url, MAX_NOTE_BYTES, seconds, body)
         except EvoteError as error:  # a failure is no verdict
-            return Reply(key.name, failure=Phrase("{name}: {reason}", name=key.name, reason=error))
+            return _unanswered(key.name, "{name}: {reason}", reason=error)
         if answer.status == 200:
             lines = answer.body.decode("utf-8", "replace").split("\n")
             if line := select_cosignatures(checkpoint.to_text(), lines, [key]).get(key):
                 return Reply(key.name, line)
-            return Reply(
-                key.name,
-                failure=Phrase("{name}: its answer holds no valid cosignature of its own.", name=key.name),
-            )
+            return _unanswered(key.name, "{name}: its answer holds no valid cosignature of its own.")
         named = _named_size(answer)
         if named > checkpoint.size:
             sentence = Phrase(
@@ -103,18 +106,13 @@ def ask_witness(
             break
         old = named
     else:
-        return Reply(
-            key.name, failure=Phrase("{name}: others ask it at the same time; ask again.", name=key.name)
-        )
+        return _unanswered(key.name, "{name}: others ask it at the same time; ask again.")
     same_size = answer.status == 422 and old == checkpoint.size  # no proof was sent that could be wrong
     reason = _REASONS.get(
         409 if same_size else answer.status, Phrase("it answers with status {status}", status=answer.status)
     )
-    return Reply(
-        key.name,
-        conflict=answer.status in _CONFLICTS,
-        failure=Phrase("{name}: {reason}.", name=key.name, reason=reason),
-    )
+    failure = Phrase("{name}: {reason}.", name=key.name, reason=reason)
+    return Reply(key.name, conflict=answer.status in _CONFLICTS, failure=failure)
 
 
 def _named_size(answer: WebAnswer) -> int:
@@ -148,52 +146,35 @@ def ask_witnesses(
     key, log = log_key(election), record.log(election)
     data = record.bytes_of(path, MAX_NOTE_BYTES)
     checkpoint, note = Checkpoint.from_note(data, key), own_signature(data, key)
+    prove = partial(log.consistency_proof, new=checkpoint.size)
+    replies = _ask_all(witnesses, lambda one: ask_witness(one, note, checkpoint, prove, seconds), 2 * seconds)
+    if not any(reply.ahead for reply in replies):
+        return replies
+    size = record.log(election).checkpoint.size  # another process may have published meanwhile
+    return [replace(one, ahead=0) if log.checkpoint.size < one.ahead <= size else one for one in replies]
+
+
+def _ask_all(witnesses: Sequence[Witness], ask: Callable[[Witness], Reply], seconds: float) -> list[Reply]:
+    """Return one reply per witness, in order, waiting no longer than `seconds` in total."""
     replies: SimpleQueue[Reply] = SimpleQueue()
 
-    def prove(old: int) -> list[bytes]:
-        return log.consistency_proof(old, checkpoint.size)
-
-    def ask(witness: Witness) -> None:
+    def run(name: str, witness: Witness) -> None:
         try:
-            replies.put(ask_witness(witness, note, checkpoint, prove, seconds))
-        except Exception as error:  # noqa: BLE001 - whatever a witness brings about, the others are asked
-            name = witness.witness_key.name
-            replies.put(
-                Reply(
-                    name,
-                    failure=Phrase(
-                        "{name}: it cannot be asked ({kind}).", name=name, kind=type(error).__name__
-                    ),
-                )
-            )
+            replies.put(ask(witness))
+        except Exception as error:  # noqa: BLE001 - no witness may keep the others from being asked
+            replies.put(_unanswered(name, "{name}: it cannot be asked ({kind}).", kind=type(error).__name__))
 
-    for witness in witnesses:
-        threading.Thread(target=ask, args=(witness,), daemon=True).start()
-    deadline = time.monotonic() + 2 * seconds
+    names = [witness.witness_key.name for witness in witnesses]
+    for name, witness in zip(names, witnesses, strict=True):
+        threading.Thread(target=run, args=(name, witness), daemon=True).start()
+    deadline = time.monotonic() + seconds
     found: dict[str, Reply] = {}
-    try:
+    with suppress(Empty):
         while len(found) < len(witnesses):
             reply = replies.get(timeout=max(0.0, deadline - time.monotonic()))
             found[reply.name] = reply
-    except Empty:
-        pass
-    if any(reply.ahead for reply in found.values()):  # another process may have published meanwhile
-        size = record.log(election).checkpoint.size
-        found |= {
-            name: replace(one, ahead=0)
-            for name, one in found.items()
-            if log.checkpoint.size < one.ahead <= size
-        }
-    names = [witness.witness_key.name for witness in witnesses]
     return [
-        found.get(
-            name,
-            Reply(
-                name,
-                failure=Phrase(
-                    "{name}: it has not answered in {seconds:g} seconds.", name=name, seconds=2 * seconds
-                ),
-            ),
-        )
+        found.get(name)
+        or _unanswered(name, "{name}: it has not answered in {seconds:g} seconds.", seconds=seconds)
         for name in names
     ]

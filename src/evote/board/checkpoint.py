@@ -21,7 +21,7 @@ _SIZE_BOUND: Final = 1 << 53
 
 @dataclass(frozen=True, slots=True)
 class Checkpoint:
-    """What a log held at one moment.
+    """The size and root of a log at one moment.
 
     Attributes:
         origin: Name of the log.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Cosignatures in a record: counted against the manifest's quorum, and added to the checkpoint that they are of.
+"""Counting a record's cosignatures against the manifest's quorum, and adding new ones to their checkpoints.
 
 Spec: WIT-3, WIT-8, ACT-6
 """
@@ -46,7 +46,7 @@ class Cosigned:
 
     @property
     def phrase(self) -> Phrase:
-        """How many there are and who is missing, for people."""
+        """How many there are and who is missing, for display."""
         missing = Phrase("; missing: {names}", names=", ".join(self.missing)) if self.missing else ""
         return Phrase(
             "{present} of {total} cosignatures on {path}, {quorum} are needed{missing}",
@@ -111,15 +111,15 @@ def verify_cosigned(record: RecordFolder, manifest: Manifest) -> None:
 def merge_cosignatures(
     record: RecordFolder, manifest: Manifest, private: Path, lines: Iterable[str]
 ) -> tuple[str, ...]:
-    """Add cosignatures to those of the record's checkpoints that they are of; a line decides by what it signs.
+    """Add each cosignature to whichever of the record's checkpoints it signs.
 
     Lines of unknown keys, over another text, or of witnesses who have cosigned that checkpoint change nothing.
     When the record is ended, `checkpoints/close` is committed to and stays as it is.
 
     Args:
-        record: A record of one's own.
+        record: The office's own record.
         manifest: Names the witnesses.
-        private: The private folder beside the record.
+        private: The private folder next to the record.
         lines: From anywhere.
 
     Returns:
@@ -154,9 +154,9 @@ def import_cosignatures(
     """Add the cosignatures of a file that a witness sent.
 
     Args:
-        record: A record of one's own.
+        record: The office's own record.
         manifest: Names the witnesses.
-        private: The private folder beside the record.
+        private: The private folder next to the record.
         data: Notes, or bare signature lines; untrusted.
 
     Returns:
@@ -176,13 +176,7 @@ def import_cosignatures(
         raise EncodingError("This is not a file of cosignatures: it is not text.", check="BRD-4") from None
     changed = merge_cosignatures(record, manifest, private, lines)
     if not changed and not any(_selected(record, manifest, path, lines) for path in checkpoint_files(record)):
-        sizes = Joined(
-            " and ",
-            (
-                Phrase("{path} ({size} entries)", path=path, size=_size(record, path))
-                for path in checkpoint_files(record)
-            ),
-        )
+        sizes = Joined(" and ", (_with_size(record, path) for path in checkpoint_files(record)))
         raise InvalidSignature(
             "No line of this file is a cosignature, by a witness of the manifest, of {sizes}.",
             sizes=sizes,
@@ -196,5 +190,6 @@ def _selected(record: RecordFolder, manifest: Manifest, path: str, lines: list[s
     return bool(select_cosignatures(text, lines, manifest.witness_keys))
 
 
-def _size(record: RecordFolder, path: str) -> int:
-    return Checkpoint.from_text(split_note(record.bytes_of(path, MAX_NOTE_BYTES))[0]).size
+def _with_size(record: RecordFolder, path: str) -> Phrase:
+    text, _ = split_note(record.bytes_of(path, MAX_NOTE_BYTES))
+    return Phrase("{path} ({size} entries)", path=path, size=Checkpoint.from_text(text).size)

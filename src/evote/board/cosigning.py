@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Cosignatures for what is published: asked for, added to the record, and never in the way.
+"""Collecting cosignatures for published checkpoints, without ever blocking publication.
 
 Spec: WIT-7, WIT-8, BRD-18
 """
@@ -31,7 +31,7 @@ SECONDS: Final = 5.0
 
 @dataclass(frozen=True, slots=True)
 class CosignResult:
-    """What came of asking the manifest's witnesses.
+    """The outcome of asking the manifest's witnesses.
 
     Attributes:
         cosigned: Who has cosigned the checkpoint that counts: `checkpoints/close` once there is one.
@@ -53,10 +53,10 @@ def cosign_published(
     stops nothing; the call can be repeated at any time. Without witnesses in the manifest it does nothing.
 
     Args:
-        record: The record of one's own server.
+        record: The office's own record.
         election: Its election.
-        private: The private folder beside the record.
-        seconds: How long a witness is waited for, twice at most.
+        private: The private folder next to the record.
+        seconds: Timeout for each part of a witness's answer; twice this in total.
 
     Spec: WIT-7, WIT-8
     """
@@ -70,12 +70,8 @@ def cosign_published(
     )
     try:
         for path in paths:
-            have = count_cosignatures(record, manifest, path)
-            waiting = [
-                witness
-                for witness in manifest.witnesses
-                if witness.url and witness.witness_key.name in set(have.missing) - set(failures)
-            ]
+            wanted = set(count_cosignatures(record, manifest, path).missing) - set(failures)
+            waiting = [one for one in manifest.witnesses if one.url and one.witness_key.name in wanted]
             replies = ask_witnesses(record, election, path, waiting, seconds) if waiting else []
             merge_cosignatures(record, manifest, private, [reply.line for reply in replies if reply.line])
             failures |= {reply.name: reply.failure for reply in replies if reply.failure}
@@ -88,7 +84,7 @@ def cosign_published(
 
 
 def cosign_record(witness: Witness, record: RecordFolder, election: PublicElection) -> bytes:
-    """Let a witness cosign a record at hand, without a network: what it continues is cosigned, nothing else.
+    """Have a witness cosign a local record offline, provided it extends what the witness cosigned before.
 
     Args:
         witness: Knows this log's key.
@@ -142,10 +138,10 @@ def verify_newest(
     is known to be wrong is named, a line each, in `distrusted-witnesses` of the private folder.
 
     Args:
-        record: The record of one's own server; the vote is open or closed.
+        record: The office's own record; the vote is open or closed.
         election: Its election.
-        private: The private folder beside the record.
-        seconds: How long a witness is waited for, twice at most.
+        private: The private folder next to the record.
+        seconds: Timeout for each part of a witness's answer; twice this in total.
 
     Raises:
         StateError: A witness says it has (BRD-18).

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether files of the office's own record still are what its log has signed, before anything is built on them.
+"""Checking the office's own record files against its signed log before building on them.
 
 Spec: ANS-4
 """
@@ -12,7 +12,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
-from evote.board.bundles import FolderSource, read_ballots
+from evote.board.bundles import read_ballots
 from evote.board.entries import Entry
 from evote.board.record_folder import ElectionFolder
 from evote.board.tiles import (
@@ -31,7 +31,7 @@ from evote.files import read_bounded, write_durably
 from evote.notices import notice
 
 EVIDENCE: Final = "evidence"
-"""Below `private`: what damaged files held, if anything."""
+"""Folder under `private` that keeps the contents of damaged files."""
 
 
 def damaged(path: Path) -> StateError:
@@ -46,7 +46,7 @@ def damaged(path: Path) -> StateError:
 
 
 def write_again(record: Path, name: str, data: bytes) -> None:
-    """Put what the log has signed into the place of a file that differs, and say so; altered bytes are kept."""
+    """Restore a file to the contents the log signed and tell the user; altered bytes are kept as evidence."""
     path, found = record / name, b""
     with suppress(WrongFile):
         found = read_bounded(path, MAX_BALLOT_BUNDLE_BYTES)
@@ -75,7 +75,7 @@ def sound_ballots(folder: Path, number: int, entries: Sequence[Entry]) -> list[b
     """Return the ballots of a bundle, if they are those of its entries."""
     digests = [entry.ballot_digest for entry in entries]
     with suppress(*REFUSALS):
-        return list(read_ballots(FolderSource(folder), number, len(entries), 0, digests))
+        return list(read_ballots(folder, number, len(entries), 0, digests))
     return None
 
 

@@ -53,7 +53,7 @@ class Entry:
 
     @property
     def ballot_digest(self) -> bytes:
-        """The digest of the ballot; b"" where the entry is no ballot."""
+        """The digest of the ballot; b"" where the entry is not a ballot."""
         return self.digest if self.kind == Kind.BALLOT else b""
 
     def to_bytes(self) -> bytes:
@@ -84,7 +84,7 @@ _REST_BYTES: Final = 1 + 43 + 1  # space, digest, LF
 
 
 class LogPhase(StrEnum):
-    """What a log has come to.
+    """The phase that a log has reached.
 
     Spec: BRD-9
     """

@@ -54,7 +54,7 @@ def ask_server(url: str, limit: int, seconds: float, body: bytes | None = None) 
 
     Args:
         url: http or https.
-        limit: Greatest size of an answer in bytes.
+        limit: Maximum size of an answer in bytes.
         seconds: After each part of an answer, how long to wait for the next; the body as a whole has as long.
         body: Sent by POST; None for GET.
 

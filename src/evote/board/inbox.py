@@ -32,7 +32,7 @@ def share_name(unit: str) -> str:
 
 
 def post(directory: Path, trustee: str, name: str, document: Document) -> Path:
-    """Post a trustee's document, in the place of an earlier one of this name.
+    """Post a trustee's document, replacing any earlier one of the same name.
 
     Args:
         directory: The election folder, or another one with the same shape for what is posted.

@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Final
 from evote.board.entries import Entry, Kind, LogPhase
 from evote.board.record_folder import RecordFolder
 from evote.disk import entries_of
-from evote.errors import REFUSALS, EvoteError, StateError, VerificationError
+from evote.errors import REFUSALS, EvoteError, StateError, VerificationError, concerning
 from evote.files import hold_lock, read_bounded, read_document, remove_temporary_files, write_durably
 from evote.record import layout
 from evote.record.events import MINUTE, ChainEnd, Event, Operation
@@ -58,11 +58,8 @@ def read_chain(folder: Path) -> Iterator[tuple[Event, bytes]]:
     end = ChainEnd()
     for number in range(1, _count(folder) + 1):
         data = read_bounded(folder / f"{number}.json", Event.max_bytes)
-        try:
+        with concerning(layout.event_path(number), *REFUSALS):
             event = Event.from_bytes(data)
-        except REFUSALS as error:
-            error.subject = layout.event_path(number)
-            raise
         end = end.after(event)
         yield event, data
 
@@ -197,7 +194,7 @@ def _broken(error: EvoteError) -> StateError:
 
 
 def publish_events(record: RecordFolder, journal: Journal, log: LogWriter) -> int:
-    """Bring record and log up to the journal; done again after a crash, it adds nothing twice.
+    """Publish the journal's new events to the record and the log. Safe to repeat after a crash.
 
     Args:
         record: The record that the log is of.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a process has verified of a log, so that it reads only what has come since.
+"""A cache of the verified part of a log, so that a process reads only new entries.
 
 Spec: REF-4, REF-5
 """
@@ -19,7 +19,7 @@ _ANOTHER_LOG: Final = ("BRD-3", "BRD-15")
 
 
 class KnownLog:
-    """The leaf hashes of a log, and its entries that are no ballots; safe among threads.
+    """The leaf hashes of a log, and its entries that are not ballots; safe among threads.
 
     It holds 32 bytes for each entry, and 7 more once a code was looked for.
     """
@@ -66,7 +66,7 @@ class KnownLog:
         return bytes(self._leaves[place * HASH_BYTES : (place + 1) * HASH_BYTES])
 
     def acts(self, log: LogReader) -> list[Entry]:
-        """Return every entry of a log that is no ballot.
+        """Return every entry of a log that is not a ballot.
 
         Raises:
             EncodingError, BoardInconsistency: The log is damaged; see `LogReader.entries`.

@@ -51,3 +51,9 @@ def take_lock(private: Path) -> int:
             raise StateError("Another process is writing this log; try again.", check="BRD-17") from None
         raise storage_error(error, "{path}: {reason}.", path=printable(path)) from None
     return descriptor
+
+
+def release_lock(descriptor: int) -> None:
+    """Release the lock, even if a child forked in the meantime still holds the descriptor."""
+    fcntl.flock(descriptor, fcntl.LOCK_UN)
+    os.close(descriptor)

@@ -32,6 +32,7 @@ from evote.board.tiles import (
     tile_path,
     tile_widths,
     unpack_entries,
+    width_at,
 )
 from evote.crypto.merkle import leaf_hash
 from evote.errors import BoardInconsistency, EncodingError, VerificationError, WrongFile
@@ -64,7 +65,7 @@ _PRESENCE: Final = {
     "unknown": Phrase("Nothing can be said about a ballot without a valid signature."),
 }
 _DAMAGED: Final = (EncodingError, BoardInconsistency)
-"""What a log raises that does not verify as a whole; single entries may still be proven: ballots can be withdrawn."""
+"""Errors of a log that fails as a whole. Single entries may still be provable, since ballots can be withdrawn."""
 _OVERDUE: Final = Phrase(
     "It could not be checked whether the ballot is late: by this machine's clock its time has passed, but nothing in "
     "this log is dated that late. Compare your clock and get the newest record; if it stays so, report it."
@@ -77,12 +78,12 @@ _STOLEN: Final = Phrase(
 
 @dataclass(frozen=True, slots=True)
 class ReferenceVerdict:
-    """Two verdicts, apart: the signature's, and the ballot's presence.
+    """Two separate verdicts on a reference: its signature, and the presence of its ballot.
 
     Attributes:
         signature: Whether this election's reference key signed the reference.
-        presence: "unknown" without a valid signature; and where a stolen key signed and the ballot is not found.
-        event: Event of the election; this and what follows is "" or -1 where it is not known.
+        presence: "unknown" if the signature is invalid, or if a stolen key signed and the ballot is not found.
+        event: The election's event. This and the following fields are "" or -1 when unknown.
         college: College of the contest.
         contest: Title of the contest.
         section: Names of the sections that the ballot's unit counts, once it is published.
@@ -90,7 +91,7 @@ class ReferenceVerdict:
         publish_by: POSIX seconds by which the ballot is in the log.
         index: Place in the log, once it is published.
         withdrawn: Whether the key that signed was withdrawn since, as lost or stolen.
-        overdue: Pending, and late by the clock alone: the third answer (ANS-1).
+        overdue: Pending, and late only by the local clock, so no verdict is possible (ANS-1).
 
     Spec: REF-4, REF-7
     """
@@ -113,7 +114,7 @@ class ReferenceVerdict:
 
     @property
     def signature_phrase(self) -> Phrase:
-        """The first verdict, for people."""
+        """The verdict on the signature, as a translatable text."""
         if self.withdrawn:
             return Phrase("The signature is valid, by a key of this election that was withdrawn since.")
         if self.signature:
@@ -122,17 +123,17 @@ class ReferenceVerdict:
 
     @property
     def signature_sentence(self) -> str:
-        """The first verdict in words."""
+        """The verdict on the signature, in English."""
         return str(self.signature_phrase)
 
     @property
     def presence_sentence(self) -> str:
-        """The second verdict in words."""
+        """The verdict on the ballot's presence, in English."""
         return str(self.presence_phrase)
 
     @property
     def presence_phrase(self) -> Phrase:
-        """The second verdict, for people."""
+        """The verdict on the ballot's presence, as a translatable text."""
         if self.signature and self.presence == "unknown":
             return _STOLEN
         return _OVERDUE if self.overdue else _PRESENCE[self.presence]
@@ -194,7 +195,7 @@ def check_reference_in(
 
     Raises:
         StorageError: There is no log here, or it cannot be read.
-        EncodingError, VerificationError: The log is damaged or an amendment is not right (ACT-7), so that neither
+        EncodingError, VerificationError: The log is damaged or an amendment is invalid (ACT-7), so that neither
             found nor missing can be said.
 
     Spec: REF-1 to REF-4, REF-7
@@ -240,7 +241,7 @@ def check_reference_in(
 
 
 def _date_of(folder: RecordFolder, acts: list[Entry]) -> int:
-    """Return the time of the log's newest operation: the service has signed that it was so late."""
+    """Return the time of the log's latest event, which the service has signed as having passed."""
     events = [entry.digest for entry in acts if entry.kind == Kind.EVENT]
     if not events:
         return 0
@@ -254,14 +255,12 @@ def _date_of(folder: RecordFolder, acts: list[Entry]) -> int:
 def _find_signed(
     folder: RecordFolder, election: PublicElection, reference: Reference, known: KnownLog | None
 ) -> SignedReference | None:
-    """Return what a reference says that a key of this election signed; None for any other."""
+    """Return the verified reference, or None if no key of this election signed it."""
     try:
         return verify_reference(election, reference)
     except VerificationError:
         if reference.key_id not in {one.key.id for one in election.reference_keys}:
-            _verify_amended(
-                folder.log(election), election, known
-            )  # a key that is kept back makes nothing invalid
+            _verify_amended(folder.log(election), election, known)  # its key may have been withheld
         return None
 
 
@@ -329,7 +328,7 @@ def _place_of(log: LogReader, leaf: bytes, known: KnownLog | None) -> int:
 
 
 def _tiles(log: LogReader) -> Iterator[tuple[int, bytes]]:
-    """Yield index and bytes of the leaf hashes, tile by tile, as they are: to search, not to believe."""
+    """Yield the first index and the leaf hashes of each tile; unverified, for searching only."""
     for number, width in tile_widths(log.checkpoint.size):
         yield number * TILE_WIDTH, read_bounded(log.folder / tile_path(0, number, width), TILE_BYTES)
 
@@ -338,7 +337,7 @@ def _entry_at(log: LogReader, index: int, leaf: bytes) -> Entry:
     """Return an entry whose inclusion under the checkpoint is proven."""
     log.inclusion_proof(index)
     number, place = divmod(index, TILE_WIDTH)
-    width = min(TILE_WIDTH, log.checkpoint.size - number * TILE_WIDTH)
+    width = width_at(0, number, log.checkpoint.size)
     path = entries_path(number, width)
     lines = unpack_entries(read_bounded(log.folder / path, MAX_ENTRY_BUNDLE_BYTES), width)
     if leaf_hash(lines[place]) != leaf:
@@ -351,8 +350,7 @@ def _entry_at(log: LogReader, index: int, leaf: bytes) -> Entry:
 def _ballot_at(log: LogReader, election: PublicElection, index: int, leaf: bytes) -> FoundBallot:
     entry = _entry_at(log, index, leaf)
     number, place = divmod(index, TILE_WIDTH)
-    width = min(TILE_WIDTH, log.checkpoint.size - number * TILE_WIDTH)
-    path = ballots_path(number, width)
+    path = ballots_path(number, width_at(0, number, log.checkpoint.size))
     try:
         bundle = read_bounded(log.folder / path, MAX_BALLOT_BUNDLE_BYTES)
     except WrongFile:  # ballots are withdrawn when the archive period ends; the entry stays
@@ -379,9 +377,7 @@ def _ballot_at(log: LogReader, election: PublicElection, index: int, leaf: bytes
 def _nth_ballot(bundle: bytes, place: int) -> bytes:
     """Return a ballot of a bundle; the caller compares its digest."""
     position = 0
-    for step in range(place + 1):
+    for _ in range(place + 1):
         start = position + BALLOT_LENGTH_BYTES
         position = start + int.from_bytes(bundle[position:start], "big")
-        if step == place:
-            return bundle[start:position]
-    return b""
+    return bundle[start:position]

@@ -26,7 +26,7 @@ from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Seal
 
-SECONDS = 10.0
+_SECONDS = 10.0
 _SHORTER = ".shorter-"
 Fetch = Callable[[str, int], bytes]
 """(path in the record, greatest size) -> bytes; raises StorageError."""
@@ -46,7 +46,7 @@ class Watch:
 
 
 def open_place(place: str) -> Fetch:
-    """Return what reads the files of a record, in a folder or below an http(s) address.
+    """Return a function that reads a record's files from a folder or an http(s) address.
 
     Args:
         place: Folder or address; what it holds is untrusted.
@@ -58,7 +58,7 @@ def open_place(place: str) -> Fetch:
     def fetch(path: str, limit: int) -> bytes:
         past_caches = f"?{secrets.token_hex(8)}" if path == CHECKPOINT and path in asked else ""
         asked.add(path)
-        answer = ask_server(f"{base}/{path}{past_caches}", limit, SECONDS)
+        answer = ask_server(f"{base}/{path}{past_caches}", limit, _SECONDS)
         if answer.status != 200:
             raise CouldNotCheck(
                 "{base}/{path}: status {status}.",
@@ -77,7 +77,7 @@ def sealed_log_key(fetch: Fetch) -> NoteKey:
 
     Raises:
         StorageError: There is no seal.
-        EncodingError: It is none (ENC), or names no key (BRD-5).
+        EncodingError: The seal is malformed (ENC), or names no valid key (BRD-5).
     """
     return NoteKey.from_text(Seal.from_bytes(fetch(layout.SEAL, Seal.max_bytes)).log_key)
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import LiteralString
 
-from evote.board.bundles import FolderSource, read_ballots
+from evote.board.bundles import read_ballots
 from evote.board.checkpoint import Checkpoint
 from evote.board.entries import Entry, Kind, LogPhase, phase_after
 from evote.board.tiles import (
@@ -44,7 +44,7 @@ from evote.crypto.merkle import (
 )
 from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
 from evote.disk import exists, is_file, is_folder, is_link, printable, walk_files
-from evote.errors import BoardInconsistency, EncodingError, ParameterError, WrongFile
+from evote.errors import BoardInconsistency, EncodingError, ParameterError, WrongFile, concerning
 from evote.files import read_bounded
 from evote.record.acts import BallotsHead
 
@@ -60,7 +60,7 @@ class LogItem:
 
 @dataclass(frozen=True, slots=True)
 class Bundle:
-    """Entries that stand together in one file.
+    """The entries stored in one file.
 
     Attributes:
         number: Of the file.
@@ -69,7 +69,7 @@ class Bundle:
         entries: Those of the file that were asked for.
         leaves: Their leaf hashes.
         root: Root of the log up to the last of them.
-        phase: What the log had come to by then.
+        phase: The log's phase after the last of them.
     """
 
     number: int
@@ -88,7 +88,7 @@ class Bundle:
 
 @dataclass(frozen=True, slots=True)
 class LogPrefix:
-    """The beginning of a log that needs no reading: its size, its root, and what it had come to."""
+    """The size, root and phase of an already verified prefix of a log."""
 
     size: int = 0
     root: bytes = EMPTY_ROOT
@@ -107,7 +107,7 @@ def _read_file(folder: Path, path: str, limit: int, check: str) -> bytes:
 
 
 def read_checkpoint(path: Path | str, key: NoteKey) -> Checkpoint:
-    """Read and verify a checkpoint file, of this moment or of an earlier one.
+    """Read and verify a current or earlier checkpoint file.
 
     Args:
         path: The file; untrusted.
@@ -128,7 +128,7 @@ def read_checkpoint(path: Path | str, key: NoteKey) -> Checkpoint:
 class LogReader:
     """A log on disk, as of its checkpoint.
 
-    `entries` and `items` verify while they go: what they yield is established only when they have been
+    `entries` and `items` verify as they go, so their output can be trusted only once they are
     exhausted. Roots and proofs are checked against the checkpoint before they are returned.
 
     Attributes:
@@ -149,9 +149,8 @@ class LogReader:
             InvalidSignature: It is not signed by the log (BRD-6).
             BoardInconsistency: It is of another log (BRD-7).
         """
-        folder = Path(folder)
-        self.folder = folder
-        self.checkpoint = read_checkpoint(folder / CHECKPOINT, key)
+        self.folder = Path(folder)
+        self.checkpoint = read_checkpoint(self.folder / CHECKPOINT, key)
 
     def entries(self) -> Iterator[tuple[int, Entry]]:
         """Yield every entry with its index, without reading ballots.
@@ -173,12 +172,12 @@ class LogReader:
         """
         for bundle in self.bundles():
             digests = [entry.ballot_digest for entry in bundle.entries]
-            ballots = read_ballots(FolderSource(self.folder), bundle.number, bundle.width, 0, digests)
+            ballots = read_ballots(self.folder, bundle.number, bundle.width, 0, digests)
             for index, (entry, ballot) in enumerate(zip(bundle.entries, ballots, strict=True), bundle.first):
                 yield LogItem(index, entry, ballot)
 
     def verify_log(self) -> None:
-        """Verify everything that can be said of the log without understanding a ballot.
+        """Verify everything about the log that does not require parsing a ballot.
 
         Raises:
             EncodingError: See `items`.
@@ -191,20 +190,14 @@ class LogReader:
         """Yield the entries bundle by bundle, without reading ballots; afterwards check root and files.
 
         Args:
-            prefix: What is known of the log's beginning; only what comes after it is read.
+            prefix: The part of the log that is already verified; only later entries are read.
 
         Raises:
             EncodingError: A bundle or an entry is malformed (BRD-8, BRD-11).
             BoardInconsistency: The log does not begin with the prefix (BRD-3); or as `entries`.
         """
         size, phase = self.checkpoint.size, prefix.phase
-        if prefix.size > size:
-            raise _refuse(
-                "BRD-15",
-                CHECKPOINT,
-                "{file} has lost entries: there were {before} before.",
-                before=prefix.size,
-            )
+        self._verify_not_shorter(prefix.size)
         edge = TileEdge.load(prefix.size, self._read_tile, size)
         if edge.root() != prefix.root:
             raise _refuse("BRD-3", CHECKPOINT, "{file} does not continue the log that was verified before.")
@@ -227,13 +220,16 @@ class LogReader:
             raise _refuse("BRD-13", CHECKPOINT, "{file} has another root than the entries give.")
         self.verify_files()
 
+    def _verify_not_shorter(self, before: int) -> None:
+        if before > self.checkpoint.size:
+            raise _refuse(
+                "BRD-15", CHECKPOINT, "{file} has lost entries: there were {before} before.", before=before
+            )
+
     def _read_lines(self, number: int, width: int) -> list[bytes]:
-        data = _read_file(self.folder, entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES, "BRD-11")
-        try:
-            return unpack_entries(data, width)
-        except EncodingError as error:
-            error.subject = entries_path(number, width)
-            raise
+        path = entries_path(number, width)
+        with concerning(path, EncodingError):
+            return unpack_entries(_read_file(self.folder, path, MAX_ENTRY_BUNDLE_BYTES, "BRD-11"), width)
 
     def _read_tile(self, path: str) -> bytes:
         return _read_file(self.folder, path, TILE_BYTES, "BRD-10")
@@ -361,12 +357,6 @@ class LogReader:
         """
         if earlier.origin != self.checkpoint.origin:
             raise _refuse("BRD-15", CHECKPOINT, "{file} is of another log than the earlier checkpoint.")
-        if earlier.size > self.checkpoint.size:
-            raise _refuse(
-                "BRD-15",
-                CHECKPOINT,
-                "{file} has lost entries: there were {before} before.",
-                before=earlier.size,
-            )
+        self._verify_not_shorter(earlier.size)
         if self.root_at(earlier.size) != earlier.root:
             raise _refuse("BRD-15", CHECKPOINT, "{file} is of another history than the earlier checkpoint.")

@@ -17,7 +17,15 @@ from evote.board.tiles import CHECKPOINT, is_log_name, is_log_path
 from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
 from evote.disk import exists, is_file, is_folder, is_link, printable, walk_files
 from evote.encoding import Document
-from evote.errors import REFUSALS, CouldNotCheck, EncodingError, StateError, VerificationError, WrongFile
+from evote.errors import (
+    REFUSALS,
+    CouldNotCheck,
+    EncodingError,
+    StateError,
+    VerificationError,
+    WrongFile,
+    concerning,
+)
 from evote.files import AnyDocument, read_bounded, write_durably
 from evote.manifest import Manifest
 from evote.phrases import Phrase
@@ -29,7 +37,7 @@ from evote.record.keys import KeyRecord
 
 MAX_FILE_BYTES = 64 << 20
 _ATTEMPTS, _PAUSE = 4, 0.05  # seconds
-Answer = TypeVar("Answer")
+T = TypeVar("T")
 
 
 class RecordFolder:
@@ -70,11 +78,8 @@ class RecordFolder:
             VerificationError: See `bytes_of` (REC-2).
             EncodingError: Not the canonical bytes of this kind (ENC); `subject` is the file.
         """
-        try:
+        with concerning(name, EncodingError):
             return kind.from_bytes(self.bytes_of(name, kind.max_bytes))
-        except EncodingError as error:
-            error.subject = name
-            raise
 
     def write(self, name: str, document: Document) -> bytes:
         """Write a published object durably and return its bytes."""
@@ -83,17 +88,17 @@ class RecordFolder:
         return data
 
     def head(self) -> bytes:
-        """Return the text of the checkpoint as it lies here now, unverified; nothing if there is none."""
+        """Return the current text of the checkpoint, unverified; b"" if there is none."""
         try:
             return self.bytes_of(CHECKPOINT, MAX_NOTE_BYTES).partition(b"\n\n")[0]
         except VerificationError:
             return b""
 
-    def while_still(self, read: Callable[[], Answer]) -> Answer:
-        """Read from the log; again if that fails while a publication replaces its files.
+    def while_still(self, read: Callable[[], T]) -> T:
+        """Call `read`, retrying if it fails while a publication is replacing the log's files.
 
         Raises:
-            CouldNotCheck: The publication goes on, or was interrupted.
+            CouldNotCheck: The publication is still running, or was interrupted.
 
         Spec: ANS-1
         """
@@ -110,7 +115,7 @@ class RecordFolder:
         raise self.unfinished()
 
     def unfinished(self) -> CouldNotCheck:
-        """Return the third answer for an office's record in the middle of a publication."""
+        """Return the error for an office's record that is in the middle of a publication."""
         return CouldNotCheck(
             "A publication is under way or was interrupted. Verify again after: evote status {folder}",
             folder=self.path.parent,

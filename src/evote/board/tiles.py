@@ -120,7 +120,7 @@ def place_of(path: str) -> tuple[int, int, int]:
     """Return level, number and width of the tile or bundle of a path, which may begin anywhere.
 
     Raises:
-        ParameterError: It is no path of one (BRD-14).
+        ParameterError: It is not such a path (BRD-14).
     """
     match = re.search(rf"(?:^|/){_PATH.pattern}\Z", path, re.ASCII)
     if not match:
@@ -161,13 +161,23 @@ class Tile:
 
     @property
     def path(self) -> str:
-        """Where the tile lies."""
+        """The tile's path in the record."""
         return tile_path(self.level, self.number, len(self.data) // HASH_BYTES)
 
 
 def split_hashes(data: bytes) -> list[bytes]:
     """Return the hashes of a tile."""
     return [data[i : i + HASH_BYTES] for i in range(0, len(data), HASH_BYTES)]
+
+
+def _read_hashes(read: Callable[[str], bytes], level: int, number: int, size: int) -> list[bytes]:
+    """Return the hashes of one tile in a log of `size` entries."""
+    width = width_at(level, number, size)
+    path = tile_path(level, number, width)
+    data = read(path)
+    if len(data) != width * HASH_BYTES:
+        raise BoardInconsistency("{path} has a wrong size.", path=path, check="BRD-10", subject=path)
+    return split_hashes(data)
 
 
 @dataclass(slots=True)
@@ -192,18 +202,13 @@ class TileEdge:
             within: The size of the log whose tiles are read, if it has grown since.
 
         Raises:
-            BoardInconsistency: A tile has another size than it must (BRD-10).
+            BoardInconsistency: A tile has the wrong size (BRD-10).
         """
         edge = cls(size)
         while count := size >> _TILE_HEIGHT * len(edge.levels):
             level = len(edge.levels)
             number, width = divmod(count, TILE_WIDTH)
-            whole = width_at(level, number, max(size, within))
-            path = tile_path(level, number, whole)
-            data = read(path) if width else b""
-            if width and len(data) != whole * HASH_BYTES:
-                raise BoardInconsistency("{path} has a wrong size.", path=path, check="BRD-10", subject=path)
-            edge.levels.append(split_hashes(data[: width * HASH_BYTES]))
+            edge.levels.append(_read_hashes(read, level, number, max(size, within))[:width] if width else [])
         return edge
 
     def fork(self) -> TileEdge:
@@ -255,18 +260,13 @@ def tile_nodes(size: int, read: Callable[[str], bytes]) -> NodeSource:
         read: Gives the bytes of a path, or raises.
 
     Raises:
-        BoardInconsistency: (by the result) A tile has another size than it must (BRD-10).
+        BoardInconsistency: (by the result) A tile has the wrong size (BRD-10).
     """
 
     def node(height: int, index: int) -> bytes:
         level, rise = divmod(height, _TILE_HEIGHT)
         number, offset = divmod(index << rise, TILE_WIDTH)
-        width = width_at(level, number, size)
-        path = tile_path(level, number, width)
-        data = read(path)
-        if len(data) != width * HASH_BYTES:
-            raise BoardInconsistency("{path} has a wrong size.", path=path, check="BRD-10", subject=path)
-        return root_of(split_hashes(data)[offset : offset + (1 << rise)])
+        return root_of(_read_hashes(read, level, number, size)[offset : offset + (1 << rise)])
 
     return node
 
@@ -301,7 +301,7 @@ def unpack_entries(data: bytes, width: int) -> list[bytes]:
 
 
 def pack_ballot(ballot: bytes) -> bytes:
-    """Return a ballot after its length as 4 big-endian bytes; empty for an entry that is no ballot.
+    """Return a ballot after its length as 4 big-endian bytes; empty for an entry that is not a ballot.
 
     Spec: BRD-12
     """
@@ -318,11 +318,8 @@ def widened(path: str, size: int) -> str:
         return path
     level, number, width = place_of(path)
     now = width_at(level, number, size)
-    return (
-        _numbered(match[1], number, now)
-        if 0 < width < now and path == _numbered(match[1], number, width)
-        else path
-    )
+    has_grown = 0 < width < now and path == _numbered(match[1], number, width)
+    return _numbered(match[1], number, now) if has_grown else path
 
 
 def narrowed(data: bytes, wide: str, path: str) -> bytes:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A witness of logs: cosigns a checkpoint only if it continues the last one that it cosigned.
 
-What it has cosigned is durable before it answers, and one file, which it never works without: so no crash can make
+Its state is a single file, written durably before it answers and required for it to run, so no crash can make
 it cosign two histories.
 
 Spec: WIT-5, WIT-6
@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Annotated, ClassVar, Final, Literal, Self
 
 from evote.board.checkpoint import Checkpoint
-from evote.board.witness_protocol import Answer, Submission, judge_growth, own_signature
+from evote.board.witness_protocol import Submission, WitnessAnswer, judge_growth, own_signature
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner
 from evote.crypto.notes import NoteKey, open_note, split_note
 from evote.disk import exists, paths_in, printable
@@ -38,7 +38,7 @@ from evote.files import (
 )
 
 KEY_FILE: Final = "witness.key"
-STATE_FILE: Final = "witness.json"
+WITNESS_STATE: Final = "witness.json"
 CONFLICTS: Final = "conflicts"
 UNPROVEN: Final = "unproven"
 _LOCK_FILE: Final = "witness.lock"
@@ -137,7 +137,7 @@ class Witness:
             ) from None
         with hold_lock(folder / _LOCK_FILE):
             if not exists(folder / KEY_FILE):  # a new key has cosigned nothing
-                write_durably(folder / STATE_FILE, WitnessState.make(logs=()).to_bytes(), mode=0o600)
+                write_durably(folder / WITNESS_STATE, WitnessState.make(logs=()).to_bytes(), mode=0o600)
             signer.save(folder / KEY_FILE)
         return signer.witness_key
 
@@ -151,7 +151,7 @@ class Witness:
         with self._alone():
             return self._read_state().of_origin(origin)
 
-    def add_checkpoint(self, request: bytes) -> Answer:
+    def add_checkpoint(self, request: bytes) -> WitnessAnswer:
         """Judge a submission and cosign it if it continues what was cosigned before.
 
         Args:
@@ -171,12 +171,12 @@ class Witness:
             origin = split_note(submission.note)[0].partition("\n")[0]
             key = self._logs.get(origin)
             if key is None:
-                return Answer(404, "This log is not known here.\n")
+                return WitnessAnswer(404, "This log is not known here.\n")
             checkpoint = Checkpoint.from_text(open_note(submission.note, [key]))
         except InvalidSignature:
-            return Answer(403, "The log's key did not sign this checkpoint.\n")
+            return WitnessAnswer(403, "The log's key did not sign this checkpoint.\n")
         except EncodingError as error:
-            return Answer(400, f"{error}\n")
+            return WitnessAnswer(400, f"{error}\n")
         with self._alone():
             state = self._read_state()
             last = state.of_origin(origin)
@@ -191,21 +191,21 @@ class Witness:
                 return refusal
             if checkpoint != known:
                 log = WitnessedLog.make(key=key.to_text(), note=own_signature(submission.note, key))
-                write_durably(self._folder / STATE_FILE, state.with_log(log).to_bytes(), mode=0o600)
-            return Answer(200, self._signer.cosign(checkpoint.to_text(), int(self._clock())) + "\n")
+                write_durably(self._folder / WITNESS_STATE, state.with_log(log).to_bytes(), mode=0o600)
+            return WitnessAnswer(200, self._signer.cosign(checkpoint.to_text(), int(self._clock())) + "\n")
 
     def _alone(self) -> AbstractContextManager[None]:
         return hold_lock(self._folder / _LOCK_FILE)
 
     def _read_state(self) -> WitnessState:
         try:
-            return read_document(self._folder / STATE_FILE, WitnessState)
+            return read_document(self._folder / WITNESS_STATE, WitnessState)
         except WrongFile:
             raise StateError(
                 "The state of this witness is gone; without it the witness could cosign two histories. Retire its "
                 "key and make a new witness.",
                 check="WIT-6",
-                subject=STATE_FILE,
+                subject=WITNESS_STATE,
             ) from None
 
     def _keep(self, kind: str, notes: Sequence[bytes]) -> None:

@@ -11,15 +11,13 @@ from collections.abc import Awaitable, Callable, MutableMapping
 from typing import Any, Final
 
 from evote.board.witness import Witness
-from evote.board.witness_protocol import ADD_CHECKPOINT, MAX_REQUEST_BYTES, Answer
+from evote.board.witness_protocol import ADD_CHECKPOINT, MAX_REQUEST_BYTES, WitnessAnswer
 from evote.errors import EvoteError
 
 Message = MutableMapping[str, Any]
 Receive = Callable[[], Awaitable[Message]]
 Send = Callable[[Message], Awaitable[None]]
 _SECONDS_TO_SEND: Final = 10.0
-_TOO_LONG: Final = Answer(413, "The request is too long.\n")
-_TOO_SLOW: Final = Answer(408, "The request is too slow.\n")
 
 
 class WitnessApp:
@@ -35,21 +33,21 @@ class WitnessApp:
         elif scope["type"] == "http":
             await _send(send, await self._answer(scope, receive))
 
-    async def _answer(self, scope: Message, receive: Receive) -> Answer:
+    async def _answer(self, scope: Message, receive: Receive) -> WitnessAnswer:
         if not scope["path"].endswith(ADD_CHECKPOINT):
-            return Answer(404, "There is only add-checkpoint here.\n")
+            return WitnessAnswer(404, "There is only add-checkpoint here.\n")
         if scope["method"] != "POST":
-            return Answer(405, "add-checkpoint is asked by POST.\n")
+            return WitnessAnswer(405, "add-checkpoint is asked by POST.\n")
         try:
             body = await asyncio.wait_for(_body(receive), _SECONDS_TO_SEND)
         except TimeoutError:
-            return _TOO_SLOW
+            return WitnessAnswer(408, "The request is too slow.\n")
         if body is None:
-            return _TOO_LONG
+            return WitnessAnswer(413, "The request is too long.\n")
         try:
             return await asyncio.to_thread(self._witness.add_checkpoint, body)
         except EvoteError:  # the disk, or the state: its holder sees it at the next start
-            return Answer(500, "The witness cannot work now; nothing was cosigned.\n")
+            return WitnessAnswer(500, "The witness cannot work now; nothing was cosigned.\n")
 
 
 async def _body(receive: Receive) -> bytes | None:
@@ -66,7 +64,7 @@ async def _body(receive: Receive) -> bytes | None:
             return body
 
 
-async def _send(send: Send, answer: Answer) -> None:
+async def _send(send: Send, answer: WitnessAnswer) -> None:
     body = answer.body.encode()
     headers = [(b"content-type", answer.content_type.encode()), (b"content-length", b"%d" % len(body))]
     await send({"type": "http.response.start", "status": answer.status, "headers": headers})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is said between a log and a witness (C2SP tlog-witness), and the judgement, without any memory.
+"""Messages between a log and a witness (C2SP tlog-witness), and the stateless decision whether to cosign.
 
 Spec: WIT-4, WIT-5
 """
@@ -25,7 +25,7 @@ _OLD: Final = re.compile(r"old (0|[1-9][0-9]{0,15})", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class WitnessAnswer:
     """What a witness answers: an HTTP status and a body."""
 
     status: int
@@ -70,7 +70,9 @@ class Submission:
         return cls(int(old.group(1)), proof, note)
 
 
-def judge_growth(submission: Submission, checkpoint: Checkpoint, known: Checkpoint | None) -> Answer | None:
+def judge_growth(
+    submission: Submission, checkpoint: Checkpoint, known: Checkpoint | None
+) -> WitnessAnswer | None:
     """Return the refusal of a checkpoint whose log signed it, or None if it may be cosigned.
 
     Args:
@@ -82,15 +84,15 @@ def judge_growth(submission: Submission, checkpoint: Checkpoint, known: Checkpoi
     """
     size, root = (known.size, known.root) if known else (0, EMPTY_ROOT)
     if submission.old > checkpoint.size:
-        return Answer(400, "The old size is greater than the checkpoint's.\n")
+        return WitnessAnswer(400, "The old size is greater than the checkpoint's.\n")
     if submission.old != size:
-        return Answer(409, f"{size}\n", SIZE_TYPE)
+        return WitnessAnswer(409, f"{size}\n", SIZE_TYPE)
     if checkpoint.size == size and checkpoint.root != root:
-        return Answer(422, "Another history of this log was cosigned at this size.\n")
+        return WitnessAnswer(422, "Another history of this log was cosigned at this size.\n")
     try:
         verify_consistency(size, root, checkpoint.size, checkpoint.root, submission.proof)
     except BoardInconsistency:
-        return Answer(422, "The proof of growth does not verify.\n")
+        return WitnessAnswer(422, "The proof of growth does not verify.\n")
     return None
 
 

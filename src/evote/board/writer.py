@@ -10,19 +10,17 @@ Spec: BRD-16, BRD-17, BRD-18
 
 from __future__ import annotations
 
-import fcntl
 import hashlib
-import os
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 from types import TracebackType
-from typing import Self
+from typing import LiteralString, Self
 
 from evote.board.checkpoint import Checkpoint
 from evote.board.damage import sound_bundles
 from evote.board.entries import BALLOT_LINE, Entry, Kind, LogPhase, phase_after
-from evote.board.log_state import LOG_KEY, STATE_FILE, LogState, take_lock
+from evote.board.log_state import LOG_KEY, STATE_FILE, LogState, release_lock, take_lock
 from evote.board.reader import read_checkpoint
 from evote.board.record_folder import ElectionFolder
 from evote.board.tiles import (
@@ -42,6 +40,7 @@ from evote.board.tiles import (
     partial_paths,
     tile_nodes,
     unpack_entries,
+    width_at,
 )
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.notes import NoteSigner
@@ -61,16 +60,16 @@ LogLine = tuple[Entry, bytes]
 """An entry and, for a ballot, its bytes; b"" for every other entry."""
 
 
-def _restored(reason: Phrase) -> StateError:
+def _restored(reason: LiteralString, /, **values: object) -> StateError:
     return StateError(
         "The log refuses to sign: {reason}. Was a backup restored? Bring back the newest state.",
-        reason=reason,
+        reason=Phrase(reason, **values),
         check="BRD-18",
     )
 
 
 class LogWriter:
-    """The one sequencer of a log; use as a context manager, which holds the lock.
+    """The sole writer of a log. Use it as a context manager, which holds the lock.
 
     Attributes:
         folder: The record.
@@ -113,7 +112,7 @@ class LogWriter:
 
     @classmethod
     def create(cls, folder: Path | str, private: Path | str, signer: NoteSigner) -> Self:
-        """Begin a log; one that was begun and is still empty is taken up.
+        """Create a log, or reopen one that is still empty.
 
         Raises:
             StateError: There is a log already (BRD-18), or another process has the lock (BRD-17).
@@ -132,8 +131,7 @@ class LogWriter:
             else:
                 write_durably(path, state.to_bytes(), mode=0o600)
         finally:
-            fcntl.flock(lock, fcntl.LOCK_UN)
-            os.close(lock)
+            release_lock(lock)
         return cls(folder, private, signer)
 
     def __enter__(self) -> Self:
@@ -145,10 +143,9 @@ class LogWriter:
         self.close()
 
     def close(self) -> None:
-        """Give the lock back."""
+        """Release the lock."""
         if self._lock >= 0:
-            fcntl.flock(self._lock, fcntl.LOCK_UN)  # also for a child that was forked meanwhile
-            os.close(self._lock)
+            release_lock(self._lock)
             self._lock = -1
 
     @property
@@ -158,7 +155,7 @@ class LogWriter:
 
     @property
     def phase(self) -> LogPhase:
-        """What the log has come to."""
+        """The phase that the log has reached."""
         return LogPhase(self._state.phase)
 
     @property
@@ -220,7 +217,7 @@ class LogWriter:
             yield from map(Entry.from_bytes, lines)
 
     def acts(self) -> Iterator[Entry]:
-        """Yield every entry that is no ballot; a bundle of ballots alone is not taken apart.
+        """Yield every entry that is not a ballot, skipping bundles that contain only ballots.
 
         Raises:
             EncodingError: A bundle is damaged (BRD-8, BRD-11).
@@ -229,16 +226,13 @@ class LogWriter:
         for number in range(-(-self.size // TILE_WIDTH)):
             data, width = self._bundle(number)
             if data.count(BALLOT_LINE) < width:
-                yield from (
-                    Entry.from_bytes(line)
-                    for line in unpack_entries(data, width)
-                    if not line.startswith(BALLOT_LINE)
-                )
+                lines = unpack_entries(data, width)
+                yield from (Entry.from_bytes(line) for line in lines if not line.startswith(BALLOT_LINE))
 
     def _bundle(self, number: int) -> tuple[bytes, int]:
         """Return an entry bundle and how many entries it must hold."""
-        width = min(TILE_WIDTH, self.size - number * TILE_WIDTH)
-        return self._read(entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES), width
+        width = width_at(0, number, self.size)
+        return read_bounded(self.folder / entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES), width
 
     def _missing(self, lines: Sequence[LogLine], at: int) -> Sequence[LogLine]:
         """Return the lines that the log does not hold yet."""
@@ -309,36 +303,32 @@ class LogWriter:
         """Refuse a state that is older than what was published, or of another history."""
         if witnessed_size > self.size:
             raise _restored(
-                Phrase(
-                    "witnesses know {known} entries, the state {size}", known=witnessed_size, size=self.size
-                )
+                "witnesses know {known} entries, the state {size}", known=witnessed_size, size=self.size
             )
         if not exists(self.folder / CHECKPOINT):
             return None
         published = read_checkpoint(self.folder / CHECKPOINT, self.signer.note_key)
         if published.size > self.size:
             raise _restored(
-                Phrase(
-                    "{published} entries are published, the state knows {size}",
-                    published=published.size,
-                    size=self.size,
-                )
+                "{published} entries are published, the state knows {size}",
+                published=published.size,
+                size=self.size,
             )
         try:
             root = tree_root(published.size, tile_nodes(self.size, self._read_tile))
         except (BoardInconsistency, WrongFile):
-            raise _restored(Phrase("tiles of the published log are missing")) from None
+            raise _restored("tiles of the published log are missing") from None
         if published.root != root:
-            raise _restored(Phrase("the published checkpoint is of another history"))
+            raise _restored("the published checkpoint is of another history")
         return published
 
     def _load_edge(self) -> TileEdge:
         try:
             edge = TileEdge.load(self.size, self._read_tile)
         except (BoardInconsistency, WrongFile):
-            raise _restored(Phrase("tiles at the end of the log are missing")) from None
+            raise _restored("tiles at the end of the log are missing") from None
         if edge.root() != self._state.root:
-            raise _restored(Phrase("the tiles do not belong to the state"))
+            raise _restored("the tiles do not belong to the state")
         return edge
 
     def _read_state(self) -> LogState:
@@ -353,10 +343,7 @@ class LogWriter:
         return state
 
     def _read_tile(self, path: str) -> bytes:
-        return self._read(path, TILE_BYTES)
-
-    def _read(self, path: str, limit: int) -> bytes:
-        return read_bounded(self.folder / path, limit)
+        return read_bounded(self.folder / path, TILE_BYTES)
 
     def _write(self, path: str, data: bytes) -> None:
         write_durably(self.folder / path, data)

@@ -101,7 +101,7 @@ def _known_lines(lines: Iterable[str], keys: Iterable[WitnessKey]) -> Iterable[t
 
 
 def read_cosignatures(note: bytes, keys: Sequence[WitnessKey]) -> dict[WitnessKey, int]:
-    """Verify the cosignatures of known witnesses under a note; the log's own signature is not looked at.
+    """Verify the cosignatures of known witnesses under a note; the log's own signature is not checked.
 
     Args:
         note: Untrusted.
@@ -131,7 +131,7 @@ def read_cosignatures(note: bytes, keys: Sequence[WitnessKey]) -> dict[WitnessKe
 
 
 def select_cosignatures(text: str, lines: Iterable[str], keys: Sequence[WitnessKey]) -> dict[WitnessKey, str]:
-    """Return, of lines from anywhere, one verified cosignature of the text for each known witness.
+    """Pick one verified cosignature of the text for each known witness from untrusted lines.
 
     Lines that are malformed, of unknown keys or over another text are left out.
 

@@ -23,9 +23,7 @@ PowerOfBase = Callable[[mpz], mpz]
 
 _DIGIT: Final = 8  # bits of a table's digit: the exponent's own bytes
 _CHAIN_DIGIT: Final = 5  # bits of a chain's digit
-_BATCH_EXCESS: Final = (
-    152  # a batch's exponent of H is longer than a response by its random factor and its size
-)
+_BATCH_EXCESS: Final = 152  # bits that a batch's random factor and size add to a response
 _PLAIN_POWERS: Final = 32  # what a table costs to build
 
 
@@ -46,8 +44,7 @@ class FixedBase:
         self._table: list[list[Halves]] = []
         step = base
         for _ in range(self._rows):
-            row = self._row(step)
-            self._table.append(row)
+            self._table.append(self._row(step))
             step = power(step, mpz(1 << _DIGIT), n * n)
         ones = sum(mpz(1) << _DIGIT * row for row in range(self._rows))
         high, low = divmod(power(base, -ones, n * n), n)

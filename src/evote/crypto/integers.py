@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The door to gmpy2: integers from fixed-width bytes to bytes, arithmetic modulo n, secret randomness.
+"""The only use of gmpy2: fixed-width integer encoding, arithmetic modulo n, secret randomness.
 
 Numbers are `mpz` from here inwards. Exponents that are secret go through `secret_power`, which runs in
 time that depends on the length of the exponent only.
@@ -92,7 +92,7 @@ def power(base: mpz, exponent: mpz, modulus: mpz) -> mpz:
 
 
 def secret_power(base: mpz, exponent: mpz, modulus: mpz) -> mpz:
-    """Return base^exponent modulo an odd modulus, for a secret exponent at least 0, without its timing."""
+    """Return base^exponent modulo an odd modulus, without leaking the exponent (at least 0) through timing."""
     if exponent == 0:
         return mpz(1)
     return gmpy2.powmod_sec(base, exponent, modulus)

@@ -24,7 +24,7 @@ _CLASS_GAP: Final = 64
 
 
 @dataclass(frozen=True, slots=True)
-class Plan:
+class ProductPlan:
     """How a product of powers is computed.
 
     Attributes:
@@ -38,7 +38,7 @@ class Plan:
     multiplications: int
 
 
-def plan_product(lengths: Sequence[int]) -> Plan:
+def plan_product(lengths: Sequence[int]) -> ProductPlan:
     """Return the cheapest way for exponents of these lengths in bits.
 
     Considered are buckets for all, interleaved windows for all, and buckets for the shorter exponents where
@@ -53,7 +53,7 @@ def plan_product(lengths: Sequence[int]) -> Plan:
     )
 
 
-def _plan_split(short: Sequence[int], long: Sequence[int]) -> Plan:
+def _plan_split(short: Sequence[int], long: Sequence[int]) -> ProductPlan:
     """Plan buckets for the short exponents, given in ascending order, and interleaved windows for the long ones."""
     longest = short[-1] if short else 0
     windows: list[tuple[int, int]] = []
@@ -65,7 +65,7 @@ def _plan_split(short: Sequence[int], long: Sequence[int]) -> Plan:
         position += width
         cost += active + (2 << width)
     cost += sum(_sliding_cost(length, _sliding_width(length)) for length in long)
-    return Plan(tuple(windows), longest, cost)
+    return ProductPlan(tuple(windows), longest, cost)
 
 
 def multi_power(bases: Sequence[mpz], exponents: Sequence[mpz], residues: Residues[Element]) -> mpz:

@@ -44,7 +44,7 @@ def _malformed(reason: LiteralString, /, **values: object) -> EncodingError:
 
 @dataclass(frozen=True, slots=True)
 class NamedKey:
-    """A public Ed25519 key and its name; what it signs is told by its class.
+    """A named Ed25519 public key; the subclass determines what it signs.
 
     Attributes:
         name: No white space, no `+`.
@@ -100,7 +100,7 @@ class NoteKey(NamedKey):
 
 @dataclass(frozen=True, slots=True)
 class NamedSigner:
-    """A signing key and its name; secret. What it signs is told by its class."""
+    """A named signing key; secret. The subclass determines what it signs."""
 
     kind: ClassVar[bytes]
     name: str

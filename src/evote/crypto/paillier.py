@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The door to `phe`: Paillier on plain integers, with an explicit nonce.
+"""The only use of `phe`: Paillier on plain integers, with an explicit nonce.
 
 Only raw integers pass. Its number classes are left outside: reading a ciphertext from one re-randomises it,
 floats carry a public exponent, plaintexts not below n and a nonce of 0 are accepted.

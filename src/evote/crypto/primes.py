@@ -17,7 +17,6 @@ from evote.errors import ParameterError
 _SIEVE_BOUND = 1 << 20
 _WINDOW = 1 << 18
 _ROUNDS = 40  # Miller-Rabin rounds after the sieve and a Fermat test
-Progress = Callable[[], None]
 
 
 @lru_cache(maxsize=1)
@@ -68,7 +67,7 @@ def safe_prime(bits: int) -> mpz:
                 return p
 
 
-def safe_prime_pair(bits: int, progress: Progress | None = None) -> tuple[mpz, mpz]:
+def safe_prime_pair(bits: int, progress: Callable[[], None] | None = None) -> tuple[mpz, mpz]:
     """Return two different safe primes of `bits` bits, searched by two threads at once.
 
     Args:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ed25519 signatures and the file that holds a signing key: the only door to `cryptography` for signing.
+"""Ed25519 signatures and signing-key files: the only use of `cryptography` for signing.
 
 Spec: BRD-5, BRD-6
 """
@@ -9,7 +9,6 @@ from __future__ import annotations
 import base64
 import binascii
 import hashlib
-import os
 from pathlib import Path
 from typing import Final, Self
 
@@ -25,7 +24,7 @@ from evote.errors import (
     WrongFile,
     storage_error,
 )
-from evote.owner import create_owned
+from evote.files import create_file, sync_folder
 from evote.phrases import Phrase
 
 KEY_BYTES: Final = 32
@@ -108,7 +107,7 @@ def verify_signature(
         signature: 64 bytes, untrusted.
         check: Identifier of the rule that asks for this signature.
         subject: File or person concerned.
-        what: How the sentence calls what is signed; by default the subject.
+        what: What the error message calls the signed item; by default the subject.
 
     Raises:
         InvalidSignature: It does not verify, or key or signature have a wrong length (`check`).
@@ -178,32 +177,14 @@ def save_signing_key(path: Path, name: str, key: SigningKey, kind: bytes = ED255
     secret = encode_base64(kind + key.seed_bytes())
     line = f"{_FILE_PREFIX}+{name}+{key_id(name, key.public, kind).hex()}+{secret}\n"
     try:
-        descriptor = create_owned(path, 0o600)
-        try:
-            with os.fdopen(descriptor, "wb") as file:
-                file.write(line.encode())
-                file.flush()
-                os.fsync(file.fileno())
-        except BaseException:
-            path.unlink()  # half a key would never be overwritten
-            raise
-        _sync_folder(path.parent)
+        create_file(path, line.encode(), mode=0o600)
+        sync_folder(path.parent)
     except FileExistsError:
         raise WrongFile(
             "{path} exists; a key is never overwritten.", path=path, check="BRD-5", subject=str(path)
         ) from None
     except OSError as error:
         raise storage_error(error, "{path}: {reason}.", path=path, check="BRD-5", subject=str(path)) from None
-
-
-def _sync_folder(folder: Path) -> None:
-    if os.name != "posix":
-        return
-    descriptor = os.open(folder, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
 
 
 def load_signing_key(path: Path, kind: bytes = ED25519) -> tuple[str, SigningKey]:

@@ -32,8 +32,6 @@ def decode_base64url(text: str) -> bytes:
     except (binascii.Error, ValueError):
         raise EncodingError("This is not base64url text.", check="ENC-3") from None
     rest = len(data) % 3
-    if rest and encode_base64url(data[-rest:])[-1:] != text[-1:]:
-        raise EncodingError(
-            "This is not canonical base64url text.", check="ENC-3"
-        )  # unused bits that are not zero
+    if rest and encode_base64url(data[-rest:])[-1:] != text[-1:]:  # unused bits that are not zero
+        raise EncodingError("This is not canonical base64url text.", check="ENC-3")
     return data

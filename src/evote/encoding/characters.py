@@ -29,7 +29,7 @@ _APART: Final = _one_of(f"{HIDDEN} {SPACES}")
 
 
 def is_visible(text: str) -> bool:
-    """Tell whether a text holds no character with which two texts can look alike, or a terminal can be made to lie.
+    """Tell whether a text is free of hidden characters, which could disguise it or manipulate a terminal.
 
     Spec: ENC-4
     """

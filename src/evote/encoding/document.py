@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The one base of all published objects: typed, frozen, with exactly one byte string each.
+"""Base classes of all published objects: typed, frozen, with exactly one encoding each.
 
 Reading is: size limit, strict parse, typed frozen object, encode again, compare the bytes.
 
@@ -59,7 +59,7 @@ _ITEMS: Final = {
     "units": Phrase("counting unit {number}"),
     "witnesses": Phrase("witness {number}"),
 }
-"""What people edit in lists -> how one of it is called; of others, key and number are named."""
+"""Key of an editable list -> the name of one item; items of other lists are named by key and number."""
 _MOST_PROBLEMS: Final = 5
 _COUNTLESS: Final = 10_000
 
@@ -80,7 +80,7 @@ def _place(steps: Sequence[int | str]) -> Phrase:
 
 
 def _sentence(kind: str, error: ValidationError) -> Phrase:
-    """Say in words what is wrong where; `kind` is "" where the reader knows what is read."""
+    """Describe each validation error and its location; `kind` is "" if the reader knows what is being read."""
     if error.error_count() > _COUNTLESS:  # to look at each would take memory a hundred times the data's
         return Phrase("{kind}: not a valid object.", kind=kind or error.title)
     problems = error.errors(include_url=False, include_input=False)
@@ -125,7 +125,7 @@ class Part(BaseModel):
 
     @classmethod
     def make(cls, **fields: Any) -> Self:
-        """Build the object from its fields; a list serves for a tuple, and what is `usual` may be left out.
+        """Build the object from its fields. Lists are accepted for tuples; fields that `usual` covers are optional.
 
         Raises:
             EncodingError: A field is missing, unknown or out of its range (ENC-5).
@@ -139,12 +139,12 @@ class Part(BaseModel):
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """Return what `make` takes for fields that are left out, given the others."""
+        """Return the defaults that `make` uses for omitted fields, given the other fields."""
         return {}
 
     @classmethod
     def from_edited_text(cls, data: bytes) -> Self:
-        """Read an object that a person edited: any layout, still no unknown or repeated key, no wrong type.
+        """Parse hand-edited JSON. Any layout is accepted, but not unknown or repeated keys or wrong types.
 
         Raises:
             EncodingError: Not JSON of this object (ENC-5).
@@ -169,9 +169,7 @@ class Part(BaseModel):
         """
         try:
             return self._written()
-        except (
-            ValueError
-        ) as error:  # pydantic makes one of whatever happens meanwhile, and may keep only its name
+        except ValueError as error:  # pydantic wraps any exception in one, and may keep only its name
             for kind in (KeyboardInterrupt, MemoryError):
                 if not isinstance(error, UnicodeError) and kind.__name__ in str(error):
                     raise kind from None
@@ -191,7 +189,7 @@ class Document(Part):
 
     max_bytes: ClassVar[int] = _MEGABYTE
     later: ClassVar[bool] = False
-    """Whether version 2 of this object has fields that version 1 has not."""
+    """Whether version 2 of this object adds fields to version 1."""
 
     if TYPE_CHECKING:
         version: int
@@ -213,7 +211,7 @@ class Document(Part):
 
     @classmethod
     def from_bytes(cls, data: bytes) -> Self:
-        """Read canonical bytes from anywhere.
+        """Parse and validate canonical bytes.
 
         Args:
             data: Untrusted.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The one reader of text that people write, as their editors save it.
+"""Decoding of hand-written text, in whichever encoding an editor saved it.
 
 Spec: ANS-6
 """
@@ -27,7 +27,7 @@ def decode_text(data: bytes) -> str:
     """Return a text without byte order mark, with one kind of line end.
 
     Raises:
-        UnicodeDecodeError: It is in no encoding that can be told.
+        UnicodeDecodeError: The encoding cannot be detected.
     """
     text = data.decode(encoding_of(data)).lstrip("\ufeff").removesuffix("\x1a")  # DOS ends files so
     return text.replace("\r\r\n", "\n").replace("\r\n", "\n").replace("\r", "\n")
@@ -42,7 +42,7 @@ def text_of(data: bytes, name: str, check: str) -> str:
         check: The rule that asks for it.
 
     Raises:
-        ParameterError: It is in no encoding that can be told.
+        ParameterError: The encoding cannot be detected.
     """
     try:
         return decode_text(data)
@@ -97,7 +97,7 @@ def without_marks(text: str) -> str:
 
 
 def plain_words(text: str) -> list[str]:
-    """Return the words of a text in small letters and without accents, for comparing what people typed."""
+    """Return the words of a text in lower case and without accents, for comparing typed input."""
     letters = unicodedata.normalize(
         "NFKD", without_marks(text).casefold().replace("œ", "oe").replace("æ", "ae")
     )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a manifest may say of candidates, and nobody is likely to mean.
+"""Checks for likely mistakes in a manifest's candidates.
 
 Spec: MAN-16
 """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is published of the people of a counting unit: how many they are, which weights they have, and a root.
+"""Public commitments to the voters of a counting unit: their number, their weights and a Merkle root.
 
 Spec: WGT, MAN-12, ACT-3
 """
@@ -15,7 +15,7 @@ from evote.crypto.transcript import framed_digest
 from evote.encoding import Count, Digest, Field, Identifier, Part
 
 MAX_WEIGHTS = 100_000
-"""Greatest number of different weights of a unit."""
+"""Maximum number of different weights of a unit."""
 
 
 class WeightCount(Part):
@@ -30,7 +30,7 @@ Weights = Annotated[tuple[WeightCount, ...], Field(max_length=MAX_WEIGHTS)]
 
 
 def count_weights(weights: Counter[int]) -> tuple[WeightCount, ...]:
-    """Return how many voters have which weight, as it is published.
+    """Return the number of voters of each weight, in published form.
 
     Args:
         weights: Weight -> voters.
@@ -41,17 +41,17 @@ def count_weights(weights: Counter[int]) -> tuple[WeightCount, ...]:
 
 
 def total_weight(weights: Counter[int]) -> int:
-    """Return what voters weigh together."""
+    """Return the voters' total weight."""
     return sum(weight * voters for weight, voters in weights.items())
 
 
 def weight_counter(weights: Iterable[WeightCount]) -> Counter[int]:
-    """Return weight -> voters of what was published."""
+    """Convert published weights to a counter of weight -> voters."""
     return Counter({one.weight: one.voters for one in weights})
 
 
 class UnitCommitment(Part):
-    """Voters of one unit: how many, their total weight, how many have which (version 2), and a root over them."""
+    """The voters of one unit: their number, total weight, number per weight (version 2) and Merkle root."""
 
     unit: Identifier
     voters: Count
@@ -66,7 +66,7 @@ class UnitCommitment(Part):
         Args:
             unit: Unit id.
             weights: Weight -> voters.
-            root: Over them.
+            root: Merkle root over the voters.
             sealed: Whether the election seals weights, as version 2 does.
         """
         return cls.make(
@@ -79,7 +79,7 @@ class UnitCommitment(Part):
 
     @property
     def adds_up(self) -> bool:
-        """Whether the weights are in order, and those of as many voters and as much weight."""
+        """Whether the weights are in ascending order and match the number of voters and the total weight."""
         if self.weights is None:
             return self.weight >= self.voters
         return (
@@ -102,12 +102,12 @@ class RollCommitment(UnitCommitment):
 
     @property
     def greatest_weight(self) -> int:
-        """The most that one of these voters can have, since every other has 1 or more."""
+        """The largest weight one voter can have, given that every other voter has at least 1."""
         return min(self.weight, self.weight - self.voters + 1)
 
     @property
     def possible_weights(self) -> Container[int]:
-        """What a ballot of this unit can weigh.
+        """The weights that a ballot of this unit can have.
 
         Spec: BAL-3, WGT-2
         """

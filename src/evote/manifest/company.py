@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Among how many people each vote hides: what is sealed must not single anybody out.
+"""Anonymity sets: the sealed manifest must not single out any voter.
 
 Spec: WGT
 """
@@ -16,12 +16,12 @@ from evote.manifest.policy_rules import refuse
 from evote.phrases import Joined, Phrase
 
 FEW: Final = 5
-"""Fewer people than these hide nobody."""
+"""A group smaller than this gives no anonymity."""
 _NAMED: Final = 10
 
 
 def verify_company(manifest: Manifest) -> None:
-    """Check that nobody votes alone, but where the bureau has accepted that openly.
+    """Check that no voter can be singled out, except where the bureau has explicitly accepted that.
 
     Args:
         manifest: Of version 2, with the roll's commitments.
@@ -78,7 +78,7 @@ def name_few(units: Iterable[Unit], roll: Iterable[RollCommitment], enough: int 
     Args:
         units: In the order of the plan.
         roll: What is sealed of their voters.
-        enough: How many voters of a weight are not few.
+        enough: The number of voters from which a weight no longer counts as rare.
 
     Spec: WGT
     """
@@ -91,7 +91,7 @@ def name_unsure(election: Election, roll: Iterable[RollCommitment], enough: int)
     Args:
         election: With the plan that is sealed.
         roll: What is sealed of the voters.
-        enough: So many are expected to vote in sufficient number.
+        enough: The number of voters from which turnout is expected to reach the minimum.
 
     Spec: SUM-2, WGT-6
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The manifest while people edit it.
+"""Reading and writing the editable draft of the manifest.
 
 Spec: BOX-12
 """
@@ -45,7 +45,7 @@ def odd_hours(directory: Path) -> list[Phrase]:
 
 
 def write_draft(directory: Path | str, draft: Draft) -> None:
-    """Write `manifest.json` as people edit it: indented, hours in ISO 8601 with their offset.
+    """Write `manifest.json` for hand editing: indented, with times in ISO 8601 and their offset.
 
     Raises:
         EncodingError: It is too long to be sealed (ENC-6).
@@ -54,9 +54,7 @@ def write_draft(directory: Path | str, draft: Draft) -> None:
     directory = Path(directory)
     _verify_size(draft)
     fields: dict[str, Any] = draft.model_dump(mode="json")
-    written = {
-        int(one.timestamp()): one for one in _written_hours(directory)
-    }  # an odd offset stays to be seen
+    written = {int(one.timestamp()): one for one in _written_hours(directory)}  # keeps an odd offset visible
 
     def iso(moment: int) -> str:
         return (written.get(moment) or datetime.fromtimestamp(moment, own_zone())).isoformat()
@@ -71,7 +69,7 @@ def read_draft(directory: Path | str) -> Draft:
     """Read and check `manifest.json`.
 
     Raises:
-        StateError: There is none: this is no election folder (BOX-12).
+        StateError: The file is missing, so this is not an election folder (BOX-12).
         EncodingError: A key is unknown or missing, a value has a wrong type or range (ENC-5), or it is too long to be
             sealed (ENC-6).
         ParameterError: It breaks a rule of manifests (MAN).
@@ -100,7 +98,7 @@ def read_draft(directory: Path | str) -> Draft:
 
 
 def _verify_size(draft: Draft) -> None:
-    """Refuse a draft at once whose manifest would be refused at the sealing.
+    """Refuse a draft early if its manifest would be too large to seal.
 
     Spec: ENC-6
     """

@@ -30,7 +30,7 @@ DrawnItems = Annotated[tuple[Identifier, ...], Field(min_length=2, max_length=MA
 
 
 def tidy_name(name: str) -> str:
-    """Return a participant's name, or words, in the one form in which they count, however they were typed."""
+    """Normalise the white space and Unicode form of a participant's name or phrase."""
     return unicodedata.normalize("NFC", " ".join(name.split()))
 
 
@@ -56,9 +56,9 @@ class Attempt(Part):
 
 
 class DrawingSubject(Part):
-    """What is drawn: `items` (ids of lists, ascending) of a contest.
+    """The subject of a drawing: `items`, the ids of a contest's lists in ascending order.
 
-    `election` is empty for the order of the lists, which is drawn before there is one.
+    `election` is empty when the order of the lists is drawn, because no election id exists yet.
     """
 
     purpose: Purpose
@@ -91,7 +91,7 @@ class DrawingSubject(Part):
         return framed_digest("evote/v1/drawing-commitment", parts)
 
     def commitments_digest(self, attempt: int, participants: Sequence[Participant]) -> bytes:
-        """Return what is read aloud once all have committed: it fixes who takes part, and with what.
+        """Return the digest read aloud once everyone has committed; it fixes participants and commitments.
 
         Spec: LOT-2
         """
@@ -138,7 +138,7 @@ class Drawing(Document):
     order: DrawnItems
 
     def announced_digests(self) -> tuple[bytes, ...]:
-        """Return what was read aloud in each attempt, 32 bytes each, for comparison with what was noted on paper.
+        """Return the 32-byte digest read aloud in each attempt, to compare with notes on paper.
 
         Spec: LOT-8
         """
@@ -203,7 +203,7 @@ def verify_drawing(drawing: Drawing, subject: DrawingSubject) -> None:
         subject: What had to be drawn, as the caller knows it.
 
     Raises:
-        VerificationError: It is of something else (LOT-1), or was not made as it says (LOT-2 to LOT-5).
+        VerificationError: It has a different subject (LOT-1), or was not made as it claims (LOT-2 to LOT-5).
 
     Spec: LOT-1 to LOT-5
     """

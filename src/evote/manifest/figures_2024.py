@@ -64,7 +64,7 @@ _FEWEST_IN_A_COLLEGE: Final = 21  # with fewer, rounding would move a proclaimed
 
 
 @dataclass(frozen=True, slots=True)
-class Group:
+class Cohort:
     """Electors with the same contests.
 
     Attributes:
@@ -87,7 +87,7 @@ class Turnout:
         counts: Contest -> ballots by option, blank first.
     """
 
-    groups: tuple[Group, ...]
+    groups: tuple[Cohort, ...]
     counts: Mapping[str, tuple[int, ...]]
 
 
@@ -115,7 +115,7 @@ def turnout_2024(voters: int = VOTERS) -> Turnout:
         )
     sizes = _college_sizes(voters)
     electors = apportion(ELECTORS * voters // VOTERS, [college.electors for college in COLLEGES])
-    groups: list[Group] = []
+    groups: list[Cohort] = []
     counts: dict[str, tuple[int, ...]] = {}
     for college, most, size in zip(COLLEGES, electors, sizes, strict=True):
         counts[college.contest] = apportion(size, college.ballots)
@@ -132,13 +132,13 @@ def _college_sizes(voters: int) -> tuple[int, int, int]:
     return first, voters - first - third, third
 
 
-def _groups_of(college: College, electors: int, voters: int) -> tuple[Group, ...]:
+def _groups_of(college: College, electors: int, voters: int) -> tuple[Cohort, ...]:
     if not college.elsewhere:
-        return (Group((college.contest,), electors, voters),)
+        return (Cohort((college.contest,), electors, voters),)
     percents = tuple(DISCIPLINES.values())
     contests = [
         (college.contest, *(f"{body}-{discipline}" for body in college.elsewhere))
         for discipline in DISCIPLINES
     ]
     sizes = zip(contests, apportion(electors, percents), apportion(voters, percents), strict=True)
-    return tuple(starmap(Group, sizes))
+    return tuple(starmap(Cohort, sizes))

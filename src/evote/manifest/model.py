@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a manifest holds. `Draft` is what people edit, `Manifest` what the seal fixes.
+"""The manifest's data model. `Draft` is the editable form, `Manifest` the sealed one.
 
-Shapes only: what the parts must be to each other is in `rules`.
+Only the structure is defined here; consistency is checked in `rules`.
 
 Spec: MAN-1
 """
@@ -47,14 +47,14 @@ class Profession(Part):
 
 
 class Partner(Part):
-    """A union of a common list; it is counted `parts` of all parts of the list's votes."""
+    """A union on a joint list, credited with a share of the list's votes in proportion to `parts`."""
 
     name: Text
     parts: Annotated[Count, Field(ge=1, le=MAX_PARTS)]
 
 
 class CandidateList(Part):
-    """One list, its candidates in order. `unions`: of a common list, by its published key; else empty."""
+    """A list and its candidates in order. `unions` is the published split of a joint list, and otherwise empty."""
 
     id: Identifier
     name: Text
@@ -65,7 +65,7 @@ class CandidateList(Part):
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """One union, of the list's name."""
+        """Default to a single union named after the list."""
         return {"affiliation": fields.get("name"), "unions": (), "professions": ()}
 
 
@@ -77,7 +77,7 @@ class Section(Part):
 
 
 class Contest(Part):
-    """One ballot: a list or blank. Lists stand in the order of `drawing`; option 0 is blank."""
+    """A contest, in which each voter chooses a list or blank (option 0). Lists are in the order of `drawing`."""
 
     id: Identifier
     title: Text
@@ -95,7 +95,7 @@ class Contest(Part):
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """One section; the rules of the seats are never assumed."""
+        """Default to a single section. The rules for allocating seats have no defaults."""
         named = dict.fromkeys(("body", "college"), fields.get("title"))
         sections = [{"id": "all", "name": fields.get("title")}]
         return named | {"ballot": "list", "drawing": (), "sections": sections, "accept_small": False}
@@ -125,10 +125,10 @@ class Contest(Part):
         return len(self.lists) + 1
 
     def list_drawing(self, origin: str) -> DrawingSubject:
-        """Return what the drawing of the lists' order is about; for a contest of at least two lists.
+        """Return the subject of the drawing that orders the lists; the contest must have at least two.
 
         Args:
-            origin: The election's.
+            origin: The election's origin.
 
         Spec: MAN-14
         """
@@ -163,14 +163,14 @@ class Unit(Part):
 
 
 class CountingPlan(Part):
-    """What is opened: sums of these units, none with fewer than `minimum` ballots."""
+    """The units whose sums are opened, and the `minimum` number of ballots in an opened sum."""
 
     minimum: Positive
     units: Annotated[tuple[Unit, ...], Field(min_length=1, max_length=1000)]
 
 
 class Timetable(Part):
-    """Hours in POSIX seconds; voters who were connected at `closes` may finish until `grace_ends`."""
+    """Voting times in POSIX seconds; voters who were connected at `closes` may finish until `grace_ends`."""
 
     opens: Time
     closes: Time
@@ -178,7 +178,7 @@ class Timetable(Part):
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """No grace."""
+        """Default to no grace period."""
         return {"grace_ends": fields.get("closes")}
 
 
@@ -191,7 +191,7 @@ class Publication(Part):
 
 
 class Witness(Part):
-    """Who cosigns the log: key as text, and where it is asked; "" for a witness that is asked by file."""
+    """A witness that cosigns the log: its key as text, and its URL, or "" if it cosigns by file."""
 
     key: Text
     url: Remark
@@ -215,7 +215,7 @@ class Software(Part):
 
 
 class Election(Document):
-    """What draft and manifest have in common."""
+    """The fields shared by `Draft` and `Manifest`."""
 
     max_bytes: ClassVar[int] = 16 << 20
 
@@ -236,7 +236,7 @@ class Election(Document):
 
     @property
     def seals_weights(self) -> bool:
-        """Whether the seal says how many voters have which weight, as every new one does.
+        """Whether the seal fixes the number of voters of each weight, as every new seal does.
 
         Spec: WGT
         """
@@ -249,7 +249,7 @@ class Election(Document):
 
     @property
     def drawings(self) -> tuple[Drawing, ...]:
-        """How the lists of each contest were put into their order, where lots were drawn."""
+        """The drawings of lots that ordered the lists, for the contests that had one."""
         return tuple(drawing for contest in self.contests for drawing in contest.drawing)
 
     @property
@@ -302,14 +302,14 @@ class Election(Document):
 
 
 class Draft(Election):
-    """The manifest while people edit it."""
+    """The editable manifest, before sealing."""
 
     type: Literal["evote/draft"] = "evote/draft"
     version: Literal[1] = 1
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """A test without witnesses; each contest is counted as a whole, from ten ballots on."""
+        """Default to a test election without witnesses, with one unit per contest and a minimum of ten ballots."""
         given = fields.get("contests")
         contests = [one for one in given if isinstance(one, Contest)] if isinstance(given, Sequence) else []
         units = [
@@ -347,7 +347,7 @@ class Manifest(Election):
 
     @property
     def seals_weights(self) -> bool:
-        """Whether it says how many voters have which weight: not in version 1."""
+        """Whether the manifest fixes the number of voters of each weight; version 1 does not."""
         return self.version > 1
 
     def weight_of(self, contest_id: str) -> int:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which units are counted together, by the sealed rule: sections before the sealing, sums on the published numbers.
+"""Merging small counting units: by roll size before sealing, and by published ballot numbers at the count.
 
 Spec: SUM-2, WGT-6, WGT-7
 """
@@ -11,12 +11,12 @@ from collections.abc import Callable, Mapping
 
 from evote.manifest.model import CountingPlan, Election, Unit
 
-Group = tuple[Unit, ...]
+UnitGroup = tuple[Unit, ...]
 
 
 def merge_small_units(
     election: Election, contest_id: str, ballots: Mapping[str, int | Counter[int]]
-) -> tuple[Group, ...]:
+) -> tuple[UnitGroup, ...]:
     """Group a contest's units so that no opened sum has too few ballots.
 
     Args:
@@ -25,8 +25,8 @@ def merge_small_units(
         ballots: Published number of ballots of each unit of the contest; where weights are sealed, of each weight.
 
     Returns:
-        Groups of units, each in the plan's order; a group is called by its first unit. Empty if the whole
-        contest has some ballots, too few, and did not accept that in the seal: then nothing of it is opened.
+        Groups of units, each in the plan's order and named after its first unit. Empty, so that nothing is opened,
+        if the whole contest has ballots but too few, and was not sealed with `accept_small`.
 
     Spec: SUM-2, WGT-6
     """
@@ -35,7 +35,7 @@ def merge_small_units(
     given = {unit.id: ballots[unit.id] for unit in units}
     counted = {unit: Counter({1: one}) if isinstance(one, int) else one for unit, one in given.items()}
 
-    def is_small(group: Group) -> bool:
+    def is_small(group: UnitGroup) -> bool:
         total = sum((counted[unit.id] for unit in group), Counter[int]())
         return total.total() < minimum or any(0 < number < minimum for number in total.values())
 
@@ -45,7 +45,7 @@ def merge_small_units(
 
 
 def join_small_rolls(election: Election, voters: Mapping[str, int]) -> CountingPlan:
-    """Return the plan that is sealed: no unit in it would tell who of a few people has voted.
+    """Return the plan to seal, merging units so small that they would reveal who has voted.
 
     Args:
         election: The draft.
@@ -54,10 +54,10 @@ def join_small_rolls(election: Election, voters: Mapping[str, int]) -> CountingP
     Spec: WGT-7
     """
 
-    def is_small(group: Group) -> bool:
+    def is_small(group: UnitGroup) -> bool:
         return 0 < sum(voters[unit.id] for unit in group) < election.counting.minimum
 
-    groups: list[Group] = []
+    groups: list[UnitGroup] = []
     for contest in election.contests:
         units = election.units_of(contest.id)
         groups += _merge(units, is_small) if not contest.accept_small else ((unit,) for unit in units)
@@ -65,19 +65,19 @@ def join_small_rolls(election: Election, voters: Mapping[str, int]) -> CountingP
 
 
 def keeps_plan(sealed: Election, draft: Election) -> bool:
-    """Tell whether the sealed plan is the drafted one, but for units that were joined.
+    """Tell whether the sealed plan matches the draft, apart from merged units.
 
     Spec: WGT-7
     """
     home = {(unit.contest, section): unit.id for unit in sealed.counting.units for section in unit.sections}
-    groups: dict[str, Group] = {}
+    groups: dict[str, UnitGroup] = {}
     for unit in draft.counting.units:
         host = home.get((unit.contest, unit.sections[0]), "")
         groups[host] = (*groups.get(host, ()), unit)
     return _join_groups(draft, list(groups.values())) == sealed.counting
 
 
-def _join_groups(election: Election, groups: list[Group]) -> CountingPlan:
+def _join_groups(election: Election, groups: list[UnitGroup]) -> CountingPlan:
     """Return the plan in which each group of units is one, in the order of their first ones."""
     home = {unit.id: group[0] for group in groups for unit in group}
     order = [unit.id for unit in election.counting.units]
@@ -85,7 +85,7 @@ def _join_groups(election: Election, groups: list[Group]) -> CountingPlan:
     return election.counting.replace(units=tuple(joined))
 
 
-def _join(group: Group, home: Mapping[str, Unit]) -> Unit:
+def _join(group: UnitGroup, home: Mapping[str, Unit]) -> Unit:
     """Return the unit that counts the sections of a group of units; `home` has the first unit of each one's group."""
     first = group[0]
     targets = [home[unit.merge_into].id for unit in group if unit.merge_into]
@@ -97,13 +97,13 @@ def _join(group: Group, home: Mapping[str, Unit]) -> Unit:
     )
 
 
-def _merge(units: Group, is_small: Callable[[Group], bool]) -> tuple[Group, ...]:
+def _merge(units: UnitGroup, is_small: Callable[[UnitGroup], bool]) -> tuple[UnitGroup, ...]:
     """Merge the first group that is too small into another one, until none is or one is left.
 
     Spec: SUM-2
     """
     order = [unit.id for unit in units]
-    groups: list[Group] = [(unit,) for unit in units]
+    groups: list[UnitGroup] = [(unit,) for unit in units]
     while len(groups) > 1 and (small := next(filter(is_small, groups), ())):
         inside = {unit.id for unit in small}
         target = next((unit.merge_into for unit in small if unit.merge_into not in (*inside, "")), "")

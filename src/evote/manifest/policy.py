@@ -56,12 +56,12 @@ class KeyPolicy(Part):
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
-        """No rule of shape, and no two quorums without a common member."""
+        """Default to no shape rules, and to refusing disjoint quorums."""
         return {"shape_rules": (), "accept_disjoint_quorums": False}
 
     @classmethod
     def of(cls, trustees: Mapping[str, str], *, threshold: int) -> Self:
-        """Make a policy of one group: of these trustees (id -> name), so many open the box."""
+        """Make a single-group policy in which any `threshold` of the trustees (id -> name) can open the box."""
         members = [
             {"index": index, "id": one, "name": name, "role": "trustee"}
             for index, (one, name) in enumerate(trustees.items(), 1)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a key policy must be: groups, its shape, quorums that meet.
+"""Checks of a key policy: its groups, its shape rules and overlapping quorums.
 
 Spec: MAN-7 to MAN-9
 """
@@ -68,7 +68,7 @@ def _verify_group(group: Group) -> None:
 
 
 def _person(member: Member) -> tuple[str, ...]:
-    """Return what is the same for a person under several spellings: words without order, case, accents and marks."""
+    """Normalise a name for comparison, ignoring word order, case, accents and punctuation."""
     plain = "".join(
         one.casefold() if _is_known(one) else one for one in unicode.normalize("NFKD", member.name)
     )
@@ -90,7 +90,7 @@ def _one_person_counts_twice(group: Group) -> bool:
 
 
 def waived_rules(policy: KeyPolicy) -> list[Phrase]:
-    """Return the rules of shape that a policy breaks and does not ask for: what the bureau should know.
+    """Return the shape rules that a policy breaks but does not require, so that the bureau can be warned.
 
     Spec: MAN-8
     """

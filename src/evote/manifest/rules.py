@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the parts of a manifest must be to each other; each refusal says why.
+"""Consistency checks of a manifest; each refusal gives its reason.
 
 Spec: MAN
 """
@@ -15,7 +15,7 @@ from typing import Final, LiteralString
 from evote.errors import EncodingError, ParameterError
 from evote.manifest.company import verify_company
 from evote.manifest.drawing import verify_drawing
-from evote.manifest.model import Contest, Election, Manifest
+from evote.manifest.model import Contest, Election, Manifest, Unit
 from evote.manifest.policy_rules import refuse, verify_policy
 from evote.phrases import Phrase
 
@@ -26,6 +26,16 @@ _ADDRESS: Final = re.compile(
 
 _POSTED: Final = frozenset({"drill-contribution", "drill-shares", "checked", "destroyed"})
 """Names of files that trustees post beside their shares of units (EXC-1)."""
+
+
+def _refuse_contest(
+    check: str, contest: Contest, sentence: LiteralString, /, **values: object
+) -> ParameterError:
+    return refuse(check, contest.id, sentence, contest=contest.id, **values)
+
+
+def _refuse_unit(check: str, unit: Unit, sentence: LiteralString, /, **values: object) -> ParameterError:
+    return refuse(check, unit.id, sentence, unit=unit.id, contest=unit.contest, **values)
 
 
 def _unique(kind: LiteralString, subject: str, values: Iterable[object]) -> None:
@@ -44,7 +54,7 @@ def _unique(kind: LiteralString, subject: str, values: Iterable[object]) -> None
 
 
 def verify_election(election: Election) -> None:
-    """Check a draft or manifest; return silently if it can be sealed as far as it goes.
+    """Check the rules that apply to both a draft and a manifest.
 
     Raises:
         ParameterError: `check` is the rule, MAN-1 to MAN-11 or MAN-13 to MAN-15; `subject` the contest, unit or group.
@@ -64,27 +74,22 @@ def verify_election(election: Election) -> None:
     known = {contest.id for contest in election.contests}
     for unit in election.counting.units:
         if unit.id in _POSTED or unit.id.startswith("sign-"):
-            raise refuse(
-                "MAN-4",
-                unit.id,
-                "{unit}: what trustees post has this name; call the unit otherwise.",
-                unit=unit.id,
+            raise _refuse_unit(
+                "MAN-4", unit, "{unit}: what trustees post has this name; call the unit otherwise."
             )
         if unit.contest not in known:
-            raise refuse(
+            raise _refuse_unit(
                 "MAN-4",
-                unit.id,
+                unit,
                 "The counting unit {unit} names the unknown contest {contest!r}; "
                 "add that contest, or take the unit out of «counting».",
-                unit=unit.id,
-                contest=unit.contest,
             )
     verify_policy(election.policy)
     _verify_witnesses(election)
 
 
 def verify_manifest(manifest: Manifest) -> None:
-    """Check a sealed manifest: everything of a draft, and the roll.
+    """Check a sealed manifest: the rules for a draft, and those for the roll.
 
     Raises:
         ParameterError: MAN-1 to MAN-15; of a manifest of version 2 also WGT-1, WGT-7 and WGT-8.
@@ -106,12 +111,7 @@ def verify_manifest(manifest: Manifest) -> None:
     verify_drawn(manifest)
     for contest in manifest.contests:
         if manifest.weight_of(contest.id) >= 1 << 53:
-            raise refuse(
-                "MAN-12",
-                contest.id,
-                "{contest}: the roll's total weight must be below 2^53.",
-                contest=contest.id,
-            )
+            raise _refuse_contest("MAN-12", contest, "{contest}: the roll's total weight must be below 2^53.")
         _verify_fractions(contest, manifest.weight_of(contest.id))
         check_capacity(manifest, contest, manifest.weight_of(contest.id))
     if manifest.version > 1:
@@ -119,7 +119,7 @@ def verify_manifest(manifest: Manifest) -> None:
 
 
 def verify_drawn(election: Election) -> None:
-    """Check that the order of the lists was drawn wherever it must have been: in mode REAL, of two lists or more.
+    """Check that the order of the lists was drawn where required: in mode REAL, with two or more lists.
 
     Raises:
         ParameterError: The first contest in which it was not (MAN-14).
@@ -160,12 +160,11 @@ def check_capacity(election: Election, contest: Contest, weight: int) -> None:
     """
     needed = max(1, weight.bit_length()) * contest.options
     if needed > election.sizes.capacity_bits:
-        raise refuse(
+        raise _refuse_contest(
             "MAN-6",
-            contest.id,
+            contest,
             "{contest}: {options} options for a roll of weight {weight} need {needed} bits and {parameters} "
             "has {bits}; take a larger parameter set or split it.",
-            contest=contest.id,
             options=contest.options,
             weight=weight,
             needed=needed,
@@ -184,11 +183,8 @@ def _verify_ids(election: Election) -> None:
     for contest in election.contests:
         _unique("list", contest.id, (one.id for one in contest.lists))
         if any(one.id == "blank" for one in contest.lists):
-            raise refuse(
-                "MAN-1",
-                contest.id,
-                "{contest}: «blank» is the blank vote; give the list another id.",
-                contest=contest.id,
+            raise _refuse_contest(
+                "MAN-1", contest, "{contest}: «blank» is the blank vote; give the list another id."
             )
         _unique("section", contest.id, (section.id for section in contest.sections))
         ranks = (candidate.age_rank for one in contest.lists for candidate in one.candidates)
@@ -217,11 +213,10 @@ def _verify_contest(contest: Contest) -> None:
     _unique("tie rule", contest.id, contest.tie_rule)
     *before, last = contest.tie_rule
     if last not in ("lot", "oldest-candidate") or "lot" in before:
-        raise refuse(
+        raise _refuse_contest(
             "MAN-10",
-            contest.id,
+            contest,
             "{contest}: the last tie rule must decide: «lot», which stands nowhere else, or «oldest-candidate».",
-            contest=contest.id,
         )
 
 
@@ -270,42 +265,22 @@ def _verify_units(election: Election, contest: Contest) -> None:
     for unit in units:
         for section in unit.sections:
             if section not in sections:
-                raise refuse(
-                    "MAN-4",
-                    unit.id,
-                    "Unit {unit} names the unknown section {section!r}.",
-                    unit=unit.id,
-                    section=section,
+                raise _refuse_unit(
+                    "MAN-4", unit, "Unit {unit} names the unknown section {section!r}.", section=section
                 )
             if section in counted:
-                raise refuse(
-                    "MAN-4",
-                    unit.id,
-                    "Section {section!r} of {contest} is counted twice.",
-                    section=section,
-                    contest=contest.id,
+                raise _refuse_unit(
+                    "MAN-4", unit, "Section {section!r} of {contest} is counted twice.", section=section
                 )
             counted.add(section)
         others = {other.id for other in units} - {unit.id}
         if unit.merge_into and unit.merge_into not in others:
-            raise refuse(
-                "MAN-5",
-                unit.id,
-                "Unit {unit} must merge into another unit of {contest}.",
-                unit=unit.id,
-                contest=contest.id,
-            )
+            raise _refuse_unit("MAN-5", unit, "Unit {unit} must merge into another unit of {contest}.")
         if not unit.merge_into and len(units) > 1 and sum(not other.merge_into for other in units) > 1:
-            raise refuse(
-                "MAN-5", unit.id, "Only one unit of {contest} may have no merge target.", contest=contest.id
-            )
+            raise _refuse_unit("MAN-5", unit, "Only one unit of {contest} may have no merge target.")
     if left := sorted(sections - counted):
-        raise refuse(
-            "MAN-4",
-            contest.id,
-            "{contest}: no unit counts the section {section!r}.",
-            contest=contest.id,
-            section=left[0],
+        raise _refuse_contest(
+            "MAN-4", contest, "{contest}: no unit counts the section {section!r}.", section=left[0]
         )
 
 

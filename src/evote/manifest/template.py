@@ -10,22 +10,20 @@ Spec: MAN
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
-from typing import Final
+from dataclasses import asdict, dataclass
+from typing import Final, get_args
 
 from evote.manifest.model import (
     Candidate,
     CandidateList,
     Contest,
-    CountingPlan,
     Draft,
     Partner,
     Publication,
     Section,
     Timetable,
-    Unit,
 )
-from evote.manifest.policy import Group, KeyPolicy, Member
+from evote.manifest.policy import Group, KeyPolicy, Member, ShapeRule
 from evote.params import DEFAULT_PARAMETERS
 
 _DAY: Final = 86400
@@ -65,11 +63,9 @@ _LAST_NAMES: Final = (
     "Arnaud", "Blanc", "Chevalier", "Denis", "Fournier", "Girard", "Henry", "Lambert", "Masson", "Nicolas", "Robin",
 )  # fmt: skip
 
-TIE_RULES: Final = ("most-votes", "most-candidates", "oldest-candidate")
-
 
 @dataclass(frozen=True, slots=True)
-class Ballot:
+class _Outline:
     """One contest of a template."""
 
     id: str
@@ -94,12 +90,7 @@ def _candidates(first_rank: int, count: int) -> tuple[Candidate, ...]:
 def _lists(names: Iterable[tuple[str, str]], size: int) -> tuple[CandidateList, ...]:
     return tuple(
         CandidateList.make(
-            id=list_id,
-            name=name,
-            affiliation=name,
-            unions=_equal_parts(name),
-            candidates=_candidates(1 + place * size, size),
-            professions=(),
+            id=list_id, name=name, unions=_equal_parts(name), candidates=_candidates(1 + place * size, size)
         )
         for place, (list_id, name) in enumerate(names)
     )
@@ -111,73 +102,46 @@ def _equal_parts(name: str) -> tuple[Partner, ...]:
     return tuple(Partner.make(name=union, parts=1) for union in unions) if len(unions) > 1 else ()
 
 
-def _contest(ballot: Ballot, lists: tuple[CandidateList, ...], *, accept_small: bool) -> Contest:
+def _contest(outline: _Outline, lists: tuple[CandidateList, ...], *, accept_small: bool) -> Contest:
     return Contest.make(
-        id=ballot.id,
-        title=ballot.title,
-        body=ballot.body,
-        college=ballot.college,
-        ballot="list",
+        **asdict(outline),
         lists=lists,
-        drawing=(),
-        seats=ballot.seats,
         method="highest-average",
-        tie_rule=TIE_RULES,
+        tie_rule=("most-votes", "most-candidates", "oldest-candidate"),
         incomplete="vacant",
         sections=(Section.make(id="france", name="France entière"),),
         accept_small=accept_small,
     )
 
 
-def _member(index: int, trustee_id: str, name: str, role: str) -> Member:
-    return Member.make(index=index, id=trustee_id, name=name, role=role)
+_OFFICERS: Final = (
+    Member.make(index=1, id="lefevre", name="Anne Lefèvre", role="president"),
+    Member.make(index=2, id="garnier", name="Paul Garnier", role="secretary"),
+)
 
 
 def bureau_policy() -> KeyPolicy:
     """Return «(president or secretary) and two of four delegates»."""
-    return KeyPolicy.make(
-        groups=(
-            Group.make(
-                id="bureau",
-                name="Président et secrétaire",
-                threshold=1,
-                members=(
-                    _member(1, "lefevre", "Anne Lefèvre", "president"),
-                    _member(2, "garnier", "Paul Garnier", "secretary"),
-                ),
-            ),
-            Group.make(
-                id="delegates",
-                name="Délégués de liste",
-                threshold=2,
-                members=(
-                    _member(1, "moreau", "Philippe Moreau", "delegate"),
-                    _member(2, "petit", "Claire Petit", "delegate"),
-                    _member(3, "roux", "Samir Roux", "delegate"),
-                    _member(4, "fontaine", "Lucie Fontaine", "delegate"),
-                ),
-            ),
-        ),
-        shape_rules=(
-            "president-holds",
-            "secretary-holds",
-            "delegates-two-thirds",
-            "two-at-most",
-            "one-in-a-quorum",
-            "no-technician",
-        ),
-        accept_disjoint_quorums=True,
+    delegates = (
+        Member.make(index=1, id="moreau", name="Philippe Moreau", role="delegate"),
+        Member.make(index=2, id="petit", name="Claire Petit", role="delegate"),
+        Member.make(index=3, id="roux", name="Samir Roux", role="delegate"),
+        Member.make(index=4, id="fontaine", name="Lucie Fontaine", role="delegate"),
     )
+    groups = (
+        Group.make(id="bureau", name="Président et secrétaire", threshold=1, members=_OFFICERS),
+        Group.make(id="delegates", name="Délégués de liste", threshold=2, members=delegates),
+    )
+    return KeyPolicy.make(groups=groups, shape_rules=get_args(ShapeRule), accept_disjoint_quorums=True)
 
 
 def _small_policy() -> KeyPolicy:
     """Return «three of four», with a substitute for one of the delegates."""
     members = (
-        _member(1, "lefevre", "Anne Lefèvre", "president"),
-        _member(2, "garnier", "Paul Garnier", "secretary"),
-        _member(3, "moreau", "Philippe Moreau", "delegate"),
-        _member(3, "noel", "Jeanne Noël", "substitute"),
-        _member(4, "petit", "Claire Petit", "delegate"),
+        *_OFFICERS,
+        Member.make(index=3, id="moreau", name="Philippe Moreau", role="delegate"),
+        Member.make(index=3, id="noel", name="Jeanne Noël", role="substitute"),
+        Member.make(index=4, id="petit", name="Claire Petit", role="delegate"),
     )
     return KeyPolicy.make(
         groups=(Group.make(id="bureau", name="Bureau de vote", threshold=3, members=members),),
@@ -209,32 +173,21 @@ def _draft(
         origin=origin,
         event=event,
         title=title,
-        languages=("fr", "en"),
         timetable=Timetable.make(opens=opens, closes=closes, grace_ends=closes + _HOUR // 3),
         publication=Publication.make(times=_daily(opens, closes), audience="bureau", delay=_HOUR),
-        eligibility="register",
         contests=contests,
         policy=policy,
-        counting=CountingPlan.make(
-            minimum=10,
-            units=tuple(
-                Unit.make(id=contest.id, contest=contest.id, sections=("france",), merge_into="")
-                for contest in contests
-            ),
-        ),
-        witnesses=(),
-        witness_quorum=0,
     )
 
 
-def _ballots_of_2024() -> Iterator[Ballot]:
+def _outlines_of_2024() -> Iterator[_Outline]:
     for number, college in _CSPM_COLLEGES:
-        yield Ballot(f"cspm-{number}", f"CSPM, collège {number}", _CSPM, college, 5)
+        yield _Outline(f"cspm-{number}", f"CSPM, collège {number}", _CSPM, college, 5)
     for college_id, college in _CSN_COLLEGES:
         for discipline, name in _DISCIPLINES:
-            yield Ballot(f"csn-{college_id}-{discipline}", f"CSN, {name}", f"{_CSN} – {name}", college, 6)
+            yield _Outline(f"csn-{college_id}-{discipline}", f"CSN, {name}", f"{_CSN} – {name}", college, 6)
     for discipline, name in _DISCIPLINES:
-        yield Ballot(f"cd-{discipline}", f"CD, {name}", f"{_CD} – {name}", _CSN_COLLEGES[1][1], 6)
+        yield _Outline(f"cd-{discipline}", f"CD, {name}", f"{_CD} – {name}", _CSN_COLLEGES[1][1], 6)
 
 
 def small(opens: int) -> Draft:
@@ -245,14 +198,14 @@ def small(opens: int) -> Draft:
     Args:
         opens: When the vote opens, POSIX seconds; it lasts eight hours.
     """
-    ballot = Ballot("comite", "Comité", "Comité", "Collège unique", 3)
-    lists = _lists((("liste-a", "Liste A"), ("liste-b", "Liste B")), ballot.seats)
+    outline = _Outline("comite", "Comité", "Comité", "Collège unique", 3)
+    lists = _lists((("liste-a", "Liste A"), ("liste-b", "Liste B")), outline.seats)
     return _draft(
         "Comité",
         DEFAULT_PARAMETERS,
         opens,
         8,
-        (_contest(ballot, lists, accept_small=True),),
+        (_contest(outline, lists, accept_small=True),),
         _small_policy(),
         origin="vote.example.org/comite",
         event="Élection du comité",
@@ -280,7 +233,7 @@ def replay_2024(opens: int, parameters: str) -> Draft:
 
 def _all_of_2024(parameters: str, opens: int, hours: int, *, accept_small: bool) -> Draft:
     lists = _lists(_LISTS_OF_2024, 6)
-    contests = tuple(_contest(ballot, lists, accept_small=accept_small) for ballot in _ballots_of_2024())
+    contests = tuple(_contest(outline, lists, accept_small=accept_small) for outline in _outlines_of_2024())
     return _draft("CSPM, CSN et CD", parameters, opens, hours, contests, bureau_policy())
 
 
@@ -294,14 +247,14 @@ def demonstration(opens: int, parameters: str, lists: int) -> Draft:
     """
     names = [*_LISTS_OF_2024, *((f"liste-{place}", f"Liste {place}") for place in range(6, lists + 1))]
     sizes = {"csn": 3, "cd": 5}
-    ballots = [ballot for ballot in _ballots_of_2024() if ballot.id.startswith("cspm")] + [
-        Ballot("csn", "CSN, Médecine", _CSN, _CSN_COLLEGES[1][1], 6),
-        Ballot("cd", "CD, Médecine", _CD, _CSN_COLLEGES[1][1], 6),
+    outlines = [outline for outline in _outlines_of_2024() if outline.id.startswith("cspm")] + [
+        _Outline("csn", "CSN, Médecine", _CSN, _CSN_COLLEGES[1][1], 6),
+        _Outline("cd", "CD, Médecine", _CD, _CSN_COLLEGES[1][1], 6),
     ]
     contests = tuple(
         _contest(
-            ballot, _lists(names[: sizes.get(ballot.id, lists)], max(ballot.seats, 5)), accept_small=True
+            outline, _lists(names[: sizes.get(outline.id, lists)], max(outline.seats, 5)), accept_small=True
         )
-        for ballot in ballots
+        for outline in outlines
     )
     return _draft("Démonstration", parameters, opens, 1, contests, bureau_policy())

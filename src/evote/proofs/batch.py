@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a batch and its rule share: equality but for small orders, and naming the culprits by halving.
+"""Shared by single and batch verification: equality up to small orders, and finding invalid proofs by bisection.
 
 Spec: SEL-4, SEL-5, DEC-3 to DEC-5
 """
@@ -13,16 +13,16 @@ from typing import Final, TypeVar
 from evote.crypto.integers import mpz, power
 from evote.errors import InvalidProof
 
-Item = TypeVar("Item")
+T = TypeVar("T")
 SMALL_ORDERS: Final = mpz(lcm(*range(1, 1 << 10, 2)))
 """A multiple of every odd number below 2^10."""
 
 
 def agree(left: mpz, right: mpz, modulus: mpz) -> bool:
-    """Tell whether two units are equal but for a factor of small order.
+    """Tell whether two units are equal up to a factor of small order.
 
-    Only a crooked modulus has such factors beside those of order two. A batch lets them pass by chance, so that no
-    verifier may ask for more.
+    Apart from order two, only a malformed modulus has such factors. A batch can pass them by chance, so no
+    verifier may be stricter.
 
     Spec: SEL-4, DEC-3, DEC-4
     """
@@ -31,10 +31,10 @@ def agree(left: mpz, right: mpz, modulus: mpz) -> bool:
 
 
 def find_invalid(
-    items: Sequence[Item],
-    check: Callable[[Item], None],
-    accepts: Callable[[Sequence[Item]], bool],
-    verify: Callable[[Item], None],
+    items: Sequence[T],
+    check: Callable[[T], None],
+    accepts: Callable[[Sequence[T]], bool],
+    verify: Callable[[T], None],
 ) -> dict[int, InvalidProof]:
     """Return the index and error of every item that does not hold; empty if all do.
 
@@ -57,7 +57,7 @@ def find_invalid(
 
 
 def _halve(
-    items: Sequence[Item], accepts: Callable[[Sequence[Item]], bool], verify: Callable[[Item], None]
+    items: Sequence[T], accepts: Callable[[Sequence[T]], bool], verify: Callable[[T], None]
 ) -> dict[int, InvalidProof]:
     if not items or (len(items) > 1 and accepts(items)):
         return {}

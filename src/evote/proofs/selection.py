@@ -242,7 +242,7 @@ def find_invalid_selections(
         powers: Powers of H, of which a batch needs one; by default plain exponentiation.
 
     Returns:
-        Empty if all hold. Verdicts agree with `verify_selection` but with probability 2^-127.
+        Empty if all hold. Verdicts agree with `verify_selection` except with probability 2^-127.
 
     Spec: SEL-5
     """
@@ -257,12 +257,12 @@ def find_invalid_selections(
 def verify_selections(
     items: Sequence[SelectionItem], randomness: RandomBits = random_bits, powers: PowerOfBase | None = None
 ) -> None:
-    """Check many proofs at once; one alone has its own equations batched.
+    """Check many proofs at once; the equations of a single proof are batched too.
 
     Args:
         items: As in `find_invalid_selections`.
-        randomness: As there.
-        powers: As there; a service that verifies ballot after ballot gives `base_table(key)`.
+        randomness: Likewise.
+        powers: Likewise; a service that verifies ballot after ballot gives `base_table(key)`.
 
     Raises:
         InvalidProof: The first one that does not hold.

@@ -57,7 +57,7 @@ class RegisterAct(SignedAct):
 
 
 class Opening(RegisterAct):
-    """`open.json`: the signed zero state. `early`: before the sealed hour (mode TEST)."""
+    """`open.json`: the signed statement that the box is empty. `early`: before the sealed time (mode TEST)."""
 
     type: Literal["evote/open"] = "evote/open"
     version: Literal[1] = 1
@@ -70,7 +70,7 @@ class UnitMarks(UnitCommitment):
 
 
 class BallotsHead(Part):
-    """The log up to and with its last ballot: how many entries, and their root."""
+    """The size and root of the log up to and including its last ballot."""
 
     size: Count
     root: Digest
@@ -97,7 +97,7 @@ class ContestMinutes(Part):
 
 
 class MinutesAct(SignedAct):
-    """`minutes.json`: the bureau adopts the minutes of all contests, and adds what it has to say.
+    """`minutes.json`: the bureau's adoption of the minutes of all contests, with its remarks.
 
     Spec: MIN-2
     """

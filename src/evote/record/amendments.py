@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the bureau may change of a sealed election, by an act that a lawful quorum signs.
+"""Amendments: changes to a sealed election, signed by a lawful quorum of the bureau.
 
 Spec: ACT-7
 """

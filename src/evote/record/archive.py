@@ -80,7 +80,7 @@ class PurgeEntry(Part):
 
 
 class Purge(Document):
-    """`purge.json`: what must be destroyed from when on, what was, and why it waits if it does."""
+    """`purge.json`: when destruction is due, what has been destroyed, and the reason for any hold."""
 
     type: Literal["evote/purge"] = "evote/purge"
     version: Literal[1] = 1

@@ -22,7 +22,7 @@ from evote.errors import NotEligible, VerificationError
 from evote.manifest import Election
 
 MAX_VOTER = 100
-"""Greatest number of characters of a voter id."""
+"""Maximum number of characters of a voter id."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,11 +31,11 @@ class AttendanceLine:
 
     Attributes:
         voter: Id as on the roll.
-        name: For people; in no commitment.
+        name: Display name; not part of any commitment.
         contest: Contest id.
         section: Section id.
         weight: Weight of the vote, at least 1.
-        minute: POSIX seconds, to the minute, at which the voter voted; 0 if they did not. When, is in no commitment.
+        minute: When the voter voted, in POSIX seconds to the minute, or 0. The time is not committed to.
         salt: The voter's salt in this contest, 32 bytes.
 
     Spec: ATT-7
@@ -80,7 +80,7 @@ def attendance_mark(election: bytes, unit: str, voter: str, salt: bytes, *, vote
         unit: The unit that counts the voter's section.
         voter: Voter id.
         salt: The voter's salt.
-        voted: Whether they have voted; when, is not committed to.
+        voted: Whether they have voted; the time is not committed to.
 
     Spec: ATT-3
     """
@@ -92,9 +92,9 @@ TreePath = Annotated[tuple[Digest, ...], Field(max_length=53)]
 
 
 class AttendanceProof(Document):
-    """What a voter checks offline: whether the closing has them as having voted. Theirs alone; never published.
+    """A voter's offline proof of whether the closing records them as having voted. Private; never published.
 
-    The two paths are of the same place.
+    Both paths refer to the same leaf index, `place`.
 
     Spec: ATT-4 to ATT-6
     """

@@ -45,7 +45,7 @@ def read_attendance_list(data: bytes) -> tuple[AttendanceLine, ...]:
         data: CSV in UTF-8, at most 1 GiB; untrusted.
 
     Raises:
-        EncodingError: It is no list; the first bad line is named (ATT-7).
+        EncodingError: Not an attendance list; the message names the first bad line (ATT-7).
 
     Spec: ATT-7
     """

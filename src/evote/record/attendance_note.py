@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A voter's signed note that they have voted, to show to others; there is nothing of a ballot in it.
+"""A signed note that a voter can show to prove that they voted; it reveals nothing about the ballot.
 
 Spec: ATT-12
 """
@@ -19,7 +19,7 @@ FIRST_LINE: Final = "evote/attendance/v1"
 
 
 class AttendanceNote(Part):
-    """That somebody has voted.
+    """A statement that a voter has voted.
 
     Attributes:
         contest: Contest id.
@@ -44,7 +44,7 @@ class AttendanceNote(Part):
         """Return the signed note.
 
         Args:
-            election: In which they voted.
+            election: The election in which they voted.
             signer: The register's key; secret.
         """
         return sign_note(self.to_text(election), [signer])

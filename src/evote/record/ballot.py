@@ -31,7 +31,7 @@ class BallotProof(Part):
 class Ballot(Document):
     """One encrypted choice, bound to election, contest, unit and weight.
 
-    The fields stand in the order of canonical JSON.
+    The fields are declared in canonical JSON order.
     """
 
     max_bytes: ClassVar[int] = 1 << 20
@@ -47,16 +47,16 @@ class Ballot(Document):
 
     @classmethod
     def from_bytes(cls, data: bytes) -> Self:
-        """Read canonical bytes from anywhere; see `Document.from_bytes`.
+        """Parse and validate canonical bytes; see `Document.from_bytes`.
 
-        Strangers send ballots: one with more values than any can have is refused before an object is made of each.
+        Ballots are untrusted, so one with impossibly many values is refused before any of them is parsed.
         """
         if data.count(b",") > _MOST_COMMAS and len(data) <= cls.max_bytes:
             raise EncodingError("{kind}: not a valid object.", kind=cls.__name__, check="ENC-5")
         return super().from_bytes(data)
 
     def _written(self) -> bytes:
-        """Return the canonical bytes; a verifier does nothing else so often, and this writer needs no sorting.
+        """Return the canonical bytes without sorting keys: this is the verifier's most frequent operation.
 
         Spec: ENC-1
         """
@@ -66,7 +66,7 @@ class Ballot(Document):
         """Return ciphertext and proof as numbers.
 
         Raises:
-            EncodingError: A number has another width than it must (PAR-3).
+            EncodingError: A number has the wrong width (PAR-3).
         """
         sizes = key.parameters
         proof = SelectionProof(
@@ -89,11 +89,11 @@ def proof_bytes(key: PublicKey, proof: SelectionProof) -> BallotProof:
 
 @dataclass(frozen=True, slots=True)
 class Slot:
-    """Where a voter's ballot is counted, and what shows that it is theirs.
+    """Where a voter's ballot is counted, with proof that the slot is theirs.
 
-    The last four are the voter's alone, and `repr` shows none of them: their entry on the sealed roll. They are empty
-    in an election that seals no weights. In one that does, `encrypt_ballot` takes a slot without them only if all
-    voters of the contest have one unit and one weight: pass on all that the service answered, as `Slot(**answer)`.
+    The last four fields are the voter's private entry on the sealed roll and are hidden from `repr`. They are empty
+    if the election seals no weights. Otherwise `encrypt_ballot` needs them, unless all voters of the contest share
+    one unit and one weight, so pass on the service's whole answer: `Slot(**answer)`.
 
     Attributes:
         contest: Contest id.

@@ -18,7 +18,7 @@ What = Literal["reference-key", "hours", "software", "suspend", "resume"]
 
 
 class ReferenceKeyChange(Part):
-    """A new reference key in the place of the one that was lost or stolen."""
+    """A new reference key to replace one that was lost or stolen."""
 
     what: Literal["reference-key"] = "reference-key"
     key: Text
@@ -37,7 +37,7 @@ class HoursChange(Part):
 
 
 class SoftwareChange(Part):
-    """Other software in the place of the sealed one.
+    """New software to replace the sealed software.
 
     Spec: AMD-2
     """
@@ -50,7 +50,7 @@ Contests = Annotated[tuple[Identifier, ...], Field(max_length=1000)]
 
 
 class SuspendChange(Part):
-    """Contests in which no ballot is taken until they are resumed; none named: all that are not suspended.
+    """Suspends voting in these contests; if none is named, in all that are still running.
 
     Spec: AMD-3
     """
@@ -60,7 +60,7 @@ class SuspendChange(Part):
 
 
 class ResumeChange(Part):
-    """Contests in which ballots are taken again; none named: all that are suspended.
+    """Resumes voting in these contests; if none is named, in all that are suspended.
 
     Spec: AMD-3
     """
@@ -74,4 +74,4 @@ Change = Annotated[
     Field(discriminator="what"),
 ]
 BEFORE_CLOSING: tuple[What, ...] = ("hours", "suspend", "resume")
-"""What has no meaning once the vote is closed, and is refused then."""
+"""The changes that are meaningless, and refused, once the vote is closed."""

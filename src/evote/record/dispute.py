@@ -17,7 +17,7 @@ MAX_CHECKPOINTS = 10
 class Dispute(Document):
     """`evote/dispute`: reference as text, encrypted ballot, and checkpoints of the log that were seen.
 
-    Who has it sees whose ballot it is if they know who handed it over; never what is in it.
+    Anyone who knows who submitted it learns whose ballot it is, but never the vote.
     """
 
     max_bytes: ClassVar[int] = 2 << 20

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What everybody needs to know of a sealed election: seal, manifest and keys, and what the bureau amended.
+"""The public data of a sealed election: seal, manifest, keys and amendments.
 
 Spec: ACT-1, ACT-7, AMD, BAL-2, BAL-3
 """
@@ -57,17 +57,17 @@ class PublicElection:
         return self.keys.public_key
 
     def _after(self, before: InForce, number: int, act: Amendment) -> InForce:
-        """Check an amendment but for its signatures against what holds before it; return what holds after it."""
+        """Check an amendment, except for its signatures, and return the terms in force after it."""
         if (act.election, act.number) != (self.id, number):
             raise VerificationError("The amendment is of another election or number.", check="ACT-7")
         return before.after(act, self.seal, self.manifest)
 
     def course(self) -> Iterator[InForce]:
-        """Yield what holds after each amendment, in order, up to the first that is wrong.
+        """Yield the terms in force after each amendment, in order, up to the first invalid one.
 
         Raises:
-            VerificationError: That one is of another election or number (ACT-7), cannot follow what holds before
-                it (ACT-7, AMD-1 to AMD-3), or was signed by no lawful quorum (ACT-8).
+            VerificationError: An amendment has the wrong election or number (ACT-7), conflicts with the terms before
+                it (ACT-7, AMD-1 to AMD-3), or was not signed by a lawful quorum (ACT-8).
             InvalidSignature: A signature of it does not verify (ACT-8).
             EncodingError: The seal's reference key is not the text of a note key (BRD-5).
 
@@ -80,7 +80,7 @@ class PublicElection:
             yield state
 
     def verify_proposed(self, act: Amendment) -> InForce:
-        """Check an amendment that would come next, but for its signatures; return what would hold after it.
+        """Check a proposed amendment, except for its signatures, and return the terms it would put in force.
 
         Raises:
             VerificationError: As in `course`.
@@ -91,7 +91,7 @@ class PublicElection:
 
     @property
     def sealed(self) -> InForce:
-        """What was sealed, of everything that can be amended.
+        """The amendable terms as they were sealed.
 
         Raises:
             EncodingError: The seal's reference key is not the text of a note key (BRD-5).
@@ -100,10 +100,10 @@ class PublicElection:
 
     @cached_property
     def in_force(self) -> InForce:
-        """What holds now, of everything that can be amended.
+        """The amendable terms currently in force.
 
         Raises:
-            VerificationError: An amendment is not right (as in `course`).
+            VerificationError: An amendment is invalid (as in `course`).
             EncodingError: The seal's reference key is not the text of a note key (BRD-5).
 
         Spec: AMD-4
@@ -117,12 +117,12 @@ class PublicElection:
 
     @property
     def timetable(self) -> Timetable:
-        """The hours in force; raises as `in_force`."""
+        """The timetable in force; raises as `in_force`."""
         return self.in_force.timetable
 
     @property
     def publication_times(self) -> tuple[int, ...]:
-        """When ballots are published, the end of grace in force last; raises as `in_force`."""
+        """The publication times, of which the last is the current end of grace; raises as `in_force`."""
         return self.in_force.publication_times
 
     @property
@@ -131,7 +131,7 @@ class PublicElection:
         return self.in_force.software
 
     def is_suspended(self, contest: str) -> bool:
-        """Tell whether no ballot is taken in a contest; raises as `in_force`."""
+        """Tell whether voting in a contest is suspended; raises as `in_force`."""
         return contest in self.in_force.suspended
 
     @cached_property
@@ -166,12 +166,12 @@ class PublicElection:
         return SelectionStatement(self.key, self.id, contest, unit, weight, options, bits, ciphertext)
 
     def selection_item(self, ballot: Ballot) -> SelectionItem:
-        """Return what has to be verified of a ballot.
+        """Return the statement and proof to verify for a ballot.
 
         Raises:
             VerificationError: Another election (BAL-2), or a contest, unit or weight that it does not
                 have (BAL-3).
-            EncodingError: A number has another width than it must (PAR-3).
+            EncodingError: A number has the wrong width (PAR-3).
 
         Spec: BAL-2, BAL-3
         """

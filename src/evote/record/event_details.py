@@ -13,21 +13,21 @@ from typing import Final
 
 from evote.phrases import Phrase
 
-Hour = Callable[[int], object]
-"""Makes of POSIX seconds what stands for them in a text."""
-Reading = Callable[[re.Match[str], Hour], Phrase]
+TimeFormat = Callable[[int], object]
+"""Formats POSIX seconds for display."""
+_Reader = Callable[[re.Match[str], TimeFormat], Phrase]
 
 
 def _ballots(number: str) -> Phrase:
     return Phrase("{number} ballot", "{number} ballots", int(number))
 
 
-def _hour(text: str, hour: Hour) -> object:
+def _hour(text: str, hour: TimeFormat) -> object:
     return hour(int(datetime.fromisoformat(text).timestamp()))
 
 
 _TIME: Final = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"
-_READINGS: Final[dict[str, Reading]] = {
+_READINGS: Final[dict[str, _Reader]] = {
     r"(\d+) voters, (\d+) ballots to cast\.": lambda found, _: Phrase(
         "{voters}, {ballots} to cast.",
         voters=Phrase("{number} voter", "{number} voters", int(found[1])),
@@ -79,15 +79,15 @@ _READINGS: Final[dict[str, Reading]] = {
     "stores-share-a-role": lambda *_: Phrase("register and box are reached as one database user"),
     "secrets-exposed": lambda *_: Phrase("other users of the machine can read the secrets of the service"),
 }
-"""What the software writes -> the same as a text."""
+"""Pattern of a recorded detail -> its translatable text."""
 
 
-def read_detail(detail: str, hour: Hour) -> Phrase | str:
-    """Return an operation's detail as a text for readers of any language, or as it stands if it is not the software's.
+def read_detail(detail: str, hour: TimeFormat) -> Phrase | str:
+    """Return an operation's detail as a translatable text, or unchanged if the software did not write it.
 
     Args:
         detail: From an event.
-        hour: Makes of POSIX seconds what stands for them in the text.
+        hour: Formats POSIX seconds for display.
     """
     for pattern, reading in _READINGS.items():
         if found := re.fullmatch(pattern, detail):

@@ -55,10 +55,10 @@ class Event(Document):
 
 
 def withdrawal(name: str, act: SignedAct) -> str:
-    """Return what the event says by which an act was taken back: which proposal it was.
+    """Return the detail of the event that withdraws an act; it identifies the proposal.
 
     Args:
-        name: Under which the act waited, as `amend-2`.
+        name: Name of the proposal, such as `amend-2`.
         act: The act; its signatures do not matter.
 
     Spec: ACT-11
@@ -68,7 +68,7 @@ def withdrawal(name: str, act: SignedAct) -> str:
 
 @dataclass(frozen=True, slots=True)
 class ChainEnd:
-    """What the next event must follow; by default nothing.
+    """The last event of a chain; the default is the empty chain.
 
     Attributes:
         number: Of the last event.

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What holds of an election: what was sealed, and what each amendment made of it, in order.
+"""The terms in force: those that were sealed, as changed by each amendment in turn.
 
-Every amendment is checked against what those before it led to, so that none can be read apart from them.
+Each amendment is checked against the result of the earlier ones, so none can be read in isolation.
 
 Spec: ACT-7, AMD
 """
@@ -29,7 +29,7 @@ from evote.record.changes import (
 
 @dataclass(frozen=True, slots=True)
 class ReferenceKey:
-    """A key that signs ballot references, or did.
+    """A current or former key for signing ballot references.
 
     Attributes:
         key: The public key.
@@ -42,7 +42,7 @@ class ReferenceKey:
 
 @dataclass(frozen=True, slots=True)
 class InForce:
-    """What can be amended of an election, as it stands after some of its amendments.
+    """The amendable terms of an election, after some number of amendments.
 
     Attributes:
         reference_keys: The keys of ballot references, the one in use last.
@@ -63,7 +63,7 @@ class InForce:
 
     @classmethod
     def sealed(cls, seal: Seal, manifest: Manifest) -> Self:
-        """Return what holds before any amendment.
+        """Return the terms before any amendment.
 
         Raises:
             EncodingError: The seal's reference key is not the text of a note key (BRD-5).
@@ -76,10 +76,10 @@ class InForce:
         )
 
     def after(self, act: Amendment, seal: Seal, manifest: Manifest) -> InForce:
-        """Return what holds after one more amendment.
+        """Return the terms after one more amendment.
 
         Args:
-            act: Untrusted; its number, election and signatures are not looked at.
+            act: Untrusted; its number, election and signatures are not checked.
             seal: The election's.
             manifest: The election's.
 

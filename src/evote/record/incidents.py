@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What departed from the course that was planned, for minutes and reports: re-sealing and amendments, as facts.
+"""Departures from the plan (re-sealing and amendments), as data for minutes and reports.
 
 Spec: AMD-5
 """
@@ -73,7 +73,7 @@ def incidents(election: PublicElection) -> tuple[Incident, ...]:
     """List what departed from the planned course, in order: a re-sealing first, then amendments.
 
     Raises:
-        VerificationError: An amendment is not right (ACT-7, AMD-1 to AMD-3).
+        VerificationError: An amendment is invalid (ACT-7, AMD-1 to AMD-3).
 
     Spec: AMD-5
     """

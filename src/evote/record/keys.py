@@ -18,7 +18,13 @@ from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier, Pa
 from evote.errors import ParameterError
 from evote.manifest import Mode
 from evote.params import DRILL_VALUES, MAX_GROUP_SIZE, MOD_ROOTS, MOD_SQUARES, parameter_set
-from evote.proofs.decryption import DecryptionProof, Position
+from evote.proofs.decryption import (
+    DecryptionContext,
+    DecryptionItem,
+    DecryptionProof,
+    DecryptionStatement,
+    Position,
+)
 from evote.proofs.modulus import ModulusCertificate
 
 Index = Annotated[int, Field(ge=1, le=MAX_GROUP_SIZE)]
@@ -136,7 +142,7 @@ class KeyRecord(Document):
             trustee_ids: Who has given a share, or signed.
 
         Raises:
-            ParameterError: One of them is no trustee (KEY-8).
+            ParameterError: One of them is not a trustee (KEY-8).
 
         Spec: RES-3, ACT-7
         """
@@ -161,7 +167,7 @@ class ProvenShare(Part):
         """Return share and proof as numbers.
 
         Raises:
-            EncodingError: A number has another width than it must (PAR-3).
+            EncodingError: A number has the wrong width (PAR-3).
         """
         key = keys.public_key
         width = key.parameters.share_response_bytes(keys.share_bits)
@@ -171,6 +177,14 @@ class ProvenShare(Part):
             decode_number(self.response, width),
         )
         return key.read_number(self.share), proof
+
+    def item(self, keys: KeyRecord, position: Position, context: DecryptionContext) -> DecryptionItem:
+        """Return the statement and proof to verify; raises as `numbers`."""
+        share, proof = self.numbers(keys)
+        statement = DecryptionStatement(
+            keys.public_key, keys.clearing, keys.share_bits, position, context, share
+        )
+        return statement, proof
 
     @classmethod
     def of(cls, keys: KeyRecord, share: mpz, proof: DecryptionProof) -> ProvenShare:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who is still needed for a lawful quorum, and who can act for whom, said for people.
+"""Readable descriptions of who is still needed for a lawful quorum, and who can stand in for whom.
 
 Spec: RES-3, ACT-8
 """
@@ -53,7 +53,7 @@ def describe_need(keys: KeyRecord, given: Collection[str], absent: Collection[st
         absent: Ids of trustees who cannot; they are not proposed.
 
     Returns:
-        False as a condition for a lawful quorum.
+        An empty (false) phrase once there is a lawful quorum.
     """
     missing = keys.still_needed(given)
     parts = (
@@ -72,7 +72,7 @@ def describe_need(keys: KeyRecord, given: Collection[str], absent: Collection[st
 def _candidates(
     group: KeyGroup, given: Collection[str], absent: Collection[str], first: int = 0
 ) -> Joined | None:
-    """Return who of a group can still give: those whose share nobody has given, the holders of one of them first."""
+    """Name the members of a group whose share is still missing, starting with the holders of index `first`."""
     names = []
     for index in sorted(range(1, group.size + 1), key=lambda one: one != first):
         holders = holders_at(group, index)
@@ -96,7 +96,7 @@ def _with_substitutes(able: list[TrusteeRecord]) -> Phrase | str:
 def describe_replacements(
     keys: KeyRecord, trustee: str, given: Collection[str], absent: Collection[str] = ()
 ) -> Phrase:
-    """Say who can act in the place of a trustee whose share is missing or faulty.
+    """Say who can stand in for a trustee whose share is missing or faulty.
 
     Args:
         keys: The key record.

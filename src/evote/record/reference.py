@@ -72,7 +72,7 @@ class Reference:
 
     @classmethod
     def parse(cls, text: str) -> Self:
-        """Find a reference in what was pasted or scanned: with its label, its address, or all that was saved with it.
+        """Extract a reference from pasted or scanned text, ignoring any label, address or other text around it.
 
         Args:
             text: Untrusted.
@@ -106,7 +106,7 @@ def _compact(text: str) -> str:
 
 
 def is_incomplete(text: str) -> bool:
-    """Tell whether a text has fewer characters than a reference, and no others but a label or an address before them.
+    """Tell whether a text, ignoring a leading label or address, looks like a truncated reference.
 
     Where it was cut is not known.
 
@@ -121,7 +121,7 @@ def is_incomplete(text: str) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Receipt:
-    """What a voter gets for a ballot that is durably in the box."""
+    """A voter's receipt for a ballot that is durably stored in the box."""
 
     reference: Reference
     code: str
@@ -162,7 +162,7 @@ def current_reference_key(election: PublicElection) -> NoteKey:
     """Return the key that signs references now.
 
     Raises:
-        VerificationError: An amendment is not right (ACT-7).
+        VerificationError: An amendment is invalid (ACT-7).
     """
     return election.reference_keys[-1].key
 
@@ -191,7 +191,7 @@ def verify_reference(election: PublicElection, reference: Reference) -> SignedRe
         The contest, and which key signed: after a theft a signature alone shows nothing (REF-4).
 
     Raises:
-        VerificationError: Another election, key or contest (REF-2); an amendment is not right (ACT-7).
+        VerificationError: Another election, key or contest (REF-2); an amendment is invalid (ACT-7).
         InvalidSignature: This election's reference key did not sign it (REF-3).
 
     Spec: REF-2, REF-3
@@ -237,7 +237,7 @@ def bits_of_code(code: str) -> bytes:
 
 
 def parse_code(text: str) -> str:
-    """Read a code as people write it: any case, O as 0, I and L as 1, any signs between, and a label before it.
+    """Parse a typed code, ignoring case, separators and a leading label, and reading O as 0 and I or L as 1.
 
     Raises:
         ParameterError: Not a code, or one symbol is wrong (REF-5).

@@ -24,16 +24,13 @@ class TrusteeSignature(Part):
     signature: SignatureBytes
 
 
-Signatures = Annotated[tuple[TrusteeSignature, ...], Field(max_length=200)]
-
-
 class SignedAct(Document):
     """An act of the bureau; without signatures it is a proposal, or an act of a test.
 
     Spec: ACT-8
     """
 
-    signatures: Signatures
+    signatures: Annotated[tuple[TrusteeSignature, ...], Field(max_length=200)]
 
     @property
     def signers(self) -> tuple[str, ...]:
@@ -54,7 +51,7 @@ class SignedAct(Document):
 
 
 class ActSignature(Document):
-    """A trustee's signature of an act in a file of its own: how it comes from the trustee's machine.
+    """A trustee's signature of an act, as a separate file sent from the trustee's machine.
 
     Spec: ACT-8
     """
@@ -66,10 +63,10 @@ class ActSignature(Document):
     signature: SignatureBytes
 
     def verify(self, keys: KeyRecord, act: SignedAct) -> TrusteeSignature:
-        """Check the signature; return it as it stands in the act.
+        """Check the signature and return it in the form used in the act.
 
         Raises:
-            VerificationError: It is of another act, or of somebody who is no trustee (ACT-8).
+            VerificationError: It is of another act, or of somebody who is not a trustee (ACT-8).
             InvalidSignature: It does not verify (ACT-8).
 
         Spec: ACT-8
@@ -117,7 +114,7 @@ def verify_signed_act(keys: KeyRecord, act: SignedAct, mode: Mode) -> None:
         mode: In mode TEST an act may have no signatures at all.
 
     Raises:
-        VerificationError: Somebody who is no trustee, twice the same, or out of order; no lawful quorum (ACT-8).
+        VerificationError: Somebody who is not a trustee, a repeated signer, or out of order; no lawful quorum (ACT-8).
         InvalidSignature: A signature does not verify (ACT-8).
 
     Spec: ACT-8

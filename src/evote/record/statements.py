@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a trustee states of their own key share: that it opens, or that it is destroyed.
+"""A trustee's signed statement that their key share still opens, or has been destroyed.
 
 Spec: KEY-10, KEY-12
 """
@@ -16,7 +16,7 @@ from evote.record.keys import KeyRecord
 
 
 class ShareStatement(Document):
-    """What a trustee states of their share, signed with the key that is in it."""
+    """A trustee's statement about their key share, signed with the key in the share file."""
 
     version: Literal[1] = 1
     election: Digest

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Turnout by hour as it is published: never a number below the sealed minimum but where the whole is.
+"""Published hourly turnout. No figure is below the sealed minimum unless the total is.
 
 Spec: ACT-9
 """
@@ -13,7 +13,7 @@ from evote.encoding import Count, Field, Identifier, Part, Time
 
 HOUR: Final = 3600
 MAX_CELLS: Final = 400
-"""Greatest number of cells of a contest: a longer vote is told in steps of several hours."""
+"""Maximum number of cells of a contest: a longer vote is told in steps of several hours."""
 
 FullHour = Annotated[Time, Field(multiple_of=HOUR)]
 
@@ -34,7 +34,7 @@ class ContestTurnout(Part):
 
 
 def turnout_span(opened: int, closed: int, grace_ends: int) -> tuple[int, int]:
-    """Return the full hours from which and until which a closing tells the turnout.
+    """Return the first and last full hour of the period for which a closing reports turnout.
 
     Args:
         opened: When the vote was opened.

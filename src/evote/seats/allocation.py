@@ -6,7 +6,7 @@ Spec: SEA
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
 from typing import Final
@@ -22,7 +22,7 @@ INCOMPLETE_RULES: Final = ("vacant", "second")
 
 @dataclass(frozen=True, slots=True)
 class ListTally:
-    """What the allocation has to know of one list; `ranks`: age rank of each candidate in list order.
+    """One list's input to the allocation; `ranks` holds each candidate's age rank in list order.
 
     1 is the oldest of the contest; `ranks` may be empty when the tie rule does not look at ages.
     """
@@ -92,7 +92,7 @@ def allocate_seats(
         seats: How many seats the contest has, at least 1.
         lists: The lists with their public results, identifiers unique.
         tie_rule: Names of `TIE_RULES`, applied in order to equal claims; "lot" only at the end.
-        method: Who gets the seats that the quotient leaves: one of `METHODS`.
+        method: How the seats left after the quotient are allocated: one of `METHODS`.
         incomplete: Seats won beyond a list's candidates: "vacant", or "second" for the next list.
         lots: Recorded order of the lists drawn by lot, empty before a drawing.
 
@@ -107,33 +107,17 @@ def allocate_seats(
     Spec: SEA-1 to SEA-8, SEA-10
     """
     _check_lists(seats, lists, tie_rule)
-    _check_rules(lists, tie_rule, incomplete, lots)
-    if method not in METHODS:
-        raise ParameterError("Seats are allocated by {names}.", names=", ".join(METHODS), check="SEA-10")
+    _check_rules(lists, tie_rule, method, incomplete, lots)
     second = incomplete == "second"
     total = sum(entry.votes for entry in lists)
     won = {entry.id: _by_quotient(entry, seats, total, second) for entry in lists}
     by_quotient = tuple(won.values())
-    steps: list[Step] = []
-    served: set[str] = set()  # by remainder, in this round
-    for seat in range(sum(by_quotient) + 1, seats + 1):
-        rivals = [e for e in lists if e.votes and not (second and won[e.id] >= e.candidates)]
-        if not rivals:
-            break
-        if method == LARGEST_REMAINDER:
-            claims = _remainders(rivals, served, seats, total)
-            step = _award(seat, seats, rivals, claims, "remainder", won, tie_rule, lots)
-        else:
-            claims = tuple(Claim(e.id, e.votes, won[e.id] + 1) for e in rivals)
-            step = _award(seat, seats, rivals, claims, "average", won, tie_rule, lots)
-        steps.append(step)
-        won[step.winner] += 1
-        served.add(step.winner)
+    steps = tuple(_remaining_seats(seats, lists, won, method, second, tie_rule, lots))
     filled = tuple(min(won[entry.id], entry.candidates) for entry in lists)
     return Allocation(
         quotient=(total, seats),
         by_quotient=by_quotient,
-        steps=tuple(steps),
+        steps=steps,
         won=tuple(won.values()),
         seats=filled,
         vacant=seats - sum(filled),
@@ -153,24 +137,41 @@ def _remainders(rivals: Sequence[ListTally], served: set[str], seats: int, total
     return tuple(Claim(e.id, e.votes * seats % total, seats) for e in rivals if e.id not in served)
 
 
-def _award(
-    seat: int,
+def _remaining_seats(
     seats: int,
-    rivals: Sequence[ListTally],
-    claims: tuple[Claim, ...],
-    how: str,
-    won: Mapping[str, int],
+    lists: Sequence[ListTally],
+    won: dict[str, int],
+    method: str,
+    second: bool,
     tie_rule: Sequence[str],
     lots: Sequence[str],
-) -> Step:
-    """Give one seat to the greatest claim (SEA-3, SEA-10)."""
+) -> Iterator[Step]:
+    """Give each seat left by the quotient to the greatest claim, and count it in `won` (SEA-3, SEA-10)."""
+    total = sum(entry.votes for entry in lists)
+    served: set[str] = set()  # by remainder, in this round
+    for seat in range(sum(won.values()) + 1, seats + 1):
+        rivals = [e for e in lists if e.votes and not (second and won[e.id] >= e.candidates)]
+        if not rivals:
+            return
+        if method == LARGEST_REMAINDER:
+            how, claims = "remainder", _remainders(rivals, served, seats, total)
+        else:
+            how, claims = "average", tuple(Claim(e.id, e.votes, won[e.id] + 1) for e in rivals)
+        leaders = _leaders(rivals, claims)
+        if len(leaders) == 1:
+            step = Step(seat, claims, leaders[0].id, how)
+        else:
+            winner, rule = _break_tie(leaders, seats - seat + 1, won, tie_rule, lots)
+            step = Step(seat, claims, winner, rule, tuple(entry.id for entry in leaders))
+        won[step.winner] += 1
+        served.add(step.winner)
+        yield step
+
+
+def _leaders(rivals: Sequence[ListTally], claims: Sequence[Claim]) -> list[ListTally]:
     values = {claim.id: Fraction(claim.numerator, claim.denominator) for claim in claims}
     greatest = max(values.values())
-    leaders = [entry for entry in rivals if values.get(entry.id) == greatest]
-    if len(leaders) == 1:
-        return Step(seat, claims, leaders[0].id, how)
-    winner, rule = _break_tie(leaders, seats - seat + 1, won, tie_rule, lots)
-    return Step(seat, claims, winner, rule, tuple(entry.id for entry in leaders))
+    return [entry for entry in rivals if values.get(entry.id) == greatest]
 
 
 def _break_tie(
@@ -238,7 +239,7 @@ def _check_lists(seats: int, lists: Sequence[ListTally], tie_rule: Sequence[str]
 
 
 def _check_rules(
-    lists: Sequence[ListTally], tie_rule: Sequence[str], incomplete: str, lots: Sequence[str]
+    lists: Sequence[ListTally], tie_rule: Sequence[str], method: str, incomplete: str, lots: Sequence[str]
 ) -> None:
     """Refuse unknown or repeated rule names and lots of foreign lists (SEA-5 to SEA-7)."""
     if not _are_distinct(tie_rule, TIE_RULES) or "lot" in tie_rule[:-1]:
@@ -253,6 +254,8 @@ def _check_rules(
         raise ParameterError(
             "Incomplete lists follow {names}.", names=", ".join(INCOMPLETE_RULES), check="SEA-7"
         )
+    if method not in METHODS:
+        raise ParameterError("Seats are allocated by {names}.", names=", ".join(METHODS), check="SEA-10")
 
 
 def _are_counts(*values: object) -> bool:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A record goes in, a report comes out. Holds no secret and calls no prover.
+"""Verification of an election record. It needs no secret and calls no prover.
 
 Spec: the catalogue of checks in record.md
 """

@@ -52,10 +52,10 @@ def verify_seal(election: PublicElection, *, signed: bool = True) -> None:
 
 
 def verify_bureau(election: PublicElection, act: SignedAct) -> None:
-    """Check that the bureau has signed an act, or that it is one of a test that nobody signed.
+    """Check that the bureau has signed an act; in a test election it may be unsigned.
 
     Raises:
-        VerificationError: No lawful quorum, or a signer who is no trustee, or twice the same (ACT-8).
+        VerificationError: No lawful quorum, or a signer who is not a trustee, or a repeated signer (ACT-8).
         InvalidSignature: A signature does not verify (ACT-8).
 
     Spec: ACT-8
@@ -79,7 +79,7 @@ def _verify_register_act(
 
 
 def verify_opening_act(election: PublicElection, act: Opening, *, signed: bool = True) -> None:
-    """Check `open.json`; return silently if it is the register's and the bureau's, of this election, not too early.
+    """Check that `open.json` belongs to this election, is signed by register and bureau, and is not too early.
 
     Args:
         election: The election.
@@ -87,7 +87,7 @@ def verify_opening_act(election: PublicElection, act: Opening, *, signed: bool =
         signed: Whether the bureau must have signed it; False for a proposal.
 
     Raises:
-        VerificationError: Another election, a wrong hour (ACT-2); no lawful quorum has signed (ACT-8).
+        VerificationError: Another election, a wrong time (ACT-2); no lawful quorum has signed (ACT-8).
         InvalidSignature: Not signed by the register's key (ACT-2), or not by a trustee who is named (ACT-8).
 
     Spec: ACT-2, ACT-8
@@ -195,7 +195,7 @@ def audit_bureau(election: PublicElection, acts: Mapping[str, SignedAct | None],
     Args:
         election: The election.
         acts: File name -> act.
-        step: Takes the findings (ACT-8).
+        step: Receives the findings (ACT-8).
 
     Spec: ACT-8
     """
@@ -232,11 +232,11 @@ def audit_amendments(
 
     Args:
         election: With its amendments, untrusted.
-        entries: Kind and digest of every entry of the log that is no ballot, in order.
-        step: Takes the finding (ACT-7, AMD-1 to AMD-4).
+        entries: Kind and digest of every entry of the log that is not a ballot, in order.
+        step: Receives the finding (ACT-7, AMD-1 to AMD-4).
 
     Returns:
-        The election with the amendments before that one: what holds is what they say.
+        The election with only the amendments before that one, which are the ones in force.
 
     Spec: ACT-7, AMD
     """

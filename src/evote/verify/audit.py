@@ -40,13 +40,14 @@ from evote.verify.acts import (
     verify_seal,
 )
 from evote.verify.closing import audit_closing_checkpoint, audit_cosignatures
-from evote.verify.copies import stop_at_an_empty_file, verify_lay_still
+from evote.verify.copies import stop_at_an_empty_file, verify_at_rest
 from evote.verify.destroyed import audit_destructions
 from evote.verify.drill import verify_drill
 from evote.verify.events import audit_events, verify_not_withdrawn
 from evote.verify.files import verify_entries, verify_known_files, verify_professions
 from evote.verify.keys import verify_key_record
 from evote.verify.log import LogAudit, Progress
+from evote.verify.minutes import Course
 from evote.verify.notes import add_notes
 from evote.verify.published import (
     audit_end,
@@ -99,17 +100,17 @@ def audit_record(
 
     Args:
         path: The record's folder; untrusted.
-        until: "end" for a finished record; "sealed", "open" or "closed" for one that is under way, which must have
-            reached that stage: then the count is not looked at.
-        election: The election id that the record must have, 32 bytes, as the bureau announced it; b"" for any.
-        progress: Told about the ballots.
-        means: Workers, a cluster, what was verified before; by default this process does everything.
+        until: "end" for a finished record. For one in progress, the stage it must have reached: "sealed", "open" or
+            "closed"; the count is then not checked.
+        election: The expected election id (32 bytes), as announced by the bureau; b"" accepts any.
+        progress: Called as ballots are verified.
+        means: Workers, a cluster or earlier verifications to use; by default this process does everything.
 
     Returns:
         The report; `verified` only if the stage was reached and nothing is wrong.
 
     Raises:
-        CouldNotCheck: The machine failed; this says nothing of the record.
+        CouldNotCheck: The machine failed; this says nothing about the record.
 
     Spec: the catalogue of checks in record.md
     """
@@ -127,7 +128,7 @@ def audit_record(
 def verify_record(
     path: Path | str, *, until: Stage = "end", election: bytes | str = b"", progress: Progress = silent
 ) -> None:
-    """Verify a record; return silently if it is right.
+    """Verify a record, raising an error if it is invalid.
 
     Raises:
         VerificationError: The first finding, or the record has not reached the stage (END-1).
@@ -143,7 +144,7 @@ def verify_closing(
 
     Args:
         path: The record's folder; untrusted.
-        progress: Told about the ballots.
+        progress: Called as ballots are verified.
         means: As in `audit_record`.
 
     Raises:
@@ -169,8 +170,8 @@ def examine(
     Args:
         path: The record's folder; untrusted.
         until: As in `audit_record`.
-        means: As there.
-        progress: As there.
+        means: Likewise.
+        progress: Likewise.
 
     Spec: ANS-1
     """
@@ -184,7 +185,7 @@ def examine(
     except OSError as error:  # of the temporary folder, for one
         raise CouldNotCheck("The system refuses: {reason}.", reason=reason_of(error), check="ANS-1") from None
     if report.failures:
-        verify_lay_still(folder, head, report)
+        verify_at_rest(folder, head, report)
         stop_at_an_empty_file(folder, report)
     report.left_alone = sorted(noticed.left_alone)
     return report, state
@@ -205,7 +206,7 @@ def _examine(report: Report, folder: RecordFolder, means: Means, progress: Progr
     log_is_whole = _audit_log(report, state, progress)
     _audit_acts(report, state)
     if log_is_whole:
-        _audit_files(report, state, report.until)
+        _audit_files(report, state)
         audit_events(report, state)
     if report.until == "end" and state.ballots is not None and Kind.END in state.kinds():
         audit_count(report, state)
@@ -288,7 +289,7 @@ def _audit_log(report: Report, state: AuditState, progress: Progress) -> bool:
                 state.point = ClosingPoint(log.closing_size, root, before.count(Kind.AMEND))
             if not log_step.failures and not ballot_step.failures:
                 state.ballots = reader.ballots_head()
-    report.remarks += log.notes()
+    log.add_notes(report)
     if means.earlier is not None:
         _audit_growth(report, reader, means.earlier)
     return not log_step.failures
@@ -332,11 +333,11 @@ def _audit_acts(report: Report, state: AuditState) -> None:
         audit_bureau(state.election, acts, step)
 
 
-def _audit_files(report: Report, state: AuditState, until: Stage) -> None:
+def _audit_files(report: Report, state: AuditState) -> None:
     with report.step("Every file is known and committed", "REC") as step:
         with step.finding("record", "REC-1"):
             verify_known_files(state.folder, state.election, step)
-        whole = until == "end" and Kind.END in state.kinds()
+        whole = report.until == "end" and Kind.END in state.kinds()
         verify_entries(state.folder, state.entries, step, whole=whole)
         with step.finding(layout.AMENDMENTS):
             verify_amendment_order(state.amended, state.digests(Kind.AMEND))
@@ -357,11 +358,11 @@ def audit_count(report: Report, state: AuditState) -> None:
             sums = expected_sums(election, state.point, state.tallies)
         audit_sums(folder, sums, step)
     with report.step("Every decryption share is right", "SHR DEC") as step:
-        shares = audit_shares(folder, election, sums, step)
+        holders = audit_shares(folder, election, sums, step)
     with report.step("Every opening is right and gives its counts", "RES OPN") as step:
         counts = audit_results(folder, election, sums, step)
     with report.step("Seats and minutes follow from the counts", "SEA MIN") as step:
-        course = (state.opening, state.closing, state.point, shares)
+        course = Course(state.opening, state.closing, state.point, holders)
         state.ties = audit_outcomes(folder, election, counts, course, step)
 
 

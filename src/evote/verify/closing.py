@@ -28,9 +28,8 @@ def audit_closing_checkpoint(
         if (saved.size, saved.root) != (point.size, point.root):
             raise VerificationError("The closing checkpoint is not that of the log.", check="ACT-5")
     with step.finding(layout.CLOSING_CHECKPOINT, "ACT-6"):
-        found = count_cosignatures(
-            folder, election.manifest, layout.CLOSING_CHECKPOINT
-        )  # a wrong one at any stage
+        # Counting refuses a wrong cosignature at any stage.
+        found = count_cosignatures(folder, election.manifest, layout.CLOSING_CHECKPOINT)
         if report.until in ("closed", "end"):
             verify_cosigned(folder, election.manifest)
             if election.manifest.witnesses and not step.failures:
@@ -38,7 +37,7 @@ def audit_closing_checkpoint(
 
 
 def audit_cosignatures(folder: RecordFolder, election: PublicElection, report: Report, step: Step) -> None:
-    """Check that no witness's line under the log's head is wrong; note how many there are, unless the closing speaks.
+    """Check the cosignatures on the log's head, and note their number unless the closing checkpoint is checked.
 
     Spec: WIT-3
     """

@@ -23,7 +23,7 @@ _STRANGE: Final = ("REC-1", "BRD-14")
 """The file should not be there at all."""
 
 
-def verify_lay_still(folder: RecordFolder, head: bytes, report: Report) -> None:
+def verify_at_rest(folder: RecordFolder, head: bytes, report: Report) -> None:
     """Give no verdict on a record that fails because it is being written.
 
     Args:
@@ -55,7 +55,7 @@ def _is_unfinished(folder: RecordFolder, finding: Finding) -> bool:
 
 
 def stop_at_an_empty_file(folder: RecordFolder, report: Report) -> None:
-    """Call an empty file empty, and leave out the later steps: what they lack would be said of the bureau."""
+    """Report an empty file as such, and drop later failed steps, which would wrongly blame the bureau."""
     for step in report.steps:
         if empty := {one.subject for one in step.failures if holds(folder.path / one.subject, b"")}:
             said = Phrase(

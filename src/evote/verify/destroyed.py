@@ -20,7 +20,7 @@ def audit_destructions(folder: RecordFolder, election: PublicElection, step: Ste
     Args:
         folder: The record.
         election: The election.
-        step: Takes the findings (KEY-12).
+        step: Receives the findings (KEY-12).
 
     Spec: KEY-12
     """

@@ -17,7 +17,6 @@ from evote.params import DRILL_VALUES
 from evote.proofs.decryption import (
     DecryptionContext,
     DecryptionItem,
-    DecryptionStatement,
     drill_context,
     find_invalid_decryptions,
 )
@@ -78,14 +77,7 @@ def drill_items(
 ) -> list[DecryptionItem]:
     """Return what has to be verified of one position's shares."""
     position = keys.positions[shares.group, shares.member]
-    numbers = [proven.numbers(keys) for proven in shares.values]
-    return [
-        (
-            DecryptionStatement(keys.public_key, keys.clearing, keys.share_bits, position, context, share),
-            proof,
-        )
-        for context, (share, proof) in zip(contexts, numbers, strict=True)
-    ]
+    return [one.item(keys, position, context) for context, one in zip(contexts, shares.values, strict=True)]
 
 
 def verify_drill_shares(
@@ -157,7 +149,7 @@ def verify_drill_roots(
     """Check that every value has its root and that every required quorum gives it.
 
     Raises:
-        InvalidProof: DRL-4 a root is none, DRL-5 a quorum gives another; `subject` is the quorum.
+        InvalidProof: DRL-4 a root is wrong, DRL-5 a quorum gives another; `subject` is the quorum.
 
     Spec: DRL-4, DRL-5
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The operations that a record tells of: none is missing, none was changed, none stands elsewhere.
+"""Checking that no event of a record is missing, altered or out of order.
 
 Spec: EVT, ACT-11
 """
@@ -22,11 +22,11 @@ from evote.verify.state import AuditState
 
 
 def audit_events(report: Report, state: AuditState) -> None:
-    """Check the chain of events and their order in the log, and that no act came into force that was taken back.
+    """Check the chain of events and their order in the log, and that no act came into force that was withdrawn.
 
     Args:
         report: Takes the step, its findings (EVT-1, ACT-11), and a note where there are alerts.
-        state: Of a record whose log is whole; takes what was taken back.
+        state: Of a record whose log is whole; takes what was withdrawn.
 
     Spec: EVT-1, ACT-11
     """
@@ -52,7 +52,7 @@ def audit_events(report: Report, state: AuditState) -> None:
 
 
 def _acts(state: AuditState) -> Iterator[tuple[Kind, str, SignedAct]]:
-    """Yield the acts that have an entry of their own and can be taken back, with the names of their proposals."""
+    """Yield the acts that have an entry of their own and can be withdrawn, with the names of their proposals."""
     if state.opening is not None:
         yield Kind.OPEN, OPEN, state.opening
     for act in state.amended.amendments:
@@ -62,12 +62,12 @@ def _acts(state: AuditState) -> Iterator[tuple[Kind, str, SignedAct]]:
 
 
 def verify_not_withdrawn(name: str, act: SignedAct, withdrawn: Container[str]) -> None:
-    """Check that an act was not taken back before it came into force.
+    """Check that an act was not withdrawn before it came into force.
 
     Args:
         name: Of its proposal.
         act: Untrusted.
-        withdrawn: What the events before it say of acts that were taken back.
+        withdrawn: What the events before it say of acts that were withdrawn.
 
     Raises:
         VerificationError: It was (ACT-11).

@@ -8,7 +8,6 @@ Spec: REC-6
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Callable, Iterator
 from typing import Final
 
@@ -23,15 +22,16 @@ from evote.proofs.selection import SelectionProof, SelectionStatement, selection
 from evote.record import layout
 from evote.record.ballot import Ballot
 from evote.record.tally import DecryptionShare, Result, Sum
+from evote.verify.files import file_digest
 from evote.verify.report import Report
 from evote.verify.state import AuditState
 from evote.verify.sums import expected_sums, needs_opening, opening_statement, share_item
 
-Value = tuple[str, object]
-"""What it is, as the specification writes it; a number, digest or text."""
+NamedValue = tuple[str, object]
+"""A label in the specification's notation, and a number, digest or text."""
 
 
-def values_seen(rule: str, report: Report, state: AuditState) -> Iterator[Value]:
+def values_seen(rule: str, report: Report, state: AuditState) -> Iterator[NamedValue]:
     """Yield what a check compares; nothing for a rule without values of its own.
 
     Args:
@@ -49,29 +49,31 @@ def values_seen(rule: str, report: Report, state: AuditState) -> Iterator[Value]
         yield from _SEEN[rule](state, subject)
 
 
-def _seal(state: AuditState, _subject: str) -> Iterator[Value]:
+def _seal(state: AuditState, _subject: str) -> Iterator[NamedValue]:
     seal = state.election.seal
     yield "SHA-256 of seal.json, the election id", state.election.id
     for name, sealed in zip(layout.SET_UP_FILES, (seal.manifest, seal.keys, seal.drill), strict=True):
         yield f"{name}, as sealed", sealed
-        yield f"SHA-256 of {name}", hashlib.sha256(state.folder.bytes_of(name)).digest()
+        yield f"SHA-256 of {name}", file_digest(state.folder, name)
 
 
-def _root(state: AuditState, _subject: str) -> Iterator[Value]:
+def _root(state: AuditState, _subject: str) -> Iterator[NamedValue]:
     log = state.folder.log(state.election)
     yield "size of the checkpoint", log.checkpoint.size
     yield "root of the checkpoint", log.checkpoint.root
     yield "root over the entries", root_of([leaf_hash(entry.to_bytes()) for _, entry in log.entries()])
 
 
-def _marks(state: AuditState, _subject: str) -> Iterator[Value]:
+def _marks(state: AuditState, _subject: str) -> Iterator[NamedValue]:
     for marks in state.closing.marks if state.closing else ():
         tally = state.tallies[marks.unit]
         yield f"{marks.unit}: marks, their weight", f"{marks.voters}, {marks.weight}"
         yield f"{marks.unit}: ballots, their weight", f"{tally.ballots}, {tally.weight}"
 
 
-def _ballot(state: AuditState, subject: str) -> Iterator[tuple[SelectionStatement, SelectionProof, Value]]:
+def _ballot(
+    state: AuditState, subject: str
+) -> Iterator[tuple[SelectionStatement, SelectionProof, NamedValue]]:
     """Yield the one ballot to be shown, and its name."""
     items = (one for one in state.folder.log(state.election).items() if one.ballot)
     item = next((one for one in items if subject in ("", f"ballot {one.index}")), None)
@@ -81,41 +83,38 @@ def _ballot(state: AuditState, subject: str) -> Iterator[tuple[SelectionStatemen
         yield statement, proof, ("ballot", where)
 
 
-def _challenge(state: AuditState, subject: str) -> Iterator[Value]:
+def _challenge(state: AuditState, subject: str) -> Iterator[NamedValue]:
     for statement, proof, name in _ballot(state, subject):
         yield name
         yield "Σ e_i mod 2^256", sum(proof.challenges) % (mpz(1) << statement.key.parameters.challenge_bits)
         yield "H(evote/v1/selection, …)", selection_challenge(statement, proof.commitments)
 
 
-def _selection(state: AuditState, subject: str) -> Iterator[Value]:
+def _selection(state: AuditState, subject: str) -> Iterator[NamedValue]:
     for statement, proof, name in _ballot(state, subject):
         yield name
         yield "c", statement.ciphertext
-        yield from _branches(statement, proof)
-
-
-def _branches(statement: SelectionStatement, proof: SelectionProof) -> Iterator[Value]:
-    """Both sides of a ballot's equation for each option."""
-    key, square, powers = statement.key, statement.key.square, plain_power(statement.key)
-    for i, (a, e, z) in enumerate(zip(proof.commitments, proof.challenges, proof.responses, strict=True)):
-        branch = statement.ciphertext * key.message_power(-statement.message(i)) % square
-        yield f"(H^z_{i})²", power(powers(z), mpz(2), square)
-        yield f"(a_{i}·(c·g^−m_{i})^e_{i})²", power(a * power(branch, e, square), mpz(2), square)
+        key, square, powers = statement.key, statement.key.square, plain_power(statement.key)
+        for i, (a, e, z) in enumerate(zip(proof.commitments, proof.challenges, proof.responses, strict=True)):
+            branch = statement.ciphertext * key.message_power(-statement.message(i)) % square
+            yield f"(H^z_{i})²", power(powers(z), mpz(2), square)
+            yield f"(a_{i}·(c·g^−m_{i})^e_{i})²", power(a * power(branch, e, square), mpz(2), square)
 
 
 def _sums(state: AuditState) -> dict[str, Sum]:
     return expected_sums(state.election, state.point, state.tallies) if state.point else {}
 
 
-def _sum(state: AuditState, _subject: str) -> Iterator[Value]:
+def _sum(state: AuditState, _subject: str) -> Iterator[NamedValue]:
     for unit, total in _sums(state).items():
         yield f"{unit}: units, ballots, weight", f"{', '.join(total.units)}; {total.ballots}; {total.weight}"
         yield f"C_{unit}, recomputed", total.ciphertext
         yield f"C_{unit}, published", state.folder.read(layout.sum_path(unit), Sum).ciphertext
 
 
-def _share(state: AuditState, subject: str) -> Iterator[tuple[DecryptionStatement, DecryptionProof, Value]]:
+def _share(
+    state: AuditState, subject: str
+) -> Iterator[tuple[DecryptionStatement, DecryptionProof, NamedValue]]:
     """Yield the one decryption share to be shown, and its name."""
     names = [one for one in state.folder.names_in("shares") if subject in one] if state.point else []
     if names:
@@ -123,7 +122,7 @@ def _share(state: AuditState, subject: str) -> Iterator[tuple[DecryptionStatemen
         yield *share_item(state.election, _sums(state)[share.unit], share), ("share", names[0])
 
 
-def _decryption(state: AuditState, subject: str) -> Iterator[Value]:
+def _decryption(state: AuditState, subject: str) -> Iterator[NamedValue]:
     for statement, proof, name in _share(state, subject):
         n, two = statement.key.n, mpz(2)
         e = decryption_challenge(statement, proof.value_commitment, proof.key_commitment)
@@ -133,7 +132,7 @@ def _decryption(state: AuditState, subject: str) -> Iterator[Value]:
         yield "(t₁·(X_gi²)^e)²", power(proof.value_commitment * power(statement.share, 2 * e, n), two, n)
 
 
-def _holder(state: AuditState, subject: str) -> Iterator[Value]:
+def _holder(state: AuditState, subject: str) -> Iterator[NamedValue]:
     for statement, proof, name in _share(state, subject):
         n, two, key = statement.key.n, mpz(2), statement.position.verification_key
         e = decryption_challenge(statement, proof.value_commitment, proof.key_commitment)
@@ -148,7 +147,7 @@ def _opened(state: AuditState) -> Iterator[tuple[str, Sum, Result]]:
             yield unit, total, state.folder.read(layout.result_path(unit), Result)
 
 
-def _openings(state: AuditState, _subject: str) -> Iterator[Value]:
+def _openings(state: AuditState, _subject: str) -> Iterator[NamedValue]:
     key = state.election.key
     for unit, total, result in _opened(state):
         value, root = key.read_number(result.value), key.read_number(result.nonce)
@@ -157,13 +156,11 @@ def _openings(state: AuditState, _subject: str) -> Iterator[Value]:
         yield f"C_{unit}", opening_statement(state.election, total).ciphertext
 
 
-def _counts(state: AuditState, _subject: str) -> Iterator[Value]:
+def _counts(state: AuditState, _subject: str) -> Iterator[NamedValue]:
     for unit, total, result in _opened(state):
         value = state.election.key.read_number(result.value)
         try:
-            digits: object = ", ".join(
-                map(str, decode_counts(opening_statement(state.election, total), value))
-            )
+            digits = ", ".join(map(str, decode_counts(opening_statement(state.election, total), value)))
         except REFUSALS as error:
             digits = str(error)
         yield f"{unit}: digits of m", digits
@@ -171,7 +168,7 @@ def _counts(state: AuditState, _subject: str) -> Iterator[Value]:
         yield f"{unit}: weight of its ballots", total.weight
 
 
-_SEEN: Final[dict[str, Callable[[AuditState, str], Iterator[Value]]]] = {
+_SEEN: Final[dict[str, Callable[[AuditState, str], Iterator[NamedValue]]]] = {
     "ACT-1": _seal,
     "ACT-4": _marks,
     "BRD-13": _root,

@@ -30,6 +30,11 @@ _TALLY_FOLDERS = {Kind.SUM: "sums", Kind.SHARE: "shares", Kind.RESULT: "results"
 _FOLDERS = {**_TALLY_FOLDERS, Kind.EVENT: layout.EVENTS, Kind.AMEND: layout.AMENDMENTS}
 
 
+def file_digest(folder: RecordFolder, name: str) -> bytes:
+    """Return the SHA-256 of a file of the record; raises as `RecordFolder.bytes_of`."""
+    return hashlib.sha256(folder.bytes_of(name)).digest()
+
+
 def verify_known_files(folder: RecordFolder, election: PublicElection, step: Step) -> None:
     """Refuse every file that a record of this election cannot have; the reader of the log checks the log's own.
 
@@ -89,8 +94,8 @@ def verify_entries(
 
     Args:
         folder: The record.
-        entries: Kind and digest of every entry that is no ballot.
-        step: Takes the findings (REC-3).
+        entries: Kind and digest of every entry that is not a ballot.
+        step: Receives the findings (REC-3).
         whole: Whether what comes after the closing is looked at.
 
     Spec: REC-3
@@ -100,11 +105,9 @@ def verify_entries(
         if kind == Kind.BALLOT or (not whole and kind in (*_TALLY_FOLDERS, Kind.END)):
             continue
         named = Counter(digest for entry_kind, digest in entries if entry_kind == kind)
-        for name in sorted(
-            _files_of(folder, kind), key=strange.__contains__
-        ):  # a copy is blamed, not its original
+        for name in sorted(_files_of(folder, kind), key=strange.__contains__):  # blame a copy, not its source
             with step.finding(name):
-                digest = hashlib.sha256(folder.bytes_of(name)).digest()
+                digest = file_digest(folder, name)
                 if named[digest] != 1:
                     raise BoardInconsistency("No single entry of the log names this file.", check="REC-3")
                 del named[digest]
@@ -137,7 +140,7 @@ def verify_professions(folder: RecordFolder, election: PublicElection, step: Ste
     }
     for name, digest in professions.items():
         with step.finding(name):
-            if hashlib.sha256(folder.bytes_of(name)).digest() != digest:
+            if file_digest(folder, name) != digest:
                 raise VerificationError("The file is not the one that was sealed.", check="REC-4")
     with step.finding(layout.README):
         if folder.bytes_of(layout.README) != layout.README_TEXT:

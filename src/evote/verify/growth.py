@@ -28,17 +28,17 @@ def audit_since(
     election: bytes | str = b"",
     progress: Progress = silent,
 ) -> Report:
-    """Verify what came to a record after an older copy of it, and that nothing else changed.
+    """Verify what was added to a record since an older copy, and that nothing else changed.
 
-    The older copy counts for what this user has verified of it with this software; what is missing is verified now.
+    Only parts of the older copy that this user has verified with this software are trusted; the rest is verified now.
 
     Args:
         path: The newer record's folder; untrusted.
         older: The older copy's folder; untrusted.
-        means: With certificates.
+        means: Must include certificates.
         until: As in `audit_record`, for the newer record.
-        election: As there.
-        progress: Told about the ballots.
+        election: Likewise.
+        progress: Called as ballots are verified.
 
     Returns:
         The report on the newer record. A log that did not grow from the older one is a finding (BRD-15).
@@ -56,7 +56,7 @@ def audit_since(
 
 
 def _checkpoint(older: RecordFolder, newer: RecordFolder) -> Checkpoint:
-    """Return the older copy's checkpoint; what is wrong with that copy is never said of the newer one."""
+    """Return the older copy's checkpoint; a fault in that copy is never blamed on the newer one."""
     head = None
     with suppress(*REFUSALS):  # the verification says so
         head = newer.log(newer.election()).checkpoint

@@ -27,7 +27,7 @@ def verify_key_record(keys: KeyRecord, plan: Election) -> None:
     Raises:
         VerificationError: KEY-8 not the manifest's policy; KEY-14 not its mode; KEY-7 counts, ranges, units.
         InvalidProof: MOD-1 to MOD-8, KEY-6.
-        EncodingError: A number has another width than it must (PAR-3).
+        EncodingError: A number has the wrong width (PAR-3).
 
     Spec: KEY-6, KEY-7, KEY-8, KEY-14, MOD-1 to MOD-8
     """

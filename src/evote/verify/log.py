@@ -13,9 +13,8 @@ from dataclasses import dataclass, field
 from evote.board.entries import Kind
 from evote.board.reader import Bundle, LogPrefix, LogReader
 from evote.errors import REFUSALS, CouldNotCheck, EncodingError, VerificationError
-from evote.phrases import Phrase
 from evote.record.election import PublicElection
-from evote.verify.report import Step
+from evote.verify.report import Report, Step
 from evote.verify.work.ballots import BallotFinding, Squares, Tallies, empty_tallies
 from evote.verify.work.certificate import (
     Certificate,
@@ -45,7 +44,7 @@ class LogAudit:
         certificates: Of this user.
         certificate: What was verified before and is not read again.
         journal: Keeps the parts that are done.
-        files: Entries that are no ballots.
+        files: Entries that are not ballots.
         tallies: What the ballots add up to.
         resumed: How many parts an interrupted verification had done.
         redone: How many parts a worker was lost for.
@@ -94,48 +93,34 @@ class LogAudit:
         """Size of the log right after `close`; 0 without one."""
         return next((one.index + 1 for one in self.files if one.kind == Kind.CLOSE), 0)
 
-    def notes(self) -> list[Phrase]:
-        """Return what was not done here and now, in sentences."""
-        found: list[Phrase] = []
+    def add_notes(self, report: Report) -> None:
+        """Note what this run took from earlier ones, what it found against them, and what it had to redo."""
         if self.certificate is not None:
-            found.append(
-                Phrase(
-                    "Keys, drill and the first {size} entries were verified before: your own certificate, root {root}.",
-                    size=self.certificate.size,
-                    root=self.certificate.root.hex()[:16],
-                )
+            report.note(
+                "Keys, drill and the first {size} entries were verified before: your own certificate, root {root}.",
+                size=self.certificate.size,
+                root=self.certificate.root.hex()[:16],
             )
-        other = None
         try:
-            other = self.certificates.fork(self.election.id, self.reader) if self.certificates else None
-        except CouldNotCheck as error:
-            found.append(
-                Phrase("It could not be checked against what you verified before: {error}", error=error)
-            )
-        if other is not None:
-            found.append(
-                Phrase(
+            if self.certificates and (other := self.certificates.fork(self.election.id, self.reader)):
+                report.note(
                     "You have verified ANOTHER HISTORY of this log before: {size} entries with root {root}. The log's "
                     "key has signed both; keep both records.",
                     size=other.size,
                     root=other.root.hex()[:16],
                 )
-            )
+        except CouldNotCheck as error:
+            report.note("It could not be checked against what you verified before: {error}", error=error)
         if self.resumed:
-            found.append(
-                Phrase(
-                    "{parts} parts were verified by a run that was interrupted; their bytes were compared again.",
-                    parts=self.resumed,
-                )
+            report.note(
+                "{parts} parts were verified by a run that was interrupted; their bytes were compared again.",
+                parts=self.resumed,
             )
         if self.redone:
-            found.append(
-                Phrase(
-                    "{parts} parts were verified here: workers were lost, cannot read, or have other software.",
-                    parts=self.redone,
-                )
+            report.note(
+                "{parts} parts were verified here: workers were lost, cannot read, or have other software.",
+                parts=self.redone,
             )
-        return found
 
     def _take_up(self, certificate: Certificate) -> None:
         """Start from what was verified before."""
@@ -174,22 +159,14 @@ class LogAudit:
 
     def _submit(self, queue: PartQueue, held: list[Bundle], log_step: Step) -> None:
         root = held[-1].root
-        part = LogPart(
-            str(self.reader.folder),
-            self.election.id,
-            tuple(
-                BundlePart(
-                    one.number, one.width, one.first, tuple(entry.ballot_digest for entry in one.entries)
-                )
-                for one in held
-            ),
-            known=self._known(held[0].first, held[-1].end, root),
+        bundles = tuple(
+            BundlePart(one.number, one.width, one.first, tuple(entry.ballot_digest for entry in one.entries))
+            for one in held
         )
+        kept = self.journal and self.journal.find(self.election.id, held[0].first, held[-1].end, root)
+        part = LogPart(str(self.reader.folder), self.election.id, bundles, known=kept is not None)
         for done in queue.submit(part, root):
             self._take(*done, log_step)
-
-    def _known(self, first: int, end: int, root: bytes) -> bool:
-        return self.journal is not None and self.journal.find(self.election.id, first, end, root) is not None
 
     def _take(self, part: LogPart, root: bytes, result: PartResult, log_step: Step) -> None:
         """Add what a part has shown."""

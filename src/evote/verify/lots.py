@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What recorded drawings of lots say, in plain words: for who signs, and for who verifies.
+"""Plain-language descriptions of recorded drawings of lots, for signers and verifiers.
 
 Spec: LOT-8
 """

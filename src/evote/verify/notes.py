@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a reader of a report should know though nothing is wrong.
+"""Notes in a report: things the reader should know that are not failures.
 
 Spec: REC-6, LOT-8
 """
@@ -7,6 +7,7 @@ Spec: REC-6, LOT-8
 from __future__ import annotations
 
 from itertools import pairwise
+from typing import Final
 
 from evote.disk import printable
 from evote.manifest import Manifest
@@ -18,9 +19,22 @@ from evote.verify.lots import tell_drawings
 from evote.verify.report import Report
 from evote.verify.state import AuditState
 
+_INCIDENTS: Final = {
+    "resealed": Phrase("The seal replaces an earlier one. Reason: {reason}"),
+    "reference-key": Phrase(
+        "Amendment {amendment}: the key of ballot references was {cause}. Reason: {reason}"
+    ),
+    "hours": Phrase(
+        "Amendment {amendment}: the vote closes at {after} instead of {before}. Reason: {reason}"
+    ),
+    "software": Phrase("Amendment {amendment}: other software. Reason: {reason}"),
+    "suspend": Phrase("Amendment {amendment}: suspended {contests}. Reason: {reason}"),
+    "resume": Phrase("Amendment {amendment}: resumed {contests}. Reason: {reason}"),
+}
+
 
 def add_notes(report: Report, state: AuditState) -> None:
-    """Note what binds nobody, what protects nothing, and what came otherwise than planned.
+    """Note test settings, weak protection and departures from the plan.
 
     Args:
         report: Takes the notes; of a verification that got beyond manifest and keys.
@@ -45,15 +59,13 @@ def add_notes(report: Report, state: AuditState) -> None:
         report.note("The vote was closed after the end of grace; no ballot was taken after that hour.")
     if state.destroyed:
         report.note("Stated as destroyed: the key shares of {names}.", names=", ".join(state.destroyed))
-    for incident in incidents(election):
-        _note_incident(report, incident)
+    report.remarks += map(_describe_incident, incidents(election))
     _note_clocks(report, state)
     if state.point is not None:
         _note_small_contests(report, state)
     _note_company(report, manifest)
     for drawings in (manifest.drawings, state.ties):
-        for sentence in tell_drawings(drawings):
-            report.note(sentence)
+        report.remarks += tell_drawings(drawings)
 
 
 def _note_company(report: Report, manifest: Manifest) -> None:
@@ -93,45 +105,15 @@ def _note_clocks(report: Report, state: AuditState) -> None:
             )
 
 
-def _note_incident(report: Report, incident: Incident) -> None:
-    number, reason = incident.number, printable(incident.reason)
-    contests = ", ".join(incident.contests)
-    match incident.what:
-        case "resealed":
-            report.note("The seal replaces an earlier one. Reason: {reason}", reason=reason)
-        case "reference-key":
-            report.note(
-                "Amendment {amendment}: the key of ballot references was {cause}. Reason: {reason}",
-                amendment=number,
-                cause=Phrase("stolen") if incident.cause == "stolen" else Phrase("lost"),
-                reason=reason,
-            )
-        case "hours" if incident.hours_before and incident.hours_after:
-            report.note(
-                "Amendment {amendment}: the vote closes at {after} instead of {before}. Reason: {reason}",
-                amendment=number,
-                before=utc(incident.hours_before.closes),
-                after=utc(incident.hours_after.closes),
-                reason=reason,
-            )
-        case "software":
-            report.note(
-                "Amendment {amendment}: other software. Reason: {reason}", amendment=number, reason=reason
-            )
-        case "suspend":
-            report.note(
-                "Amendment {amendment}: suspended {contests}. Reason: {reason}",
-                amendment=number,
-                contests=contests,
-                reason=reason,
-            )
-        case "resume":
-            report.note(
-                "Amendment {amendment}: resumed {contests}. Reason: {reason}",
-                amendment=number,
-                contests=contests,
-                reason=reason,
-            )
+def _describe_incident(incident: Incident) -> Phrase:
+    return _INCIDENTS[incident.what].filled(
+        amendment=incident.number,
+        reason=printable(incident.reason),
+        contests=", ".join(incident.contests),
+        cause=Phrase("stolen") if incident.cause == "stolen" else Phrase("lost"),
+        before=utc(incident.hours_before.closes) if incident.hours_before else "",
+        after=utc(incident.hours_after.closes) if incident.hours_after else "",
+    )
 
 
 def _note_small_contests(report: Report, state: AuditState) -> None:

@@ -6,7 +6,6 @@ Spec: SUM, SHR, RES, SEA, MIN, END
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Mapping
 
 from evote.board.record_folder import RecordFolder
@@ -14,17 +13,18 @@ from evote.board.tiles import CHECKPOINT
 from evote.errors import TallyMismatch, VerificationError
 from evote.manifest import Drawing
 from evote.record import layout
-from evote.record.acts import Closing, ContestMinutes, End, FileDigest, MinutesAct, Opening
+from evote.record.acts import Closing, ContestMinutes, End, FileDigest, MinutesAct
 from evote.record.election import PublicElection
 from evote.record.minutes import KeyHolder, Minutes
 from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.verify.acts import verify_bureau
+from evote.verify.files import file_digest
 from evote.verify.minutes import Course, derive_minutes, key_holders
 from evote.verify.outcome import derive_seats
 from evote.verify.report import Step
-from evote.verify.sums import ClosingPoint, find_invalid_shares, needs_opening, still_needed, verify_result
+from evote.verify.sums import find_invalid_shares, needs_opening, verify_result
 
-Counts = Mapping[str, tuple[int, ...] | None]
+ContestCounts = Mapping[str, tuple[int, ...] | None]
 """Contest id -> counts over all its units, blank first; None if it is withheld."""
 
 
@@ -63,14 +63,14 @@ def audit_shares(
     for unit, total in sums.items():
         holders = [share.trustee for share in right if share.unit == unit]
         with step.finding(layout.sum_path(unit)):
-            if needs_opening(total) and still_needed(election.keys, holders):
+            if needs_opening(total) and election.keys.still_needed(holders):
                 raise VerificationError("The sum was opened without a lawful quorum.", check="RES-3")
     return key_holders(election, right)
 
 
 def audit_results(
     folder: RecordFolder, election: PublicElection, sums: Mapping[str, Sum], step: Step
-) -> Counts:
+) -> ContestCounts:
     """Verify every opening; return the counts of each contest.
 
     Spec: RES-1, RES-2, RES-4
@@ -96,15 +96,15 @@ def audit_results(
 def audit_outcomes(
     folder: RecordFolder,
     election: PublicElection,
-    counts: Counts,
-    course: tuple[Opening, Closing, ClosingPoint, tuple[KeyHolder, ...]],
+    counts: ContestCounts,
+    course: Course,
     step: Step,
 ) -> tuple[Drawing, ...]:
     """Derive seats and minutes again and compare; return the drawings of lots that decided ties.
 
     Spec: SEA-9, SEA-12, MIN-1
     """
-    expected, ties = Course(*course), []
+    ties = []
     for contest in election.manifest.contests:
         seats: SeatsRecord | None = None
         with step.finding(layout.seats_path(contest.id)):
@@ -116,7 +116,7 @@ def audit_outcomes(
                 raise TallyMismatch("The seats are not those of the counts.", check="SEA-9")
         with step.finding(layout.minutes_path(contest.id)):
             minutes = folder.read(layout.minutes_path(contest.id), Minutes)
-            if seats is not None and minutes != derive_minutes(election, contest, expected, seats):
+            if seats is not None and minutes != derive_minutes(election, contest, course, seats):
                 raise TallyMismatch("The minutes are not those of the record.", check="MIN-1")
     return tuple(ties)
 
@@ -129,11 +129,10 @@ def expected_minutes(folder: RecordFolder, election: PublicElection) -> tuple[Co
 
     Spec: MIN-2
     """
-    digests = {
-        one.id: hashlib.sha256(folder.bytes_of(layout.minutes_path(one.id))).digest()
+    return tuple(
+        ContestMinutes.make(contest=one.id, digest=file_digest(folder, layout.minutes_path(one.id)))
         for one in election.manifest.contests
-    }
-    return tuple(ContestMinutes.make(contest=one, digest=digest) for one, digest in digests.items())
+    )
 
 
 def verify_minutes_act(
@@ -175,9 +174,7 @@ def committed_files(folder: RecordFolder) -> tuple[FileDigest, ...]:
     Spec: END-2
     """
     names = sorted(name for name in folder.files() if not _is_of_log(name))
-    return tuple(
-        FileDigest.make(path=name, digest=hashlib.sha256(folder.bytes_of(name)).digest()) for name in names
-    )
+    return tuple(FileDigest.make(path=name, digest=file_digest(folder, name)) for name in names)
 
 
 def audit_end(folder: RecordFolder, election: PublicElection, step: Step) -> None:

@@ -28,13 +28,13 @@ def silent(what: str, done: int, total: int) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """One thing that is wrong.
+    """A failed check.
 
     Attributes:
         check: Identifier of the rule that is broken.
         subject: File, entry, contest or person.
         detail: One sentence, in English.
-        phrase: The same sentence, for readers of any language.
+        phrase: The same sentence, as a translatable text.
     """
 
     check: str
@@ -49,11 +49,11 @@ class Step:
 
     Attributes:
         number: Its place, from 1.
-        title: What it establishes, in English; a text of the catalogues.
+        title: What the step establishes, in English; the message catalogues translate it.
         checks: Identifiers of the rules it checks.
-        count: How many things were looked at.
+        count: The number of items checked.
         seconds: How long it took.
-        failures: What is wrong.
+        failures: The checks that failed.
     """
 
     number: int
@@ -65,11 +65,11 @@ class Step:
 
     @contextmanager
     def finding(self, subject: str, check: str = "") -> Iterator[None]:
-        """Turn a refusal, never the third answer, into a finding of this step and go on after the block.
+        """Record a refusal raised in the block as a finding and carry on; `CouldNotCheck` still propagates.
 
         Args:
-            subject: What is looked at, where the error does not say.
-            check: The rule, where the error does not say.
+            subject: The subject to use if the error names none.
+            check: The rule to use if the error names none.
         """
         self.count += 1
         try:
@@ -84,7 +84,7 @@ class Step:
 
     @property
     def shortened(self) -> Iterator[Finding]:
-        """What is wrong for people: the first ten findings of each rule, and how many more there are."""
+        """The findings for display: the first ten for each rule, and how many more there are."""
         broken = Counter[str]()
         for finding in self.failures:
             broken[finding.check] += 1
@@ -98,14 +98,14 @@ class Step:
 
 @dataclass(slots=True)
 class Report:
-    """A verification of a record.
+    """The result of verifying a record.
 
     Attributes:
-        until: Up to which stage the record was to be verified.
-        stage: What the record has reached.
+        until: The stage up to which the record was to be verified.
+        stage: The stage that the record has reached.
         election: Election id in hexadecimal, or "".
-        steps: What was done, in the order of the specification.
-        remarks: What a reader should know though nothing is wrong.
+        steps: The steps performed, in the order of the specification.
+        remarks: Things the reader should know that are not failures.
         left_alone: Leftovers in the folder, which the verdict does not cover (ANS-3).
     """
 
@@ -117,11 +117,11 @@ class Report:
     left_alone: list[str] = field(default_factory=list)
 
     def note(self, sentence: LiteralString | Phrase, **values: object) -> None:
-        """Add what a reader should know.
+        """Add a remark.
 
         Args:
             sentence: A template, or a phrase.
-            values: What fills a template.
+            values: The values for a template.
         """
         self.remarks.append(Phrase(sentence, **values) if isinstance(sentence, str) else sentence)
 
@@ -132,7 +132,7 @@ class Report:
 
     @contextmanager
     def step(self, title: LiteralString, checks: str) -> Iterator[Step]:
-        """Do one step and take its time."""
+        """Add a step to the report and time it."""
         step = Step(len(self.steps) + 1, title, checks)
         self.steps.append(step)
         start = monotonic()
@@ -143,7 +143,7 @@ class Report:
 
     @property
     def failures(self) -> list[Finding]:
-        """Everything that is wrong, in order."""
+        """All findings, in order."""
         return [finding for step in self.steps for finding in step.failures]
 
     @property

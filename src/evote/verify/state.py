@@ -22,12 +22,12 @@ from evote.verify.work.engine import Engine
 
 @dataclass(frozen=True, slots=True)
 class Means:
-    """How a record is verified; none of it changes a verdict.
+    """The resources used to verify a record; they never change the verdict.
 
     Attributes:
-        engine: Who verifies the ballots.
-        certificates: Keep what was done, so that a verification can be interrupted; None keeps nothing.
-        trusting: Whether what this user has verified before, with this software, need not be verified again.
+        engine: Where the ballots are verified.
+        certificates: Where progress is saved so that a verification can resume; None saves nothing.
+        trusting: Whether to skip what this user has already verified with this software.
         earlier: Checkpoint of an older copy that the log must continue.
     """
 
@@ -42,7 +42,7 @@ class AuditState:
     """What has been established of a record so far, and with what means.
 
     `election` has the amendments that were found to be right; `amended` has them as they were read. `withdrawn` has
-    what each event says if by it an act was taken back, else "".
+    one item per event: its detail if it withdrew an act, otherwise "".
     """
 
     folder: RecordFolder

@@ -9,20 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from evote.crypto.integers import mpz
+from evote.crypto.integers import product
 from evote.crypto.signing import verify_signature
-from evote.errors import REFUSALS, InvalidProof, ParameterError, TallyMismatch, VerificationError
+from evote.errors import REFUSALS, InvalidProof, ParameterError, TallyMismatch, VerificationError, concerning
 from evote.manifest import Manifest, Unit, merge_small_units
-from evote.proofs.decryption import (
-    DecryptionContext,
-    DecryptionItem,
-    DecryptionStatement,
-    find_invalid_decryptions,
-    tally_context,
-)
+from evote.proofs.decryption import DecryptionContext, DecryptionItem, find_invalid_decryptions, tally_context
 from evote.proofs.opening import OpeningStatement, verify_opening
 from evote.record.election import PublicElection
-from evote.record.keys import KeyRecord
 from evote.record.tally import DecryptionShare, Result, Sum
 from evote.verify.work.ballots import UnitTally
 
@@ -70,9 +63,7 @@ def expected_sums(
     sums = {}
     for contest in election.manifest.contests:
         for group in opened_groups(election.manifest, contest.id, tallies):
-            product = mpz(1)
-            for unit in group:
-                product = product * tallies[unit.id].product % key.square
+            members = [tallies[unit.id] for unit in group]
             sums[group[0].id] = Sum.make(
                 election=election.id,
                 closing_size=closing.size,
@@ -80,9 +71,9 @@ def expected_sums(
                 contest=contest.id,
                 unit=group[0].id,
                 units=tuple(unit.id for unit in group),
-                ballots=sum(tallies[unit.id].ballots for unit in group),
-                weight=sum(tallies[unit.id].weight for unit in group),
-                ciphertext=key.ciphertext_bytes(product),
+                ballots=sum(one.ballots for one in members),
+                weight=sum(one.weight for one in members),
+                ciphertext=key.ciphertext_bytes(product((one.product for one in members), key.square)),
             )
     return sums
 
@@ -110,7 +101,7 @@ def share_item(election: PublicElection, total: Sum, posted: DecryptionShare) ->
     Raises:
         VerificationError: SHR-1 another election, closing or sum; SHR-2 nobody of the bureau.
         InvalidSignature: The trustee's signature does not verify (SHR-3).
-        EncodingError: A number has another width than it must (PAR-3).
+        EncodingError: A number has the wrong width (PAR-3).
 
     Spec: SHR-1 to SHR-3
     """
@@ -126,22 +117,13 @@ def share_item(election: PublicElection, total: Sum, posted: DecryptionShare) ->
     verify_signature(
         trustee.key, posted.signed_bytes(), posted.signature, check="SHR-3", subject=posted.trustee
     )
-    value, proof = posted.proven.numbers(election.keys)
-    statement = DecryptionStatement(
-        election.key,
-        election.keys.clearing,
-        election.keys.share_bits,
-        position,
-        sum_context(election, total),
-        value,
-    )
-    return statement, proof
+    return posted.proven.item(election.keys, position, sum_context(election, total))
 
 
 def find_invalid_shares(
     election: PublicElection, sums: Mapping[str, Sum], posted: Iterable[DecryptionShare]
 ) -> dict[tuple[str, str], VerificationError]:
-    """Return (unit, trustee) -> error of every posted share that is not right.
+    """Return (unit, trustee) -> error of every posted share that is invalid.
 
     Args:
         election: The election.
@@ -185,14 +167,6 @@ def find_invalid_shares(
     return invalid
 
 
-def still_needed(keys: KeyRecord, trustee_ids: Iterable[str]) -> dict[str, int]:
-    """Return how many more holders each group needs: group id -> number; empty for a lawful quorum.
-
-    Spec: RES-3
-    """
-    return keys.still_needed(trustee_ids)
-
-
 def opening_statement(election: PublicElection, total: Sum) -> OpeningStatement:
     """Return what an opening of a sum must prove."""
     return OpeningStatement(
@@ -221,12 +195,9 @@ def verify_result(election: PublicElection, total: Sum, result: Result) -> None:
     if (result.election, result.contest, result.unit) != (election.id, total.contest, total.unit):
         raise TallyMismatch("The result is of another sum.", check="RES-1", subject=total.unit)
     key = election.key
-    try:
+    with concerning(total.unit, InvalidProof):
         counts = verify_opening(
             opening_statement(election, total), key.read_number(result.value), key.read_number(result.nonce)
         )
-    except InvalidProof as error:
-        error.subject = total.unit
-        raise
     if counts != result.counts:
         raise TallyMismatch("The counts are not those of the opening.", check="RES-2", subject=total.unit)

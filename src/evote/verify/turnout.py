@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Turnout by hour in the closing: of the voters who were marked, and of no group too small.
+"""Checking that the closing's hourly turnout matches the marks and reveals no group that is too small.
 
 Spec: ACT-9
 """

@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 
 from evote import files
 from evote.board.checkpoint import Checkpoint
-from evote.board.witness import CONFLICTS, KEY_FILE, STATE_FILE, Witness, WitnessState
+from evote.board.witness import CONFLICTS, KEY_FILE, WITNESS_STATE, Witness, WitnessState
 from evote.board.witness_app import WitnessApp
 from evote.board.witness_protocol import MAX_REQUEST_BYTES, SIZE_TYPE, Submission
 from evote.crypto.cosignatures import read_cosignatures
@@ -80,13 +80,13 @@ def test_an_empty_log(folder) -> None:
 def test_a39_a_second_history_is_refused_and_kept(folder) -> None:
     witness = enter(folder)
     cosigns(witness, FOREST.submission(0, 10))
-    before = (folder / STATE_FILE).read_bytes()
+    before = (folder / WITNESS_STATE).read_bytes()
     status, kind, _ = ask(witness, FOREST.submission(10, 10, branch=1))
     assert (status, kind.startswith("text/plain")) == (422, True)
     assert ask(witness, FOREST.submission(10, 20, branch=1))[0] == 422
     assert ask(witness, FOREST.submission(5, 20, branch=1)) == (409, SIZE_TYPE, "10\n")
     assert ask(witness, FOREST.submission(0, 20, branch=1)) == (409, SIZE_TYPE, "10\n")
-    assert (folder / STATE_FILE).read_bytes() == before
+    assert (folder / WITNESS_STATE).read_bytes() == before
     kept = {Checkpoint.from_note(path.read_bytes(), LOG.note_key) for path in (folder / CONFLICTS).iterdir()}
     assert kept == {FOREST.checkpoint(10), FOREST.checkpoint(10, 1)}
     cosigns(witness, FOREST.submission(10, 20))
@@ -255,7 +255,7 @@ def test_one_log_of_a_name_ever(folder) -> None:
 def test_without_its_memory_it_does_not_work(folder) -> None:
     witness = enter(folder)
     cosigns(witness, FOREST.submission(0, 7))
-    (folder / STATE_FILE).unlink()
+    (folder / WITNESS_STATE).unlink()
     with pytest.raises(StateError) as caught:
         witness.add_checkpoint(FOREST.submission(0, 7, branch=1).to_bytes())
     assert caught.value.check == "WIT-6"
@@ -263,18 +263,18 @@ def test_without_its_memory_it_does_not_work(folder) -> None:
         enter(folder)
     with pytest.raises(StorageError):  # the key is there: no second state for it
         Witness.create(folder, "witness.example/w")
-    assert not (folder / STATE_FILE).exists()
+    assert not (folder / WITNESS_STATE).exists()
 
 
 def test_a_damaged_memory_is_refused(folder) -> None:
     cosigns(enter(folder), FOREST.submission(0, 7))
-    data = (folder / STATE_FILE).read_bytes()
-    (folder / STATE_FILE).write_bytes(data[:-2])
+    data = (folder / WITNESS_STATE).read_bytes()
+    (folder / WITNESS_STATE).write_bytes(data[:-2])
     with pytest.raises(EncodingError):
         enter(folder)
     state = WitnessState.from_bytes(data)
     unsigned = state.logs[0].replace(note=sign_note(FOREST.checkpoint(3).to_text(), [OTHER]))
-    (folder / STATE_FILE).write_bytes(state.replace(logs=(unsigned,)).to_bytes())
+    (folder / WITNESS_STATE).write_bytes(state.replace(logs=(unsigned,)).to_bytes())
     with pytest.raises(EvoteError):
         enter(folder).add_checkpoint(FOREST.submission(3, 5).to_bytes())
 
@@ -283,7 +283,7 @@ def test_new_folders(tmp_path) -> None:
     key = Witness.create(tmp_path / "a" / "b", "w")
     assert Witness(tmp_path / "a" / "b").key == key
     assert (tmp_path / "a" / "b" / KEY_FILE).stat().st_mode & 0o777 == 0o600
-    assert (tmp_path / "a" / "b" / STATE_FILE).stat().st_mode & 0o777 == 0o600
+    assert (tmp_path / "a" / "b" / WITNESS_STATE).stat().st_mode & 0o777 == 0o600
     with pytest.raises(ParameterError):
         Witness.create(tmp_path / "c", "two words")
     (tmp_path / "file").write_bytes(b"")
@@ -366,7 +366,7 @@ def test_the_application(folder) -> None:
         "lifespan.startup.complete",
         "lifespan.shutdown.complete",
     ]
-    (folder / STATE_FILE).unlink()
+    (folder / WITNESS_STATE).unlink()
     assert post(app, data)[0] == 500
 
 

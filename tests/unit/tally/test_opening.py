@@ -11,7 +11,7 @@ from evote.tally.memory import ServedElections
 from evote.tally.opening import open_sum
 from evote.tally.shares import decrypt_sums
 from evote.verify import verify_closing
-from evote.verify.sums import still_needed, verify_result
+from evote.verify.sums import verify_result
 from support.simulator import CLOSES, World, dealt, small_world
 
 
@@ -48,12 +48,12 @@ BUREAU, DELEGATES = ("lefevre", "garnier"), ("moreau", "petit", "roux", "fontain
     ],
 )
 def test_who_is_still_needed(given, missing) -> None:
-    assert still_needed(dealt()[0].record, given) == missing
+    assert dealt()[0].record.still_needed(given) == missing
 
 
 def test_a_stranger_is_nobody() -> None:
     with pytest.raises(ParameterError) as caught:
-        still_needed(dealt()[0].record, ["nobody"])
+        dealt()[0].record.still_needed(["nobody"])
     assert caught.value.check == "KEY-8"
 
 

@@ -21,12 +21,12 @@ from evote.notices import notice
 from evote.verify import Engine
 
 _SECONDS: Final = 10
-Answer = TypeVar("Answer")
+T = TypeVar("T")
 
 
-def _in_time(question: Callable[[], Answer]) -> Answer:
+def _in_time(question: Callable[[], T]) -> T:
     """Ask in a thread that is left behind if it hangs: the cluster's own deadlines do not cover every step."""
-    answer = Future[Answer]()
+    answer = Future[T]()
 
     def ask() -> None:
         try:

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from pathlib import Path
 
 from evote.cli.terminal.console import console, progress_bar, say, say_json
@@ -24,7 +25,7 @@ def explain(rule: str, record: Path | None, until: Stage, workers: int | None, *
     """Print a rule, and of a record the values that it compares; return the exit status of `evote verify`.
 
     Args:
-        rule: Identifier, as `SEL-4`, or that of a family, as `SEL`; in letters of any size.
+        rule: A rule such as `SEL-4` or a family such as `SEL`, in either case.
         record: None for the rule alone.
         until: Up to which stage the record is verified.
         workers: As for `evote verify`.
@@ -37,10 +38,8 @@ def explain(rule: str, record: Path | None, until: Stage, workers: int | None, *
     if record is not None:
         with local_engine(workers) as engine, progress_bar("Verifying") as progress:
             report, state = examine(record, until, Means(engine), progress)
-        try:
+        with suppress(*REFUSALS):  # the example itself is wrong; the finding says how
             values = list(values_seen(rule, report, state)) if state is not None else []
-        except REFUSALS:  # the example is what is wrong; the finding says how
-            values = []
     wrong = [one for one in report.failures if rule in (one.check, one.check.partition("-")[0])]
     if as_json:
         say_json(

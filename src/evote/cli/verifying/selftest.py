@@ -63,7 +63,7 @@ class Specimen:
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class Judgement:
     """What a verifier said of a record.
 
     Attributes:
@@ -105,13 +105,13 @@ def unpack(folder: Path, source: Path = ARCHIVE) -> list[Specimen]:
     return specimens
 
 
-def ask_evote(folder: Path, one: Specimen) -> Answer:
+def ask_evote(folder: Path, one: Specimen) -> Judgement:
     """Verify a record here."""
     report = audit_record(folder / one.name, until=one.until, election=bytes.fromhex(one.election))
-    return Answer(report.verified, tuple(dict.fromkeys(finding.check for finding in report.failures)))
+    return Judgement(report.verified, tuple(dict.fromkeys(finding.check for finding in report.failures)))
 
 
-def ask_another(command: Sequence[str], folder: Path, one: Specimen) -> Answer:
+def ask_another(command: Sequence[str], folder: Path, one: Specimen) -> Judgement:
     """Let another verifier verify a record, with the options of `evote verify`.
 
     Raises:
@@ -124,16 +124,16 @@ def ask_another(command: Sequence[str], folder: Path, one: Specimen) -> Answer:
             [*command, *options, str(folder / one.name)], capture_output=True, check=False, timeout=_SECONDS
         )
     except subprocess.TimeoutExpired:
-        return Answer(None)
+        return Judgement(None)
     except OSError as error:  # no record was judged
         raise Refusal(
             "{command} cannot be run: {reason}.", command=printable(command[0]), reason=reason_of(error)
         ) from error
     verdict, said = _VERDICTS.get(run.returncode), run.stderr.decode(errors="replace").splitlines()
-    return Answer(verdict, complaint=printable(said[-1]) if verdict is None and said else "")
+    return Judgement(verdict, complaint=printable(said[-1]) if verdict is None and said else "")
 
 
-def is_judged_rightly(one: Specimen, answer: Answer) -> bool:
+def is_judged_rightly(one: Specimen, answer: Judgement) -> bool:
     """Tell whether the verdict is right and, where the checks are known, for the right reason."""
     if answer.verified is not one.right:
         return False
@@ -187,7 +187,7 @@ def selftest(out: Path | None, verifier: str | None, *, as_json: bool) -> None:
     raise SystemExit(1 if wrong else 0)
 
 
-def _say_answer(one: Specimen, answer: Answer, *, rightly: bool) -> None:
+def _say_answer(one: Specimen, answer: Judgement, *, rightly: bool) -> None:
     named = [check for check in answer.checks if check in one.checks] or answer.checks
     verdict = {
         True: Phrase("Verified."),
@@ -219,7 +219,7 @@ def _say_verdict(records: int, wrong: int) -> None:
         say("PASSED: all {records} records were judged rightly.", records=records)
 
 
-def _as_dict(one: Specimen, answer: Answer, *, rightly: bool) -> dict[str, object]:
+def _as_dict(one: Specimen, answer: Judgement, *, rightly: bool) -> dict[str, object]:
     return {
         "name": one.name,
         "right": one.right,

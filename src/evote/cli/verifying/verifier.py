@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command of everybody: verify."""
+"""The `evote verify` command."""
 
 from __future__ import annotations
 
+from functools import partial
 from pathlib import Path
-from typing import cast
+from typing import LiteralString
 
 import click
 
@@ -19,6 +20,10 @@ from evote.verify.local import local_engine
 from evote.verify.report import STAGES, Stage
 
 ELECTION_ID_BYTES = 32
+
+
+def _misuse(sentence: LiteralString) -> click.UsageError:
+    return click.UsageError(spoken_text(sentence))
 
 
 @click.command()
@@ -55,7 +60,7 @@ ELECTION_ID_BYTES = 32
 @json_option
 def verify(
     record: Path | None,
-    until: str,
+    until: Stage,
     expected: str | None,
     workers: int | None,
     cluster: str | None,
@@ -74,41 +79,24 @@ def verify(
     """
     if rule is not None:
         if expected is not None or cluster or since is not None:
-            raise click.UsageError(spoken_text("--explain goes with --until, --workers and --json alone."))
-        raise SystemExit(explain(rule, record, cast("Stage", until), workers, as_json=as_json))
+            raise _misuse("--explain goes with --until, --workers and --json alone.")
+        raise SystemExit(explain(rule, record, until, workers, as_json=as_json))
     if record is None:
-        raise click.UsageError(spoken_text("Name the folder of the record."))
+        raise _misuse("Name the folder of the record.")
     if str(record).startswith(("http:", "https:")):
-        raise click.UsageError(
-            spoken_text(
-                "RECORD is a folder. tools/verify_record.py of the sources verifies one behind an address."
-            )
+        raise _misuse(
+            "RECORD is a folder. tools/verify_record.py of the sources verifies one behind an address."
         )
     election = _election_id(expected)
     if cluster and since is not None:
-        raise click.UsageError(
-            spoken_text("--since goes by what this machine has verified itself: give it without --dask.")
-        )
+        raise _misuse("--since goes by what this machine has verified itself: give it without --dask.")
     if source and not cluster:
-        raise click.UsageError(
-            spoken_text("--bundles-from is for the workers of a cluster: give --dask too.")
-        )
+        raise _misuse("--bundles-from is for the workers of a cluster: give --dask too.")
     chosen = cluster_engine(cluster, source or str(record.resolve())) if cluster else local_engine(workers)
-    certificates = None if cluster else Certificates.of_user()  # what a cluster says is not kept
+    certificates = None if cluster else Certificates.of_user()  # a cluster's results are not kept
+    audit = partial(audit_record, record) if since is None else partial(audit_since, record, since)
     with chosen as engine, progress_bar("Verifying") as progress:
-        stage = cast("Stage", until)
-        if since is not None:
-            report = audit_since(
-                record,
-                since,
-                until=stage,
-                election=election,
-                progress=progress,
-                means=Means(engine, certificates),
-            )
-        else:
-            means = Means(engine, certificates)
-            report = audit_record(record, until=stage, election=election, progress=progress, means=means)
+        report = audit(until=until, election=election, progress=progress, means=Means(engine, certificates))
     if as_json:
         say_json(report_data(report))
     else:
@@ -122,5 +110,5 @@ def _election_id(expected: str | None) -> bytes:
     except ValueError:
         election = b""
     if expected is not None and len(election) != ELECTION_ID_BYTES:
-        raise click.UsageError(spoken_text("An election id is 64 hexadecimal digits."))
+        raise _misuse("An election id is 64 hexadecimal digits.")
     return election

@@ -10,17 +10,17 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable
-from typing import Final, TypeVar
+from typing import Final
 
 from evote.board.entries import Entry, Kind
 from evote.board.record_folder import RecordFolder
 from evote.crypto.merkle import leaf_hash, verify_inclusion
 from evote.errors import BoardInconsistency, ParameterError, VerificationError
-from evote.manifest import Manifest, RollCommitment, UnitCommitment, verify_manifest
+from evote.manifest import Manifest, UnitCommitment, verify_manifest
 from evote.manifest.commitment import total_weight
 from evote.phrases import Phrase
 from evote.record import layout
-from evote.record.acts import Closing, UnitMarks
+from evote.record.acts import Closing
 from evote.record.attendance import (
     AttendanceLine,
     AttendanceProof,
@@ -32,7 +32,6 @@ from evote.record.attendance import (
 from evote.record.election import PublicElection
 from evote.verify.acts import verify_closing_form, verify_seal
 
-Commitment = TypeVar("Commitment", RollCommitment, UnitMarks)
 _REFUSALS: Final = {
     "ATT-5": Phrase("Voter, section, weight and salt are not at this place of the sealed roll."),
     "ATT-6": Phrase("The closing does not say this of the voter."),
@@ -40,7 +39,7 @@ _REFUSALS: Final = {
 
 
 def read_closing(folder: RecordFolder, election: PublicElection) -> Closing:
-    """Return the closing that a record's signed log holds; the ballots are not looked at.
+    """Return the closing that a record's signed log holds; the ballots are not checked.
 
     Args:
         folder: The record; untrusted.
@@ -79,7 +78,7 @@ def verify_attendance(election: PublicElection, closing: Closing, proof: Attenda
     Args:
         election: Pinned by its id.
         closing: As `read_closing` returns it.
-        proof: Untrusted. Who reads it sees to it that voter and contest are the ones they mean.
+        proof: Untrusted. The caller must check that it names the intended voter and contest.
 
     Raises:
         VerificationError: Another election, or a contest and section that it does not have (ATT-4); not on the sealed
@@ -114,7 +113,7 @@ def _verify_leaf(
         raise VerificationError(_REFUSALS[check], check=check, subject=proof.contest) from None
 
 
-def _of_unit(commitments: tuple[Commitment, ...], unit: str, check: str) -> Commitment:
+def _of_unit(commitments: Iterable[UnitCommitment], unit: str, check: str) -> UnitCommitment:
     for one in commitments:
         if one.unit == unit:
             return one
@@ -124,7 +123,7 @@ def _of_unit(commitments: tuple[Commitment, ...], unit: str, check: str) -> Comm
 
 
 def verify_roll(manifest: Manifest, lines: Iterable[AttendanceLine]) -> None:
-    """Check that a list is the sealed roll, and that nobody stands on it twice; marks are not looked at.
+    """Check that a list matches the sealed roll and has no duplicate voters; marks are ignored.
 
     Args:
         manifest: As sealed.
@@ -149,7 +148,7 @@ def verify_attendance_list(
         lines: The whole roll, with who has voted; untrusted. Names and minutes are in no commitment.
 
     Raises:
-        VerificationError: Not the sealed roll, or somebody stands on it twice (ATT-8); not the marks of the closing
+        VerificationError: Not the sealed roll, or somebody is on it twice (ATT-8); not the marks of the closing
             (ATT-9). `subject` is the unit, the contest or the voter.
 
     Spec: ATT-8, ATT-9

@@ -21,8 +21,8 @@ from evote.record.dispute import Dispute
 from evote.record.election import PublicElection
 from evote.record.reference import Reference
 
-Finding = Literal["unfounded", "early", "altered", "forged", "undecided"]
-SENTENCES: Final[dict[Finding, Phrase]] = {
+Ruling = Literal["unfounded", "early", "altered", "forged", "undecided"]
+SENTENCES: Final[dict[Ruling, Phrase]] = {
     "unfounded": Phrase("The complaint is unfounded: the ballot is in the box, unaltered."),
     "early": Phrase(
         "The complaint is too early: the ballot was accepted and is not due to be published yet."
@@ -37,7 +37,7 @@ SENTENCES: Final[dict[Finding, Phrase]] = {
 
 @dataclass(frozen=True, slots=True)
 class Settlement:
-    """What a complaint comes to.
+    """The outcome of a complaint.
 
     Attributes:
         finding: Who is right.
@@ -45,7 +45,7 @@ class Settlement:
         reference: What is said of the reference alone.
     """
 
-    finding: Finding
+    finding: Ruling
     reasons: tuple[Phrase, ...]
     reference: ReferenceVerdict
 
@@ -85,7 +85,7 @@ def settle_dispute(
     if verdict.overdue:
         raise CouldNotCheck(verdict.presence_phrase, check="REF-9")
     reasons.append(verdict.presence_phrase)
-    findings: dict[str, Finding] = {"found": "unfounded", "pending": "early", "missing": "altered"}
+    findings: dict[str, Ruling] = {"found": "unfounded", "pending": "early", "missing": "altered"}
     return Settlement(findings.get(verdict.presence, "undecided"), tuple(reasons), verdict)
 
 
@@ -98,7 +98,7 @@ def _judge_ballot(election: PublicElection, dispute: Dispute) -> Phrase:
 
 
 def _continues(folder: RecordFolder, election: PublicElection, note: bytes) -> bool:
-    """Tell whether the record's log continues a checkpoint that its own key has signed; another's says nothing."""
+    """Tell whether the record's log extends a checkpoint; one not signed by the log's key is ignored."""
     try:
         seen = Checkpoint.from_note(note, log_key(election))
     except REFUSALS:

@@ -19,7 +19,7 @@ from evote.record.election import PublicElection
 def verify_place(election: PublicElection, slot: Slot) -> None:
     """Check on the voter's device that a slot is an entry of the sealed roll; nothing is encrypted before.
 
-    Who shows the slot to the voter sees to it that `slot.voter` is theirs.
+    The caller must check that `slot.voter` is the person voting.
 
     Args:
         election: Pinned by its id.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a trustee's tool verifies before the trustee signs: an act that is proposed, against the record it will enter.
+"""Checks that a trustee runs before signing a proposed act, against the record it will enter.
 
 Spec: ACT-8
 """
@@ -68,19 +68,19 @@ def _established(
 def verify_proposed_opening(
     path: Path | str, act: Opening, *, means: Means | None = None, progress: Progress = silent
 ) -> PublicElection:
-    """Verify a sealed record, and that an opening which is to be signed is one that it can have.
+    """Verify a sealed record, and check that a proposed opening is valid for it.
 
     Args:
         path: The record's folder; untrusted.
-        act: Untrusted; its signatures are not looked at.
+        act: Untrusted; its signatures are not checked.
         means: As in `audit_record`.
-        progress: As there.
+        progress: Likewise.
 
     Returns:
         The election.
 
     Raises:
-        VerificationError: The first finding; another election or a wrong hour (ACT-2).
+        VerificationError: The first finding; another election or a wrong time (ACT-2).
         StateError: The vote is open already (ACT-8).
 
     Spec: ACT-2, ACT-8
@@ -93,13 +93,13 @@ def verify_proposed_opening(
 def verify_proposed_closing(
     path: Path | str, act: Closing, *, means: Means | None = None, progress: Progress = silent
 ) -> PublicElection:
-    """Verify a record with all its ballots, and that a closing which is to be signed agrees with them.
+    """Verify a record with all its ballots, and check that a proposed closing matches them.
 
     Args:
         path: The record's folder; untrusted.
-        act: Untrusted; its signatures are not looked at.
+        act: Untrusted; its signatures are not checked.
         means: As in `audit_record`; what is verified here need not be verified again before the decryption.
-        progress: As there.
+        progress: Likewise.
 
     Returns:
         The election.
@@ -120,13 +120,13 @@ def verify_proposed_closing(
 def verify_proposed_minutes(
     path: Path | str, act: MinutesAct, *, means: Means | None = None, progress: Progress = silent
 ) -> PublicElection:
-    """Verify a record with its whole count, and that an act which adopts its minutes names them.
+    """Verify a record with its whole count, and check that a proposed act adopts exactly its minutes.
 
     Args:
         path: The record's folder; untrusted.
-        act: Untrusted; its signatures are not looked at.
+        act: Untrusted; its signatures are not checked.
         means: As in `audit_record`.
-        progress: As there.
+        progress: Likewise.
 
     Returns:
         The election.

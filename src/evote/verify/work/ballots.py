@@ -61,7 +61,7 @@ Tallies = dict[str, UnitTally]
 
 
 def empty_tallies(election: PublicElection) -> Tallies:
-    """Return what no ballots add up to."""
+    """Return an empty tally for every unit."""
     return {unit.id: UnitTally() for unit in election.manifest.counting.units}
 
 
@@ -126,9 +126,8 @@ class BallotAuditor:
         except REFUSALS as error:
             self._refuse(index, error)
             return
-        self.squares += index.to_bytes(_INDEX_BYTES, "big") + square_digest(
-            self._election, item[0].ciphertext
-        )
+        square = square_digest(self._election, item[0].ciphertext)
+        self.squares += index.to_bytes(_INDEX_BYTES, "big") + square
         self._pending.append((index, item))
         self._held += len(data)
         if self._held >= self._batch_bytes:
@@ -191,13 +190,11 @@ class Squares:
             for part in self:
                 for start in range(0, len(part), _SQUARE_BYTES):
                     digest = part[start + _INDEX_BYTES : start + _SQUARE_BYTES]
-                    if digest[0] % passes == turn:
-                        index = int.from_bytes(part[start : start + _INDEX_BYTES], "big")
-                        first = seen.setdefault(digest, index)
-                        if first != index:
-                            seen[digest], later = sorted((first, index))
-                            yield BallotFinding(
-                                later,
-                                "BAL-4",
-                                Phrase("The ballot is a copy of ballot {first}.", first=seen[digest]),
-                            )
+                    if digest[0] % passes != turn:
+                        continue
+                    index = int.from_bytes(part[start : start + _INDEX_BYTES], "big")
+                    first = seen.setdefault(digest, index)
+                    if first != index:
+                        seen[digest], later = sorted((first, index))
+                        copy = Phrase("The ballot is a copy of ballot {first}.", first=seen[digest])
+                        yield BallotFinding(later, "BAL-4", copy)

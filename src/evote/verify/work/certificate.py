@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What this user's own verifications have established, so that nothing is verified twice.
+"""Certificates of this user's earlier verifications, so that nothing is verified twice.
 
 A certificate says: the entries and ballots of this log up to this size and root are right, and add up to this.
 It is authenticated by a key that never leaves the user's state folder: a certificate of anybody else, or of
-other software, is as good as none.
+other software, is ignored.
 
 Spec: REC-7
 """
@@ -76,7 +76,7 @@ class UnitSum(Part):
 
 
 class NamedFile(Part):
-    """An entry that is no ballot."""
+    """An entry that is not a ballot."""
 
     index: Count
     kind: Kind
@@ -103,7 +103,7 @@ class VerifiedPart(Document):
 
 
 class Certificate(Document):
-    """A beginning of a log that is right."""
+    """A verified prefix of a log."""
 
     max_bytes: ClassVar[int] = 64 << 20
 
@@ -164,8 +164,7 @@ class Certificates:
     """
 
     def __init__(self, folder: Path | str, software: bytes) -> None:
-        folder = Path(folder)
-        self._folder, self.software = folder, software
+        self._folder, self.software = Path(folder), software
 
     @classmethod
     def of_user(cls) -> Certificates:
@@ -173,7 +172,7 @@ class Certificates:
         return cls(state_folder() / _VERIFIED, software_digest())
 
     def latest(self, election: bytes, reader: LogReader) -> Certificate | None:
-        """Return the certificate of the longest beginning of this very log, if there is one."""
+        """Return the certificate for the longest verified prefix of this log, if any."""
         home = self.home(election)
         for path in sorted(paths_in(home, "*.json"), reverse=True):
             found = self.read(path, Certificate)
@@ -184,14 +183,14 @@ class Certificates:
         return None
 
     def histories(self, election: bytes) -> Iterator[tuple[Path, History]]:
-        """Yield what this user's certificates say of a log; an upgrade of the software takes nothing from that."""
+        """Yield the log histories that this user has verified, with any version of the software."""
         for path in paths_in(self.home(election), "*.json"):
             fields = json.loads(self._own(path) or "{}")
             if fields.get("election") == encode_base64url(election) and "size" in fields:
                 yield path, History(fields["size"], decode_base64url(fields["root"]))
 
     def fork(self, election: bytes, reader: LogReader) -> History | None:
-        """Return what was verified of this election, and is proved to be another history than this log's."""
+        """Return a previously verified history of this election that provably conflicts with this log."""
         found = (one for _, one in self.histories(election))
         return next((one for one in found if _root_at(reader, one.size) not in (None, one.root)), None)
 
@@ -222,7 +221,7 @@ class Certificates:
             )
 
     def _can_go_on(self, certificate: Certificate) -> bool:
-        """Tell whether more ballots can be compared with those of a certificate, where more can come."""
+        """Tell whether the parts needed to detect copies are still there, or no more ballots can arrive."""
         if certificate.phase in (LogPhase.CLOSED, LogPhase.ENDED):
             return True
         return all(self._part(certificate, name) is not None for name in certificate.parts)
@@ -231,7 +230,7 @@ class Certificates:
         return self.read_part(certificate.election, self.home(certificate.election) / _PARTS / name)
 
     def read_part(self, election: bytes, path: Path) -> VerifiedPart | None:
-        """Return a part that was kept, if it is of this election and what its name says."""
+        """Return a saved part, provided it belongs to this election and matches its file name."""
         found = self.read(path, VerifiedPart)
         if found is None or found.election != election:
             return None
@@ -265,14 +264,14 @@ class Certificates:
             yield PartsDone(self, home) if alone else None
 
     def home(self, election: bytes) -> Path:
-        """Return where what concerns an election is kept."""
+        """Return the folder for an election's certificates."""
         return self._folder / election.hex()
 
     def _key(self) -> bytes:
         """Return the user's key, made at its first use; whole or not at all.
 
         Raises:
-            StorageError: It cannot be read or made, or is none.
+            StorageError: It cannot be read or created, or is not a key.
         """
         path = self._folder / _KEY_FILE
         if not exists(path):
@@ -291,7 +290,7 @@ class Certificates:
         return key
 
     def _own(self, path: Path) -> bytes:
-        """Return what this user has kept in a file; nothing if it is gone, or anybody else's."""
+        """Return a file's authenticated contents; b"" if it is missing or was not written by this user."""
         try:
             data, key = read_bounded(path, Certificate.max_bytes + _MAC_BYTES), self._key()
         except WrongFile:
@@ -300,7 +299,7 @@ class Certificates:
         return body if hmac.compare_digest(mac, hmac.digest(key, body, "sha256")) else b""
 
     def read(self, path: Path, kind: type[Kept]) -> Kept | None:
-        """Return what was kept by this user and this software, else None."""
+        """Return a document saved by this user and this software, or None."""
         try:
             found = kind.from_bytes(self._own(path))
         except EncodingError:
@@ -308,7 +307,7 @@ class Certificates:
         return found if found.software == self.software else None
 
     def write(self, path: Path, document: Certificate | VerifiedPart) -> None:
-        """Keep something under this user's key.
+        """Save a document, authenticated with this user's key.
 
         Raises:
             StorageError: It cannot be written.
@@ -334,7 +333,7 @@ class PartsDone:
         return found
 
     def find(self, election: bytes, first: int, end: int, root: bytes) -> VerifiedPart | None:
-        """Return a part that was done, if it is of this very log."""
+        """Return a part that was done, if it is of this log."""
         return self.certificates.read_part(election, self.home / _RUNNING / part_name(first, end, root))
 
     def save(self, part: LogPart, root: bytes, result: PartResult) -> None:
@@ -356,7 +355,7 @@ class PartsDone:
             self.certificates.write(self.home / _RUNNING / part_name(part.first, part.end, root), kept)
 
     def certify(self, certificate: Certificate, reader: LogReader) -> None:
-        """End a verification: its parts belong to its certificate now; the certificates that it continues go."""
+        """Finish a verification: move its parts to its certificate, and remove the certificates it supersedes."""
         home = self.home
         with suppress(OSError):  # then it is verified again another time
             make_folder(home / _PARTS, mode=0o700)

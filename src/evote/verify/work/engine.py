@@ -27,7 +27,7 @@ _own_software: Final = cache(software_digest)
 
 
 def verify_as(software: bytes, part: LogPart) -> PartResult | None:
-    """Verify a part as a worker, unless this is other software than that of who asks; an older one lacks this function.
+    """Verify a part as a worker, unless the caller runs different software; older releases lack this function.
 
     Spec: REC-9
     """
@@ -40,14 +40,14 @@ def _always() -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Engine:
-    """Where parts are verified.
+    """Where the parts of a log are verified.
 
     Attributes:
-        executor: Any executor of `concurrent.futures`, a cluster's too; None for this process.
+        executor: Any `concurrent.futures` executor, including a cluster's; None for this process.
         workers: How many parts it works on at once.
         source: Folder or address at which the workers find the record; "" for the path that is verified.
         least: Logs with fewer new entries are verified by this process: workers take time to start.
-        alive: Whether there is still anybody to wait for; asked when a part takes long.
+        alive: Tells whether the workers are still running; called when a part takes a long time.
     """
 
     executor: Executor | None = None
@@ -57,11 +57,11 @@ class Engine:
     alive: Callable[[], bool] = _always
 
     def for_entries(self, entries: int) -> Engine:
-        """Return who verifies so many entries."""
+        """Return the engine to use for this many entries."""
         return self if entries >= self.least else Engine()
 
     def part_entries(self, entries: int) -> int:
-        """Return how many of a log's entries make a part: whole bundles, some work for every worker."""
+        """Return the number of entries per part: whole bundles, with some work for every worker."""
         bundles = -(-entries // TILE_WIDTH)
         return TILE_WIDTH * max(1, min(_MOST_BUNDLES, -(-bundles // self.workers)))
 
@@ -102,16 +102,13 @@ class PartQueue:
     def _next(self) -> tuple[LogPart, bytes, PartResult]:
         part, root, future = self._waiting.popleft()
         result = None if future is None else self._result(future)
-        if result is None or result.error:
+        if result is None or result.error:  # the worker is lost, or could not read the bundles
             self.redone += future is not None
-        if (
-            result is None or result.error
-        ):  # lost, or it could not read the bundles: this process looks itself
             result = verify_part(part)
         return part, root, result
 
     def _result(self, future: Future[PartResult | None]) -> PartResult | None:
-        """Wait for a worker; return None for whatever took it away, even what would end this process."""
+        """Wait for a worker; return None if it failed in any way, even one that would end this process."""
         for _ in range(_MOST_WAITS):
             try:
                 result = None if future.exception(_PATIENCE) is not None else future.result()

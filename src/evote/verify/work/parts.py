@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import lru_cache
 
-from evote.board.bundles import Source, open_source, read_ballots
+from evote.board.bundles import open_file, read_ballots
 from evote.board.tiles import TILE_WIDTH
 from evote.crypto.integers import mpz
 from evote.errors import REFUSALS, EvoteError, VerificationError
@@ -30,13 +30,13 @@ from evote.verify.work.ballots import BallotAuditor, BallotFinding, Tallies, Uni
 
 @dataclass(frozen=True, slots=True)
 class BundlePart:
-    """What of one bundle belongs to a part.
+    """The entries of one bundle that belong to a part.
 
     Attributes:
         number: Of the bundle.
         width: How many entries it holds.
         first: Index in the log of the first entry of the part.
-        digests: Of the ballots from there on; b"" for an entry that is no ballot.
+        digests: Of the ballots from there on; b"" for an entry that is not a ballot.
     """
 
     number: int
@@ -108,26 +108,20 @@ def verify_part(part: LogPart) -> PartResult:
     except REFUSALS as failure:  # not the election that was asked for: this worker sees another record
         return PartResult(error=_described(failure, layout.SEAL))
     auditor.finish()
-    key = election.key
-    return PartResult(
-        tuple(auditor.findings),
-        {
-            unit: (dict(tally.weights), key.ciphertext_bytes(tally.product))
-            for unit, tally in auditor.tallies.items()
-            if tally.ballots
-        },
-        bytes(auditor.squares),
-        error,
-    )
+    tallies = {
+        unit: (dict(tally.weights), election.key.ciphertext_bytes(tally.product))
+        for unit, tally in auditor.tallies.items()
+        if tally.ballots
+    }
+    return PartResult(tuple(auditor.findings), tallies, bytes(auditor.squares), error)
 
 
 def _read(part: LogPart, auditor: BallotAuditor) -> tuple[str, str, Phrase] | tuple[()]:
     """Read the bundles and hand their ballots to the auditor; return what stopped it."""
-    source = open_source(part.source)
     try:
         for bundle in part.bundles:
             skip = bundle.first % TILE_WIDTH
-            ballots = read_ballots(source, bundle.number, bundle.width, skip, bundle.digests)
+            ballots = read_ballots(part.source, bundle.number, bundle.width, skip, bundle.digests)
             for index, ballot in enumerate(ballots, bundle.first):
                 if ballot and not part.known:
                     auditor.add(index, ballot)
@@ -147,17 +141,16 @@ def read_election(source: str, election_id: bytes) -> PublicElection:
     Raises:
         EvoteError: They cannot be read, or are not those of this election.
     """
-    record = open_source(source)
     election = PublicElection(
-        _document(record, layout.SEAL, Seal),
-        _document(record, layout.MANIFEST, Manifest),
-        _document(record, layout.KEYS, KeyRecord),
+        _document(source, layout.SEAL, Seal),
+        _document(source, layout.MANIFEST, Manifest),
+        _document(source, layout.KEYS, KeyRecord),
     )
     if election.id != election_id:
         raise VerificationError("The record is of another election.", check="ACT-1", subject=layout.SEAL)
     return election
 
 
-def _document(record: Source, name: str, kind: type[AnyDocument]) -> AnyDocument:
-    with record.open(name) as file:
+def _document(source: str, name: str, kind: type[AnyDocument]) -> AnyDocument:
+    with open_file(source, name) as file:
         return kind.from_bytes(file.read(kind.max_bytes + 1))

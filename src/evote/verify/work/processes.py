@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Processes of this machine that verify. One that is killed costs some time, and nothing else.
+"""Local worker processes for verification. Losing one costs only time.
 
 The system ends processes when memory is short. A pool of `concurrent.futures` is of no use from then on.
 
@@ -24,7 +24,7 @@ from typing import Any, Final, ParamSpec, TypeVar
 _ATTEMPTS: Final = 3  # what kills its process again and again is given up
 _FIRST_TO_GO: Final = "500"  # when memory is short, before the process that it works for
 Arguments = ParamSpec("Arguments")
-Answer = TypeVar("Answer")
+T = TypeVar("T")
 
 
 def _nothing() -> None:
@@ -57,14 +57,14 @@ class Processes(Executor):
         return ProcessPoolExecutor(self._count, mp_context=get_context("spawn"), initializer=_serve_parent)
 
     def submit(
-        self, call: Callable[Arguments, Answer], /, *args: Arguments.args, **kwargs: Arguments.kwargs
-    ) -> Future[Answer]:
+        self, call: Callable[Arguments, T], /, *args: Arguments.args, **kwargs: Arguments.kwargs
+    ) -> Future[T]:
         """Let a process make a call.
 
         Raises:
             RuntimeError: This executor, or the pool that it began with, was shut down.
         """
-        outer: Future[Answer] = Future()
+        outer: Future[T] = Future()
         self._submit(outer, _ATTEMPTS, partial(call, *args, **kwargs))
         return outer
 
@@ -110,7 +110,7 @@ class Processes(Executor):
         """End all processes, whatever they hang in; new ones make their calls again.
 
         Args:
-            older: Seconds; leaves alone what began later.
+            older: Do nothing if the pool was started less than this many seconds ago.
         """
         with self._lock:
             if time.monotonic() - self._began < older:
@@ -125,7 +125,7 @@ class Processes(Executor):
 
 @contextmanager
 def _uninterrupted() -> Iterator[None]:
-    """Let an interrupt wait; a process that is started meanwhile hears none while it loads."""
+    """Defer interrupts, so that a process started in the block receives none while it loads."""
     if not hasattr(signal, "pthread_sigmask"):
         yield
         return
