@@ -81,15 +81,15 @@ class FilledBox:
                 voters = [f"v{number}" for number in range(first, first + len(sealed))]
                 first += len(sealed)
                 marked = update(_RIGHTS).where(_RIGHTS.c.contest == CONTEST, _RIGHTS.c.voter.in_(voters))
-                with register._database.transaction() as connection:  # noqa: SLF001 - many at once
+                with register.transaction() as connection:
                     connection.execute(
                         marked.values(state=Attendance.VOTED.value, voted_at=now // 60 * 60, connected_at=0)
                     )
-                with box._database.transaction() as connection:  # noqa: SLF001 - likewise
+                with box.transaction() as connection:
                     connection.execute(insert(_SEALED), [_sealed_values(one) for one in sealed])
             HighWater(premises.private).note(register.confirmed())
             for store in (register, box):
-                _let_rest(store._database.engine)  # noqa: SLF001 - likewise
+                _let_rest(store.engine)
         finally:
             premises.close()
 

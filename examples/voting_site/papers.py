@@ -71,7 +71,7 @@ def attendance(request: HttpRequest, place: str, contest: str) -> HttpResponse:
     """Mail the voter their signed proof of attendance; it says nothing of a ballot."""
     box = place_of(place).box
     try:
-        note = box.attendance_proof(request.user.get_username(), contest)
+        note = box.attendance_note(request.user.get_username(), contest)
     except REFUSALS as error:
         raise Http404 from error
     counted = f"proofs of {request.user.get_username()}"

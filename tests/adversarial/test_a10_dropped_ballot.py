@@ -38,11 +38,11 @@ def dropped(tmp_path_factory):
         premises = box._premises
         key = premises.urn.keys.current()
         name = key.name(hashlib.sha256(last.to_bytes()).digest())
-        with premises.register._database.transaction() as connection:
+        with premises.register.transaction() as connection:
             connection.exec_driver_sql(
                 "UPDATE entitlements SET state = 0, voted_at = 0 WHERE voter = 'bea' AND contest = 'one'"
             )
-        with premises.urn.store._database.transaction() as connection:
+        with premises.urn.store.transaction() as connection:
             connection.exec_driver_sql("DELETE FROM sealed WHERE key = ?", (name,))
         (folder / "private" / "ballots.most").write_bytes(b"1")
     close_office(folder)

@@ -51,8 +51,8 @@ def test_who_waits_in_vain_for_a_connection_reads_it_too(postgres, monkeypatch) 
     monkeypatch.setattr("evote.box.stores.engines._WAIT_SECONDS", 0.2)
     register = SqlRegister(connect(read_url(postgres.fresh_urls()[0])))
     with (
-        register._database.transaction(),
-        register._database.transaction(),
+        register.transaction(),
+        register.transaction(),
         pytest.raises(StorageError, match="EVOTE_CONNECTIONS"),
     ):
         register.untouched()

@@ -153,7 +153,7 @@ def test_a_cast_does_not_read_all_that_the_first_publication_adds(tmp_path, post
     """The server would keep the plan that it made for the empty table."""
     folder = polling_place(tmp_path / "e", 20, postgres.fresh_urls())
     with BallotBox.open(folder, clock=Clock(OPENS + 60)) as box:
-        database = box._premises.urn.store._database
+        database = box._premises.urn.store
         with database.transaction() as connection:
             connection.exec_driver_sql("ANALYZE ballots")
         for number, ballot in enumerate(encrypted(folder, 20)):

@@ -35,7 +35,7 @@ from evote.record.turnout import turnout_span
 from evote.verify.acts import verify_opening_act
 
 
-def _asks(premises: Premises, name: str, *, signed: bool) -> bool:
+def _needs_signatures(premises: Premises, name: str, *, signed: bool) -> bool:
     """Tell whether an act needs the bureau's signatures: in mode REAL, on demand, and where a proposal waits.
 
     Spec: ACT-8
@@ -71,7 +71,7 @@ def open_vote(premises: Premises, *, actor: str = SERVICE, signed: bool = False)
             act = premises.record.read(layout.OPEN, Opening)
         else:
             act = _opening(premises)
-            if _asks(premises, OPEN, signed=signed):
+            if _needs_signatures(premises, OPEN, signed=signed):
                 act = _signed_opening(premises, act)
             premises.urn.turn(frozenset(), -1, premises.record.log(election).checkpoint)
             premises.record.write(layout.OPEN, act)
@@ -101,15 +101,18 @@ def propose_opening(premises: Premises) -> Opening:
     with locks.sequencing(premises.private), premises.alone():
         _verify_openable(premises)
         act = _opening(premises)
-        if not premises.acts.has(OPEN) or premises.acts.read(OPEN, Opening) != act:
-            premises.acts.propose(OPEN, act)
+        _propose_if_changed(premises, act)
         return act
+
+
+def _propose_if_changed(premises: Premises, act: Opening) -> None:
+    if not premises.acts.has(OPEN) or premises.acts.read(OPEN, Opening) != act:
+        premises.acts.propose(OPEN, act)
 
 
 def _signed_opening(premises: Premises, act: Opening) -> Opening:
     """Let an opening wait for the bureau; return it signed, at its hour."""
-    if not premises.acts.has(OPEN) or premises.acts.read(OPEN, Opening) != act:
-        premises.acts.propose(OPEN, act)
+    _propose_if_changed(premises, act)
     act = cast("Opening", premises.acts.require(OPEN, premises.election.keys))
     if premises.clock() < act.time:
         raise NotOpen("The bureau has signed the opening; its hour has not come yet.", check="ACT-2")
@@ -208,10 +211,10 @@ def close_vote(premises: Premises, *, actor: str = SERVICE, signed: bool = False
         _verify_closable(premises)
         act = premises.record.read(layout.CLOSE, Closing) if premises.record.has(layout.CLOSE) else None
         if act is None:
-            asks = _asks(premises, CLOSE, signed=signed)
+            asks = _needs_signatures(premises, CLOSE, signed=signed)
             act = _closing(premises)
             if asks:
-                _let_wait(premises, act)
+                _propose_once(premises, act)
                 act = cast("Closing", premises.acts.require(CLOSE, premises.election.keys))
             premises.record.write(layout.CLOSE, act)
         _log_closing(premises, act, actor)
@@ -246,7 +249,7 @@ def propose_closing(premises: Premises) -> Closing:
         if premises.record.has(layout.CLOSE):
             raise StateError("The vote is closed already.", check="ACT-3")
         act = _closing(premises)
-        _let_wait(premises, act)
+        _propose_once(premises, act)
         return act
 
 
@@ -267,7 +270,7 @@ def is_closing_right(premises: Premises) -> bool:
     return True
 
 
-def _let_wait(premises: Premises, act: Closing) -> None:
+def _propose_once(premises: Premises, act: Closing) -> None:
     if not premises.acts.has(CLOSE):
         premises.acts.propose(CLOSE, act)
 
@@ -368,9 +371,8 @@ def _log_closing(premises: Premises, act: Closing, actor: str) -> None:
     Spec: ACT-5
     """
     if log_phase(premises.private) == LogPhase.VOTING:
-        note_operation(
-            premises, "closed", actor=actor, detail=name_election(act.election), once=True
-        )  # before the entry: the checkpoint that is kept ends with it
+        # Recorded first, because the checkpoint that is kept must end with the closing.
+        note_operation(premises, "closed", actor=actor, detail=name_election(act.election), once=True)
         with premises.log() as log:
             log.append([(Entry.of(Kind.CLOSE, act.to_bytes()), b"")])
             _keep_checkpoint(premises, log)

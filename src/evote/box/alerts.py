@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from enum import StrEnum
+from typing import LiteralString
 
 from evote.box.stores.troubles import tell_operator
 from evote.phrases import Phrase
@@ -57,6 +58,11 @@ class Alert:
     def detail(self) -> str:
         """The sentence in English."""
         return str(self.phrase)
+
+
+def make_alert(kind: AlertKind, subject: str, sentence: LiteralString, /, **values: object) -> Alert:
+    """Return an alert whose sentence is a template filled with `values`."""
+    return Alert(kind, subject, Phrase(sentence, **values))
 
 
 def log_alert(alert: Alert) -> None:

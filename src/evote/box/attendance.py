@@ -81,7 +81,7 @@ def export_attendance(premises: Premises, *, actor: str, reason: str) -> bytes:
     """
     if not reason.strip():
         raise ParameterError("Say why the attendance list is exported.", check="ATT-7", subject="reason")
-    _ = premises.election
+    premises.verify_sealed()
     with locks.sequencing(premises.private):  # nobody opens the vote meanwhile
         if premises.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING):
             raise StateError("Nobody's attendance is exported while the vote is open.", check="ATT-11")

@@ -12,12 +12,11 @@ from typing import Final
 
 from evote.board import Entry, Kind
 from evote.box import locks
-from evote.box.alerts import Alert, AlertKind
+from evote.box.alerts import AlertKind, make_alert
 from evote.box.phase import Phase
 from evote.box.premises import Premises
 from evote.box.proving import verify_proof
 from evote.box.publication import publication_slot
-from evote.box.restored import verify_kept
 from evote.box.service_keys import REFERENCE_KEY
 from evote.box.stores.ports import Attendance, Entitlement
 from evote.crypto.merkle import leaf_hash
@@ -33,13 +32,16 @@ from evote.errors import (
     StateError,
     VerificationError,
 )
-from evote.phrases import Phrase
 from evote.record.ballot import Ballot, Slot
 from evote.record.incidents import suspensions
 from evote.record.reference import Receipt, short_code, sign_reference
 
 _ATTEMPTS: Final = 3
 _MINUTE: Final = 60
+
+
+class _Unsettled(Exception):
+    """Nothing was recorded, because other work must be settled before the cast is tried again."""
 
 
 def cast_ballot(premises: Premises, voter: str, data: bytes) -> Receipt:
@@ -79,8 +81,8 @@ def cast_ballot(premises: Premises, voter: str, data: bytes) -> Receipt:
     square = _verify_ballot(premises, ballot, data, right.slot)
     # Mark and ballot.
     for _ in range(_ATTEMPTS):
-        slot = _record(premises, voter, ballot.contest, data, square)
-        if slot:
+        with suppress(_Unsettled):
+            slot = _record(premises, voter, ballot.contest, data, square)
             return sign_receipt(premises, ballot.contest, data, slot)
         if _settle(premises, voter, ballot.contest).state == Attendance.VOTED:
             return _receipt_again(premises, data)
@@ -100,7 +102,7 @@ def _settle(premises: Premises, voter: str, contest: str) -> Entitlement:
 
 
 def _record(premises: Premises, voter: str, contest: str, data: bytes, square: bytes) -> int:
-    """Make mark and ballot durable; return the ballot's slot, or 0 if something has to be settled first.
+    """Make mark and ballot durable; return the ballot's publication slot, or raise `_Unsettled`.
 
     Spec: BOX-6
     """
@@ -108,15 +110,15 @@ def _record(premises: Premises, voter: str, contest: str, data: bytes, square: b
     with locks.beside_others(premises.private):
         _verify_taken_now(premises, contest, premises.entitlement(voter, contest))
         premises.signer(REFERENCE_KEY)  # who cannot sign a receipt takes no ballot
-        verify_kept(premises)
+        premises.restores.verify_periodically()
         now, key = premises.clock(), urn.keys.find()
         if key is None:
-            return 0
+            raise _Unsettled("the replacement of the slot key was interrupted")
         slot = publication_slot(premises.election, now, urn.store.state().closed_until)
         ballot = key.seal(data, square, slot)
         ticket = key.ticket(ballot.head)
         if not register.reserve(voter, contest, ticket, minute(now)):
-            return 0
+            raise _Unsettled("another cast holds this voter's mark")
         stored = urn.put(key, ballot, data, square)
         if stored == "stored":
             register.confirm(voter, contest, ticket)
@@ -125,9 +127,9 @@ def _record(premises: Premises, voter: str, contest: str, data: bytes, square: b
             return slot
         register.release(voter, contest, ticket)
     if stored == "stale":
-        return 0
+        raise _Unsettled("the box expects another slot key")
     premises.alert(
-        Alert(AlertKind.COPY_REFUSED, contest, Phrase("A ballot was cast that the box holds already."))
+        make_alert(AlertKind.COPY_REFUSED, contest, "A ballot was cast that the box holds already.")
     )
     raise InvalidBallot(
         "The box holds a copy of this ballot; encrypt the choice afresh and cast that.", check="BAL-4"
@@ -143,7 +145,7 @@ def _invalid(error: EvoteError) -> InvalidBallot:
     return InvalidBallot("The ballot is refused: {error}", error=error, check=error.check)
 
 
-def verify_voting_hours(premises: Premises) -> Phase:
+def _verify_voting_hours(premises: Premises) -> Phase:
     """Check that ballots are taken now; return whether the vote is open or in grace.
 
     Raises:
@@ -186,7 +188,7 @@ def _verify_taken_now(premises: Premises, contest: str, right: Entitlement) -> N
 
     Spec: BOX-8, BOX-16
     """
-    if verify_voting_hours(premises) == Phase.GRACE and right.state == Attendance.NONE:
+    if _verify_voting_hours(premises) == Phase.GRACE and right.state == Attendance.NONE:
         raise NotOpen(
             "The vote is over; only voters who were connected before the closing hour may finish.",
             check="BOX-8",

@@ -9,7 +9,9 @@ from __future__ import annotations
 import hashlib
 import json
 from collections import Counter, defaultdict
+from collections.abc import Iterator
 
+from evote.board import Kind, LogWriter
 from evote.box.stores.urn import Urn
 
 
@@ -55,7 +57,7 @@ class Census:
             StateError: One was altered (BOX-4).
         """
         for name, ballot in self._urn.sealed(self._names):
-            self._names.add(name.key)
+            self._names.add(name)
             self.sealed.add(ballot.digest)
             if ballot.digest not in self.published:
                 self._count(ballot.body)
@@ -63,3 +65,8 @@ class Census:
     def _count(self, body: bytes) -> None:
         ballot = json.loads(body)  # it was verified when it was cast, and is unaltered
         self._found[ballot["unit"]][ballot["weight"]] += 1
+
+
+def logged_ballots(log: LogWriter, start: int = 0) -> Iterator[bytes]:
+    """Yield the digest of each ballot in the log, from entry `start` onwards."""
+    return (entry.digest for entry in log.entries(start, log.size) if entry.kind == Kind.BALLOT)

@@ -11,17 +11,17 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
 
-from evote.board import Kind, LogWriter
+from evote.board import LogWriter
 from evote.board.entries import LogPhase
 from evote.box import locks
+from evote.box.census import logged_ballots
 from evote.box.phase import log_phase
 from evote.box.premises import Premises
-from evote.box.restored import verify_kept
-from evote.box.stores.high_water import restored
+from evote.box.stores.high_water import restored, verify_not_fewer
 from evote.box.stores.ports import CopiedStore, SnapshotStore
 from evote.box.stores.urn import Urn
 from evote.disk import is_file
-from evote.errors import BoardInconsistency, StateError
+from evote.errors import StateError
 from evote.keys.ceremony import is_dealt_anew
 from evote.manifest.draft import DRAFT_FILE, read_draft
 from evote.manifest.plan import keeps_plan
@@ -78,12 +78,11 @@ def verify_at_start(premises: Premises) -> None:
         if isinstance(store, CopiedStore):
             store.wait_for_copy()  # a server is counted at the first transaction: not while casts wait
     with locks.sequencing_soon(premises.private) as sequences:
-        with premises.alone():
-            pass  # what a crash left is settled
+        premises.settle()
         if sequences:
             verify_stores(premises, beside_casts=True)
         else:
-            verify_kept(premises, at_once=True)
+            premises.restores.verify_now()
 
 
 def _keep_pace(premises: Premises) -> bool:
@@ -137,10 +136,7 @@ def verify_stores(premises: Premises, *, beside_casts: bool = False) -> None:
                 ballots=ballots,
             )
         )
-    if ballots < numbers.most:
-        raise restored(
-            Phrase("there were {most} ballots, and there are {now}", most=numbers.most, now=ballots)
-        )
+    verify_not_fewer(numbers.most, ballots)
     premises.high_water.note(ballots)  # a crash may have left one out
 
 
@@ -157,8 +153,7 @@ def verify_log_is_held(premises: Premises, stored: AbstractSet[bytes]) -> None:
     Spec: BOX-4
     """
     with premises.log() as log:
-        ballots = (entry.digest for entry in log.entries(0, log.size) if entry.kind == Kind.BALLOT)
-        if lost := sum(digest not in stored for digest in ballots):
+        if lost := sum(digest not in stored for digest in logged_ballots(log)):
             raise _lost(lost)
 
 
@@ -168,34 +163,11 @@ def _compare_newest(urn: Urn, log: LogWriter) -> tuple[int, int]:
     Returns:
         How many are not in the box, and how many lie there twice: sealed and published.
     """
-    newest = log.entries(urn.store.state().log_size, log.size)
-    digests = {entry.digest for entry in newest if entry.kind == Kind.BALLOT}
+    digests = set(logged_ballots(log, urn.store.state().log_size))
     if not digests:
         return 0, 0
     published, sealed = digests.intersection(urn.store.digests()), set(urn.find(digests))
     return len(digests - published - sealed), len(published & sealed)
-
-
-def verify_head(premises: Premises) -> None:
-    """Refuse a log that is behind what the box has seen of it: its key would sign two histories.
-
-    Raises:
-        StateError: It is (BOX-4).
-
-    Spec: BOX-4
-    """
-    state = premises.urn.store.state()
-    if not state.log_size:
-        return
-    reader = premises.record.log(premises.election)
-    try:
-        known = state.log_size <= reader.checkpoint.size and reader.root_at(state.log_size) == state.log_root
-    except BoardInconsistency:
-        known = False
-    if not known:
-        raise restored(
-            Phrase("the box knows a log of {size} entries that is not this one", size=state.log_size)
-        )
 
 
 def _lost(ballots: int) -> StateError:

@@ -36,15 +36,12 @@ def marks_by_unit(election: Election, counts: Iterable[MarkCount]) -> dict[str, 
     return marks
 
 
-def turnout(election: Election, counts: Iterable[MarkCount]) -> dict[str, int]:
+def turnout_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[str, int]:
     """Return how many voters have voted in each contest."""
-    found = dict.fromkeys((contest.id for contest in election.contests), 0)
-    for count in counts:
-        found[count.contest] = found.get(count.contest, 0) + count.voters
-    return found
+    return {contest: sum(hours.values()) for contest, hours in _hours_by_contest(election, counts).items()}
 
 
-def hours_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[str, dict[int, int]]:
+def _hours_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[str, dict[int, int]]:
     """Return how many voted in each hour, by contest, whatever their number: for the service alone."""
     found: dict[str, dict[int, int]] = {contest.id: {} for contest in election.contests}
     for count in counts:
@@ -57,7 +54,7 @@ def turnout_by_hour(election: Election, counts: Iterable[MarkCount]) -> dict[str
     """Return how many voted in each hour, by contest; hours below the sealed minimum are left out."""
     return {
         contest: {hour: number for hour, number in hours.items() if number >= election.counting.minimum}
-        for contest, hours in hours_by_contest(election, counts).items()
+        for contest, hours in _hours_by_contest(election, counts).items()
     }
 
 
@@ -73,7 +70,7 @@ def turnout_cells(
 
     Spec: ACT-9
     """
-    hours = hours_by_contest(election, counts)
+    hours = _hours_by_contest(election, counts)
     minimum = election.counting.minimum
     return tuple(
         ContestTurnout.make(contest=one.id, cells=merge_hours(hours[one.id], span, minimum))

@@ -8,15 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
-from datetime import UTC, datetime
 from typing import Final
 
 from evote.board import Kind
 from evote.board.acts_folder import amendment_name
 from evote.board.damage import EVIDENCE
 from evote.box import locks
-from evote.box.alerts import Alert, AlertKind, IntegrityReport
-from evote.box.census import Census
+from evote.box.alerts import Alert, AlertKind, IntegrityReport, make_alert
+from evote.box.census import Census, logged_ballots
 from evote.box.consistency import count_beside_casts
 from evote.box.counts import Marks, marks_by_unit
 from evote.box.mending import mend_all
@@ -30,7 +29,7 @@ from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest.commitment import total_weight
 from evote.notices import notice
 from evote.owner import is_exposed, protect
-from evote.phrases import Phrase
+from evote.phrases import utc
 from evote.record import layout
 from evote.record.acts import Closing, Opening
 from evote.software import software
@@ -58,7 +57,7 @@ def check_integrity(premises: Premises, *, actor: str, reason: str) -> Integrity
 
     Spec: BOX-13
     """
-    _ = premises.election
+    premises.verify_sealed()
     with locks.sequencing(premises.private):
         time, alerts = int(premises.clock()), _look(premises)
         try:
@@ -97,24 +96,22 @@ def _look(premises: Premises) -> list[Alert]:
 
 def _look_at_machine(premises: Premises) -> Iterator[Alert]:
     if software() != premises.election.software:
-        yield Alert(
+        yield make_alert(
             AlertKind.SOFTWARE_CHANGED,
             "software",
-            Phrase("The software here is not the sealed one, nor one that the bureau has put in its place."),
+            "The software here is not the sealed one, nor one that the bureau has put in its place.",
         )
     role = premises.register.role()
     if role and role == premises.urn.store.role():
-        yield Alert(AlertKind.STORES_SHARE_A_ROLE, role, Phrase("One role can read both register and box."))
+        yield make_alert(AlertKind.STORES_SHARE_A_ROLE, role, "One role can read both register and box.")
     if premises.urn.keys.spare_is_away:
-        yield Alert(
-            AlertKind.SPARE_AWAY, "spare", Phrase("The spare folder is away: an old slot key may lie there.")
+        yield make_alert(
+            AlertKind.SPARE_AWAY, "spare", "The spare folder is away: an old slot key may lie there."
         )
     voting = premises.phase in (Phase.OPEN, Phase.GRACE)
     if voting and premises.urn.store.state().published_until > premises.clock():
-        yield Alert(
-            AlertKind.CLOCK_WENT_BACK,
-            "clock",
-            Phrase("A publication time to come is done: the clock was wrong."),
+        yield make_alert(
+            AlertKind.CLOCK_WENT_BACK, "clock", "A publication time to come is done: the clock was wrong."
         )
 
 
@@ -147,14 +144,12 @@ def _verify_no_act_is_half_done(premises: Premises) -> None:
 def _look_at_keys(premises: Premises) -> Iterator[Alert]:
     protect(premises.private)
     if is_exposed(premises.private):
-        yield Alert(
-            AlertKind.SECRETS_EXPOSED, "private", Phrase("Others on this machine can read the secrets.")
-        )
+        yield make_alert(AlertKind.SECRETS_EXPOSED, "private", "Others on this machine can read the secrets.")
     for file in KEY_FILES:
         try:
             premises.signer(file)
         except REFUSALS as error:
-            yield Alert(AlertKind.SERVICE_KEY_MISSING, file, Phrase("{error} Bring it back.", error=error))
+            yield make_alert(AlertKind.SERVICE_KEY_MISSING, file, "{error} Bring it back.", error=error)
 
 
 def _look_at_stores(premises: Premises) -> Iterator[Alert]:
@@ -162,13 +157,10 @@ def _look_at_stores(premises: Premises) -> Iterator[Alert]:
     census = Census(premises.urn)
     try:
         most = premises.high_water.read()
-        with premises.alone():
-            pass  # what a crash left is settled
+        premises.settle()
         if altered := census.read_published():
-            yield Alert(
-                AlertKind.BALLOT_ALTERED,
-                "box",
-                Phrase("{number} published ballots were altered.", number=altered),
+            yield make_alert(
+                AlertKind.BALLOT_ALTERED, "box", "{number} published ballots were altered.", number=altered
             )
             return
         yield from _compare_counts(premises, census)
@@ -191,16 +183,14 @@ def _compare_counts(premises: Premises, census: Census) -> Iterator[Alert]:
     for unit, one in marks.items():
         ballots = _ballots(census, unit)
         if one != ballots:
-            yield Alert(
+            yield make_alert(
                 AlertKind.BALLOTS_AND_MARKS_DIFFER,
                 unit,
-                Phrase(
-                    "{marks} marks of weight {marks_weight}, {ballots} ballots of weight {weight}.",
-                    marks=one.voters,
-                    marks_weight=one.weight,
-                    ballots=ballots.voters,
-                    weight=ballots.weight,
-                ),
+                "{marks} marks of weight {marks_weight}, {ballots} ballots of weight {weight}.",
+                marks=one.voters,
+                marks_weight=one.weight,
+                ballots=ballots.voters,
+                weight=ballots.weight,
             )
 
 
@@ -225,53 +215,56 @@ def _ballots(census: Census, unit: str) -> Marks:
 def _compare_log(premises: Premises, census: Census, most: int) -> Iterator[Alert]:
     """Compare the log's ballots with the box's, and what is due with what is done."""
     with premises.log() as log:
-        logged = {entry.digest for entry in log.entries(0, log.size) if entry.kind == Kind.BALLOT}
+        logged = set(logged_ballots(log))
     if lost := logged - census.published - census.sealed:
-        yield Alert(
+        yield make_alert(
             AlertKind.BALLOT_LOST,
             "box",
-            Phrase("The log holds {number} ballots that the box does not.", number=len(lost)),
+            "The log holds {number} ballots that the box does not.",
+            number=len(lost),
         )
     elif most > (now := len(census.published | census.sealed)):
-        yield Alert(
+        yield make_alert(
             AlertKind.BALLOT_LOST,
             "box",
-            Phrase("There were {most} ballots, and there are {now}.", most=most, now=now),
+            "There were {most} ballots, and there are {now}.",
+            most=most,
+            now=now,
         )
     if strange := census.published - logged:
-        yield Alert(
+        yield make_alert(
             AlertKind.BALLOT_ALTERED,
             "box",
-            Phrase("The box calls {number} ballots published that are not.", number=len(strange)),
+            "The box calls {number} ballots published that are not.",
+            number=len(strange),
         )
     if premises.phase in (Phase.OPEN, Phase.GRACE):
         state, delay = premises.urn.store.state(), premises.manifest.publication.delay
         if (slot := last_slot(premises.election, premises.clock() - delay)) > state.published_until:
-            due = f"{datetime.fromtimestamp(slot, tz=UTC):%Y-%m-%d %H:%M} UTC"
-            yield Alert(
-                AlertKind.LATE_PUBLICATION, due, Phrase("What was due then is not published: publish it.")
+            yield make_alert(
+                AlertKind.LATE_PUBLICATION, utc(slot), "What was due then is not published: publish it."
             )
 
 
 def _look_at_record(premises: Premises) -> Iterator[Alert]:
     """Verify the record as far as it goes, and count the witnesses."""
     if paths_in(premises.private / EVIDENCE):
-        yield Alert(
+        yield make_alert(
             AlertKind.RECORD_WRONG,
             f"private/{EVIDENCE}",
-            Phrase(
-                "Files of the record were found altered, and written again. Once that is explained, "
-                "move this folder, which keeps them, elsewhere."
-            ),
+            "Files of the record were found altered, and written again. Once that is explained, "
+            "move this folder, which keeps them, elsewhere.",
         )
     with suppress(*REFUSALS):  # a file that is no act is found below
         _verify_no_act_is_half_done(premises)
     report = audit_record(premises.record.path, until=_STAGES.get(premises.phase, "closed"))
     for finding in report.failures:
-        yield Alert(
+        yield make_alert(
             AlertKind.RECORD_WRONG,
             finding.subject,
-            Phrase("{detail} ({rule})", detail=finding.phrase, rule=finding.check),
+            "{detail} ({rule})",
+            detail=finding.phrase,
+            rule=finding.check,
         )
 
 
@@ -281,12 +274,8 @@ def _look_at_witnesses(premises: Premises) -> Iterator[Alert]:
         return
     asked = premises.ask_witnesses()
     for name in asked.others:
-        yield Alert(
-            AlertKind.OTHER_HISTORY, name, Phrase("It says it has cosigned more, or another history.")
-        )
+        yield make_alert(AlertKind.OTHER_HISTORY, name, "It says it has cosigned more, or another history.")
     if not asked.cosigned.complete:
-        yield Alert(
-            AlertKind.WITNESSES_MISSING,
-            asked.cosigned.path,
-            Phrase("{cosigned}.", cosigned=asked.cosigned.phrase),
+        yield make_alert(
+            AlertKind.WITNESSES_MISSING, asked.cosigned.path, "{cosigned}.", cosigned=asked.cosigned.phrase
         )

@@ -29,7 +29,7 @@ from evote.disk import entries_of, printable
 from evote.errors import BoardInconsistency, StorageError, storage_error
 from evote.files import make_folder, remove_file, write_durably
 
-FOLDER: Final = "trees"
+TREES: Final = "trees"
 
 
 class KeptTree:
@@ -151,7 +151,7 @@ def keep_only(private: Path, roots: Collection[bytes]) -> set[bytes]:
     Raises:
         StorageError: The folder cannot be read, or a file not removed.
     """
-    folder = private / FOLDER
+    folder = private / TREES
     names = {one.name for one in entries_of(folder, leftovers=True) if one.is_file(follow_symlinks=False)}
     for name in names - {root.hex() for root in roots}:
         remove_file(folder / name)
@@ -159,7 +159,7 @@ def keep_only(private: Path, roots: Collection[bytes]) -> set[bytes]:
 
 
 def _path(private: Path, root: bytes) -> Path:
-    return private / FOLDER / root.hex()
+    return private / TREES / root.hex()
 
 
 def _pack(entries: Sequence[bytes]) -> bytes:

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
 from typing import Final
 
@@ -26,8 +26,7 @@ _SOON: Final = 2.0  # seconds
 _LOOK: Final = 0.002  # seconds
 
 
-@contextmanager
-def sequencing(private: Path) -> Iterator[None]:
+def sequencing(private: Path) -> AbstractContextManager[None]:
     """Be the only one who writes the log; voters go on casting. Taken before `alone`, never inside it.
 
     Raises:
@@ -35,8 +34,7 @@ def sequencing(private: Path) -> Iterator[None]:
 
     Spec: BRD-17
     """
-    with hold_lock(private / _SEQUENCER):
-        yield
+    return hold_lock(private / _SEQUENCER)
 
 
 @contextmanager
@@ -50,26 +48,22 @@ def sequencing_soon(private: Path) -> Iterator[bool]:
         yield _lock_within(take, _SOON)
 
 
-@contextmanager
-def beside_others(private: Path) -> Iterator[None]:
+def beside_others(private: Path) -> AbstractContextManager[None]:
     """Work while nobody is alone, beside others who do the same.
 
     Raises:
         StorageError: A lock file cannot be opened.
     """
-    with _holding(private, shared=True):
-        yield
+    return _holding(private, shared=True)
 
 
-@contextmanager
-def alone(private: Path) -> Iterator[None]:
+def alone(private: Path) -> AbstractContextManager[None]:
     """Be the only one, among threads and processes of this machine; waits for the others.
 
     Raises:
         StorageError: A lock file cannot be opened.
     """
-    with _holding(private, shared=False):
-        yield
+    return _holding(private, shared=False)
 
 
 @contextmanager

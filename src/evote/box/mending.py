@@ -11,9 +11,10 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from evote.board import Entry, Kind, LogWriter, Phase
+from evote.board import Entry, Kind, LogWriter
 from evote.board.checkpoint import Checkpoint
 from evote.board.damage import damaged, sound_ballots, sound_entries, write_again
+from evote.board.entries import LogPhase
 from evote.board.journal import read_chain
 from evote.board.log_state import STATE_FILE, LogState
 from evote.board.reader import LogReader, read_checkpoint
@@ -74,34 +75,33 @@ def mend_tree(record: Path, signer: NoteSigner) -> None:
     """Mend tiles, and a checkpoint that is damaged or old, if the entries give the root of the log's state."""
     private = ElectionFolder(record.parent).private
     with suppress(*REFUSALS):  # then nothing is known to be right
-        state, edge, tiles = (
-            read_document(private / STATE_FILE, LogState),
-            TileEdge.load(0, lambda _: b""),
-            list[Tile](),
-        )
-        for number, width in tile_widths(state.size):
-            for line in unpack_entries(
-                read_bounded(record / entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES), width
-            ):
-                tiles += edge.add(leaf_hash(line))
-        if edge.root() != state.root or not state.size:
+        state = read_document(private / STATE_FILE, LogState)
+        root, files = _rebuild_tiles(record, state.size)
+        if root != state.root or not state.size:
             return
-        files = {tile.path: tile.data for tile in (*tiles, *edge.partial_tiles())}
         with checkpoint_lock(private):
             try:
                 head = read_checkpoint(record / CHECKPOINT, signer.note_key)
             except (EncodingError, WrongFile):
                 head = Checkpoint(signer.name, 0, EMPTY_ROOT)
-            if (
-                head.size > state.size
-                or tree_root(head.size, tile_nodes(state.size, files.__getitem__)) != head.root
-            ):
-                return  # the state is what is old
+            nodes = tile_nodes(state.size, files.__getitem__)
+            if head.size > state.size or tree_root(head.size, nodes) != head.root:
+                return  # it is the state that is out of date
             for name, data in files.items():
                 write_again(record, name, data)
             if head.size < state.size:
                 remove_file(record / CHECKPOINT)
                 write_again(record, CHECKPOINT, Checkpoint(signer.name, state.size, state.root).sign(signer))
+
+
+def _rebuild_tiles(record: Path, size: int) -> tuple[bytes, dict[str, bytes]]:
+    """Hash the log's entries again; return the root, and each tile by its path."""
+    edge, tiles = TileEdge.load(0, lambda _: b""), list[Tile]()
+    for number, width in tile_widths(size):
+        bundle = read_bounded(record / entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES)
+        for line in unpack_entries(bundle, width):
+            tiles += edge.add(leaf_hash(line))
+    return edge.root(), {tile.path: tile.data for tile in (*tiles, *edge.partial_tiles())}
 
 
 def _mend(log: LogWriter, urn: Urn, number: int) -> None:
@@ -119,7 +119,7 @@ def _mend(log: LogWriter, urn: Urn, number: int) -> None:
         entries = _entries_again(log, urn, number, leaves)
     if sound_ballots(log.folder, number, entries) is None:
         path = log.folder / ballots_path(number, width)
-        if log.phase == Phase.ENDED and not exists(path):
+        if log.phase == LogPhase.ENDED and not exists(path):
             return  # ballots are withdrawn after the archive period
         ballots = [
             _ballot(urn, entry.digest, path) if entry.kind == Kind.BALLOT else b"" for entry in entries
@@ -128,17 +128,14 @@ def _mend(log: LogWriter, urn: Urn, number: int) -> None:
 
 
 def _entries_again(log: LogWriter, urn: Urn, number: int, leaves: Sequence[bytes]) -> list[Entry]:
-    path, wanted = log.folder / entries_path(number, len(leaves)), set(leaves)
+    name, wanted = entries_path(number, len(leaves)), set(leaves)
     possible = _possible_entries(RecordFolder(log.folder), urn)
     found = {leaf: entry for entry in possible if (leaf := leaf_hash(entry.to_bytes())) in wanted}
     if len(found) < len(wanted):
-        raise damaged(path)
-    write_again(
-        log.folder,
-        entries_path(number, len(leaves)),
-        pack_entries([found[leaf].to_bytes() for leaf in leaves]),
-    )
-    return [found[leaf] for leaf in leaves]
+        raise damaged(log.folder / name)
+    entries = [found[leaf] for leaf in leaves]
+    write_again(log.folder, name, pack_entries([entry.to_bytes() for entry in entries]))
+    return entries
 
 
 def _possible_entries(record: RecordFolder, urn: Urn) -> Iterator[Entry]:

@@ -6,8 +6,6 @@ Spec: EVT-2, EVT-3
 
 from __future__ import annotations
 
-from datetime import UTC, datetime
-
 from evote.board.entries import LogPhase
 from evote.board.journal import SERVICE, Journal, publish_events
 from evote.box.phase import log_phase
@@ -66,24 +64,3 @@ def publish_operations(premises: Premises) -> None:
     if log_phase(premises.private) not in (LogPhase.EMPTY, LogPhase.ENDED):
         with premises.log() as log:
             publish_events(premises.record, Journal(premises.private), log)
-
-
-def note_publication(
-    premises: Premises, slot: int, ballots: int, *, forced: bool = False, again: bool = False
-) -> None:
-    """Record that ballots are published; a publication that a crash interrupted is noted once.
-
-    Args:
-        premises: The service.
-        slot: The sealed time that has come.
-        ballots: How many are published.
-        forced: Published before their time (mode TEST).
-        again: Whether this finishes one that was forced, and interrupted.
-
-    Spec: EVT-2
-    """
-    if forced:
-        detail = f"{ballots} ballots, before the sealed time (mode TEST)."
-    else:
-        detail = f"{ballots} ballots, due {datetime.fromtimestamp(slot, tz=UTC):%Y-%m-%dT%H:%M:%SZ}."
-    note_operation(premises, "published", detail=detail, once=again or not forced)

@@ -29,17 +29,18 @@ from evote.box.alerts import Alert, log_alert
 from evote.box.mending import mend_end, mend_tree
 from evote.box.phase import Phase, log_phase, phase_of
 from evote.box.proving import lasting
-from evote.box.restored import Recount, guard_stores, verify_kept
+from evote.box.restored import RestoreWatch
 from evote.box.service_keys import REFERENCE_KEY, load_service_key
-from evote.box.stores.high_water import HighWater
+from evote.box.stores.high_water import HighWater, restored
 from evote.box.stores.places import Places, owner_mark, private_folder
 from evote.box.stores.ports import Entitlement, InFlight, RegisterStore
 from evote.box.stores.roll import RegisteredVoter, Roll
 from evote.box.stores.slot_key import SlotKeyFiles, mark_spare
 from evote.box.stores.urn import Urn
 from evote.crypto.notes import NoteSigner
-from evote.errors import REFUSALS, NotEligible, ParameterError, StateError, StorageError
+from evote.errors import REFUSALS, BoardInconsistency, NotEligible, ParameterError, StateError, StorageError
 from evote.manifest import Election, Manifest
+from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.attendance import units_by_section
 from evote.record.election import PublicElection
@@ -66,7 +67,7 @@ class Premises:
         proofs: Processes that verify the proofs of ballots; None for the thread that casts.
         alert: Told of what is wrong while it happens.
         cosigned: What came of asking the witnesses the last time, here.
-        recount: What came of counting marks and ballots, here.
+        restores: Detects a restored backup.
     """
 
     directory: Path
@@ -78,7 +79,10 @@ class Premises:
     _opened: PublicElection | None = field(default=None, init=False, repr=False)
     cosigned: CosignResult | None = field(default=None, init=False, repr=False)
     _asked_at: float = field(default=float("-inf"), init=False, repr=False)
-    recount: Recount = field(default_factory=Recount, init=False, repr=False)
+    restores: RestoreWatch = field(init=False, repr=False)
+
+    def __post_init__(self) -> None:
+        self.restores = RestoreWatch(self.private, self.register, self.urn.store, self.alert)
 
     @classmethod
     def enter(
@@ -87,6 +91,7 @@ class Premises:
         places: Places | None = None,
         clock: Callable[[], float] = time.time,
         proofs: Executor | None = None,
+        alert: Callable[[Alert], object] = log_alert,
     ) -> Premises:
         """Open the two stores.
 
@@ -96,12 +101,13 @@ class Premises:
                 SQLite files in `private`.
             clock: POSIX seconds.
             proofs: Processes that verify proofs.
+            alert: Called with each alert.
 
         Raises:
             ParameterError: An unsupported URL, or one database for both (BOX-2).
             StorageError: A database cannot be opened.
         """
-        from evote.box.stores.opening import open_box, open_register, read_places
+        from evote.box.stores.opening import open_box, open_register, read_places  # loads SQLAlchemy
 
         private = private_folder(directory)
         known = read_places(private, places or Places())
@@ -115,11 +121,8 @@ class Premises:
             box = open_box(known.box, owner, create=create)
             opened.pop_all()
         keys = SlotKeyFiles(private, Path(known.spare) if known.spare else None)
-        made = cls(
-            directory, register, Urn(box, keys, partial(locks.let_pass, private)), clock, lasting(proofs)
-        )
-        guard_stores(made)
-        return made
+        urn = Urn(box, keys, partial(locks.let_pass, private))
+        return cls(directory, register, urn, clock, lasting(proofs), alert)
 
     def __enter__(self) -> Self:
         return self
@@ -129,8 +132,7 @@ class Premises:
 
     def close(self) -> None:
         """Close the two stores."""
-        if self.recount.thread is not None:
-            self.recount.thread.join()  # it would connect again
+        self.restores.join()  # a running count would reconnect
         self.register.close()
         self.urn.store.close()
 
@@ -175,6 +177,10 @@ class Premises:
         """The sealed manifest."""
         return self.election.manifest
 
+    def verify_sealed(self) -> None:
+        """Raise `StateError` unless the election is sealed (ACT-1)."""
+        self.election  # noqa: B018 - reading it checks the seal
+
     def signer(self, file: str) -> NoteSigner:
         """Return one of the service's signing keys; secret.
 
@@ -199,9 +205,9 @@ class Premises:
     def phase(self) -> Phase:
         """What the election has come to."""
         phase = phase_of(self.directory)
-        return (
-            Phase.GRACE if phase == Phase.OPEN and self.clock() >= self.election.timetable.closes else phase
-        )
+        if phase == Phase.OPEN and self.clock() >= self.election.timetable.closes:
+            return Phase.GRACE
+        return phase
 
     @contextmanager
     def alone(self) -> Iterator[None]:
@@ -223,12 +229,17 @@ class Premises:
                         "The box has no slot key, but the register unfinished casts.", check="BOX-15"
                     )
             try:
-                self._settle(waiting)
+                self._settle_casts(waiting)
             except StateError as error:
                 if error.check != "BOX-15":  # else a publication has settled them, and replaced the key
                     raise
 
-    def _settle(self, waiting: Sequence[InFlight]) -> None:
+    def settle(self) -> None:
+        """Wait for running casts, and finish or undo whatever a crash or a full disk interrupted."""
+        with self.alone():
+            pass
+
+    def _settle_casts(self, waiting: Sequence[InFlight]) -> None:
         """Finish every interrupted cast whose ballot is in the box, and undo the others.
 
         Their processes are dead, so nobody has to wait meanwhile: neither ballot nor ticket changes any more.
@@ -238,7 +249,7 @@ class Premises:
         """
         with suppress(StateError, StorageError):  # a damaged journal keeps nobody from voting
             Journal(self.private).record("settled", actor="service", now=self.clock())
-        verify_kept(self, at_once=True)  # a box of yesterday would undo what is in today's
+        self.restores.verify_now()  # against a restored box, valid marks would be undone
         stored = self.urn.tickets()
         for one in waiting:
             settle = self.register.confirm if one.ticket in stored else self.register.release
@@ -288,24 +299,34 @@ class Premises:
         Raises:
             StateError: It is (BOX-4, BRD-18).
         """
-        from evote.box.consistency import verify_head
-
-        def writer() -> LogWriter:
-            verify_head(self)
-            return LogWriter(self.record.path, self.private, self.signer(LOG_KEY))
-
         with ExitStack() as opened:
             try:
-                log = opened.enter_context(writer())
+                log = opened.enter_context(self._writer())
             except REFUSALS as error:
                 if error.check == "BRD-17":  # another one writes
                     raise
                 mend_tree(self.record.path, self.signer(LOG_KEY))
-                log = opened.enter_context(writer())
+                log = opened.enter_context(self._writer())
             with suppress(*REFUSALS):  # whoever builds on it is refused
                 mend_end(log, self.urn)
             opened.pop_all()
         return log
+
+    def _writer(self) -> LogWriter:
+        """Refuse a log that is behind what the box has seen of it: its key would sign two histories (BOX-4)."""
+        state = self.urn.store.state()
+        if state.log_size and not self._log_extends(state.log_size, state.log_root):
+            raise restored(
+                Phrase("the box knows a log of {size} entries that is not this one", size=state.log_size)
+            )
+        return LogWriter(self.record.path, self.private, self.signer(LOG_KEY))
+
+    def _log_extends(self, size: int, root: bytes) -> bool:
+        reader = self.record.log(self.election)
+        try:
+            return size <= reader.checkpoint.size and reader.root_at(size) == root
+        except BoardInconsistency:
+            return False
 
     def rights(self, voter: str) -> dict[str, Entitlement]:
         """Return all rights of a voter, by contest; none for somebody on no roll."""

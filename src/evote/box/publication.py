@@ -8,13 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from collections.abc import Set as AbstractSet
+from datetime import UTC, datetime
 from itertools import islice
 
 from evote.board import Entry, Kind
 from evote.board.checkpoint import Checkpoint
 from evote.board.tiles import TILE_WIDTH
 from evote.box import locks
-from evote.box.operations import note_publication, publish_operations
+from evote.box.census import logged_ballots
+from evote.box.operations import note_operation, publish_operations
 from evote.box.phase import Phase
 from evote.box.premises import Premises
 from evote.box.stores.urn import sharing_python
@@ -66,8 +68,7 @@ def publish_due(premises: Premises, *, forced: bool = False) -> int:
     Spec: BOX-9
     """
     if not premises.urn.is_settled():
-        with premises.alone():  # finishes what a crash or a full disk has left
-            pass
+        premises.settle()
     if not _is_due(premises, forced=forced):
         premises.ask_witnesses_again()
         return 0  # nobody waits for that
@@ -83,10 +84,13 @@ def publish_due(premises: Premises, *, forced: bool = False) -> int:
             premises.urn.close_slots(done)
         due = premises.urn.due(until)
         if due and not forced:
-            note_publication(premises, done, len(due))
+            detail = f"{len(due)} ballots, due {datetime.fromtimestamp(done, tz=UTC):%Y-%m-%dT%H:%M:%SZ}."
+            note_operation(premises, "published", detail=detail, once=True)
         count, head = _append(premises, due)
         if due and forced:
-            note_publication(premises, done, len(due), forced=True, again=not count)
+            detail = f"{len(due)} ballots, before the sealed time (mode TEST)."
+            resumed = not count  # an interrupted publication is recorded only once (EVT-2)
+            note_operation(premises, "published", detail=detail, once=resumed)
         _forget(premises, frozenset(due.values()), done, head)
     premises.ask_witnesses()
     return count
@@ -99,8 +103,7 @@ def _forget(premises: Premises, published: AbstractSet[bytes], done: int, head: 
     """
     urn = premises.urn
     if published:
-        with premises.alone():
-            pass  # settles the casts of these ballots
+        premises.settle()  # the casts of these ballots must be final first
         urn.forget(published)
     ready = urn.reseal(published)
     with premises.alone():
@@ -141,7 +144,7 @@ def _append(
     urn = premises.urn
     with premises.log() as log:
         known = urn.store.state().log_size  # what came after it, an interrupted publication has left
-        there = {entry.digest for entry in log.entries(known, log.size) if entry.kind == Kind.BALLOT}
+        there = set(logged_ballots(log, known))
         new = (leaf_hash(Entry(Kind.BALLOT, one).to_bytes()) + one for one in due if one not in there)
         entries = (Entry(Kind.BALLOT, one[HASH_BYTES:]) for one in urn.in_order(new, pausing=pausing))
         before = log.size

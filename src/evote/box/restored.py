@@ -9,113 +9,96 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import dataclass
-from functools import partial
+from pathlib import Path
 from threading import Thread
-from typing import TYPE_CHECKING, Final, Protocol, runtime_checkable
+from typing import Final, Protocol, runtime_checkable
 
 from evote.board.entries import LogPhase
 from evote.box.alerts import Alert, AlertKind
+from evote.box.phase import log_phase
+from evote.box.stores.high_water import HighWater
+from evote.box.stores.ports import BoxStore, RegisterStore
 from evote.errors import StateError
-
-if TYPE_CHECKING:  # it imports this module
-    from evote.box.premises import Premises
 
 _SECONDS: Final = 10.0
 _SECONDS_BETWEEN_ALERTS: Final = 60.0
 _SECONDS_TO_WAIT: Final = 0.03
 _COUNTED_MEANWHILE: Final = 10_000  # ballots
-Count = Callable[[], int]
-
-
-@dataclass(slots=True)
-class Recount:
-    """What a process remembers of counting marks and ballots.
-
-    Attributes:
-        at: When it last did, on a clock that nobody sets.
-        thread: That last did so beside the casts.
-        short: Whether there were fewer than there had been.
-        alerted_at: When that was last told.
-    """
-
-    at: float = float("-inf")
-    thread: Thread | None = None
-    short: bool = False
-    alerted_at: float = float("-inf")
 
 
 @runtime_checkable
 class GuardedStore(Protocol):
     """What a store may offer besides: it notices that others may have written its database."""
 
-    def guard(self, verify: Callable[[Count], None]) -> None:
+    def guard(self, verify: Callable[[Callable[[], int]], None]) -> None:
         """Before the next change after that, call `verify` with what counts the marks or ballots; let it raise."""
 
 
-def guard_stores(premises: Premises) -> None:
-    """Let each store that can notice a restored database have its ballots counted before it goes on."""
-    for store in (premises.register, premises.urn.store):
-        if isinstance(store, GuardedStore):
-            store.guard(partial(_verify, premises))
+class RestoreWatch:
+    """Checks that the stores never hold fewer marks or ballots than they once did.
 
-
-def verify_kept(premises: Premises, *, at_once: bool = False) -> None:
-    """Count marks and ballots, for stores that notice nothing by themselves.
-
-    Args:
-        premises: The service.
-        at_once: By default every ten seconds is enough, and nobody waits for a count of very many.
-
-    Raises:
-        StateError: There are fewer than there were (BOX-4).
-
-    Spec: BOX-4
+    A `GuardedStore` also runs the check itself, whenever its database may have been restored.
     """
-    recount = premises.recount
-    if not at_once and time.monotonic() - recount.at > _SECONDS and not _notice_everything(premises):
-        recount.at = time.monotonic()  # one voter's cast sees to it, and others go on
-        counting = Thread(target=_look, args=(premises,), daemon=True)
-        counting.start()
-        recount.thread = counting
-        counting.join(_SECONDS_TO_WAIT if premises.high_water.read() < _COUNTED_MEANWHILE else 0)
-    if at_once or recount.short:
-        _count(premises)
 
+    def __init__(
+        self, private: Path, register: RegisterStore, box: BoxStore, alert: Callable[[Alert], object]
+    ) -> None:
+        self._private, self._high_water = private, HighWater(private)
+        self._register, self._box = register, box
+        self._alert = alert
+        self._counted_at = self._alerted_at = float("-inf")  # on the monotonic clock
+        self._counting: Thread | None = None
+        self._was_short = False
+        for store in (register, box):
+            if isinstance(store, GuardedStore):
+                store.guard(self._verify)
 
-def _notice_everything(premises: Premises) -> bool:
-    """Tell whether both stores are guarded files: any foreign write shows, and a count would hold up their writers."""
-    return all(
-        isinstance(one, GuardedStore) and not one.role() for one in (premises.register, premises.urn.store)
-    )
+    def verify_now(self) -> None:
+        """Count marks and ballots.
 
+        Raises:
+            StateError: There are fewer than before (BOX-4).
+        """
+        try:
+            self._verify(self._register.confirmed)
+            self._verify(self._box.count)
+        except StateError:
+            self._was_short = True
+            raise
+        self._was_short = False
+        self._counted_at = time.monotonic()
 
-def _look(premises: Premises) -> None:
-    """Count; who casts next is told if there are fewer."""
-    with suppress(Exception):  # a store that does not answer now is counted later
-        _count(premises)
+    def verify_periodically(self) -> None:
+        """Run `verify_now` every ten seconds in the background, so that no cast waits for a long count."""
+        if time.monotonic() - self._counted_at > _SECONDS and not self._are_guarded_files():
+            self._counted_at = time.monotonic()  # one cast starts the count; the others carry on
+            counting = Thread(target=self._count_quietly, daemon=True)
+            counting.start()
+            self._counting = counting
+            counting.join(_SECONDS_TO_WAIT if self._high_water.read() < _COUNTED_MEANWHILE else 0)
+        if self._was_short:
+            self.verify_now()
 
+    def join(self) -> None:
+        """Wait for a background count to finish."""
+        if self._counting is not None:
+            self._counting.join()
 
-def _count(premises: Premises) -> None:
-    try:
-        _verify(premises, premises.register.confirmed)
-        _verify(premises, premises.urn.store.count)
-    except StateError:
-        premises.recount.short = True
-        raise
-    premises.recount.short = False
-    premises.recount.at = time.monotonic()
+    def _are_guarded_files(self) -> bool:
+        """Tell whether both stores are files that detect any foreign write; a count would only block their writers."""
+        return all(isinstance(one, GuardedStore) and not one.role() for one in (self._register, self._box))
 
+    def _count_quietly(self) -> None:
+        with suppress(Exception):  # the next cast reports a shortfall; a silent store is counted later
+            self.verify_now()
 
-def _verify(premises: Premises, count: Count) -> None:
-    from evote.box.phase import log_phase
-
-    if log_phase(premises.private) != LogPhase.VOTING:
-        return
-    try:
-        premises.high_water.verify(count)
-    except StateError as error:
-        if time.monotonic() - premises.recount.alerted_at > _SECONDS_BETWEEN_ALERTS:  # every cast meets it
-            premises.recount.alerted_at = time.monotonic()
-            premises.alert(Alert(AlertKind.BALLOT_LOST, error.subject, error.phrase))
-        raise
+    def _verify(self, count: Callable[[], int]) -> None:
+        if log_phase(self._private) != LogPhase.VOTING:
+            return
+        try:
+            self._high_water.verify(count)
+        except StateError as error:
+            if time.monotonic() - self._alerted_at > _SECONDS_BETWEEN_ALERTS:  # every cast gets here
+                self._alerted_at = time.monotonic()
+                self._alert(Alert(AlertKind.BALLOT_LOST, error.subject, error.phrase))
+            raise

@@ -12,7 +12,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Final, NamedTuple, TypeVar
 
-from evote.box.kept_trees import FOLDER, KeptTree, keep_only, keep_tree
+from evote.box.kept_trees import TREES, KeptTree, keep_only, keep_tree
 from evote.box.phase import Phase
 from evote.box.premises import Premises
 from evote.box.stores.roll import voter_salt
@@ -187,7 +187,7 @@ def _read(
                         raise refusal from None
                     tree.remove()
         keep_trees(premises)
-    raise CouldNotCheck("The trees in private/{folder} do not stay as they were written.", folder=FOLDER)
+    raise CouldNotCheck("The trees in private/{folder} do not stay as they were written.", folder=TREES)
 
 
 def _marks(premises: Premises) -> dict[str, bytes]:

@@ -20,9 +20,8 @@ from evote.board.lookup import FoundBallot, ReferenceVerdict, check_reference_in
 from evote.box import acts, casting, locks, publication
 from evote.box.alerts import Alert, IntegrityReport, log_alert
 from evote.box.attendance import export_attendance, prove_attendance
-from evote.box.casting import minute
 from evote.box.consistency import verify_at_start
-from evote.box.counts import turnout, turnout_by_hour
+from evote.box.counts import turnout_by_contest, turnout_by_hour
 from evote.box.integrity import check_integrity
 from evote.box.phase import Phase
 from evote.box.premises import Premises
@@ -92,9 +91,7 @@ class BallotBox:
             ParameterError: A database URL is not supported (BOX-2).
             StorageError: A file cannot be opened.
         """
-        directory = Path(folder)
-        premises = Premises.enter(directory, Places(register, box, str(spare)), clock, proofs)
-        premises.alert = on_alert
+        premises = Premises.enter(Path(folder), Places(register, box, str(spare)), clock, proofs, on_alert)
         try:
             premises.verify_newest()
             verify_at_start(premises)
@@ -162,7 +159,7 @@ class BallotBox:
         right = self._premises.entitlement(voter, contest)
         casting.verify_not_suspended(self._premises, contest)
         if right.state == Attendance.NONE and self.phase == Phase.OPEN:
-            self._premises.register.connect(voter, contest, minute(self._premises.clock()))
+            self._premises.register.connect(voter, contest, casting.minute(self._premises.clock()))
         return shown_slot(self._premises, right.slot, voter)
 
     def cast(self, voter: str, ballot: bytes) -> Receipt:
@@ -208,7 +205,7 @@ class BallotBox:
             raise NotEligible("This voter is on no roll of this election.", check="BOX-7")
         return {contest: _STATUS[right.state] for contest, right in found.items()}
 
-    def attendance_proof(self, voter: str, contest: str) -> bytes:
+    def attendance_note(self, voter: str, contest: str) -> bytes:
         """Return a note by the register's key that a voter has voted; it says nothing of a ballot.
 
         Raises:
@@ -224,6 +221,10 @@ class BallotBox:
             )
         note = AttendanceNote.make(contest=contest, voter=voter, minute=right.voted_at)
         return note.sign(self.public, self._premises.signer(REGISTER_KEY))
+
+    def attendance_proof(self, voter: str, contest: str) -> bytes:
+        """The earlier name of `attendance_note`; not to be confused with `prove_attendance`."""
+        return self.attendance_note(voter, contest)
 
     # Everybody
 
@@ -263,7 +264,7 @@ class BallotBox:
 
         Spec: BOX-11
         """
-        return turnout(self.public.manifest, self._premises.register.marks())
+        return turnout_by_contest(self.public.manifest, self._premises.register.marks())
 
     def turnout_by_hour(self) -> dict[str, dict[int, int]]:
         """Return turnout by hour (its start, POSIX seconds); hours below the sealed minimum are left out.

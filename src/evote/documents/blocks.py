@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TypeAlias
+from typing import LiteralString, TypeAlias
 
 from evote.phrases import Phrase
 from evote.record.turnout import TurnoutCell
@@ -115,7 +115,7 @@ class Table:
 
     caption: Phrase
     columns: tuple[Column, ...]
-    rows: tuple[tuple[Cell, ...], ...]
+    rows: Sequence[Sequence[Cell]]
     total: bool = False
 
 
@@ -255,3 +255,14 @@ class Paper:
     lead: Sequence[Block]
     chapters: Sequence[Chapter]
     fingerprint: bytes
+
+
+def prose(sentence: LiteralString, /, **values: object) -> Paragraph:
+    """Return a paragraph in the reader's language, from a template and its values."""
+    return Paragraph(Phrase(sentence, **values))
+
+
+def fingerprint_table(caption: Phrase, *digests: tuple[Phrase, bytes]) -> Table:
+    """Return a table of labelled digests."""
+    columns = (Column(Phrase("Fingerprint of")), Column(Phrase("SHA-256, in groups of four"), width=1))
+    return Table(caption, columns, [(label, Fingerprint(digest)) for label, digest in digests])

@@ -8,7 +8,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from evote.documents.blocks import Block, Cell, Column, Moment, Paragraph, Signatures, Space, Table, Value
+from evote.documents.blocks import (
+    Block,
+    Cell,
+    Column,
+    Moment,
+    Paragraph,
+    Signatures,
+    Space,
+    Table,
+    Value,
+    prose,
+)
 from evote.documents.reading import Reading
 from evote.documents.words import CHANGES, ROLES, joined, word
 from evote.phrases import Phrase
@@ -41,7 +52,7 @@ def incident_blocks(reading: Reading, contest: str = "") -> Iterator[Block]:
         )
     early = [act for act in (reading.opening, reading.closing) if act.early]
     if early:
-        yield Paragraph(Phrase("The vote was opened or closed before the sealed hour, as a test may."))
+        yield prose("The vote was opened or closed before the sealed hour, as a test may.")
     alerts = sum(event.operation == "alert" for event in reading.events)
     if alerts:
         yield Paragraph(
@@ -52,7 +63,7 @@ def incident_blocks(reading: Reading, contest: str = "") -> Iterator[Block]:
             )
         )
     if not found and not early and not alerts:
-        yield Paragraph(Phrase("None."))
+        yield prose("None.")
 
 
 def _row(one: Incident) -> tuple[Cell, ...]:
@@ -69,12 +80,10 @@ def _detail(one: Incident) -> Value:
         )
     if one.what in ("suspend", "resume"):
         return joined(one.contests)
+    if one.cause == "lost":
+        return Phrase("The key before was lost.")
     if one.cause:
-        return (
-            Phrase("The key before was lost.")
-            if one.cause == "lost"
-            else Phrase("The key before was stolen.")
-        )
+        return Phrase("The key before was stolen.")
     if one.what == "software":
         return Phrase("{before} replaced by {after}", before=one.before[:40], after=one.after[:40])
     return Phrase("Replaces election {id}.", id=one.before[:16])
@@ -95,7 +104,7 @@ def observations(reading: Reading) -> Iterator[Block]:
     for line in lines:
         yield Paragraph(line)
     if not lines:
-        yield Paragraph(Phrase("The bureau has added nothing."))
+        yield prose("The bureau has added nothing.")
 
 
 def signature_places(reading: Reading) -> Iterator[Block]:

@@ -141,9 +141,7 @@ class _Composition:
             so_far += cell.voters
             rows = days.setdefault(self._wording.day(cell.start), [])
             rows.append((Hours(cell.start, cell.end), cell.voters, so_far))
-        return [
-            self.table(Table(Phrase("{day}", day=day), columns, tuple(rows))) for day, rows in days.items()
-        ]
+        return [self.table(Table(Phrase("{day}", day=day), columns, rows)) for day, rows in days.items()]
 
     def cell(self, cell: Cell) -> Plain:
         value = cell.value if isinstance(cell, Strong) else cell

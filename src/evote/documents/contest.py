@@ -16,7 +16,6 @@ from evote.documents.blocks import (
     Cell,
     Chapter,
     Column,
-    Fingerprint,
     Fraction,
     Moment,
     Paragraph,
@@ -26,6 +25,8 @@ from evote.documents.blocks import (
     Strong,
     Table,
     TurnoutByDay,
+    fingerprint_table,
+    prose,
 )
 from evote.documents.bureau import incident_blocks, observations, signature_places
 from evote.documents.reading import ContestReading, Reading
@@ -102,38 +103,33 @@ def _figures(reading: Reading, one: ContestReading) -> Iterator[Block]:
             (Phrase("Blank votes"), one.outcome.blank),
             (Phrase("Votes cast (blank votes not counted)"), Strong(one.outcome.votes_cast)),
         ]
-    yield Table(Phrase("Turnout and votes"), _FIGURES, tuple(rows))
+    yield Table(Phrase("Turnout and votes"), _FIGURES, rows)
     if one.outcome.withheld:
         yield Paragraph(_why_withheld(minutes.voters < reading.election.manifest.counting.minimum))
-    elif minutes.weight == one.outcome.votes_cast + one.outcome.blank != minutes.voters:
-        yield Paragraph(
-            Phrase(
-                "Votes cast and blank votes are as many as the votes that the marked voters have: {cast} + {blank} = "
-                "{weight}.",
-                cast=one.outcome.votes_cast,
-                blank=one.outcome.blank,
-                weight=minutes.weight,
-            )
-        )
-    elif minutes.weight == one.outcome.votes_cast + one.outcome.blank:
-        yield Paragraph(
-            Phrase(
-                "Votes cast and blank votes are as many as the attendance marks: {cast} + {blank} = {weight}.",
-                cast=one.outcome.votes_cast,
-                blank=one.outcome.blank,
-                weight=minutes.weight,
-            )
-        )
     else:
-        yield Paragraph(
-            Phrase(
-                "Votes cast and blank votes are NOT as many as the votes that the marked voters have: "
-                "{cast} + {blank}, and {weight}.",
-                cast=one.outcome.votes_cast,
-                blank=one.outcome.blank,
-                weight=minutes.weight,
-            )
+        yield _reconciliation(one)
+
+
+def _reconciliation(one: ContestReading) -> Paragraph:
+    """Say whether the votes add up to the attendance marks."""
+    cast, blank, weight = one.outcome.votes_cast, one.outcome.blank, one.minutes.weight
+    figures = {"cast": cast, "blank": blank, "weight": weight}
+    if cast + blank != weight:
+        return prose(
+            "Votes cast and blank votes are NOT as many as the votes that the marked voters have: "
+            "{cast} + {blank}, and {weight}.",
+            **figures,
         )
+    if weight != one.minutes.voters:
+        return prose(
+            "Votes cast and blank votes are as many as the votes that the marked voters have: {cast} + {blank} = "
+            "{weight}.",
+            **figures,
+        )
+    return prose(
+        "Votes cast and blank votes are as many as the attendance marks: {cast} + {blank} = {weight}.",
+        **figures,
+    )
 
 
 def _why_withheld(few: bool) -> Phrase:
@@ -158,16 +154,10 @@ def _votes(one: ContestReading) -> Iterator[Block]:
     rows: list[tuple[Cell, ...]] = []
     bars = []
     for number, (party, outcome) in enumerate(one.lists, 1):
-        rows.append(
-            (
-                str(number),
-                party.name if party.affiliation == party.name else f"{party.name} ({party.affiliation})",
-                outcome.votes,
-                Fraction(outcome.votes, total),
-                Aid(outcome.votes, total, percent=True),
-            )
-        )
-        bars.append(Bar(number, party.name, outcome.votes, Aid(outcome.votes, total, percent=True)))
+        name = party.name if party.affiliation == party.name else f"{party.name} ({party.affiliation})"
+        share = Aid(outcome.votes, total, percent=True)
+        rows.append((str(number), name, outcome.votes, Fraction(outcome.votes, total), share))
+        bars.append(Bar(number, party.name, outcome.votes, share))
     rows.append(("", Phrase("Votes cast"), total, Fraction(total, total), Aid(total, total, percent=True)))
     columns = (
         Column(Phrase("No.")),
@@ -176,9 +166,7 @@ def _votes(one: ContestReading) -> Iterator[Block]:
         Column(Phrase("Exact share"), number=True),
         Column(Phrase("In percent"), number=True),
     )
-    yield Table(
-        Phrase("Votes of each list, in the sealed order of the lists"), columns, tuple(rows), total=True
-    )
+    yield Table(Phrase("Votes of each list, in the sealed order of the lists"), columns, rows, total=True)
     yield BarChart(Phrase("Votes by list"), tuple(bars))
 
 
@@ -194,46 +182,36 @@ def _elected(one: ContestReading) -> Iterator[Block]:
         Column(Phrase("List"), width=6),
     )
     if rows:
-        yield Table(
-            Phrase("Elected candidates, list by list, in the order of their list"), columns, tuple(rows)
-        )
+        yield Table(Phrase("Elected candidates, list by list, in the order of their list"), columns, rows)
     else:
-        yield Paragraph(Phrase("Nobody is elected."))
-    seats = (
-        tuple(number for number, (_, outcome) in enumerate(one.lists, 1) for _ in range(outcome.seats))
-        + (0,) * one.outcome.vacant
-    )
-    words = [
-        Phrase("list {list}: {number}", list=str(number), number=outcome.seats)
-        for number, (_, outcome) in enumerate(one.lists, 1)
-        if outcome.seats
-    ]
-    if one.outcome.vacant:
-        words.append(Phrase("vacant: {number}", number=one.outcome.vacant))
-    yield SeatChart(Phrase("The seats, each with the number of its list"), seats, joined(words))
+        yield prose("Nobody is elected.")
+    yield _seat_chart(one)
     if one.outcome.vacant:
         yield Paragraph(
             Phrase("{number} seat stays vacant.", "{number} seats stay vacant.", one.outcome.vacant)
         )
 
 
+def _seat_chart(one: ContestReading) -> SeatChart:
+    seats, words = list[int](), list[Phrase]()
+    for number, (_, outcome) in enumerate(one.lists, 1):
+        if outcome.seats:
+            seats += [number] * outcome.seats
+            words.append(Phrase("list {list}: {number}", list=str(number), number=outcome.seats))
+    if one.outcome.vacant:
+        seats += [0] * one.outcome.vacant
+        words.append(Phrase("vacant: {number}", number=one.outcome.vacant))
+    return SeatChart(Phrase("The seats, each with the number of its list"), tuple(seats), joined(words))
+
+
 def _unions(one: ContestReading) -> Iterator[Block]:
-    yield Paragraph(
-        Phrase(
-            "Votes of a common list are divided among its unions by the key that was published with the list."
-        )
+    yield prose(
+        "Votes of a common list are divided among its unions by the key that was published with the list."
     )
-    keys = [
-        Phrase(
-            "{list}: {key}",
-            list=party.name,
-            key=joined([Phrase("{union} {parts}", union=u.name, parts=u.parts) for u in party.unions]),
-        )
-        for party, _ in one.lists
-        if party.unions
-    ]
-    for key in keys:
-        yield Paragraph(key)
+    for party, _ in one.lists:
+        if party.unions:
+            key = joined([Phrase("{union} {parts}", union=u.name, parts=u.parts) for u in party.unions])
+            yield prose("{list}: {key}", list=party.name, key=key)
     total = one.outcome.votes_cast
     columns = (
         Column(Phrase("Union"), width=1),
@@ -280,16 +258,13 @@ def _proof(one: ContestReading) -> Iterator[Block]:
             holders,
         )
     else:
-        yield Paragraph(Phrase("No ballot had to be opened, and no key share was used."))
-    yield Table(
+        yield prose("No ballot had to be opened, and no key share was used.")
+    yield fingerprint_table(
         Phrase("Fingerprints"),
-        (Column(Phrase("Fingerprint of")), Column(Phrase("SHA-256, in groups of four"), width=1)),
-        (
-            (Phrase("Election"), Fingerprint(minutes.election)),
-            (Phrase("Manifest"), Fingerprint(minutes.manifest)),
-            (Phrase("Public key"), Fingerprint(minutes.keys)),
-            (Phrase("Ballot box at the closing"), Fingerprint(minutes.closing_root)),
-            (Phrase("Minutes of this contest"), Fingerprint(minutes.digest())),
-            (Phrase("Software"), Fingerprint(minutes.software.digest)),
-        ),
+        (Phrase("Election"), minutes.election),
+        (Phrase("Manifest"), minutes.manifest),
+        (Phrase("Public key"), minutes.keys),
+        (Phrase("Ballot box at the closing"), minutes.closing_root),
+        (Phrase("Minutes of this contest"), minutes.digest()),
+        (Phrase("Software"), minutes.software.digest),
     )

@@ -22,6 +22,7 @@ from evote.documents.blocks import (
     Section,
     Table,
     Zone,
+    prose,
 )
 from evote.manifest.model import CandidateList, Contest
 from evote.phrases import Phrase
@@ -56,19 +57,15 @@ def lists_paper(election: PublicElection, contests: Sequence[str] | None = None)
 
 def _lead(election: PublicElection, contests: Sequence[Contest]) -> Iterator[Block]:
     hours = election.timetable
-    yield Paragraph(
-        Phrase(
-            "The vote is open from {opens} to {closes} ({zone}).",
-            opens=Moment(hours.opens),
-            closes=Moment(hours.closes),
-            zone=Zone(),
-        )
+    yield prose(
+        "The vote is open from {opens} to {closes} ({zone}).",
+        opens=Moment(hours.opens),
+        closes=Moment(hours.closes),
+        zone=Zone(),
     )
-    yield Paragraph(
-        Phrase(
-            "Compare this election id with the one that the voting site shows: {id}",
-            id=Fingerprint(election.id),
-        )
+    yield prose(
+        "Compare this election id with the one that the voting site shows: {id}",
+        id=Fingerprint(election.id),
     )
     yield Table(
         Phrase("Contests"),
@@ -83,19 +80,16 @@ def _lead(election: PublicElection, contests: Sequence[Contest]) -> Iterator[Blo
 
 
 def _chapter(contest: Contest) -> Chapter:
+    how = Phrase(
+        "{number} seat. Vote for one list, or blank.",
+        "{number} seats. Vote for one list, or blank.",
+        contest.seats,
+    )
     return Chapter(
         Phrase("Lists of candidates"),
         contest.title,
         (contest.body, contest.college),
-        (
-            Paragraph(
-                Phrase(
-                    "{number} seat. Vote for one list, or blank.",
-                    "{number} seats. Vote for one list, or blank.",
-                    contest.seats,
-                )
-            ),
-        ),
+        (Paragraph(how),),
         tuple(Section(one.name, tuple(_candidates(one))) for one in contest.lists),
     )
 

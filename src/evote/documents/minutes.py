@@ -14,11 +14,11 @@ from evote.documents.blocks import (
     Cell,
     Chapter,
     Column,
-    Fingerprint,
     Paper,
     Paragraph,
     Ratio,
     Table,
+    fingerprint_table,
 )
 from evote.documents.contest import contest_chapter
 from evote.documents.operations import operations_chapter
@@ -95,13 +95,10 @@ def _lead(reading: Reading) -> Iterator[Block]:
             ),
             elected,
         )
-    yield Table(
+    yield fingerprint_table(
         Phrase("To compare aloud"),
-        (Column(Phrase("Fingerprint of")), Column(Phrase("SHA-256, in groups of four"), width=1)),
-        (
-            (Phrase("Election"), Fingerprint(reading.election.id)),
-            (Phrase("Ballot box at the closing"), Fingerprint(reading.checkpoint.root)),
-        ),
+        (Phrase("Election"), reading.election.id),
+        (Phrase("Ballot box at the closing"), reading.checkpoint.root),
     )
     yield Paragraph(
         Phrase(

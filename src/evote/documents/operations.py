@@ -13,11 +13,12 @@ from evote.documents.blocks import (
     Cell,
     Chapter,
     Column,
-    Fingerprint,
     Moment,
     Paragraph,
     Section,
     Table,
+    fingerprint_table,
+    prose,
 )
 from evote.documents.bureau import incident_blocks, observations, signature_places
 from evote.documents.reading import Reading
@@ -59,14 +60,12 @@ def _bureau(reading: Reading) -> Iterator[Block]:
         Phrase("{number} of {size} in «{group}»", number=one.threshold, size=one.size, group=one.name)
         for one in groups
     ]
-    yield Paragraph(
-        Phrase(
-            "The key that opens the ballot box is divided among the members of the bureau. To open it takes: {needs}. "
-            "Nobody else holds a part of it.",
-            needs=joined(needs),
-        )
+    yield prose(
+        "The key that opens the ballot box is divided among the members of the bureau. To open it takes: {needs}. "
+        "Nobody else holds a part of it.",
+        needs=joined(needs),
     )
-    rows: tuple[tuple[Cell, ...], ...] = tuple(
+    rows = tuple(
         (member.name, word(ROLES, member.role), group.name, f"{group.id}-{member.index}")
         for group in groups
         for member in group.members
@@ -100,45 +99,37 @@ def _course(reading: Reading) -> Iterator[Block]:
             (Phrase("Entries of the public log at the closing"), reading.checkpoint.size),
         ),
     )
-    yield Table(
+    yield fingerprint_table(
         Phrase("What was sealed"),
-        (Column(Phrase("Fingerprint of")), Column(Phrase("SHA-256, in groups of four"), width=1)),
-        (
-            (Phrase("Election"), Fingerprint(election.id)),
-            (Phrase("Manifest"), Fingerprint(election.seal.manifest)),
-            (Phrase("Public key"), Fingerprint(election.seal.keys)),
-            (Phrase("Drill of the key"), Fingerprint(election.seal.drill)),
-            (Phrase("Software as sealed"), Fingerprint(manifest.software.digest)),
-            (Phrase("Ballot box at the closing"), Fingerprint(reading.checkpoint.root)),
-        ),
+        (Phrase("Election"), election.id),
+        (Phrase("Manifest"), election.seal.manifest),
+        (Phrase("Public key"), election.seal.keys),
+        (Phrase("Drill of the key"), election.seal.drill),
+        (Phrase("Software as sealed"), manifest.software.digest),
+        (Phrase("Ballot box at the closing"), reading.checkpoint.root),
     )
     software = election.software
-    yield Paragraph(
-        Phrase(
+    used = {"name": software.name, "release": software.release, "parameters": manifest.parameters}
+    if manifest.witnesses:
+        yield prose(
             "Software: {name} {release}. Encryption: {parameters}. Witnesses of the public log: {number}, "
             "of whom {quorum} had to sign.",
-            name=software.name,
-            release=software.release,
-            parameters=manifest.parameters,
             number=len(manifest.witnesses),
             quorum=manifest.witness_quorum,
+            **used,
         )
-        if manifest.witnesses
-        else Phrase(
-            "Software: {name} {release}. Encryption: {parameters}. The public log had no witnesses.",
-            name=software.name,
-            release=software.release,
-            parameters=manifest.parameters,
+    else:
+        yield prose(
+            "Software: {name} {release}. Encryption: {parameters}. The public log had no witnesses.", **used
         )
-    )
 
 
 def _log(reading: Reading) -> Iterator[Block]:
     if not reading.events:
-        yield Paragraph(Phrase("The log of operations is empty."))
+        yield prose("The log of operations is empty.")
         return
     yield Paragraph(Phrase("Every operation on the system, in the order of the public log."), note=True)
-    rows: tuple[tuple[Cell, ...], ...] = tuple(
+    rows = tuple(
         (
             str(event.number),
             Moment(event.time),
@@ -163,7 +154,7 @@ def _log(reading: Reading) -> Iterator[Block]:
 
 def _destroyed(reading: Reading) -> Iterator[Block]:
     if not reading.destroyed:
-        yield Paragraph(Phrase("No destruction of a key share had been stated when the record was ended."))
+        yield prose("No destruction of a key share had been stated when the record was ended.")
         return
     rows: list[tuple[Cell, ...]] = []
     for one in reading.destroyed:
@@ -177,7 +168,7 @@ def _destroyed(reading: Reading) -> Iterator[Block]:
             Column(Phrase("When"), width=3),
             Column(Phrase("How"), width=3),
         ),
-        tuple(rows),
+        rows,
     )
 
 

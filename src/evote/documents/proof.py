@@ -10,7 +10,6 @@ from collections.abc import Iterator
 
 from evote.documents.blocks import (
     Block,
-    Cell,
     Chapter,
     Column,
     Item,
@@ -18,6 +17,7 @@ from evote.documents.blocks import (
     Paragraph,
     Section,
     Table,
+    prose,
 )
 from evote.documents.reading import Reading
 from evote.phrases import Phrase
@@ -39,67 +39,54 @@ def proof_chapter(reading: Reading) -> Chapter:
         (),
         (
             Section(Phrase("What proves the count"), tuple(_proof())),
-            Section(Phrase("How to verify it"), tuple(_steps(reading))),
+            Section(Phrase("How to verify it"), (Items(tuple(_steps(reading))),)),
             Section(Phrase("Verification of this copy"), tuple(_found(reading))),
         ),
     )
 
 
 def _proof() -> Iterator[Block]:
-    yield Paragraph(
-        Phrase(
-            "The public record of this election holds every encrypted ballot, with a proof that it is one vote for one "
-            "list or blank. Everybody can multiply the ballots of a counting unit: the product encrypts the sum of the "
-            "votes. The bureau published the one number that opens this product. One equation shows that the sum "
-            "is the right one, and it leaves no other. So no trust in the server, in the software of the bureau or "
-            "in its members is needed to accept the count."
-        )
+    yield prose(
+        "The public record of this election holds every encrypted ballot, with a proof that it is one vote for one "
+        "list or blank. Everybody can multiply the ballots of a counting unit: the product encrypts the sum of the "
+        "votes. The bureau published the one number that opens this product. One equation shows that the sum "
+        "is the right one, and it leaves no other. So no trust in the server, in the software of the bureau or "
+        "in its members is needed to accept the count."
     )
-    yield Paragraph(
-        Phrase(
-            "Every voter was given a reference of their ballot. With it they can find their ballot in the record, "
-            "before and after the count."
-        )
+    yield prose(
+        "Every voter was given a reference of their ballot. With it they can find their ballot in the record, "
+        "before and after the count."
     )
 
 
-def _steps(reading: Reading) -> Iterator[Block]:
-    identity = reading.election.id.hex()
-    yield Items(
-        (
-            Item(
-                Phrase("Get the record from the organiser: a folder of plain files. No password is needed.")
-            ),
-            Item(
-                Phrase(
-                    "Compare the fingerprint of the election with the one that the bureau read aloud at the sealing."
-                )
-            ),
-            Item(
-                Phrase(
-                    "Install the software, {name} {release}, from the address that the bureau has published, and from "
-                    "nowhere else: others could offer something under the same name. The digest of its sources is the "
-                    "fingerprint of the software in these minutes; this prints it:",
-                    name=reading.election.software.name,
-                    release=reading.election.software.release,
-                ),
-                "evote --version",
-            ),
-            Item(Phrase("Verify the record:"), f"evote verify RECORD --election {identity}"),
-            Item(Phrase("Make this document again and compare:"), "evote minutes RECORD --out FOLDER --pdf"),
-            Item(
-                Phrase(
-                    "Or write a verifier of your own: the specification of evote/1 gives every format, equation and "
-                    "check."
-                )
-            ),
+def _steps(reading: Reading) -> Iterator[Item]:
+    election = reading.election
+    yield Item(Phrase("Get the record from the organiser: a folder of plain files. No password is needed."))
+    yield Item(
+        Phrase(
+            "Compare the fingerprint of the election with the one that the bureau read aloud at the sealing."
+        )
+    )
+    install = Phrase(
+        "Install the software, {name} {release}, from the address that the bureau has published, and from "
+        "nowhere else: others could offer something under the same name. The digest of its sources is the "
+        "fingerprint of the software in these minutes; this prints it:",
+        name=election.software.name,
+        release=election.software.release,
+    )
+    yield Item(install, "evote --version")
+    yield Item(Phrase("Verify the record:"), f"evote verify RECORD --election {election.id.hex()}")
+    yield Item(Phrase("Make this document again and compare:"), "evote minutes RECORD --out FOLDER --pdf")
+    yield Item(
+        Phrase(
+            "Or write a verifier of your own: the specification of evote/1 gives every format, equation and check."
         )
     )
 
 
 def _found(reading: Reading) -> Iterator[Block]:
     report = reading.report
-    rows: tuple[tuple[Cell, ...], ...] = tuple(
+    rows = tuple(
         (
             str(step.number),
             Phrase("{text}", text=step.title) if isinstance(step.title, Phrase) else Phrase(step.title),
@@ -121,20 +108,18 @@ def _found(reading: Reading) -> Iterator[Block]:
         rows,
     )
     if report.verified and reading.ended:
-        yield Paragraph(Phrase("Everything is right: the record is verified to its end."))
+        yield prose("Everything is right: the record is verified to its end.")
     elif report.verified:
-        yield Paragraph(Phrase("Everything is right so far; the record is not ended."))
+        yield prose("Everything is right so far; the record is not ended.")
     else:
-        yield Paragraph(Phrase("The record is NOT verified to its end."))
+        yield prose("The record is NOT verified to its end.")
         for finding in report.failures[:20]:
             sentence = finding.phrase or finding.detail
-            yield Paragraph(
-                Phrase(
-                    "{rule} {subject}: {sentence}",
-                    rule=finding.check,
-                    subject=finding.subject,
-                    sentence=sentence,
-                )
+            yield prose(
+                "{rule} {subject}: {sentence}",
+                rule=finding.check,
+                subject=finding.subject,
+                sentence=sentence,
             )
     for remark in report.remarks:
         yield Paragraph(remark, note=True)

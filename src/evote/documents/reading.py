@@ -178,10 +178,8 @@ def read_record(path: Path, report: Report) -> Reading:
 def _contest(folder: RecordFolder, election: PublicElection, one: Contest) -> ContestReading:
     name = layout.minutes_path(one.id)
     minutes = folder.read(name, Minutes)
-    lists = [each.list for each in minutes.outcome.lists]
-    if (minutes.election, minutes.contest) != (election.id, one.id) or lists != [
-        each.id for each in one.lists
-    ]:
+    same_lists = [each.list for each in minutes.outcome.lists] == [each.id for each in one.lists]
+    if (minutes.election, minutes.contest) != (election.id, one.id) or not same_lists:
         raise StateError("These minutes are not of this election.", check="DOC-4", subject=name)
     drawing = layout.lots_path(one.id)
     return ContestReading(one, minutes, folder.read(drawing, Drawing) if folder.has(drawing) else None)

@@ -16,13 +16,13 @@ from evote.documents.blocks import (
     Fingerprint,
     Item,
     Items,
-    Paragraph,
     Ratio,
     Strong,
     Table,
+    prose,
 )
 from evote.documents.reading import ContestReading
-from evote.documents.words import DECISIONS, METHODS, joined, word
+from evote.documents.words import DECISIONS, METHOD_NAMES, joined, word
 from evote.manifest import Drawing
 from evote.phrases import Phrase
 from evote.record.tally import SeatStep
@@ -41,14 +41,12 @@ def seat_blocks(one: ContestReading) -> Iterator[Block]:
     Spec: DOC-5
     """
     outcome = one.outcome
-    yield Paragraph(
-        Phrase(
-            "{seats} to be filled, {method}. The quotient is votes cast by seats: "
-            "{quotient}. It is never rounded.",
-            seats=Phrase("{number} seat", "{number} seats", outcome.seats),
-            method=METHODS[outcome.method],
-            quotient=Ratio(outcome.votes_cast, outcome.seats),
-        )
+    yield prose(
+        "{seats} to be filled, {method}. The quotient is votes cast by seats: "
+        "{quotient}. It is never rounded.",
+        seats=Phrase("{number} seat", "{number} seats", outcome.seats),
+        method=METHOD_NAMES[outcome.method],
+        quotient=Ratio(outcome.votes_cast, outcome.seats),
     )
     yield _summary(one)
     if outcome.steps:
@@ -92,7 +90,7 @@ def _summary(one: ContestReading) -> Table:
         Column(Phrase("Won"), number=True),
         Column(Phrase("Filled"), number=True),
     )
-    return Table(Phrase("Seats of each list"), columns, tuple(rows), total=True)
+    return Table(Phrase("Seats of each list"), columns, rows, total=True)
 
 
 def _steps(one: ContestReading) -> Iterator[Block]:
@@ -112,13 +110,7 @@ def _steps(one: ContestReading) -> Iterator[Block]:
             (str(number), party.name, *(_claim(step, party.id) for step in part))
             for number, (party, _) in enumerate(one.lists, 1)
         ]
-        rows.append(
-            (
-                "",
-                Phrase("The seat goes to"),
-                *(Phrase("list {number}", number=str(one.number_of(step.winner))) for step in part),
-            )
-        )
+        rows.append(("", Phrase("The seat goes to"), *(_label(one, step.winner) for step in part)))
         first, last = part[0].seat, part[-1].seat
         about = {
             (False, False): Phrase("Averages for seat {first}", first=first),
@@ -126,7 +118,7 @@ def _steps(one: ContestReading) -> Iterator[Block]:
             (True, False): Phrase("Remainders for seat {first}", first=first),
             (True, True): Phrase("Remainders for seats {first} to {last}", first=first, last=last),
         }
-        yield Table(about[remainders, len(part) > 1], columns, tuple(rows), total=True)
+        yield Table(about[remainders, len(part) > 1], columns, rows, total=True)
 
 
 def _claim(step: SeatStep, party: str) -> Cell:
@@ -154,15 +146,10 @@ def _condensed(one: ContestReading) -> Table:
 def _ties(one: ContestReading) -> Iterator[Block]:
     tied = [step for step in one.outcome.steps if step.tied]
     if not tied:
-        yield Paragraph(Phrase("No seat had two lists with an equal claim."))
+        yield prose("No seat had two lists with an equal claim.")
         return
     rows = tuple(
-        (
-            step.seat,
-            joined([Phrase("list {number}", number=str(one.number_of(party))) for party in step.tied]),
-            one.name_of(step.winner),
-            word(DECISIONS, step.decided_by),
-        )
+        (step.seat, _order(one, step.tied), one.name_of(step.winner), word(DECISIONS, step.decided_by))
         for step in tied
     )
     columns = (
@@ -175,26 +162,27 @@ def _ties(one: ContestReading) -> Iterator[Block]:
 
 
 def _lots(one: ContestReading, drawing: Drawing) -> Iterator[Block]:
-    yield Paragraph(
-        Phrase(
+    if drawing.method == "by-hand":
+        yield prose(
             "Lots were drawn by hand. Order drawn: {order}. Who drew, and who saw it: {people}. {remark}",
             order=_order(one, drawing.order),
             people=", ".join(drawing.witnesses),
             remark=drawing.remark,
         )
-        if drawing.method == "by-hand"
-        else Phrase(
+    else:
+        yield prose(
             "Lots were drawn from the secrets of several people: each committed to theirs before any was "
             "revealed, and the order follows from all of them. Order drawn: {order}. Read aloud before they "
             "revealed: {digest}",
             order=_order(one, drawing.order),
             digest=Fingerprint(drawing.announced_digests()[-1]),
         )
-    )
-    if drawing.method != "by-hand":
-        people = drawing.attempts[-1].participants
-        yield Items(tuple(Item(who.name) for who in people))
+        yield Items(tuple(Item(who.name) for who in drawing.attempts[-1].participants))
 
 
 def _order(one: ContestReading, order: Sequence[str]) -> Phrase:
-    return joined([Phrase("list {number}", number=str(one.number_of(party))) for party in order])
+    return joined([_label(one, party) for party in order])
+
+
+def _label(one: ContestReading, party: str) -> Phrase:
+    return Phrase("list {number}", number=str(one.number_of(party)))

@@ -61,8 +61,8 @@ def half_circle(seats: int) -> HalfCircle:
 
 def _shares(seats: int, radii: list[float]) -> list[int]:
     """Divide seats among rows in proportion to their lengths."""
-    total, shares = sum(radii), []
-    left, length = seats, total
+    shares = []
+    left, length = seats, sum(radii)
     for radius in radii:
         count = round(left * radius / length)
         shares.append(count)

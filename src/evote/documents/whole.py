@@ -11,7 +11,7 @@ from evote.disk import is_file, printable
 from evote.documents.composition import Plain, compose
 from evote.documents.html import render_html
 from evote.documents.minutes import minutes_paper
-from evote.documents.pdf import PIXELS_PER_INCH, render_pdf, render_png
+from evote.documents.pdf import render_pdf, render_png
 from evote.documents.reading import Reading, read_record, verify_so_far
 from evote.documents.results import results_csv, results_json
 from evote.documents.wording import Wording
@@ -74,7 +74,7 @@ def render(document: Plain, form: str, name: str) -> list[tuple[str, bytes]]:
         return [(f"{name}.html", render_html(document))]
     if form == "pdf":
         return [(f"{name}.pdf", render_pdf(document))]
-    pages = render_png(document, PIXELS_PER_INCH)
+    pages = render_png(document)
     return [(f"{name}-{number:0{len(str(len(pages)))}}.png", page) for number, page in enumerate(pages, 1)]
 
 

@@ -94,12 +94,10 @@ class Wording:
         values |= phrase.values
         if not values:
             return phrase
-        return phrase.filled(
-            **{
-                name: value if isinstance(value, Exception) else self.write(value)
-                for name, value in values.items()
-            }
-        )
+        written = {
+            name: one if isinstance(one, Exception) else self.write(one) for name, one in values.items()
+        }
+        return phrase.filled(**written)
 
     def _aid(self, aid: Aid) -> str:
         if aid.denominator == 0:
@@ -141,8 +139,7 @@ class Wording:
         elif days:
             until = self.write(Phrase("{hour} (+{days} d)", hour=until, days=str(days)))
         since = self._hour(start.hour, start.minute)
-        if (
-            len({one.replace(fold=fold).utcoffset() for one in (start, end) for fold in (0, 1)}) > 1
-        ):  # clocks change
+        offsets = {one.replace(fold=fold).utcoffset() for one in (start, end) for fold in (0, 1)}
+        if len(offsets) > 1:  # the clocks change
             return f"{since}\u00a0{start.tzname()} – {until}\u00a0{end.tzname()}"
         return f"{since} – {until}"

@@ -23,7 +23,7 @@ MACHINES: Final = {
     "own": Phrase("their own"),
     "common": Phrase("the bureau's common machine"),
 }
-METHODS: Final = {
+METHOD_NAMES: Final = {
     "highest-average": Phrase("by quotient and then by the highest average"),
     "largest-remainder": Phrase("by quotient and then by the largest remainder"),
 }

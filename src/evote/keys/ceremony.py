@@ -34,7 +34,7 @@ from evote.files import (
     write_durably,
 )
 from evote.keys.codes import verify_new_code
-from evote.keys.dealer import Deal, deal_keys
+from evote.keys.dealer import deal_keys
 from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.keys.drill_progress import DrillProgress, is_right, read_drill_progress
 from evote.keys.holders import verify_same_holders
@@ -198,15 +198,13 @@ def deal_sealed(
 
     Spec: KEY-1 to KEY-6, KEY-9
     """
-    dealt: Deal = deal_keys(draft, progress)
+    dealt = deal_keys(draft, progress)
     cost = TOY_COST if draft.sizes.toy else STANDARD_COST
-    return SealedDeal(
-        dealt.record,
-        {
-            trustee: seal_key_share(dealt.record, trustee, secret, codes[trustee], cost)
-            for trustee, secret in dealt.secrets.items()
-        },
-    )
+    files = {
+        trustee: seal_key_share(dealt.record, trustee, secret, codes[trustee], cost)
+        for trustee, secret in dealt.secrets.items()
+    }
+    return SealedDeal(dealt.record, files)
 
 
 def keep_deal(
@@ -275,9 +273,8 @@ def take_part_in_drill(
     mine = progress.shares.get(place)
     due = not progress.without_contribution and (mine is None or not is_right(keys, mine))
     if due:
-        post(
-            out or directory, share.trustee.id, DRILL_SHARES, make_drill_shares(keys, share, progress.ordered)
-        )
+        shares = make_drill_shares(keys, share, progress.ordered)
+        post(out or directory, share.trustee.id, DRILL_SHARES, shares)
     return contributed, due
 
 

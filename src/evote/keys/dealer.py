@@ -60,9 +60,8 @@ def deal_keys(plan: Election, progress: Callable[[], None] | None = None) -> Dea
     clearing = delta(max(group.size for group in policy.groups))
     secrets: dict[str, KeyShareSecret] = {}
     groups = []
-    for group, part in zip(
-        policy.groups, _split(inverse(key.n, order), len(policy.groups), order), strict=True
-    ):
+    parts = _split(inverse(key.n, order), len(policy.groups), order)
+    for group, part in zip(policy.groups, parts, strict=True):
         polynomial = random_polynomial(part, group.threshold - 1, order)
         v = verification_base(key, clearing)
         commitments = tuple(key.number_bytes(secret_power(v, one, key.n)) for one in polynomial)

@@ -85,11 +85,10 @@ def finish_drill(
     try:
         verify_drill_shares(keys, seed, contexts, posted)
     except InvalidProof as error:
+        faulty = [place for place in keys.positions if "{}.{}".format(*place) == error.subject]
         raise FaultyTrustee(
             "A share of the drill by {names} is wrong; {names} runs again: evote ceremony check",
-            names=names_at(
-                keys, [place for place in keys.positions if "{}.{}".format(*place) == error.subject]
-            ),
+            names=names_at(keys, faulty),
             check=error.check,
             subject=error.subject,
         ) from error
@@ -99,9 +98,8 @@ def finish_drill(
     roots: list[mpz] = []
     for k, context in enumerate(contexts):
         quorum = {g: {i: table[g, i][k] for i in members} for g, members in base.items()}
-        roots.append(
-            root_from_combination(context.value, combine_shares(quorum, keys.clearing, n), keys.clearing, n)
-        )
+        combined = combine_shares(quorum, keys.clearing, n)
+        roots.append(root_from_combination(context.value, combined, keys.clearing, n))
     try:
         verify_drill_roots(keys, contexts, table, roots)
     except InvalidProof as error:

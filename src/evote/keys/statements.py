@@ -87,19 +87,23 @@ def _has_adopted_minutes(folder: ActsFolder, election: PublicElection, share: Ke
     for act in _minutes_acts(folder):
         if act.election != election.id:
             continue
-        message, signed = act.signed_bytes(), set[str]()
-        for one in act.signatures:
-            with suppress(*REFUSALS):
-                verify_trustee_signature(election.keys, message, one)
-                signed.add(one.trustee)
-        for trustee in election.keys.trustees:
-            with suppress(*REFUSALS):
-                posted = folder.posted(MINUTES, trustee.id)
-                if posted is not None:
-                    signed.add(posted.verify(election.keys, act).trustee)
+        signed = set(_signers(folder, election, act))
         if share.trustee.id in signed or not election.keys.still_needed(signed):
             return True
     return False
+
+
+def _signers(folder: ActsFolder, election: PublicElection, act: MinutesAct) -> Iterator[str]:
+    """Yield the trustees whose valid signature is on the act or in the inbox."""
+    message = act.signed_bytes()
+    for one in act.signatures:
+        with suppress(*REFUSALS):
+            verify_trustee_signature(election.keys, message, one)
+            yield one.trustee
+    for trustee in election.keys.trustees:
+        with suppress(*REFUSALS):
+            if (posted := folder.posted(MINUTES, trustee.id)) is not None:
+                yield posted.verify(election.keys, act).trustee
 
 
 def _minutes_acts(folder: ActsFolder) -> Iterator[MinutesAct]:

@@ -33,10 +33,10 @@ def date_of_birth(text: str, *, month_first: bool = False) -> date | None:
         text: Untrusted.
         month_first: How to read 05/06/1964.
     """
+    if len(text) > _LONGEST:
+        return None
     today = datetime.fromtimestamp(time.time(), UTC).date()
-    for year, month, day in (
-        _readings(_TIME.sub("", text), month_first=month_first) if len(text) <= _LONGEST else ()
-    ):
+    for year, month, day in _readings(_TIME.sub("", text), month_first=month_first):
         with suppress(ValueError, OverflowError):
             whole = today.year - (today.year - int(year)) % 100 if len(year) == 2 else int(year)
             if date(1900, 1, 1) <= (found := date(whole, int(month), int(day))) <= today:
@@ -56,11 +56,8 @@ def _readings(text: str, *, month_first: bool) -> Iterator[Sequence[str]]:
     """Yield what may be year, month and day, the likelier first."""
     if (number := whole_number(text) or 0) in _DAY_NUMBERS and text[0] != "0":
         text = (_DAY_ZERO + timedelta(number)).isoformat()
-    parts = [
-        one
-        for one in re.findall(r"[0-9]+|[^0-9 ]+", " ".join(plain_words(text)))
-        if not _FILLER.fullmatch(one)
-    ]
+    words = re.findall(r"[0-9]+|[^0-9 ]+", " ".join(plain_words(text)))
+    parts = [word for word in words if not _FILLER.fullmatch(word)]
     if len(parts) == 1 and len(digits := parts[0]) == 8:
         yield digits[:4], digits[4:6], digits[6:]
         parts = [digits[:2], digits[2:4], digits[4:]]

@@ -58,12 +58,11 @@ class Header:
         self.places: dict[str, int] = {}
         self.twice: list[str] = []
         for column in columns:
-            if key := next(
-                (key for key in map(_key, (column.name, *column.also[-1:], *column.also)) if key in keys),
-                None,
-            ):
+            names = map(_key, (column.name, *column.also[-1:], *column.also))
+            if key := next((key for key in names if key in keys), None):
                 self.places[column.name] = keys.index(key)
-                self.twice += [column.name] * (keys.count(key) > 1)
+                if keys.count(key) > 1:
+                    self.twice.append(column.name)
         self.missing = [
             " / ".join([one.name, *one.also[-1:]])
             for one in columns

@@ -73,14 +73,10 @@ def _find_header(rows: Rows, columns: Sequence[Column]) -> Header:
 
 
 def _verify_header(header: Header, faults: Faults) -> None:
-    if header.missing:
-        faults.add(
-            header.line, BadLine("the header has no column {columns}", columns=", ".join(header.missing))
-        )
-    if header.twice:
-        faults.add(
-            header.line, BadLine("the header has the column {columns} twice", columns=", ".join(header.twice))
-        )
+    if missing := ", ".join(header.missing):
+        faults.add(header.line, BadLine("the header has no column {columns}", columns=missing))
+    if twice := ", ".join(header.twice):
+        faults.add(header.line, BadLine("the header has the column {columns} twice", columns=twice))
     faults.refuse_if_any()
     if header.unread:
         notice("These columns were not read: {columns}.", columns=printable(", ".join(header.unread)))

@@ -46,11 +46,8 @@ def sheets_of(data: bytes, faults: Faults, limit: int) -> dict[str, Rows]:
             Phrase("unpacked, the workbook has more than {size} MiB; save it as CSV", size=limit >> 20)
         )
     with _reading(faults), ZipFile(io.BytesIO(data)) as archive:
-        if any(
-            _NOT_COMPUTED.search(archive.read(name))
-            for name in set(archive.namelist())
-            if "worksheets/" in name
-        ):
+        sheets = {name for name in archive.namelist() if "worksheets/" in name}
+        if any(_NOT_COMPUTED.search(archive.read(name)) for name in sheets):
             notice(
                 "Some formulas were never computed, and read as empty; open the workbook in a spreadsheet and save it."
             )

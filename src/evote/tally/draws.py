@@ -42,9 +42,6 @@ class DrawingTable:
         directory: The election folder, or a copy of it.
         subject: What is drawn.
         own: The folder of a participant's own that keeps their salts; None: in `private/`.
-
-    Attributes:
-        subject: What is drawn.
     """
 
     def __init__(self, directory: Path, subject: DrawingSubject, own: Path | None = None) -> None:
@@ -124,19 +121,7 @@ class DrawingTable:
         with self._files.alone():
             self._verify_not_drawn()
             number = self._files.attempt()
-            made = self._files.announcement(number)
-            if made is None:
-                found = self._files.commitments(number)
-                if len(found) < 2:
-                    raise StateError("At least two people must commit first.", check="LOT-6")
-                made = Announcement.make(
-                    subject=self.subject,
-                    attempt=number,
-                    participants=tuple(
-                        Participant.make(name=one.name, commitment=one.commitment, revealed=())
-                        for one in found
-                    ),
-                )
+            made = self._files.announcement(number) or self._gather_commitments(number)
             self._files.keep_announcement(made)
             return made, self._files.announce(made)
 
@@ -159,8 +144,8 @@ class DrawingTable:
         name = tidy_name(name)
         with self._files.alone():
             number = self._files.attempt()
-            kept = self._files.salt(number, name)
-            if kept is None or not self._is_for(kept, number, name):
+            kept = self._kept_salt(number, name)
+            if kept is None:
                 raise StateError(
                     "The salt of {name} for attempt {number} is not here; if it is in a folder of their own, name it.",
                     name=name,
@@ -284,6 +269,15 @@ class DrawingTable:
                 )
             return self._end(made)
 
+    def _gather_commitments(self, number: int) -> Announcement:
+        found = self._files.commitments(number)
+        if len(found) < 2:
+            raise StateError("At least two people must commit first.", check="LOT-6")
+        people = tuple(
+            Participant.make(name=one.name, commitment=one.commitment, revealed=()) for one in found
+        )
+        return Announcement.make(subject=self.subject, attempt=number, participants=people)
+
     def _end(self, drawing: Drawing) -> Drawing:
         verify_drawing(drawing, self.subject)
         self._files.finish(drawing)
@@ -358,15 +352,18 @@ class DrawingTable:
 
     def _keep_salt(self, number: int, name: str) -> bytes:
         """Return the salt that an interrupted run kept, or keep a fresh one."""
-        kept = self._files.salt(number, name)
-        if kept is None or not self._is_for(kept, number, name):
+        kept = self._kept_salt(number, name)
+        if kept is None:
             salt = secrets.token_bytes(SALT_BYTES)
             kept = KeptSalt.make(subject=self.subject, attempt=number, name=name, salt=salt)
             self._files.keep_salt(kept)
         return kept.salt
 
-    def _is_for(self, kept: KeptSalt, number: int, name: str) -> bool:
-        return (kept.subject, kept.attempt, kept.name) == (self.subject, number, name)
+    def _kept_salt(self, number: int, name: str) -> KeptSalt | None:
+        kept = self._files.salt(number, name)
+        if kept and (kept.subject, kept.attempt, kept.name) == (self.subject, number, name):
+            return kept
+        return None
 
 
 def next_step(directory: Path, table: DrawingTable, one_of: int = 1) -> Phrase:

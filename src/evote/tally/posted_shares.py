@@ -28,7 +28,7 @@ def posted_trustees(directory: Path, closing: VerifiedClosing) -> list[str]:
     return [
         trustee.id
         for trustee in closing.election.keys.trustees
-        if all(is_file(inbox_folder(directory, trustee.id) / f"{unit}.json") for unit in wanted)
+        if all(is_file(inbox_folder(directory, trustee.id) / share_name(unit)) for unit in wanted)
     ]
 
 
@@ -60,7 +60,7 @@ def read_posted_shares(
     refused: list[Phrase] = []
     for trustee in closing.election.keys.trustees:
         for unit, total in closing.sums.items():
-            path = inbox_folder(directory, trustee.id) / f"{unit}.json"
+            path = inbox_folder(directory, trustee.id) / share_name(unit)
             if not needs_opening(total) or not is_file(path):
                 continue
             try:
@@ -89,15 +89,15 @@ def logged_shares(directory: Path, closing: VerifiedClosing, digests: set[bytes]
 
     Spec: ANS-4
     """
-    found, spoilt = list[DecryptionShare](), ElectionFolder(directory).record.path / "shares"
+    record = ElectionFolder(directory).record.path
+    found, spoilt = list[DecryptionShare](), record / "shares"
     for unit in sorted(closing.sums):
         for trustee in sorted(one.id for one in closing.election.keys.trustees):
-            published = ElectionFolder(directory).record.path / layout.share_path(unit, trustee)
+            published = record / layout.share_path(unit, trustee)
             for path in (published, inbox_folder(directory, trustee) / share_name(unit)):
                 with suppress(*REFUSALS):
-                    if (
-                        share := read_document(path, DecryptionShare)
-                    ).digest() in digests and share not in found:
+                    share = read_document(path, DecryptionShare)
+                    if share.digest() in digests and share not in found:
                         found.append(share)
                         break
             else:

@@ -74,11 +74,9 @@ class Remarks:
         """Return those of the minutes that are adopted or wait, or of the last that were taken back."""
         if self._acts.is_in_force(MINUTES):
             return self._acts.record.read(layout.MINUTES, MinutesAct).remarks
-        return (
-            self._acts.read(MINUTES, MinutesAct).remarks
-            if self._acts.has(MINUTES)
-            else _read(self._withdrawn)
-        )
+        if self._acts.has(MINUTES):
+            return self._acts.read(MINUTES, MinutesAct).remarks
+        return _read(self._withdrawn)
 
     def are_final(self) -> bool:
         """Tell whether the minutes are adopted, or a quorum has signed them."""

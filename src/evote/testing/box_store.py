@@ -38,6 +38,12 @@ def _put(box: BoxStore, name: str, slot_key: bytes = _KEY) -> PutResult:
     return box.put(_sealed(name), plain.digest, plain.square, slot_key)
 
 
+def _open_with(box: BoxStore, *names: str) -> None:
+    box.set_state(BoxState(), _STATE)
+    for name in names:
+        _put(box, name)
+
+
 class BoxStoreSuite:
     """Tests of a ballot box's database; a subclass gives the fixture `box`, an empty one.
 
@@ -89,9 +95,7 @@ class BoxStoreSuite:
 
     def test_published_ballots_are_added_and_copies_of_them_refused(self, box: BoxStore) -> None:
         """Which can be repeated; the sealed ones stay until the slot turns."""
-        box.set_state(BoxState(), _STATE)
-        for name in "abc":
-            _put(box, name)
+        _open_with(box, "a", "b", "c")
         two = sorted((_published("a"), _published("b")), key=lambda one: one.digest)
         for _ in range(2):
             box.add(two)
@@ -110,9 +114,7 @@ class BoxStoreSuite:
 
     def test_the_slot_turns_in_one_step(self, box: BoxStore) -> None:
         """State and sealed ballots together, or nothing."""
-        box.set_state(BoxState(), _STATE)
-        for name in "ab":
-            _put(box, name)
+        _open_with(box, "a", "b")
         newer = replace(_STATE, slot_key=b"next key", published_until=20)
         require(not box.turn(BoxState(), newer, []), "With another old state nothing is done.")
         require_equal((box.state(), box.count()), (_STATE, 2), "Nothing was done.")
@@ -125,9 +127,7 @@ class BoxStoreSuite:
         """Where the box offers that; others remove them when the slot turns."""
         if not isinstance(box, ForgettingBox):
             return
-        box.set_state(BoxState(), _STATE)
-        for name in "abc":
-            _put(box, name)
+        _open_with(box, "a", "b", "c")
         for _ in range(2):
             box.forget([_sealed(name).key for name in "abx"])
         require_equal([head.key for head in box.sealed_heads()], [_sealed("c").key], "One is left.")

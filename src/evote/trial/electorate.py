@@ -20,7 +20,7 @@ from evote.verify.log import Progress
 FIRST_VOTER = 1_000_000_000
 _IN_A_CHUNK = 10  # voters who vote one after the other in a process
 _WORTH_WORKERS = 500  # ballots; fewer are cast before a process has made its table
-Voter = tuple[str, Mapping[str, str]]
+VoterChoices = tuple[str, Mapping[str, str]]
 """A voter and what they choose: contest -> choice."""
 
 
@@ -93,7 +93,7 @@ def _cast_chunks(folder: Path, plan: Plan, engine: Engine) -> Iterator[tuple[int
             future.cancel()
 
 
-def cast_chunk(folder: str, voters: Sequence[Voter]) -> tuple[int, str]:
+def cast_chunk(folder: str, voters: Sequence[VoterChoices]) -> tuple[int, str]:
     """Let some voters vote, in a process that keeps its box open; return how many ballots, and a reference."""
     return _cast(_own_box(folder), voters)
 
@@ -103,7 +103,7 @@ def _own_box(folder: str) -> BallotBox:
     return BallotBox.open(folder)
 
 
-def _cast(box: BallotBox, voters: Sequence[Voter]) -> tuple[int, str]:
+def _cast(box: BallotBox, voters: Sequence[VoterChoices]) -> tuple[int, str]:
     election, ballots, reference = box.public, 0, ""
     powers = base_table(election.key)
     for voter, chosen in voters:

@@ -43,10 +43,7 @@ def plan_2024(draft: Draft, voters: int | None, shuffle: Shuffle) -> Plan:
 def _stack(contest: Contest, turnout: Turnout, shuffle: Shuffle) -> list[str]:
     """Return the choices of a contest in a random order."""
     options = ("blank", *(one.id for one in contest.lists))
-    stack = [
-        option
-        for option, count in zip(options, turnout.counts[contest.id], strict=True)
-        for _ in range(count)
-    ]
+    counts = zip(options, turnout.counts[contest.id], strict=True)
+    stack = [option for option, count in counts for _ in range(count)]
     shuffle(stack)
     return stack

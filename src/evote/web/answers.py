@@ -15,9 +15,19 @@ from evote.box.service import VoterStatus
 from evote.encoding import Count, Field, Identifier, Part, Text, Time
 from evote.manifest import Mode
 from evote.record.ballot import Ballot
+from evote.web.refusals import (
+    AnotherVoter,
+    BodyTooLarge,
+    BodyTooSlow,
+    NotSignedIn,
+    RequestRefused,
+    ServiceFailed,
+    Unavailable,
+    WrongMediaType,
+)
 
 Code = Annotated[str, Field(pattern=r"^[0-9A-Z]{4}-[0-9A-Z]{4}-[0-9A-Z]{4}$")]
-Place = Annotated[int, Field(ge=-1, description="Place in the log; -1 while the log is not public.")]
+LogIndex = Annotated[int, Field(ge=-1, description="Place in the log; -1 while the log is not public.")]
 _DIGEST: Final = r"^[A-Za-z0-9_-]{43}$"
 _REFERENCE: Final = "AQVf3mQ9…"
 _CODE: Final = "DJJK-XMZX-XEQE"
@@ -167,7 +177,7 @@ class ReferenceAnswer(Part):
     section: str
     code: str
     publish_by: Annotated[int, Field(ge=-1)]
-    index: Place
+    index: LogIndex
     withdrawn: bool
     overdue: bool
 
@@ -179,7 +189,7 @@ class FoundAnswer(Part):
     unit: str
     college: str
     section: str
-    index: Place
+    index: LogIndex
 
 
 class CodeAnswer(Part):
@@ -235,9 +245,14 @@ class TurnoutAnswer(Part):
     contests: tuple[ContestTurnout, ...]
 
 
+def _refusal(kind: type[RequestRefused], description: str) -> tuple[str, str, str, str]:
+    return description, kind.__name__, kind.rule, kind.sentence
+
+
+# Status -> its description, then the error, check and message of an example.
 _REFUSALS: Final[Mapping[int, tuple[str, str, str, str]]] = {
     400: ("The request is not understood.", "EncodingError", "ENC-5", "SlotQuestion: contest: missing."),
-    401: ("Nobody is signed in.", "NotSignedIn", "WEB-4", "Sign in first."),
+    401: _refusal(NotSignedIn, "Nobody is signed in."),
     403: (
         "Not for this voter (NotEligible), not now (NotOpen), or for the bureau alone (BureauOnly).",
         "NotOpen",
@@ -245,49 +260,26 @@ _REFUSALS: Final[Mapping[int, tuple[str, str, str, str]]] = {
         "The vote is not open yet.",
     ),
     404: ("There is none.", "NotFound", "BOX-6", "This ballot is not in the box."),
-    408: (
-        "The body did not arrive in time.",
-        "BodyTooSlow",
-        "WEB-3",
-        "The body of the request did not arrive in time; send it again.",
-    ),
+    408: _refusal(BodyTooSlow, "The body did not arrive in time."),
     409: (
         "Another ballot of this voter is in the box; it is final.",
         "AlreadyVoted",
         "BOX-7",
         "This voter's ballot for this contest is in the box; it is final.",
     ),
-    412: (
-        "Another voter is signed in than the one whom the request names; nothing was done.",
-        "AnotherVoter",
-        "WEB-9",
-        "Somebody else is signed in here now, so nothing was done. Sign in again.",
+    412: _refusal(
+        AnotherVoter, "Another voter is signed in than the one whom the request names; nothing was done."
     ),
-    413: ("The body is too long.", "BodyTooLarge", "WEB-2", "The body of the request is too long."),
-    415: (
-        "The body is not declared as JSON.",
-        "WrongMediaType",
-        "WEB-1",
-        "Send the body as application/json.",
-    ),
+    413: _refusal(BodyTooLarge, "The body is too long."),
+    415: _refusal(WrongMediaType, "The body is not declared as JSON."),
     422: (
         "The ballot is refused; nothing was recorded.",
         "InvalidBallot",
         "SEL-4",
         "The ballot is refused: the proof does not verify.",
     ),
-    500: (
-        "The service failed.",
-        "ServiceFailed",
-        "WEB-6",
-        "The service failed; send the same request again.",
-    ),
-    503: (
-        "The service cannot answer now.",
-        "Unavailable",
-        "WEB-6",
-        "The service cannot answer now; send the same request again in a moment.",
-    ),
+    500: _refusal(ServiceFailed, "The service failed."),
+    503: _refusal(Unavailable, "The service cannot answer now."),
 }
 
 

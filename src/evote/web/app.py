@@ -6,8 +6,6 @@ Spec: WEB
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
 from importlib.metadata import version
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
@@ -76,19 +74,11 @@ def create_app(
     """
     verify_host(host)
 
-    @asynccontextmanager
-    async def lifespan(_: FastAPI) -> AsyncIterator[None]:
-        if not sequencer:
-            yield
-            return
-        async with publishing(box):
-            yield
-
     app = FastAPI(
         title="evote",
         summary="A ballot box for verifiable elections: evote/1.",
         version=version("evote"),
-        lifespan=lifespan,
+        lifespan=(lambda _: publishing(box)) if sequencer else None,
         openapi_url=f"{_PREFIX}/openapi.json",
         docs_url=None,  # pages that load programs from another site
         redoc_url=None,
@@ -100,6 +90,12 @@ def create_app(
     app.state.service = Service(box, authenticate, bureau, host, folder, threads)
     for part in (voters, everybody, files):
         app.include_router(part.router, prefix=_PREFIX)
+    _add_border(app, body_seconds)
+    return app
+
+
+def _add_border(app: FastAPI, body_seconds: float) -> None:
+    """Limit what comes in, and give every error the same form."""
     app.add_exception_handler(EvoteError, answer_error)
     app.add_exception_handler(HTTPException, answer_http)
     app.add_exception_handler(RequestValidationError, answer_invalid)
@@ -110,4 +106,3 @@ def create_app(
         seconds=body_seconds,
     )
     app.add_middleware(Guard)  # outermost
-    return app

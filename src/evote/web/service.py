@@ -39,7 +39,7 @@ from evote.web.refusals import (
 
 log = logging.getLogger("evote.web")
 Hook = Callable[[Request], Awaitable[str] | str]
-Answer = TypeVar("Answer")
+_Result = TypeVar("_Result")
 _LOOKUPS_AT_ONCE: Final = 2
 _LOOKS: Final = 4
 _SECONDS_BETWEEN_LOOKS: Final = 0.25
@@ -71,7 +71,7 @@ class Service:
         self._voters = CapacityLimiter(self.threads)
         self._lookups = CapacityLimiter(_LOOKUPS_AT_ONCE)
 
-    async def ask(self, call: Callable[..., Answer], *arguments: object, absent: str = "") -> Answer:
+    async def ask(self, call: Callable[..., _Result], *arguments: object, absent: str = "") -> _Result:
         """Call the box in a worker thread; a call that has begun is finished whatever the client does.
 
         Args:
@@ -84,9 +84,9 @@ class Service:
             NotFound: A StateError with the check `absent`.
             Unavailable: Any other error of this library; it is logged without its sentence (WEB-6).
         """
-        return await self._run(call, arguments, absent, self._voters)
+        return await self._run(partial(call, *arguments), self._voters, absent)
 
-    async def look_up(self, call: Callable[..., Answer], *arguments: object) -> Answer:
+    async def look_up(self, call: Callable[..., _Result], *arguments: object) -> _Result:
         """Do the same for what reads the log: few at once, and no thread taken from voters.
 
         While the log is being written a reader may find files of two sizes; it looks again.
@@ -96,17 +96,11 @@ class Service:
                 return await run_sync(partial(call, *arguments), limiter=self._lookups)
             except (EncodingError, StorageError, VerificationError):  # it is tried again
                 await sleep(_SECONDS_BETWEEN_LOOKS)
-        return await self._run(call, arguments, "", self._lookups)
+        return await self._run(partial(call, *arguments), self._lookups)
 
-    async def _run(
-        self,
-        call: Callable[..., Answer],
-        arguments: tuple[object, ...],
-        absent: str,
-        limiter: CapacityLimiter,
-    ) -> Answer:
+    async def _run(self, call: Callable[[], _Result], limiter: CapacityLimiter, absent: str = "") -> _Result:
         try:
-            return await run_sync(partial(call, *arguments), limiter=limiter)
+            return await run_sync(call, limiter=limiter)
         except (*VOTING_ERRORS, RequestRefused):
             raise
         except EvoteError as error:
@@ -141,14 +135,6 @@ class Service:
             return True
         return await self.phase() in (Phase.CLOSED, Phase.TALLIED)
 
-    async def voter(self, request: Request) -> str:
-        """Return who is signed in.
-
-        Raises:
-            NotSignedIn: The hook says nobody (WEB-4), or raises what it likes.
-        """
-        return await self._call(self.authenticate, request, NotSignedIn)
-
     async def verify_bureau(self, request: Request) -> None:
         """Check that somebody of the bureau asks.
 
@@ -157,10 +143,10 @@ class Service:
         """
         if self.bureau is None:
             raise BureauOnly
-        await self._call(self.bureau, request, BureauOnly)
+        await self.identify(self.bureau, request, BureauOnly)
 
-    async def _call(self, hook: Hook, request: Request, nobody: type[RequestRefused]) -> str:
-        """Call a hook, in a worker thread if it is no coroutine; what it returns must be a name."""
+    async def identify(self, hook: Hook, request: Request, nobody: type[RequestRefused]) -> str:
+        """Return the name a hook gives, or raise `nobody` (WEB-4, WEB-5). A plain function runs in a worker thread."""
         found: Any
         if inspect.iscoroutinefunction(hook):
             found = await hook(request)
@@ -218,7 +204,7 @@ async def _voter(
         str | None, Header(description="For whom the page was made: the voter's id, percent-encoded.")
     ] = None,
 ) -> str:
-    voter = await service.voter(request)
+    voter = await service.identify(service.authenticate, request, NotSignedIn)
     verify_same_voter(voter, evote_voter)
     return voter
 

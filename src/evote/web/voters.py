@@ -75,7 +75,7 @@ async def cast(service: Here, voter: Voter, body: Body) -> ReceiptAnswer:
 )
 async def attendance(service: Here, voter: Voter, contest: ContestId) -> Response:
     """Return a note, signed by the register's key, that the voter has voted; it says nothing of a ballot."""
-    note = await service.ask(service.box.attendance_proof, voter, contest, absent="BOX-7")
+    note = await service.ask(service.box.attendance_note, voter, contest, absent="BOX-7")
     return PlainTextResponse(note)
 
 

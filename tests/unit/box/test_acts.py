@@ -234,8 +234,8 @@ def test_closing_goes_on_after_a_crash_at_any_step(world: World, steps: int) -> 
     act = None
     if steps > 0:
         with premises.log() as log:
-            ballots = sorted(premises.urn.sealed(), key=lambda one: one[0].digest)[:2]
-            log.append([(Entry(Kind.BALLOT, one.digest), ballot.body) for one, ballot in ballots])
+            ballots = sorted(premises.urn.sealed(), key=lambda one: one[1].digest)[:2]
+            log.append([(Entry(Kind.BALLOT, ballot.digest), ballot.body) for _, ballot in ballots])
     if steps > 1:
         publish_rest(premises)
     if steps > 2:
@@ -282,7 +282,8 @@ def test_proof_of_attendance_names_no_ballot(world: World) -> None:
     assert caught.value.check == "BOX-7"
     _vote(box)
     key = NoteKey.from_text(box.public.seal.register_key)
-    lines = open_note(box.attendance_proof("bea", "council"), [key]).splitlines()
+    lines = open_note(box.attendance_note("bea", "council"), [key]).splitlines()
+    assert box.attendance_proof("bea", "council") == box.attendance_note("bea", "council")
     assert lines[0] == "evote/attendance/v1"
     assert lines[3:] == ["council", "bea", str(OPENS + 60)]
 

@@ -106,8 +106,8 @@ def test_a_crash_before_the_bookkeeping_publishes_nothing_twice(world: World, pu
         box.cast(name[0], encrypt(box, *name).to_bytes())
     premises = world.premises()
     with premises.log() as log:
-        ballots = sorted(premises.urn.sealed(), key=lambda one: one[0].digest)[:published]
-        log.append([(Entry(Kind.BALLOT, one.digest), ballot.body) for one, ballot in ballots])
+        ballots = sorted(premises.urn.sealed(), key=lambda one: one[1].digest)[:published]
+        log.append([(Entry(Kind.BALLOT, ballot.digest), ballot.body) for _, ballot in ballots])
     world.clock.now = FIRST
     assert world.enter().publish() == 2 - published
     assert sum(entry.kind == Kind.BALLOT for entry in _entries(world)) == 2

@@ -34,7 +34,7 @@ def _put(urn: Urn, body: bytes, slot: int = 10) -> str:
 
 
 def _names(urn: Urn) -> list[bytes]:
-    return [name.key for name, _ in urn.sealed()]
+    return [name for name, _ in urn.sealed()]
 
 
 def _publish(urn: Urn, names: list[bytes]) -> None:
@@ -49,7 +49,7 @@ def test_a_ballot_is_found_sealed_and_published(urn: Urn) -> None:
         found = urn.get(digest)
         assert found is not None
         assert (found.slot, found.body) == (10, body)
-    assert {one.digest: ballot.body for one, ballot in urn.sealed()} == digests
+    assert {ballot.digest: ballot.body for _, ballot in urn.sealed()} == digests
     _publish(urn, _names(urn)[:2])
     assert (sum(1 for _ in urn.store.digests()), len(_names(urn)), urn.store.count()) == (2, 3, 5)
     assert all(urn.get(digest) is not None for digest in digests)

@@ -14,7 +14,7 @@ import sqlite3
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from pathlib import Path
-from typing import Any, Final, LiteralString
+from typing import Any, ClassVar, Final, LiteralString
 
 from sqlalchemy import (
     Column,
@@ -62,41 +62,31 @@ class Database:
         name: What messages call it; no secret.
     """
 
-    def __init__(
-        self,
-        engine: Engine,
-        kind: str,
-        tables: MetaData,
-        owner: str = "",
-        *,
-        counted: Executable,
-        create: bool = True,
-    ) -> None:
-        """Open the database; make its tables where they are missing.
+    _kind: ClassVar[str]  # tells a register from a box
+    _tables: ClassVar[MetaData]
+    _counted: ClassVar[Executable]  # selects the number of marks or ballots, which never falls
+
+    def __init__(self, engine: Engine, owner: str = "", *, create: bool = True) -> None:
+        """Open the database, and create its tables if they are missing.
 
         Args:
-            engine: Used for this database alone; its new connections are configured here.
-            kind: Tells kinds of stores apart.
-            tables: What it holds.
-            owner: Tells elections apart: kept with the tables, and compared from then on.
-            counted: Gives the number of marks or ballots, which does not fall.
-            create: Whether an empty database may be taken.
+            engine: Used for this database only; its new connections are configured here.
+            owner: Identifies the election folder. It is stored with the tables, and must match from then on.
+            create: Whether an empty database is acceptable.
 
         Raises:
-            StorageError: It cannot be opened, is another kind of store, or is empty and must not be (BOX-2).
+            StorageError: It cannot be opened, is another kind of store, or is empty when it must not be (BOX-2).
         """
         self.engine = engine
-        self._tables = tables
-        self._kind, self._owner = kind, owner
-        self._counted = counted
+        self._owner = owner
         self._counted_in = ""  # of which server and database the guard has counted
         self._is_postgresql = engine.dialect.name == _POSTGRESQL
         self._path = None if self._is_postgresql else Path(engine.url.database or "")
-        self.name = printable(self._path or engine.url.database or kind)
+        self.name = printable(self._path or engine.url.database or self._kind)
         self._readers = (
             engine.execution_options(isolation_level="AUTOCOMMIT") if self._is_postgresql else engine
         )
-        self.guard: Callable[[Callable[[], int]], None] | None = None
+        self._guard: Callable[[Callable[[], int]], None] | None = None
         if self._path is None:
             postgresql.watch_connections(engine)
         else:
@@ -201,9 +191,12 @@ class Database:
         state = getattr(cause, "sqlstate", None) or type(cause or error).__name__
         return self._unanswered("{name}: the database failed ({state}); try again.", state=state)
 
-    @property
+    def guard(self, verify: Callable[[Callable[[], int]], None]) -> None:
+        """Call `verify` before the next change whenever others may have written to the database."""
+        self._guard = verify
+
     def role(self) -> str:
-        """The database user and server, or "" for a file."""
+        """Return the database user and server, or "" for a file."""
         url = self.engine.url
         hosts = url.normalized_query.get("host", (f"{url.host or ''}:{url.port or ''}",))
         return f"{url.username or ''}@{','.join(hosts)}" if self._is_postgresql else ""
@@ -216,7 +209,7 @@ class Database:
             StorageError: The database fails, or is held by another process for a minute. Whether a commit
                 that failed was done is not known.
         """
-        with self._trouble(), self._turn(), self.engine.connect() as connection:
+        with self._trouble(), self._write_lock(), self.engine.connect() as connection:
             if not self._is_postgresql:
                 connection.exec_driver_sql("BEGIN IMMEDIATE")
             is_known = self._verify_kept(connection)
@@ -231,10 +224,10 @@ class Database:
         A new connection may lead to another server, or to one that was started over a restored folder.
         """
         is_known = self._mark.is_right() if self._path is not None else _KNOWN in connection.info
-        if not is_known and self.guard is not None:
+        if not is_known and self._guard is not None:
             where = postgresql.identity(connection) if self._is_postgresql else ""
             if not where or where != self._counted_in:
-                self.guard(lambda: int(connection.execute(self._counted).scalar_one()))
+                self._guard(lambda: int(connection.execute(self._counted).scalar_one()))
                 self._counted_in = where
             connection.info[_KNOWN] = is_known = True
         return is_known
@@ -248,7 +241,7 @@ class Database:
                 "it; try again."
             )
 
-    def _turn(self) -> AbstractContextManager[None]:
+    def _write_lock(self) -> AbstractContextManager[None]:
         """Wait for one's turn to write: SQLite's own waiting is neither fair nor quick."""
         return nullcontext() if self._path is None else hold_lock(self._lock)
 
@@ -272,6 +265,11 @@ class Database:
             connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY"))
             connection.execute(select(1))  # the first query fixes the moment
             yield self._trouble()(lambda: int(connection.execute(self._counted).scalar_one()))
+
+    def write(self, statement: Executable) -> int:
+        """Run a statement in its own transaction; return the number of rows it changed."""
+        with self.transaction() as connection:
+            return connection.execute(statement).rowcount
 
     def rows(self, statement: Executable) -> Sequence[Row[Any]]:
         """Return all rows of a query."""
@@ -325,7 +323,7 @@ class Database:
             with self.transaction() as connection:
                 postgresql.write_something(connection)
 
-    def rebuild(self, *, on_disk: bool = False) -> None:
+    def _rewrite(self, *, on_disk: bool = False) -> None:
         """Write everything anew in key order; the order of arrival is gone.
 
         Args:
@@ -338,7 +336,7 @@ class Database:
                 for table in self._tables.sorted_tables:
                     postgresql.rewrite(connection, table)
             return
-        with self._trouble(), self._turn(), self.engine.connect() as connection:
+        with self._trouble(), self._write_lock(), self.engine.connect() as connection:
             connection.exec_driver_sql(f"PRAGMA temp_store={'FILE' if on_disk else 'MEMORY'}")
             connection.exec_driver_sql("VACUUM")
 

@@ -20,7 +20,7 @@ from evote.errors import StateError, StorageError, WrongFile, storage_error
 from evote.owner import open_owned
 from evote.phrases import Phrase
 
-FILE: Final = "ballots.most"
+_FILE: Final = "ballots.most"
 _DIGITS: Final = 20
 
 
@@ -32,7 +32,7 @@ class HighWater:
     """
 
     def __init__(self, private: Path) -> None:
-        self._path = private / FILE
+        self._path = private / _FILE
 
     def read(self) -> int:
         """Return the number; 0 before the first.
@@ -72,19 +72,18 @@ class HighWater:
         Spec: BOX-4
         """
         most = self.read()
-        if (now := count()) < most:
-            raise restored(Phrase("there were {most} ballots, and there are {now}", most=most, now=now))
+        verify_not_fewer(most, count())
 
     def _change(self, change: Callable[[int], int]) -> None:
         with self._held(writing=True) as file:
             if file is None:
-                raise WrongFile("{path}: the folder is missing.", path=self._path, subject=FILE)
+                raise WrongFile("{path}: the folder is missing.", path=self._path, subject=_FILE)
             os.pwrite(file, f"{change(self._number(file)):0{_DIGITS}}".encode(), 0)
 
     def _number(self, file: int | None) -> int:
         text = b"" if file is None else os.pread(file, _DIGITS + 1, 0)
         if text and (not text.isdigit() or len(text) > _DIGITS):
-            raise WrongFile("{path} is damaged; remove it.", path=self._path, check="BOX-4", subject=FILE)
+            raise WrongFile("{path} is damaged; remove it.", path=self._path, check="BOX-4", subject=_FILE)
         return int(text or b"0")
 
     @contextmanager
@@ -108,7 +107,13 @@ class HighWater:
             os.close(file)
 
     def _failed(self, error: OSError) -> StorageError:
-        return storage_error(error, "{path}: {reason}.", path=self._path, subject=FILE)
+        return storage_error(error, "{path}: {reason}.", path=self._path, subject=_FILE)
+
+
+def verify_not_fewer(most: int, now: int) -> None:
+    """Raise `StateError` if there are fewer ballots than there once were (BOX-4)."""
+    if now < most:
+        raise restored(Phrase("there were {most} ballots, and there are {now}", most=most, now=now))
 
 
 def restored(reason: Phrase) -> StateError:
@@ -118,5 +123,5 @@ def restored(reason: Phrase) -> StateError:
         "box and election folder.",
         reason=reason,
         check="BOX-4",
-        subject=FILE,
+        subject=_FILE,
     )

@@ -50,9 +50,8 @@ _NONE_LEFT: Final = re.compile(
     "too many (clients|connections)|connection slots|trop de (clients|connexions)|emplacements de connexion"
 )
 _WARNINGS: Final = "evote_warnings"
-_answered: Final[
-    dict[tuple[str, str], float]
-] = {}  # host and port, and when; of all databases of this process
+# When each host and port last answered, across all databases of this process.
+_answered: Final[dict[tuple[str, str], float]] = {}
 
 
 def most_connections() -> int:

@@ -93,9 +93,7 @@ class SlotKey:
         try:
             data = open_under(self._derive(b"seal"), ballot.sealed, ballot.key)
         except StateError:
-            raise StateError(
-                "A ballot in the box was altered or removed.", check="BOX-4", subject=ballot.key.hex()
-            ) from None
+            raise altered_ballot(ballot.key) from None
         return data[:_DIGEST_BYTES], data[_DIGEST_BYTES:]
 
 
@@ -194,6 +192,11 @@ def _remove(path: Path) -> None:
     """Erase a key and remove its file."""
     _erase(path)
     remove_file(path)
+
+
+def altered_ballot(name: bytes) -> StateError:
+    """Return the error for a sealed ballot that cannot be opened."""
+    return StateError("A ballot in the box was altered or removed.", check="BOX-4", subject=name.hex())
 
 
 def _missing() -> StateError:

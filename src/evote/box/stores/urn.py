@@ -27,7 +27,7 @@ from evote.box.stores.ports import (
     PutResult,
     SealedBallot,
 )
-from evote.box.stores.slot_key import SlotKey, SlotKeyFiles
+from evote.box.stores.slot_key import SlotKey, SlotKeyFiles, altered_ballot
 from evote.errors import StateError
 
 _AT_ONCE: Final = 64  # ballots read or written at once
@@ -44,15 +44,6 @@ class StoredBallot:
 
 
 @dataclass(frozen=True, slots=True)
-class SealedName:
-    """A ballot that is not published: its SHA-256, its name in the box and its slot; secret."""
-
-    digest: bytes = field(repr=False)
-    key: bytes = field(repr=False)
-    slot: int
-
-
-@dataclass(frozen=True, slots=True)
 class Resealed:
     """What stays in the box, under the next slot key: name under the present one -> the ballot."""
 
@@ -60,6 +51,7 @@ class Resealed:
     ballots: dict[bytes, SealedBallot] = field(repr=False)
 
 
+@dataclass(eq=False)
 class Urn:
     """The box's store together with the slot key.
 
@@ -69,12 +61,9 @@ class Urn:
         pause: Called with seconds between one of many things and the next, while casts go on.
     """
 
-    def __init__(
-        self, store: BoxStore, keys: SlotKeyFiles, pause: Callable[[float], None] = time.sleep
-    ) -> None:
-        self.store = store
-        self.keys = keys
-        self.pause = pause
+    store: BoxStore
+    keys: SlotKeyFiles
+    pause: Callable[[float], None] = time.sleep
 
     # Casting
 
@@ -120,7 +109,7 @@ class Urn:
         key = self.keys.current()
         return {key.ticket(head) for head in self.store.sealed_heads()}
 
-    def sealed(self, known: AbstractSet[bytes] = frozenset()) -> Iterator[tuple[SealedName, PublishedBallot]]:
+    def sealed(self, known: AbstractSet[bytes] = frozenset()) -> Iterator[tuple[bytes, PublishedBallot]]:
         """Yield every sealed ballot, opened; no more memory than their names.
 
         Args:
@@ -129,21 +118,19 @@ class Urn:
         Raises:
             StateError: One was altered (BOX-4).
         """
-        slots = {head.key: head.slot for head in self.store.sealed_heads() if head.key not in known}
-        for name, ballot in self._opened(list(slots)):
-            yield SealedName(ballot.digest, name, slots[name]), ballot
+        yield from self._opened([head.key for head in self.store.sealed_heads() if head.key not in known])
 
     def _opened(
         self, names: Sequence[bytes], *, pausing: bool = False
     ) -> Iterator[tuple[bytes, PublishedBallot]]:
-        for some in self._bites(names, pausing=pausing):
+        for some in self._batches(names, pausing=pausing):
             yield from zip(some, self.open(some), strict=True)
 
     def find(self, digests: Collection[bytes]) -> Iterator[bytes]:
         """Yield those of some digests whose ballots lie sealed in the box."""
         key = self.keys.current()
         names = {key.name(digest): digest for digest in digests}
-        for some in self._bites(list(names)):
+        for some in self._batches(list(names)):
             yield from (names[one.key] for one in self.store.sealed(some))
 
     def open(self, names: Sequence[bytes]) -> list[PublishedBallot]:
@@ -159,9 +146,7 @@ class Urn:
             square, body = key.open(found[name]) if name in found else (b"", b"")
             digest = hashlib.sha256(body).digest()
             if key.name(digest) != name:
-                raise StateError(
-                    "A ballot in the box was altered or removed.", check="BOX-4", subject=name.hex()
-                )
+                raise altered_ballot(name)
             opened.append(PublishedBallot(digest, square, found[name].slot, body))
         return opened
 
@@ -188,7 +173,7 @@ class Urn:
             StateError: One was altered (BOX-4).
         """
         keys = (head.key for head in self.store.sealed_heads() if head.slot <= until)
-        names = [name for some in self._bites(keys, _RUN, pausing=pausing) for name in some]
+        names = [name for some in self._batches(keys, _RUN, pausing=pausing) for name in some]
         return {ballot.digest: name for name, ballot in self._opened(names, pausing=pausing)}
 
     def add(self, due: Mapping[bytes, bytes], *, pausing: bool = True) -> None:
@@ -203,7 +188,7 @@ class Urn:
 
         Spec: BOX-9
         """
-        for some in self._bites(self.in_order(due, pausing=pausing), pausing=pausing):
+        for some in self._batches(self.in_order(due, pausing=pausing), pausing=pausing):
             self.store.add(self.open([due[digest] for digest in some]))
 
     def forget(self, names: Collection[bytes]) -> None:
@@ -215,7 +200,7 @@ class Urn:
         """
         if not isinstance(self.store, ForgettingBox):
             return  # `turn` does it
-        for some in self._bites(self.in_order(names), pausing=True):
+        for some in self._batches(self.in_order(names), pausing=True):
             self.store.forget(some)
 
     def reseal(self, published: AbstractSet[bytes], done: Resealed | None = None) -> Resealed:
@@ -291,9 +276,9 @@ class Urn:
 
     def in_order(self, items: Iterable[bytes], *, pausing: bool = True) -> Iterator[bytes]:
         """Sort in short runs, which are merged as they are read: `sorted` would keep Python's lock from every cast."""
-        return heapq.merge(*map(sorted, self._bites(items, _RUN, pausing=pausing)))
+        return heapq.merge(*map(sorted, self._batches(items, _RUN, pausing=pausing)))
 
-    def _bites(
+    def _batches(
         self, items: Iterable[bytes], size: int = _AT_ONCE, *, pausing: bool = False
     ) -> Iterator[Sequence[bytes]]:
         """Yield some items at a time; with pauses, where casts go on."""
