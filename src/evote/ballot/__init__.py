@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The voter's device: a choice becomes an encrypted ballot; what comes back is checked.
+"""The voter's device: encrypting a choice and checking the receipt.
 
 Spec: BAL, REF
 """

@@ -45,7 +45,7 @@ class Choice:
 
 @dataclass(frozen=True)
 class EncryptedBallot:
-    """A ballot on its way to the box; holds neither choice nor nonce.
+    """A ballot ready to be cast. It keeps neither the choice nor the nonce.
 
     Attributes:
         election: The election it is made for.
@@ -74,13 +74,13 @@ class EncryptedBallot:
         return short_code(self.election.id, self.leaf_hash)
 
     def check_receipt(self, receipt: Receipt) -> None:
-        """Check that what came back is for what was sent; show nothing to the voter before.
+        """Check that a receipt matches this ballot. Do this before showing the receipt to the voter.
 
         Args:
             receipt: Untrusted.
 
         Raises:
-            FaultyBoard: The receipt is of another ballot, or not signed by this election's reference key in
+            FaultyBoard: The receipt is for another ballot, or not signed by this election's reference key in
                 use: the voter must not rely on it and should report it (REF-2, REF-3, REF-6, ACT-7).
 
         Spec: REF-6
@@ -115,13 +115,13 @@ def _has_several_places(election: PublicElection, contest: str) -> bool:
 def encrypt_ballot(
     election: PublicElection, slot: Slot, choice: Choice, *, powers: PowerOfBase | None = None
 ) -> EncryptedBallot:
-    """Encrypt and prove a choice.
+    """Encrypt a choice and prove that it is valid.
 
     Args:
         election: Manifest and keys, checked against the election id that the voter knows.
-        slot: Contest, unit and weight of the voter, as the service answered: with what shows that they are theirs.
-            One that was made by hand has no entry of the roll; it is taken in an election of version 1, and where all
-            voters of the contest have one unit and one weight.
+        slot: The voter's contest, unit and weight, with their proof, as returned by `BallotBox.slot`.
+            A slot built by hand has no such proof; it is accepted only in a version 1 election, or if all
+            voters of the contest have the same unit and weight.
         choice: Secret.
         powers: Powers of H; by default a chain of squares, right for one ballot. A process that encrypts many
             gives `base_table(election.key)`, which is built once and kept: 60 MB at 3072 bits.
@@ -130,7 +130,7 @@ def encrypt_ballot(
         The ballot; about 16 kB at 3072 bits and 11 options. Choice and nonce are forgotten.
 
     Raises:
-        ParameterError: The choice is not on the list, or no `Choice` (MAN-1).
+        ParameterError: The choice is not on the list, or is not a `Choice` (MAN-1).
         VerificationError: A contest, unit or weight that the election does not have (BAL-3), or that is not the
             voter's on the sealed roll (WGT-4).
 

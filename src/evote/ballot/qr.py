@@ -27,7 +27,7 @@ def verify_host(host: str) -> None:
     """Check that a text is a host name, with or without a port, or the address of a site that has no path.
 
     Args:
-        host: Small letters, digits, hyphens and dots; names in other scripts in their ASCII form. Before it may stand
+        host: Small letters, digits, hyphens and dots; names in other scripts in their ASCII form. It may begin with
             `https://`, or for a trial without TLS `http://`.
 
     Raises:
@@ -52,14 +52,14 @@ def _origin(host: str) -> str:
 def reference_url(reference: Reference, host: str) -> str:
     """Return the address that a QR code holds: `https://<host>/r#<compact form>`, or `http://…` if `host` says so.
 
-    What follows the # reaches no server.
+    Browsers do not send the part after the # to the server.
 
     Args:
-        reference: Of a receipt that was checked.
-        host: Of the page that checks references.
+        reference: From a checked receipt.
+        host: Host of the page that checks references.
 
     Raises:
-        ParameterError: `host` is no host name (REF-8).
+        ParameterError: `host` is not a host name (REF-8).
 
     Spec: REF-8
     """
@@ -67,14 +67,14 @@ def reference_url(reference: Reference, host: str) -> str:
 
 
 def qr_svg(reference: Reference, host: str) -> bytes:
-    """Return the QR code as an SVG document that takes the size it is given.
+    """Return the QR code as an SVG document that scales to fit.
 
     Args:
-        reference: Of a receipt that was checked.
-        host: Of the page that checks references.
+        reference: From a checked receipt.
+        host: Host of the page that checks references.
 
     Raises:
-        ParameterError: `host` is no host name (REF-8).
+        ParameterError: `host` is not a host name (REF-8).
         StateError: The extra `evote[qr]` is not installed (REF-8).
 
     Spec: REF-8
@@ -88,12 +88,12 @@ def qr_png(reference: Reference, host: str, *, scale: int = 8) -> bytes:
     """Return the QR code as a PNG image in black and white.
 
     Args:
-        reference: Of a receipt that was checked.
-        host: Of the page that checks references.
+        reference: From a checked receipt.
+        host: Host of the page that checks references.
         scale: Pixels of a module's side, 1 to 40.
 
     Raises:
-        ParameterError: `host` is no host name, or `scale` is out of its range (REF-8).
+        ParameterError: `host` is not a host name, or `scale` is out of its range (REF-8).
         StateError: The extra `evote[qr]` is not installed (REF-8).
 
     Spec: REF-8
@@ -109,7 +109,7 @@ def verify_drawable(name: str, host: str) -> None:
     """Check, before a ballot is cast, that its QR code can be drawn into a file of this name.
 
     Raises:
-        ParameterError: The name ends in neither .svg nor .png, or `host` is no host name (REF-8).
+        ParameterError: The name ends in neither .svg nor .png, or `host` is not a host name (REF-8).
         StateError: The extra `evote[qr]` is not installed (REF-8).
 
     Spec: REF-8

@@ -44,23 +44,7 @@ def _needs_signatures(premises: Premises, name: str, *, signed: bool) -> bool:
 
 
 def open_vote(premises: Premises, *, actor: str = SERVICE, signed: bool = False) -> Opening:
-    """Open the vote: box and attendance are empty, the register's key says so, and the bureau signs it.
-
-    In mode REAL, or where signatures are asked for, the opening waits for the bureau: done again once a lawful quorum
-    has signed it, and its hour has come, it is put into force.
-
-    Args:
-        premises: The service.
-        actor: Who opens it, for the log of operations; published.
-        signed: Whether the bureau signs in mode TEST too.
-
-    Returns:
-        What `open.json` holds.
-
-    Raises:
-        StateError: Not sealed (ACT-1); open already, not empty, or the roll is not the sealed one (ACT-2); the bureau's
-            signatures are missing (ACT-8).
-        NotOpen: Signed, and before its hour (ACT-2).
+    """Open the vote, as `BallotBox.open_vote` describes.
 
     Spec: ACT-2, ACT-8
     """
@@ -83,18 +67,7 @@ def open_vote(premises: Premises, *, actor: str = SERVICE, signed: bool = False)
 
 
 def propose_opening(premises: Premises) -> Opening:
-    """Write the opening that the bureau is to sign; one that waits and is still right stays.
-
-    In mode REAL its time is the sealed hour, or now if that has passed. It can be signed before.
-
-    Args:
-        premises: The service.
-
-    Returns:
-        The act, with the signatures that it has.
-
-    Raises:
-        StateError: As in `open_vote`, but for the signatures.
+    """Propose the opening, as `BallotBox.propose_opening` describes.
 
     Spec: ACT-2, ACT-8
     """
@@ -111,7 +84,7 @@ def _propose_if_changed(premises: Premises, act: Opening) -> None:
 
 
 def _signed_opening(premises: Premises, act: Opening) -> Opening:
-    """Let an opening wait for the bureau; return it signed, at its hour."""
+    """Propose an opening, and return it once it is signed and its time has come."""
     _propose_if_changed(premises, act)
     act = cast("Opening", premises.acts.require(OPEN, premises.election.keys))
     if premises.clock() < act.time:
@@ -120,7 +93,7 @@ def _signed_opening(premises: Premises, act: Opening) -> Opening:
 
 
 def _opening(premises: Premises) -> Opening:
-    """Return the opening that waits if it is still right, else one of now, signed by the register's key."""
+    """Return the pending opening if it is still valid, otherwise a new one signed by the register's key."""
     verify_as_sealed(premises.directory, premises.election)
     election, hours, now = premises.election, premises.election.timetable, int(premises.clock())
     if now >= hours.closes:
@@ -153,10 +126,7 @@ def _make_opening(premises: Premises, moment: int) -> Opening:
 
 
 def verify_empty(premises: Premises) -> None:
-    """Check that nobody has connected or voted, and that the box holds no ballot.
-
-    Raises:
-        StateError: Somebody has, or it does (ACT-2).
+    """Raise `StateError` if anyone has connected or voted, or if the box holds a ballot.
 
     Spec: ACT-2
     """
@@ -186,24 +156,7 @@ def _verify_openable(premises: Premises) -> PublicElection:
 
 
 def close_vote(premises: Premises, *, actor: str = SERVICE, signed: bool = False) -> Closing:
-    """Close the vote: everything is published, marks and ballots agree, attendance is committed to, the bureau signs.
-
-    From the moment that the closing is proposed, or `close.json` is written, no ballot is taken. Done again, it
-    finishes what was left.
-
-    Args:
-        premises: The service.
-        actor: Who closes it, for the log of operations; published.
-        signed: Whether the bureau signs in mode TEST too.
-
-    Returns:
-        What `close.json` holds.
-
-    Raises:
-        StateError: Never opened (ACT-3); connected voters have not finished (ACT-3); as many ballots as marks
-            there are not (ACT-4); the register's roll is not the sealed one (ATT-3): then nothing was written. The
-            bureau's signatures are missing (ACT-8).
-        NotOpen: Before the sealed hour, in mode REAL (ACT-3).
+    """Close the vote, as `BallotBox.close_vote` describes.
 
     Spec: ACT-3 to ACT-5, ACT-8, BOX-10
     """
@@ -228,19 +181,7 @@ def close_vote(premises: Premises, *, actor: str = SERVICE, signed: bool = False
 
 
 def propose_closing(premises: Premises) -> Closing:
-    """Write the closing that the bureau is to sign; from then on no ballot is taken.
-
-    Everything is published, and marks and ballots agree. A closing that waits stays, if it is still right.
-
-    Args:
-        premises: The service.
-
-    Returns:
-        The act, with the signatures that it has.
-
-    Raises:
-        StateError: As in `close_vote`, but for the signatures; the vote is closed (ACT-3).
-        NotOpen: As there.
+    """Propose the closing, as `BallotBox.propose_closing` describes.
 
     Spec: ACT-3, ACT-4, ACT-8
     """
@@ -254,7 +195,7 @@ def propose_closing(premises: Premises) -> Closing:
 
 
 def is_closing_right(premises: Premises) -> bool:
-    """Tell whether register, box and hours still bear out the closing that waits; the caller is alone.
+    """Tell whether the pending closing still matches register, box and timetable. The caller holds `alone`.
 
     Raises:
         StorageError: Register, box or record cannot be read.
@@ -264,7 +205,7 @@ def is_closing_right(premises: Premises) -> bool:
     try:
         _closing(premises)
     except NotOpen:
-        return True  # its hour comes
+        return True  # it is only early
     except StateError:
         return False
     return True
@@ -284,7 +225,7 @@ def _verify_closable(premises: Premises) -> None:
 
 
 def _closing(premises: Premises) -> Closing:
-    """Return the closing that waits, or one of now; publish everything first."""
+    """Return the pending closing, or publish the remaining ballots and return a new one."""
     waiting = premises.acts.read(CLOSE, Closing) if premises.acts.has(CLOSE) else None
     _verify_closing_hour(premises)
     trees = sealed_trees(premises)

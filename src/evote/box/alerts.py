@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an integrity check can find wrong with the service, as types that a program can act on.
+"""The problems an integrity check can report, as types that a program can act on.
 
 Spec: BOX-13
 """
@@ -15,7 +15,7 @@ from evote.phrases import Phrase
 
 
 class AlertKind(StrEnum):
-    """What is wrong; the value is the word in the log of operations.
+    """The kind of a problem; the value is what appears in the log of operations.
 
     Spec: BOX-13
     """
@@ -40,7 +40,7 @@ class AlertKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Alert:
-    """One thing that is wrong with the service.
+    """A problem with the voting service.
 
     Attributes:
         kind: What it is. This word alone may enter the log of operations (EVT-2).
@@ -72,7 +72,7 @@ def log_alert(alert: Alert) -> None:
 
 @dataclass(frozen=True, slots=True)
 class IntegrityReport:
-    """What one integrity check found.
+    """The result of one integrity check.
 
     Attributes:
         time: POSIX seconds at which it began.

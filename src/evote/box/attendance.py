@@ -24,20 +24,7 @@ from evote.verify.claims.attendance import verify_attendance
 
 
 def prove_attendance(premises: Premises, voter: str, contest: str) -> AttendanceProof:
-    """Make a voter's proof that the closing has them as having voted, or as not having voted.
-
-    Args:
-        premises: The service.
-        voter: Authenticated by the caller; the proof is for them alone.
-        contest: Contest id.
-
-    Returns:
-        The proof, checked against the record's closing.
-
-    Raises:
-        NotEligible: Not on the roll of this contest (BOX-7).
-        StateError: The vote is not closed (ATT-11), or the register has this voter otherwise than the seal (ATT-3).
-        VerificationError: The register has this voter otherwise than the closing (ATT-6).
+    """Return a voter's proof, checked against the closing; see `BallotBox.prove_attendance`.
 
     Spec: ATT-4 to ATT-6, ATT-11
     """
@@ -65,17 +52,7 @@ def prove_attendance(premises: Premises, voter: str, contest: str) -> Attendance
 
 
 def export_attendance(premises: Premises, *, actor: str, reason: str) -> bytes:
-    """Return the bureau's list: the whole roll with who has voted when, and every salt; secret.
-
-    Args:
-        premises: The service.
-        actor: Who asks; published in the log of operations, before the list is returned.
-        reason: Why; not empty, published.
-
-    Raises:
-        ParameterError: No reason (ATT-7).
-        StateError: Not sealed (ACT-1), while the vote is open (ATT-11), or the register's roll is not the sealed one
-            (ATT-3).
+    """Log the export, then return the secret list with every salt; see `BallotBox.export_attendance`.
 
     Spec: ATT-7, ATT-11
     """

@@ -45,22 +45,7 @@ class _Unsettled(Exception):
 
 
 def cast_ballot(premises: Premises, voter: str, data: bytes) -> Receipt:
-    """Take a voter's ballot; all or nothing.
-
-    Args:
-        premises: The service.
-        voter: Authenticated by the caller.
-        data: The ballot's bytes; untrusted.
-
-    Returns:
-        The receipt; the same one again if this very ballot is in the box.
-
-    Raises:
-        InvalidBallot: `check` is the rule; nothing was recorded.
-        NotOpen: Not in the hours of voting, or in grace and not connected before (BOX-8); suspended (BOX-16).
-        NotEligible: Not on the roll of the ballot's contest (BOX-7).
-        AlreadyVoted: Another ballot of this voter is in the box (BOX-7).
-        StorageError: Nothing is known to be recorded; the same ballot can be cast again.
+    """Cast a ballot, as `BallotBox.cast` describes.
 
     Spec: BOX-6, BOX-7, BOX-8
     """
@@ -71,7 +56,7 @@ def cast_ballot(premises: Premises, voter: str, data: bytes) -> Receipt:
         ballot = Ballot.from_bytes(data)
     except REFUSALS as error:
         raise _invalid(error) from None
-    # 2. Eligibility. 3. One ballot each: who sends theirs again has its receipt, whatever the hour.
+    # 2. Eligibility. 3. One ballot each: a ballot sent again gets its receipt, at any time.
     right = _settled_right(premises, voter, ballot.contest)
     if right.state == Attendance.VOTED:
         return _receipt_again(premises, data)
@@ -96,7 +81,7 @@ def _settled_right(premises: Premises, voter: str, contest: str) -> Entitlement:
 
 
 def _settle(premises: Premises, voter: str, contest: str) -> Entitlement:
-    """Finish or undo what another cast left, and wait for one that goes on; return what is so then."""
+    """Wait for running casts, settle interrupted ones, and return the voter's entitlement afterwards."""
     with premises.alone():
         return premises.entitlement(voter, contest)
 
@@ -109,7 +94,7 @@ def _record(premises: Premises, voter: str, contest: str, data: bytes, square: b
     register, urn = premises.register, premises.urn
     with locks.beside_others(premises.private):
         _verify_taken_now(premises, contest, premises.entitlement(voter, contest))
-        premises.signer(REFERENCE_KEY)  # who cannot sign a receipt takes no ballot
+        premises.signer(REFERENCE_KEY)  # accept no ballot unless its receipt can be signed
         premises.restores.verify_periodically()
         now, key = premises.clock(), urn.keys.find()
         if key is None:
@@ -146,10 +131,7 @@ def _invalid(error: EvoteError) -> InvalidBallot:
 
 
 def _verify_voting_hours(premises: Premises) -> Phase:
-    """Check that ballots are taken now; return whether the vote is open or in grace.
-
-    Raises:
-        NotOpen: They are not (BOX-8).
+    """Return the phase, OPEN or GRACE; raise `NotOpen` outside voting hours.
 
     Spec: BOX-8
     """
@@ -166,10 +148,7 @@ def _verify_voting_hours(premises: Premises) -> Phase:
 
 
 def verify_not_suspended(premises: Premises, contest: str) -> None:
-    """Check that the bureau has not suspended a contest.
-
-    Raises:
-        NotOpen: It has (BOX-16).
+    """Raise `NotOpen` if the bureau has suspended the contest.
 
     Spec: BOX-16
     """

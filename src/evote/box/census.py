@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every ballot in the box read and counted once, while others are cast.
+"""Counting every ballot in the box once, while voting continues.
 
 Spec: BOX-13
 """
@@ -16,11 +16,11 @@ from evote.box.stores.urn import Urn
 
 
 class Census:
-    """The ballots that were read until now; for who sequences, so that nothing is published meanwhile.
+    """The ballots read so far. The caller holds `sequencing`, so nothing is published meanwhile.
 
     Attributes:
         published: Digests of the published ballots.
-        sealed: Digests of the others; of some both after a publication that was interrupted.
+        sealed: Digests of the others; after an interrupted publication a ballot can be in both sets.
     """
 
     def __init__(self, urn: Urn) -> None:
@@ -32,7 +32,7 @@ class Census:
 
     @property
     def twice(self) -> int:
-        """How many lie in the box sealed and published."""
+        """How many ballots are stored both sealed and published."""
         return len(self.published & self.sealed)
 
     def of_unit(self, unit: str) -> Counter[int]:

@@ -46,13 +46,13 @@ class Numbers:
 
 
 def count_stores(premises: Premises) -> Numbers:
-    """Count what register and box hold; the caller is alone."""
+    """Count what register and box hold; the caller holds `alone`."""
     most = premises.high_water.read()
     return Numbers(premises.register.confirmed(), premises.urn.store.count(), most)
 
 
 def count_beside_casts(premises: Premises) -> Numbers:
-    """Count what register and box hold at one moment. Casts go on while a server counts; they wait for a file."""
+    """Count both stores as of one moment. Casts continue with a database server, but wait with SQLite."""
     register, box = premises.register, premises.urn.store
     with ExitStack() as held:
         with premises.alone():
@@ -86,9 +86,9 @@ def verify_at_start(premises: Premises) -> None:
 
 
 def _keep_pace(premises: Premises) -> bool:
-    """Tell whether files hold as many marks and ballots as were cast, give or take those cast while they are counted.
+    """Tell whether SQLite stores hold the expected numbers, allowing for ballots cast during the count.
 
-    An exact count would hold those casts up. A server makes one without.
+    An exact count would block those casts. A database server can count exactly without blocking.
     """
     if premises.register.role() and premises.urn.store.role():
         return False
@@ -101,12 +101,12 @@ def _keep_pace(premises: Premises) -> bool:
 def verify_stores(premises: Premises, *, beside_casts: bool = False) -> None:
     """Check that log, register and box belong together: a restored one would let people vote twice.
 
-    The caller sequences. Ballots are looked at only if the log holds more of them than the box knows, as
+    The caller holds `sequencing`. Ballots are looked at only if the log holds more of them than the box knows, as
     after a publication that was interrupted. Once the vote is closed, a slot key that survived is erased instead.
 
     Args:
         premises: The service.
-        beside_casts: Whether casts go on; else the caller is alone.
+        beside_casts: Whether casts go on; else the caller holds `alone`.
 
     Raises:
         StateError: The box lost a ballot or knows a longer log, or marks and ballots differ (BOX-4).
@@ -141,7 +141,7 @@ def verify_stores(premises: Premises, *, beside_casts: bool = False) -> None:
 
 
 def verify_log_is_held(premises: Premises, stored: AbstractSet[bytes]) -> None:
-    """Check that every ballot of the log is among those of the box; the caller sequences.
+    """Check that every ballot of the log is among those of the box; the caller holds `sequencing`.
 
     Args:
         premises: The service.
@@ -175,7 +175,7 @@ def _lost(ballots: int) -> StateError:
 
 
 def verify_as_sealed(directory: Path, sealed: PublicElection) -> None:
-    """Check that what people edit is still what was sealed, so that nobody opens what they did not mean.
+    """Check that the editable files still match the seal, so that nobody opens an election they did not intend.
 
     Args:
         directory: The election folder.

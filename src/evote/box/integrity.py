@@ -42,18 +42,7 @@ _STAGES: Final[dict[Phase, Stage]] = {Phase.SEALED: "sealed", Phase.OPEN: "open"
 
 
 def check_integrity(premises: Premises, *, actor: str, reason: str) -> IntegrityReport:
-    """Look for everything that can be wrong with the service, and note check and findings in the log of operations.
-
-    Casts go on meanwhile.
-
-    Args:
-        premises: The service.
-        actor: Who asks; published.
-        reason: Why; published.
-
-    Raises:
-        StateError: The election is not sealed (ACT-1).
-        CouldNotCheck: A store or a file cannot be read; nothing is noted.
+    """Run every check while casts continue, and log the findings; see `BallotBox.check_integrity`.
 
     Spec: BOX-13
     """
@@ -76,7 +65,7 @@ def _note(premises: Premises, alerts: list[Alert], actor: str, reason: str) -> N
 
 
 def _look(premises: Premises) -> list[Alert]:
-    """Look at everything; what could not be checked hides nothing that was found elsewhere."""
+    """Run every check. One that cannot be completed does not hide the findings of the others."""
     with suppress(*REFUSALS):  # what stays wrong is found below
         with premises.log() as log:
             mend_all(log, premises.urn)
@@ -116,7 +105,7 @@ def _look_at_machine(premises: Premises) -> Iterator[Alert]:
 
 
 def _verify_no_act_is_half_done(premises: Premises) -> None:
-    """Say nothing of a record in which an act has its file, and the rest is still to come.
+    """Refuse to judge a record in which an act's file is written but its later steps are not.
 
     Spec: ANS-1
     """
@@ -195,7 +184,7 @@ def _compare_counts(premises: Premises, census: Census) -> Iterator[Alert]:
 
 
 def _fits(premises: Premises, census: Census) -> bool:
-    """Tell whether all marks are as many as all ballots, and those of each unit may be."""
+    """Tell whether the totals agree, and each unit's ballots fall between two counts of its marks."""
     numbers = count_beside_casts(premises)
     before = marks_by_unit(premises.manifest, premises.register.marks())
     census.read_sealed()
@@ -255,7 +244,7 @@ def _look_at_record(premises: Premises) -> Iterator[Alert]:
             "Files of the record were found altered, and written again. Once that is explained, "
             "move this folder, which keeps them, elsewhere.",
         )
-    with suppress(*REFUSALS):  # a file that is no act is found below
+    with suppress(*REFUSALS):  # a file that is not an act is found below
         _verify_no_act_is_half_done(premises)
     report = audit_record(premises.record.path, until=_STAGES.get(premises.phase, "closed"))
     for finding in report.failures:

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who may work at once: many casts side by side, or one who publishes, opens, closes or cleans up, alone.
+"""Locks of the box: casts run concurrently, while publishing, opening, closing and recovery are exclusive.
 
-Both kinds come in by the same gate, so that a stream of casts cannot keep the other one out. The system
-gives the locks back when a process dies: so what an unfinished cast left behind is seen only by who is alone.
+Both kinds pass through one gate, so a stream of casts cannot starve exclusive work. The system releases a dead
+process's locks, so any unfinished cast seen under the exclusive lock has been abandoned.
 
 Spec: BOX-6
 """
@@ -27,7 +27,7 @@ _LOOK: Final = 0.002  # seconds
 
 
 def sequencing(private: Path) -> AbstractContextManager[None]:
-    """Be the only one who writes the log; voters go on casting. Taken before `alone`, never inside it.
+    """Lock the log for writing while casts continue. Take it before `alone`, never inside it.
 
     Raises:
         StorageError: The lock file cannot be opened.
@@ -39,7 +39,7 @@ def sequencing(private: Path) -> AbstractContextManager[None]:
 
 @contextmanager
 def sequencing_soon(private: Path) -> Iterator[bool]:
-    """Do as `sequencing` does, unless somebody else goes on with it for seconds; tell whether it was done.
+    """Try for two seconds to take `sequencing`; yield whether that succeeded.
 
     Raises:
         StorageError: The lock file cannot be opened.
@@ -49,7 +49,7 @@ def sequencing_soon(private: Path) -> Iterator[bool]:
 
 
 def beside_others(private: Path) -> AbstractContextManager[None]:
-    """Work while nobody is alone, beside others who do the same.
+    """Take the box lock in shared mode.
 
     Raises:
         StorageError: A lock file cannot be opened.
@@ -58,7 +58,7 @@ def beside_others(private: Path) -> AbstractContextManager[None]:
 
 
 def alone(private: Path) -> AbstractContextManager[None]:
-    """Be the only one, among threads and processes of this machine; waits for the others.
+    """Take the box lock exclusively among this machine's threads and processes, waiting if necessary.
 
     Raises:
         StorageError: A lock file cannot be opened.
@@ -75,7 +75,7 @@ def exclusive(private: Path) -> Iterator[None]:
 
 @contextmanager
 def passing(private: Path) -> Iterator[None]:
-    """Be somebody whom `let_pass` lets pass; keeps nobody from anything.
+    """Signal to `let_pass` that a cast is running; this blocks nobody.
 
     Raises:
         StorageError: The lock file cannot be opened.
@@ -86,7 +86,7 @@ def passing(private: Path) -> Iterator[None]:
 
 
 def let_pass(private: Path, seconds: float) -> None:
-    """Pause, then go on once nobody is passing: a few times as long at most, for they may come in a stream.
+    """Pause, then wait for running casts, but only a few times as long: they may never stop arriving.
 
     Raises:
         StorageError: The lock file cannot be opened.

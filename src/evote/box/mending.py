@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Damaged files of the log are written again from the box and the record's other files; the caller sequences.
+"""Repairing damaged log files from the box and the rest of the record. The caller holds `sequencing`.
 
 Spec: ANS-4
 """
@@ -46,20 +46,20 @@ from evote.record import layout
 
 
 def mend_end(log: LogWriter, urn: Urn) -> None:
-    """Mend the bundles that the next entries are added to.
+    """Repair the bundles that the next entries are added to.
 
     Raises:
-        StateError: The office does not have what one held (ANS-4).
+        StateError: The contents of one cannot be recovered (ANS-4).
     """
     if log.size % TILE_WIDTH:
         _mend(log, urn, log.size // TILE_WIDTH)
 
 
 def mend_all(log: LogWriter, urn: Urn) -> None:
-    """Mend every tile, bundle and operation.
+    """Repair every tile, bundle and operation.
 
     Raises:
-        StateError: The office does not have what one held, or its tile of hashes is damaged (ANS-4).
+        StateError: The contents of one cannot be recovered, or its tile of hashes is damaged (ANS-4).
     """
     mend_tree(log.folder, log.signer)
     for number, _ in tile_widths(log.size):
@@ -72,7 +72,7 @@ def mend_all(log: LogWriter, urn: Urn) -> None:
 
 
 def mend_tree(record: Path, signer: NoteSigner) -> None:
-    """Mend tiles, and a checkpoint that is damaged or old, if the entries give the root of the log's state."""
+    """Repair tiles, and a checkpoint that is damaged or old, if the entries give the root of the log's state."""
     private = ElectionFolder(record.parent).private
     with suppress(*REFUSALS):  # then nothing is known to be right
         state = read_document(private / STATE_FILE, LogState)

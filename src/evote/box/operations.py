@@ -27,10 +27,10 @@ def note_operation(
     detail: str = "",
     once: bool = False,
 ) -> None:
-    """Record an operation, and publish every event that is not published yet.
+    """Record an operation, and publish all unpublished events.
 
-    Called by whoever is alone, after the last check that could refuse the operation and before the step that it
-    cannot be taken back after: so a crash leaves no operation that is not noted.
+    Call it under the exclusive lock, after the last check that could refuse the operation and before its first
+    irreversible step, so that a crash never leaves an operation unrecorded.
 
     Args:
         premises: The service.
@@ -53,7 +53,7 @@ def note_operation(
 
 
 def publish_operations(premises: Premises) -> None:
-    """Bring the log up to the journal, where there is a log that takes events.
+    """Append the journal's new events to the log, if the log accepts events.
 
     Raises:
         StateError: The journal is damaged, or not that of the log (EVT-1).

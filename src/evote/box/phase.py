@@ -17,11 +17,10 @@ from evote.record import layout
 
 
 class Phase(StrEnum):
-    """What an election has come to.
+    """The stage an election has reached.
 
-    GRACE lasts from `closes` until the bureau closes the vote; ballots are taken until `grace_ends`. Both are the
-    hours in force. CLOSING lasts
-    from the proposal of the closing until the bureau has signed it: no ballot is taken.
+    GRACE runs from `closes` until the bureau closes the vote, and ballots are accepted until `grace_ends` (both as
+    amended). CLOSING runs from the proposal of the closing until it is signed; no ballot is accepted then.
     """
 
     DRAFT = "draft"
@@ -42,7 +41,7 @@ _OF_THE_LOG: Final = {
 
 
 def log_phase(private: Path) -> LogPhase:
-    """Return what the log has come to; EMPTY where none was begun."""
+    """Return the phase of the log; EMPTY if there is no log yet."""
     path = private / STATE_FILE
     if not exists(path):
         return LogPhase.EMPTY

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the voting service works: the election folder, its two stores and its keys, and what has come of them.
+"""The state of the voting service: the election folder, its two stores and its keys.
 
 Spec: BOX-6, BOX-8
 """
@@ -51,7 +51,7 @@ _SECONDS_BETWEEN_QUESTIONS = 60.0
 
 
 def _is_hostile(voter: str) -> bool:
-    """Tell whether an id can be on no roll because it is no text that a database holds."""
+    """Tell whether an id has characters that a database cannot store, and so cannot be on any roll."""
     return any(character == "\0" or "\ud800" <= character <= "\udfff" for character in voter)
 
 
@@ -65,8 +65,8 @@ class Premises:
         urn: The ballots.
         clock: POSIX seconds.
         proofs: Processes that verify the proofs of ballots; None for the thread that casts.
-        alert: Told of what is wrong while it happens.
-        cosigned: What came of asking the witnesses the last time, here.
+        alert: Called as soon as a problem is detected.
+        cosigned: The witnesses' latest answers to this process.
         restores: Detects a restored backup.
     """
 
@@ -143,7 +143,7 @@ class Premises:
 
     @property
     def high_water(self) -> HighWater:
-        """The number of ballots that there were."""
+        """The highest number of ballots so far."""
         return HighWater(self.private)
 
     @property
@@ -169,7 +169,7 @@ class Premises:
                 return self._opened
         election = self.record.election()
         if log_phase(self.private) not in (LogPhase.EMPTY, LogPhase.SEALED):
-            self._opened = election  # it can be sealed again no more
+            self._opened = election  # it can no longer be resealed
         return election
 
     @property
@@ -203,7 +203,7 @@ class Premises:
 
     @property
     def phase(self) -> Phase:
-        """What the election has come to."""
+        """The current phase of the election."""
         phase = phase_of(self.directory)
         if phase == Phase.OPEN and self.clock() >= self.election.timetable.closes:
             return Phase.GRACE
@@ -211,7 +211,7 @@ class Premises:
 
     @contextmanager
     def alone(self) -> Iterator[None]:
-        """Be the only one who changes box and register; what a crash left is settled first.
+        """Lock the box and the register exclusively, after settling any interrupted casts.
 
         Spec: BOX-6
         """
@@ -294,10 +294,10 @@ class Premises:
             verify_newest(self.record, self.election, self.private, seconds=_SECONDS_AT_START)
 
     def log(self) -> LogWriter:
-        """Open the log for writing, if it is not an old copy; a damaged end is mended.
+        """Open the log for writing, and repair its last bundles if they are damaged.
 
         Raises:
-            StateError: It is (BOX-4, BRD-18).
+            StateError: The log is an old copy (BOX-4, BRD-18).
         """
         with ExitStack() as opened:
             try:

@@ -32,13 +32,13 @@ _PATIENCE: Final = 30.0  # seconds; a proof takes some milliseconds, a new proce
 
 
 class ProofProcesses(Processes):
-    """Processes that verify the proofs of ballots; one that is killed is replaced at once, and no voter notices.
+    """A pool of processes that verify ballot proofs. A killed process is replaced without voters noticing.
 
-    Make them in each process of a web server, not before it is forked. They end with it.
+    Create the pool in each worker of a web server, after the fork. It ends with the worker.
 
     Args:
-        count: How many there are.
-        first: A pool to begin with.
+        count: The number of processes.
+        first: An existing pool to use first.
     """
 
     def __init__(self, count: int = 2, *, first: ProcessPoolExecutor | None = None) -> None:
@@ -50,7 +50,7 @@ def _tell_loss() -> None:
 
 
 def lasting(proofs: Executor | None) -> Executor | None:
-    """Return the given executor, or one that outlives its processes if it is a pool of Python's own."""
+    """Wrap a `ProcessPoolExecutor` so that it survives the loss of a process; return other executors unchanged."""
     if isinstance(proofs, ProcessPoolExecutor):
         return ProofProcesses(getattr(proofs, "_max_workers", 2), first=proofs)
     return proofs
@@ -133,7 +133,7 @@ def _election(path: str, identifier: bytes) -> PublicElection:
 
 
 def _verify_elsewhere(path: str, identifier: bytes, data: bytes) -> _Verdict:
-    """Verify in a process of its own. What goes wrong with the process is not said of the ballot."""
+    """Verify in a worker process. A failure of the process is never blamed on the ballot."""
     try:
         election = _election(path, identifier)
     except Exception as error:  # noqa: BLE001 - whatever it is, the ballot was not looked at

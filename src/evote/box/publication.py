@@ -45,7 +45,7 @@ def publication_slot(election: PublicElection, now: float, closed_until: int) ->
 
 
 def last_slot(election: PublicElection, now: float) -> int:
-    """Return the last publication time that has come, or -1; an end of grace that was put off is one too.
+    """Return the latest publication time that has passed, or -1. A postponed end of grace counts as one.
 
     Spec: AMD-4
     """
@@ -53,17 +53,7 @@ def last_slot(election: PublicElection, now: float) -> int:
 
 
 def publish_due(premises: Premises, *, forced: bool = False) -> int:
-    """Publish what is due.
-
-    Args:
-        premises: The service.
-        forced: Publish everything now (mode TEST only).
-
-    Returns:
-        How many ballots entered the log.
-
-    Raises:
-        StateError: Forced outside mode TEST (BOX-9), or the log cannot be written (BRD-17, BRD-18).
+    """Publish the ballots that are due, as `BallotBox.publish` describes.
 
     Spec: BOX-9
     """
@@ -118,7 +108,7 @@ def _is_due(premises: Premises, *, forced: bool) -> bool:
 
 
 def publish_rest(premises: Premises) -> None:
-    """Publish every ballot that is left, at closing; the caller sequences and is alone.
+    """Publish every ballot that is left, at closing; the caller holds `sequencing` and `alone`.
 
     Spec: BOX-9
     """
@@ -137,13 +127,13 @@ def _append(
     Done again after a crash, it appends and adds nothing twice. `pausing` says whether casts for later slots go on.
 
     Returns:
-        How many ballots were appended, and what the log has come to.
+        How many ballots were appended, and the log's new checkpoint.
 
     Spec: BOX-9
     """
     urn = premises.urn
     with premises.log() as log:
-        known = urn.store.state().log_size  # what came after it, an interrupted publication has left
+        known = urn.store.state().log_size  # later entries come from an interrupted publication
         there = set(logged_ballots(log, known))
         new = (leaf_hash(Entry(Kind.BALLOT, one).to_bytes()) + one for one in due if one not in there)
         entries = (Entry(Kind.BALLOT, one[HASH_BYTES:]) for one in urn.in_order(new, pausing=pausing))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A backup that is copied back while people vote stops the box, before the next ballot is taken.
+"""Detecting a backup restored during the vote, so that the box stops before it accepts another ballot.
 
 Spec: BOX-4
 """
@@ -28,10 +28,10 @@ _COUNTED_MEANWHILE: Final = 10_000  # ballots
 
 @runtime_checkable
 class GuardedStore(Protocol):
-    """What a store may offer besides: it notices that others may have written its database."""
+    """Optional for a store: it detects that others may have written to its database."""
 
     def guard(self, verify: Callable[[Callable[[], int]], None]) -> None:
-        """Before the next change after that, call `verify` with what counts the marks or ballots; let it raise."""
+        """In that case, pass `verify` a counter of marks or ballots before the next change, and let it raise."""
 
 
 class RestoreWatch:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Where voters stand on the sealed roll and at the closing, with the paths that show it.
 
-The trees are kept in files, which need no backup: what is missing or damaged is made anew from the register.
+The trees are kept in files, which need no backup: what is missing or damaged is made again from the register.
 
 Spec: BOX-3, ATT-2, ATT-3
 """
@@ -37,7 +37,7 @@ _ATTEMPTS: Final = 2
 
 
 class RollPlace(NamedTuple):
-    """Where a voter stands on the sealed roll of their unit, and what shows it; theirs alone.
+    """A voter's position on their unit's sealed roll, with its proof; private to that voter.
 
     Attributes:
         place: Index of their entry.
@@ -60,7 +60,7 @@ def roll_place(premises: Premises, contest: str, voter: str) -> RollPlace:
 
     Raises:
         NotEligible: Not on the roll of this contest (BOX-7).
-        StateError: Not sealed (ACT-1), or the register has this voter otherwise than the seal (ATT-3).
+        StateError: Not sealed (ACT-1), or the voter's entry differs from the sealed roll (ATT-3).
         StorageError: A file cannot be read or written.
 
     Spec: ATT-2, BOX-3
@@ -86,7 +86,7 @@ def shown_slot(premises: Premises, slot: Slot, voter: str) -> Slot:
         voter: Authenticated by the caller; the answer is for them alone.
 
     Raises:
-        StateError: The register has this voter otherwise than the seal (ATT-3).
+        StateError: The voter's entry differs from the sealed roll (ATT-3).
 
     Spec: WGT-4
     """
@@ -122,7 +122,7 @@ def mark_path(premises: Premises, unit: str, place: int, mark: bytes) -> tuple[b
 
 
 def keep_trees(premises: Premises) -> None:
-    """Write the trees that are not kept: of the roll from the sealing on, and of the marks once the vote is closed.
+    """Write the missing trees: the roll's once the election is sealed, and the marks' once it is closed.
 
     One process makes them, and no cast waits for it.
 

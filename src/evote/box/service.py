@@ -50,10 +50,10 @@ _STATUS: Final[dict[Attendance, VoterStatus]] = {
 
 
 class BallotBox:
-    """Register, ballot box and publication of one election.
+    """The register, ballot box and public log of one election.
 
-    Safe for several threads and several processes on one machine; from a coroutine, call it in a thread
-    (`await asyncio.to_thread(box.cast, …)`). The caller authenticates voters; their ids are those of the roll.
+    Several threads and processes on one machine can use it at once. From a coroutine, call it in a thread (`await
+    asyncio.to_thread(box.cast, …)`). You authenticate voters, and pass their ids as they appear on the roll.
     """
 
     def __init__(self, premises: Premises) -> None:
@@ -79,12 +79,12 @@ class BallotBox:
             register: Database URL (`sqlite:///path`, `postgresql+psycopg://role@host/database`), SQLAlchemy engine
                 for this database alone, or adapter; by default as in `private/stores.json`, else
                 `private/register.db`.
-            box: Likewise; by default `private/box.db`.
+            box: The same for the ballots; by default `private/box.db`.
             spare: Folder on another disk for a second copy of the slot key.
             proofs: Executor of processes that verify proofs; by default the thread that casts.
-            on_alert: Called, by the thread that casts, with what is wrong while it happens (BOX-13); must not raise.
+            on_alert: Called in the casting thread as soon as a problem is detected (BOX-13); must not raise.
                 By default its kind is logged.
-            clock: POSIX seconds.
+            clock: Returns the time in POSIX seconds.
 
         Raises:
             StateError: This is not an election folder (BOX-12).
@@ -95,7 +95,7 @@ class BallotBox:
         try:
             premises.verify_newest()
             verify_at_start(premises)
-            with suppress(EvoteError):  # who needs them is told what is wrong
+            with suppress(EvoteError):  # the error is raised again when the trees are needed
                 keep_trees(premises)
         except BaseException:
             premises.close()
@@ -111,14 +111,14 @@ class BallotBox:
         self.close()
 
     def close(self) -> None:
-        """Close the databases; not the vote."""
+        """Close the databases. To end the vote, use `close_vote`."""
         self._premises.close()
 
     # What everybody may know
 
     @property
     def public(self) -> PublicElection:
-        """Seal, manifest and keys: what a voter's device needs.
+        """The seal, manifest and keys, which a voter's device needs to encrypt a ballot.
 
         Raises:
             StateError: The election is not sealed (ACT-1).
@@ -127,12 +127,12 @@ class BallotBox:
 
     @property
     def phase(self) -> Phase:
-        """What the election has come to."""
+        """The current phase of the election."""
         return self._premises.phase
 
     @property
     def cosigned(self) -> CosignResult | None:
-        """What came of asking the witnesses at the last publication or closing; None if this object did neither.
+        """The witnesses' answers at the last publication or closing; None if this object has done neither.
 
         Spec: WIT-7
         """
@@ -141,9 +141,9 @@ class BallotBox:
     # Voters
 
     def slot(self, voter: str, contest: str) -> Slot:
-        """Return where a voter's ballot is counted, and their entry on the sealed roll, which shows it.
+        """Return the unit and weight of a voter's ballot, with the entry on the sealed roll that proves them.
 
-        While the vote is open, this notes that they are connected.
+        While the vote is open, this also marks the voter as connected, which lets them finish in the grace period.
 
         Args:
             voter: Authenticated by the caller.
@@ -152,7 +152,7 @@ class BallotBox:
         Raises:
             NotEligible: Not on the roll of this contest (BOX-7).
             NotOpen: The bureau has suspended this contest (BOX-16).
-            StateError: The register has this voter otherwise than the seal (ATT-3).
+            StateError: The voter's entry differs from the sealed roll (ATT-3).
 
         Spec: BOX-8, BOX-16, WGT-4
         """
@@ -163,21 +163,21 @@ class BallotBox:
         return shown_slot(self._premises, right.slot, voter)
 
     def cast(self, voter: str, ballot: bytes) -> Receipt:
-        """Take a voter's ballot; all or nothing, and final.
+        """Record a voter's ballot and attendance together, or neither. A cast ballot is final.
 
         Args:
             voter: Authenticated by the caller.
             ballot: The ballot's bytes; untrusted.
 
         Returns:
-            The receipt; the same one again if this very ballot is in the box.
+            The receipt. Casting the same ballot again returns the same receipt.
 
         Raises:
             InvalidBallot: `check` is the rule; nothing was recorded.
-            NotOpen: Not in the hours of voting, or in grace and not connected before (BOX-8); suspended (BOX-16).
+            NotOpen: Outside voting hours, or first connected in the grace period (BOX-8); suspended (BOX-16).
             NotEligible: Not on the roll of the ballot's contest (BOX-7).
             AlreadyVoted: Another ballot of this voter is in the box (BOX-7).
-            StorageError: Nothing is known to be recorded; the same ballot can be cast again.
+            StorageError: The ballot may or may not be recorded; it is safe to cast the same one again.
 
         Spec: BOX-6, BOX-7, BOX-8
         """
@@ -185,7 +185,7 @@ class BallotBox:
             return casting.cast_ballot(self._premises, voter, ballot)
 
     def receipt(self, ballot: bytes) -> Receipt:
-        """Return the receipt of a ballot in the box to whoever holds its bytes, until the vote is closed.
+        """Return the receipt of a cast ballot, given its bytes. Available until the vote is closed.
 
         Raises:
             StateError: The box does not hold it, or was rebuilt at closing (BOX-6).
@@ -195,7 +195,7 @@ class BallotBox:
         return casting.find_receipt(self._premises, ballot)
 
     def status(self, voter: str) -> dict[str, VoterStatus]:
-        """Return a voter's state in each contest that they are on the roll of.
+        """Return a voter's status in each contest in which they may vote.
 
         Raises:
             NotEligible: On no roll (BOX-7).
@@ -206,7 +206,7 @@ class BallotBox:
         return {contest: _STATUS[right.state] for contest, right in found.items()}
 
     def attendance_note(self, voter: str, contest: str) -> bytes:
-        """Return a note by the register's key that a voter has voted; it says nothing of a ballot.
+        """Return a note, signed by the register, stating that a voter has voted. It reveals nothing about the ballot.
 
         Raises:
             NotEligible: Not on the roll of this contest (BOX-7).
@@ -242,7 +242,7 @@ class BallotBox:
         )
 
     def find(self, code: str) -> tuple[FoundBallot, ...]:
-        """Return every published ballot with a short code; a label, never evidence.
+        """Return every published ballot that has this short code. A code is only a label and proves nothing.
 
         Raises:
             ParameterError: Not a code (REF-5).
@@ -253,14 +253,14 @@ class BallotBox:
         return record.while_still(lambda: find_code_in(record, self.public, code, self._known_log))
 
     def follow_log(self) -> None:
-        """Read what was published since the last time, so that nobody who checks a reference waits for that."""
-        with suppress(EvoteError), sharing_python():  # who checks one is told what is wrong
+        """Read newly published entries in advance, so that `check_reference` stays fast."""
+        with suppress(EvoteError), sharing_python():  # `check_reference` reports the error
             self._known_log.acts(self._premises.record.log(self.public))
 
     # The bureau
 
     def turnout(self) -> dict[str, int]:
-        """Return how many voters have voted in each contest; for the bureau alone until the vote is closed.
+        """Return how many voters have voted in each contest. Show this only to the bureau until the vote is closed.
 
         Spec: BOX-11
         """
@@ -274,7 +274,7 @@ class BallotBox:
         return turnout_by_hour(self.public.manifest, self._premises.register.marks())
 
     def publish(self, *, forced: bool = False) -> int:
-        """Publish what is due and return how many ballots entered the log.
+        """Publish the ballots that are due, and return how many were added to the log.
 
         Args:
             forced: Publish everything now (mode TEST only).
@@ -287,7 +287,7 @@ class BallotBox:
         return publication.publish_due(self._premises, forced=forced)
 
     def check_integrity(self, *, actor: str = "service", reason: str = "") -> IntegrityReport:
-        """Compare everything with everything else: stores, log, record, software, witnesses.
+        """Cross-check stores, log, record, software and witnesses. `actor` and `reason` are published.
 
         Raises:
             StateError: Not sealed (ACT-1).
@@ -298,7 +298,7 @@ class BallotBox:
         return check_integrity(self._premises, actor=actor, reason=reason)
 
     def prove_attendance(self, voter: str, contest: str) -> AttendanceProof:
-        """Make a voter's proof that the closing has them as having voted, or as not having voted; for them alone.
+        """Return a proof that the closing records a voter as having voted, or not. Give it only to that voter.
 
         Raises:
             NotEligible: Not on the roll of this contest (BOX-7).
@@ -310,7 +310,7 @@ class BallotBox:
         return prove_attendance(self._premises, voter, contest)
 
     def export_attendance(self, *, actor: str, reason: str) -> bytes:
-        """Return the bureau's list as CSV: the whole roll with who has voted when; secret, and noted.
+        """Return the whole roll as CSV, with who voted and when. It is secret; `actor` and `reason` are published.
 
         Raises:
             ParameterError: No reason (ATT-7).
@@ -325,45 +325,65 @@ class BallotBox:
         """Check that nobody has connected or voted and that the box holds no ballot.
 
         Raises:
-            StateError: Somebody has, or it does (ACT-2).
+            StateError: The register or the box is not empty (ACT-2).
 
         Spec: ACT-2
         """
         acts.verify_empty(self._premises)
 
     def open_vote(self, *, actor: str = "service", signed: bool = False) -> Opening:
-        """Open the vote; see `evote.box.acts.open_vote`.
+        """Open the vote, and return the act published as `open.json`. Safe to repeat after an interruption.
+
+        The register's key certifies that the box and the attendance list are empty. In mode REAL the bureau must sign
+        too: the first call proposes the act, and a call made after a quorum has signed puts it into force.
+
+        Args:
+            actor: Who opens the vote; published in the log of operations.
+            signed: Require the bureau's signatures in mode TEST too.
 
         Raises:
-            StateError: Not sealed (ACT-1); open already, not empty, or not the sealed roll (ACT-2); not signed (ACT-8).
-            NotOpen: Signed, and before its hour (ACT-2).
+            StateError: Not sealed (ACT-1); already open, not empty, or not the sealed roll (ACT-2); not signed (ACT-8).
+            NotOpen: The act is signed, but the opening time has not come (ACT-2).
 
         Spec: ACT-2, ACT-8
         """
         return acts.open_vote(self._premises, actor=actor, signed=signed)
 
     def propose_opening(self) -> Opening:
-        """Write the opening that the bureau is to sign; see `evote.box.acts.propose_opening`.
+        """Propose the opening for the bureau to sign, and return it with its signatures so far.
+
+        A pending proposal is kept if it is still valid. In mode REAL it states the sealed opening time, or the
+        present if that has passed, and can be signed in advance. Raises `StateError` as `open_vote` does (ACT-1,
+        ACT-2).
 
         Spec: ACT-2, ACT-8
         """
         return acts.propose_opening(self._premises)
 
     def close_vote(self, *, actor: str = "service", signed: bool = False) -> Closing:
-        """Close the vote; see `evote.box.acts.close_vote`.
+        """Close the vote, and return the act published as `close.json`. Safe to repeat after an interruption.
+
+        Checks that marks and ballots agree, publishes the remaining ballots, and commits to the attendance list. In
+        mode REAL the bureau must sign, as for `open_vote`. No ballot is accepted once the act is proposed or written.
+
+        Args:
+            actor: Who closes the vote; published in the log of operations.
+            signed: Require the bureau's signatures in mode TEST too.
 
         Raises:
-            StateError: Connected voters have not finished (ACT-3); ballots and marks differ (ACT-4); unsigned (ACT-8).
-            NotOpen: Never opened, or before the sealed hour in mode REAL (ACT-3).
+            StateError: Connected voters have not finished (ACT-3), ballots and marks differ (ACT-4), or the roll is not
+                the sealed one (ATT-3); no act is written. Also if signatures are missing (ACT-8).
+            NotOpen: The vote was never opened, or in mode REAL the closing time has not come (ACT-3).
 
         Spec: ACT-3 to ACT-5, ACT-8
         """
         return acts.close_vote(self._premises, actor=actor, signed=signed)
 
     def propose_closing(self) -> Closing:
-        """Write the closing that the bureau is to sign; no ballot is taken from then on.
+        """Stop accepting ballots, propose the closing for the bureau to sign, and return it with its signatures so far.
 
-        See `evote.box.acts.propose_closing`.
+        A pending proposal is kept if it is still valid. Publishes, checks and raises as `close_vote` does, except
+        that no signature is needed yet. Raises `StateError` if the vote is already closed (ACT-3).
 
         Spec: ACT-3, ACT-8
         """

@@ -63,7 +63,7 @@ class Hours:
 
 @dataclass(frozen=True, slots=True)
 class Zone:
-    """The time zone whose hours are told, in words."""
+    """The name of the time zone in which times are shown."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,7 +128,7 @@ class TurnoutByDay:
 
 @dataclass(frozen=True, slots=True)
 class Paragraph:
-    """A text; `note` for a remark beside the matter."""
+    """A paragraph; `note` marks an aside."""
 
     text: Value
     note: bool = False

@@ -92,9 +92,6 @@ def _detail(one: Incident) -> Value:
 def observations(reading: Reading) -> Iterator[Block]:
     """Yield what the bureau added to the minutes, or lines to write it on.
 
-    Args:
-        reading: The record.
-
     Spec: DOC-5
     """
     if reading.act is None:
@@ -109,9 +106,6 @@ def observations(reading: Reading) -> Iterator[Block]:
 
 def signature_places(reading: Reading) -> Iterator[Block]:
     """Yield who has signed the act of the minutes, and a place to sign for every member of the bureau.
-
-    Args:
-        reading: The record.
 
     Spec: DOC-5
     """

@@ -62,9 +62,6 @@ def minutes_paper(
 def cautions(reading: Reading) -> Iterator[Caution]:
     """Yield why a document of this record is not the signed minutes of a real election.
 
-    Args:
-        reading: The record.
-
     Spec: DOC-4
     """
     if reading.election.manifest.mode == "TEST":

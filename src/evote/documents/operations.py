@@ -31,9 +31,6 @@ from evote.record.events import Event
 def operations_chapter(reading: Reading) -> Chapter:
     """Return the minutes of the operations as a chapter.
 
-    Args:
-        reading: The record.
-
     Spec: DOC-6
     """
     manifest = reading.election.manifest

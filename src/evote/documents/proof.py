@@ -26,9 +26,6 @@ from evote.phrases import Phrase
 def proof_chapter(reading: Reading) -> Chapter:
     """Return the annex of the proof as a chapter.
 
-    Args:
-        reading: The record.
-
     Spec: DOC-6
     """
     manifest = reading.election.manifest

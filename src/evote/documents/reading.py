@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a document tells, read from a record and typed: nothing that is not in the record, and how far it is verified.
+"""The typed contents of a record, and the result of verifying it. Documents use nothing else.
 
 Spec: DOC-4
 """
@@ -65,7 +65,7 @@ class ContestReading:
 
 @dataclass(frozen=True, slots=True)
 class Reading:
-    """A record as documents tell it.
+    """The contents of a record that documents use.
 
     Attributes:
         election: The election.
@@ -106,7 +106,7 @@ def verify_so_far(path: Path, progress: Progress, means: Means) -> Report:
 
     Args:
         path: The record; untrusted.
-        progress: Told about the ballots.
+        progress: Called as ballots are processed.
         means: How it is verified.
 
     Returns:
@@ -139,7 +139,7 @@ def _counted(record: RecordFolder, election: PublicElection) -> RecordFolder:
 
 
 def read_record(path: Path, report: Report) -> Reading:
-    """Read what documents tell of a record.
+    """Read the contents of a record that documents use.
 
     Args:
         path: The record; untrusted, bounded and parsed strictly.

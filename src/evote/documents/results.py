@@ -23,9 +23,6 @@ COLUMNS: Final = (
 def results_json(reading: Reading) -> bytes:
     """Return the results as one JSON object.
 
-    Args:
-        reading: The record.
-
     Spec: DOC-7
     """
     answer = {

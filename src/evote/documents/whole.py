@@ -52,7 +52,7 @@ def all_documents(
     Args:
         folder: A record, or an election folder.
         workers: Processes that verify ballots.
-        progress: Told about the ballots.
+        progress: Called as ballots are processed.
 
     Returns:
         Name -> bytes, and whether the record is verified; if not, the documents say so.

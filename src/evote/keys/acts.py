@@ -59,14 +59,14 @@ def verify_proposed_amendment(election: PublicElection, amendment: Amendment) ->
 def verify_waiting(
     folder: ActsFolder, name: str, now: float, *, means: Means | None = None, progress: Progress = silent
 ) -> tuple[SignedAct, PublicElection]:
-    """Verify an act that waits against the trustee's own copy of the record, before it is shown and signed.
+    """Verify a pending act against the trustee's own copy of the record, before it is shown and signed.
 
     Args:
         folder: Of the trustee's copy; untrusted.
         name: Of the act.
         now: This machine's clock, POSIX seconds.
         means: How the record is verified.
-        progress: Told about the ballots.
+        progress: Called as ballots are processed.
 
     Returns:
         The act and its election: for a seal, the one that it would seal.
@@ -125,10 +125,7 @@ def _verify_waiting_seal(folder: ActsFolder) -> PublicElection:
 
 
 def _verify_clock(name: str, time: int, known: int, now: float) -> None:
-    """Check that an act states no time to come, but for one that is known: the sealed hour, or the act's before it.
-
-    Raises:
-        StateError: It does (ACT-12).
+    """Refuse an act dated in the future, beyond a known time: the sealed opening, or that of the previous act.
 
     Spec: ACT-12
     """
@@ -145,10 +142,7 @@ def _verify_clock(name: str, time: int, known: int, now: float) -> None:
 
 
 def _verify_not_closed(election: PublicElection, act: Amendment, now: float) -> None:
-    """Check by the trustee's own clock that hours are changed before the vote closes.
-
-    Raises:
-        StateError: They are not (AMD-1).
+    """Refuse a change of hours if, by the trustee's own clock, the vote has already closed.
 
     Spec: AMD-1
     """
@@ -171,7 +165,7 @@ def sign_act(keys: KeyRecord, act: SignedAct, share: KeyShare) -> ActSignature:
         share: Secret; its signing key signs.
 
     Raises:
-        StateError: The share is of another election (KEY-8).
+        StateError: The share belongs to another election (KEY-8).
 
     Spec: ACT-8
     """

@@ -52,7 +52,7 @@ KEYS_FILE: Final = "keys.json"
 DRILL_FILE: Final = "drill.json"
 SUPERSEDED: Final = "superseded"
 CEREMONY_FILES: Final = (KEYS_FILE, DRILL_FILE, SUPERSEDED)
-"""All that `ceremony/` holds; what else somebody put there, a share file for instance, is carried nowhere."""
+"""The files of `ceremony/`. Anything else found there, such as a share file, is never copied."""
 _MAX_SUPERSEDED: Final = 1 << 20
 
 
@@ -154,7 +154,7 @@ def verify_dealable(directory: Path, *, again: bool) -> None:
 
 @contextmanager
 def dealing(directory: Path, *, again: bool) -> Iterator[None]:
-    """Be the only one who deals a key for this folder.
+    """Lock the folder so that only one key is dealt at a time.
 
     Raises:
         StateError: Somebody else is at it, or no key may be dealt now (KEY-8).
@@ -214,7 +214,7 @@ def keep_deal(
     actor: str = SERVICE,
     clock: Callable[[], float] = time.time,
 ) -> None:
-    """Put a deal into the place of the one before, once all its shares are with their holders.
+    """Replace the previous deal, once every holder has their share of the new one.
 
     Args:
         directory: The election folder.
@@ -251,7 +251,7 @@ def take_part_in_drill(
     progress: DrillProgress,
     out: Path | None = None,
 ) -> tuple[bool, bool]:
-    """Do what is due from a trustee in the drill: the contribution, and once all are in, the shares.
+    """Do a trustee's next step in the drill: the contribution, then the shares once everyone has contributed.
 
     Args:
         directory: The election folder, or the trustee's copy of it.

@@ -41,7 +41,7 @@ def verify_new_code(
     keyboard) do not count towards its length, and a run of letters counts as four characters at most.
 
     Args:
-        code: As typed; secret. It stands in no message.
+        code: As typed; secret. It never appears in a message.
         holder: Texts that describe the holder: identifier, name, role.
         around: Texts that describe the rest of the bureau, and the election.
         rehearsed: For codes of a script in mode TEST: 12 characters are enough, and words count whole.

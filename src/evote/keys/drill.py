@@ -75,7 +75,7 @@ def finish_drill(
 
     Raises:
         FaultyTrustee: A share does not prove; `subject` is its position "group.member" (DEC-1 to DEC-4).
-        ProtocolError: Every share proves and the key opens nothing: the dealer cheated, deal anew
+        ProtocolError: Every share proves and the key opens nothing: the dealer cheated, deal again
             (DRL-4, DRL-5).
 
     Spec: DRL-1 to DRL-5

@@ -44,14 +44,14 @@ def common_folders(directory: Path) -> list[Path]:
 
 
 def share_files(folder: Path) -> Iterator[tuple[Path, KeyShareFile]]:
-    """Read the share files that lie in a folder; what is none is passed over."""
+    """Read the share files in a folder, skipping other files."""
     for path in paths_in(folder, "*.share", leftovers=True):
         with suppress(*REFUSALS):
             yield path, read_document(path, KeyShareFile)
 
 
 def not_handed_over(directory: Path) -> dict[Path, KeyShareFile]:
-    """Return the share files of the election's key that still lie together, as far as this user can see."""
+    """Return the current key's share files that are still in a common folder this user can read."""
     found: dict[Path, KeyShareFile] = {}
     for folder in common_folders(directory) if is_key_dealt(directory) else ():
         try:
@@ -93,7 +93,7 @@ def hand_over(source: Path, file: KeyShareFile, folder: Path) -> Path:
 
 
 def hand_out_together(directory: Path, dealt: SealedDeal, shares: Path, actor: str) -> None:
-    """Write all share files, then keep the deal; of one that is not kept, no file stays."""
+    """Write all share files, then save the deal. If it is not saved, the files are removed."""
     make_folder(shares)
     note_common_folder(directory, shares)
     written = []

@@ -36,11 +36,7 @@ def changed_holders(keys: KeyRecord, plan: Election) -> Phrase | None:
 
 
 def verify_same_holders(directory: Path, keys: KeyRecord, plan: Election) -> None:
-    """Refuse a key of this mode that was dealt for other holders, and say how to go on.
-
-    Raises:
-        VerificationError: It was (KEY-8).
-    """
+    """Raise `VerificationError` if a key of this mode was dealt for other holders (KEY-8)."""
     if keys.mode == plan.mode and (change := changed_holders(keys, plan)):
         raise VerificationError(
             "{change} Restore manifest.json, or deal a new key: evote ceremony deal {directory} --out SHARES --again",

@@ -115,7 +115,7 @@ def read_share_file(path: Path) -> KeyShareFile:
     """Read a trustee's share file.
 
     Raises:
-        ParameterError: It is none, or damaged (KEY-9).
+        ParameterError: It is not a share file, or is damaged (KEY-9).
     """
     try:
         return read_document(path, KeyShareFile)

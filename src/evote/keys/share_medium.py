@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A share file on its medium: sealed under another code, or destroyed; a crash loses nothing that is needed.
+"""Changing the code of a share file, or destroying the file. A crash loses nothing that is needed.
 
 Spec: KEY-11, KEY-12
 """
@@ -96,10 +96,9 @@ def _is_writable(path: Path) -> bool:
 
 
 def destroy_share_file(path: Path) -> int:
-    """Overwrite a share file and what lies beside it of it, and remove them; done again, it goes on.
+    """Overwrite and remove a share file and its companion files. Safe to repeat after an interruption.
 
-    Each file first gets a name that says what is done with it, so that a crash leaves nothing that looks like a
-    share and the next run finishes.
+    Each file is first renamed, so that a crash leaves nothing that looks like a share and the next run can finish.
 
     Args:
         path: The share file; may be gone already.
@@ -210,7 +209,7 @@ def _copies_of(path: Path) -> Sequence[Path]:
 
 
 def kept_statement(path: Path) -> Path:
-    """Return where the statement of a destruction waits until it is true: on the medium, so it goes where that goes."""
+    """Return where a statement of destruction is kept until it is true: on the share's own medium."""
     return path.with_name(f".{path.name}.statement")
 
 

@@ -34,7 +34,7 @@ def state_share_opens(election: PublicElection, share: KeyShare, now: float) -> 
         now: This machine's clock.
 
     Raises:
-        StateError: The share is of another election (KEY-8).
+        StateError: The share belongs to another election (KEY-8).
 
     Spec: KEY-10
     """
@@ -57,11 +57,11 @@ def verify_not_needed(
         directory: The trustee's copy of the election folder; untrusted.
         election: As read from it.
         share: Opened; the trustee's.
-        progress: Told about the ballots.
+        progress: Called as ballots are processed.
         means: How the record is verified.
 
     Raises:
-        StateError: It may still be needed (KEY-12), or is of another election (KEY-8).
+        StateError: It may still be needed (KEY-12), or belongs to another election (KEY-8).
 
     Spec: KEY-12
     """
@@ -82,7 +82,7 @@ def verify_not_needed(
 def _has_adopted_minutes(folder: ActsFolder, election: PublicElection, share: KeyShare) -> bool:
     """Tell whether the trustee, or a lawful quorum, has signed an act that adopts the minutes of this election.
 
-    Their signatures are looked at and not the figures: who signed has verified them.
+    Only the signatures are checked, since the signers have verified the figures.
     """
     for act in _minutes_acts(folder):
         if act.election != election.id:

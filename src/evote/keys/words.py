@@ -28,7 +28,7 @@ _SUBSTITUTED: Final = re.compile(  # within a word, and not between two
 def count_beyond_words(text: str) -> int:
     """Return how many characters of a code count.
 
-    A run of letters counts as four at most, also with digits in the place of letters; so does a number. A capital after
+    A run of letters counts as four at most, also with digits instead of letters; so does a number. A capital after
     two small letters begins another run. A year, white space and what was there before count nothing.
 
     Args:

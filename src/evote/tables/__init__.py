@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The one reader of tables that people make in a spreadsheet, and the one writer of those that they open there.
+"""Reading tables made in a spreadsheet, and writing tables that are safe to open in one.
 
 Spec: BOX-1, MAN-16
 """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a cell means, once what spreadsheets and copying did to it is taken off."""
+"""Cleaning cells of the artefacts that spreadsheets and copying leave behind."""
 
 from __future__ import annotations
 
@@ -49,11 +49,7 @@ def tidy_cell(cell: str) -> str:
 
 
 def verify_not_shortened(text: str, column: str) -> None:
-    """Refuse digits that a spreadsheet has rounded, as in 3,36E+10.
-
-    Raises:
-        BadLine: They are.
-    """
+    """Raise `BadLine` for digits that a spreadsheet has rounded, as in 3,36E+10."""
     if _SHORTENED.fullmatch(text):
         raise BadLine(
             "{column} {cell} is a number that the spreadsheet shortened; make that column text and enter it again",
@@ -63,7 +59,7 @@ def verify_not_shortened(text: str, column: str) -> None:
 
 
 def read_id(text: str, column: str, most: int) -> str:
-    """Return an id of at most so many characters.
+    """Return an id of at most `most` characters.
 
     Raises:
         BadLine: There is none, or a spreadsheet has taken it for a number.
@@ -86,6 +82,6 @@ def read_id(text: str, column: str, most: int) -> str:
 
 
 def whole_number(text: str) -> int | None:
-    """Read «2», «2,00» or «1 000»; None for all else, also for «1,000», which may mean two things."""
+    """Parse «2», «2,00» or «1 000». Return None for anything else, including the ambiguous «1,000»."""
     found = _WHOLE.fullmatch(text)
     return int(found[1].replace(" ", "")) if found else None

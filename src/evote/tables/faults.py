@@ -21,7 +21,7 @@ _MOST_LINES: Final = 1000
 
 
 class BadLine(Exception):
-    """What is wrong with one line."""
+    """An error in one line of a table."""
 
     def __init__(self, template: LiteralString, **values: object) -> None:
         super().__init__(template)
@@ -29,12 +29,12 @@ class BadLine(Exception):
 
     @property
     def phrase(self) -> Phrase:
-        """The same for people; made when it is read, since a file may have a million bad lines."""
+        """The message, built on demand because a file may have a million bad lines."""
         return Phrase(self._template, **self._values)
 
 
 class UnknownName(BadLine):
-    """A name that is not known; the one that may have been meant is looked for when somebody reads it.
+    """An unknown name. The closest known name is looked up only when the message is read.
 
     Args:
         kind: What it should name.
@@ -48,7 +48,7 @@ class UnknownName(BadLine):
 
     @property
     def phrase(self) -> Phrase:
-        """The same for people."""
+        """The message, with a suggestion if there is one."""
         kind, name = self._kind, self._name
         near = get_close_matches(name, self._known, 1, 0.75)
         if near:
@@ -61,7 +61,7 @@ class Faults:
     """The bad lines of a file.
 
     Attributes:
-        refusal: What is said of the whole, with `{reason}` in it.
+        refusal: The message for the whole file, containing `{reason}`.
         check: The rule of the file.
         subject: What was to be imported.
         found: Line number and what is wrong with it, of the first ten.
@@ -75,7 +75,7 @@ class Faults:
     count: int = 0
 
     def add(self, line: int, fault: BadLine) -> None:
-        """Note a bad line; who has noted a thousand reads no further.
+        """Record a bad line. The thousandth ends the import.
 
         Raises:
             ParameterError: As `refuse_if_any`.

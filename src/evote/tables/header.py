@@ -17,14 +17,14 @@ _LONGEST: Final = 100
 
 @dataclass(frozen=True, slots=True)
 class Column:
-    """A column that is read.
+    """A column to read from a table.
 
     Attributes:
-        name: What the manual calls it.
-        also: What else people call it; last, what the manual calls it in French, which goes before the others.
+        name: Its documented heading.
+        also: Other accepted headings. The last is the documented French one, and is preferred to the rest.
         optional: Whether a table may lack it.
         filled: Whether a table that has it must fill it in on every line.
-        tidy: What makes a text of a cell.
+        tidy: Cleans a cell's text.
     """
 
     name: str

@@ -34,7 +34,7 @@ def sheets_of(data: bytes, faults: Faults, limit: int) -> dict[str, Rows]:
     """Return the visible sheets by name.
 
     Raises:
-        ParameterError: It is no workbook, or larger than the limit once it is unpacked.
+        ParameterError: It is not a workbook, or larger than the limit once it is unpacked.
     """
     from openpyxl import load_workbook
 

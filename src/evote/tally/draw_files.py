@@ -108,9 +108,9 @@ class Attendees:
 
 
 class DrawingFiles:
-    """The folder of one drawing, `draws/<purpose>-<contest>-<digest of the subject>/`, and one below it an attempt.
+    """The folder of a drawing, `draws/<purpose>-<contest>-<digest of the subject>/`, with a subfolder per attempt.
 
-    Beside it stands a folder that nobody else writes: the participant's own, or one in `private/`.
+    Secrets are kept in a second folder that nobody else writes to: the participant's own, or one in `private/`.
 
     Attributes:
         at_office: Whether this is the bureau's machine.
@@ -126,7 +126,7 @@ class DrawingFiles:
 
     @contextmanager
     def alone(self) -> Iterator[None]:
-        """Be the only one who holds this drawing.
+        """Lock this drawing.
 
         Raises:
             StorageError: The folder cannot be made.
@@ -266,7 +266,7 @@ def parse_step(data: bytes) -> Commitment | Announcement | Revelation:
         data: Untrusted.
 
     Raises:
-        ParameterError: It is none of a drawing (LOT-6).
+        ParameterError: It is not a file of a drawing (LOT-6).
     """
     for kind in (Commitment, Announcement, Revelation):
         try:

@@ -36,12 +36,12 @@ from evote.tally.draw_files import (
 
 
 class DrawingTable:
-    """One drawing that is being held.
+    """A drawing of lots in progress.
 
     Args:
         directory: The election folder, or a copy of it.
         subject: What is drawn.
-        own: The folder of a participant's own that keeps their salts; None: in `private/`.
+        own: A participant's own folder for their salts; None: in `private/`.
     """
 
     def __init__(self, directory: Path, subject: DrawingSubject, own: Path | None = None) -> None:
@@ -64,7 +64,7 @@ class DrawingTable:
         """Return the drawing if it is finished.
 
         Raises:
-            VerificationError: What is there is no drawing of this subject (LOT).
+            VerificationError: What is there is not a drawing of this subject (LOT).
         """
         found = self._files.drawing()
         if found is not None:
@@ -166,7 +166,7 @@ class DrawingTable:
             return self._files.put(step)
 
     def accept(self, data: bytes) -> Commitment | Announcement | Revelation:
-        """Take a file that a participant made on a machine of their own; there, the bureau's announcement.
+        """Import a participant's file or, on a participant's machine, the bureau's announcement.
 
         Args:
             data: Untrusted.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A share serves one election and one closing root: what it has served is remembered before it serves.
+"""A share decrypts for one election and one closing root only; these are recorded before it is used.
 
 Spec: SHR-5
 """

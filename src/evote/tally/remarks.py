@@ -26,7 +26,7 @@ _MOST_BYTES: Final = 16 << 20
 
 
 def tidy_remarks(text: str) -> tuple[str, list[int]]:
-    """Return a text as it can be published, and the numbers of the lines in which a space stands for what cannot."""
+    """Replace unpublishable characters with spaces; return the text and the numbers of the lines affected."""
     lines = without_marks(text).replace("\t", " ").splitlines()
     faulty = [number for number, line in enumerate(lines, 1) if not is_visible(line)]
     for number in faulty:
@@ -71,7 +71,7 @@ class Remarks:
         self._withdrawn = self._folder / "withdrawn.txt"
 
     def proposed(self) -> str:
-        """Return those of the minutes that are adopted or wait, or of the last that were taken back."""
+        """Return the remarks of the adopted or pending minutes, or else of those last withdrawn."""
         if self._acts.is_in_force(MINUTES):
             return self._acts.record.read(layout.MINUTES, MinutesAct).remarks
         if self._acts.has(MINUTES):
@@ -102,7 +102,7 @@ class Remarks:
         return publishable(text)
 
     def pass_on(self) -> None:
-        """Keep those of the minutes that wait for the next ones."""
+        """Save the remarks of the pending minutes for the next proposal."""
         _write(self._withdrawn, self.proposed())
 
     def is_begun(self) -> bool:
@@ -110,11 +110,7 @@ class Remarks:
         return is_file(self.file)
 
     def verify_none_waits(self) -> None:
-        """Refuse to go on with minutes that lack what the bureau has begun to write.
-
-        Raises:
-            StateError: They do (MIN-2).
-        """
+        """Raise `StateError` if the bureau has typed remarks that are not yet in the minutes (MIN-2)."""
         if self.is_begun():
             raise StateError(
                 "Observations were typed that are not in the minutes yet; first: evote tally {directory}",
@@ -124,11 +120,7 @@ class Remarks:
 
     @contextmanager
     def writing(self) -> Iterator[None]:
-        """Be the only one who writes them.
-
-        Raises:
-            StateError: Somebody else does (MIN-2).
-        """
+        """Lock the remarks for editing; raise `StateError` if somebody else is editing them (MIN-2)."""
         make_folder(self._folder, mode=0o700)
         with try_lock(self._folder / "writing.lock") as alone:
             if not alone:
@@ -139,7 +131,7 @@ class Remarks:
             yield
 
     def take_up(self) -> str:
-        """Return what the bureau is writing, with whatever came into the minutes from elsewhere meanwhile."""
+        """Return the bureau's draft, merged with any remarks added to the minutes from elsewhere."""
         text = proposed = self.proposed()
         if self.is_begun():
             lines = _read(self.file).splitlines()
@@ -154,14 +146,14 @@ class Remarks:
         _write(self.file, text)
 
     def set_aside(self) -> None:
-        """Keep what the minutes lack and can no longer take."""
+        """Move remarks that came too late for the minutes into the annex."""
         known = set(_read(self._known).splitlines())
         if lines := [line for line in _read(self.file).splitlines() if line not in known]:
             _write(self.late, "\n".join([*_read(self.late).splitlines(), *lines]))
         self.finish()
 
     def finish(self) -> None:
-        """Note that the minutes hold it all."""
+        """Remove the draft once the minutes contain it."""
         remove_file(self.file)
         remove_file(self._known)
 

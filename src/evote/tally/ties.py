@@ -57,10 +57,6 @@ def drawings_of_ties(directory: Path, election: PublicElection, counts: Counts) 
 def open_ties(directory: Path, election: PublicElection) -> tuple[DrawingTable, ...]:
     """Return the drawings that the count waits for.
 
-    Args:
-        directory: The election folder.
-        election: From its record.
-
     Spec: SEA-12, BOX-18
     """
     tables = [DrawingTable(directory, one) for one in ties_called(directory, election).values()]
@@ -69,10 +65,6 @@ def open_ties(directory: Path, election: PublicElection) -> tuple[DrawingTable, 
 
 def ties_called(directory: Path, election: PublicElection) -> dict[str, DrawingSubject]:
     """Return what the count left to be drawn, by contest.
-
-    Args:
-        directory: The election folder.
-        election: From its record.
 
     Spec: SEA-12
     """

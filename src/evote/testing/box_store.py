@@ -45,7 +45,7 @@ def _open_with(box: BoxStore, *names: str) -> None:
 
 
 class BoxStoreSuite:
-    """Tests of a ballot box's database; a subclass gives the fixture `box`, an empty one.
+    """Tests for a `BoxStore`. Subclass it and provide a `box` fixture that returns an empty store.
 
     Spec: BOX-4
     """
@@ -58,7 +58,7 @@ class BoxStoreSuite:
         require(box.published(_digest("x")) is None, "No published ballot is there.")
 
     def test_the_state_is_replaced_by_compare_and_set(self, box: BoxStore) -> None:
-        """Whoever has an old one changes nothing."""
+        """A caller with an outdated state changes nothing."""
         require(box.set_state(BoxState(), _STATE), "The first state replaces none.")
         require_equal(box.state(), _STATE, "The state comes back.")
         newer = replace(_STATE, log_size=5, log_root=b"s" * 32)
@@ -94,7 +94,7 @@ class BoxStoreSuite:
         require_equal(sorted(results), ["copy"] * 7 + ["stored"], "Exactly one copy is stored.")
 
     def test_published_ballots_are_added_and_copies_of_them_refused(self, box: BoxStore) -> None:
-        """Which can be repeated; the sealed ones stay until the slot turns."""
+        """Adding is idempotent; the sealed ones stay until the slot turns."""
         _open_with(box, "a", "b", "c")
         two = sorted((_published("a"), _published("b")), key=lambda one: one.digest)
         for _ in range(2):

@@ -37,7 +37,7 @@ _ROLL: Final = (
 
 
 class RegisterStoreSuite:
-    """Tests of a register; a subclass gives the fixture `register`, an empty one.
+    """Tests for a `RegisterStore`. Subclass it and provide a `register` fixture that returns an empty store.
 
     Spec: BOX-3
     """
@@ -102,7 +102,7 @@ class RegisterStoreSuite:
         require_equal(register.connected(), 1, "One right is in progress.")
 
     def test_a_mark_is_reserved_confirmed_and_final(self, register: RegisterStore) -> None:
-        """Only the very ticket confirms; a mark without a ticket cannot be released."""
+        """Only the matching ticket confirms; a mark without a ticket cannot be released."""
         register.import_roll(_ROLL, _SALT)
         require(register.reserve("Bea", "council", _TICKET, 2 * _MINUTE), "A free mark is reserved.")
         require(
@@ -196,7 +196,7 @@ class RegisterStoreSuite:
         require_equal(register.roll_salt(), _SALT, "The salt stays.")
 
     def test_who_is_alone_is_alone(self, register: RegisterStore) -> None:
-        """Entering and leaving again and again."""
+        """The lock can be taken repeatedly."""
         for _ in range(3):
             with register.alone():
                 require(register.untouched(), "The register works inside.")

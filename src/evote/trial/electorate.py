@@ -65,7 +65,7 @@ def cast_all(folder: Path, plan: Plan, engine: Engine, progress: Progress) -> li
         folder: The election folder; the vote is open.
         plan: Who votes what.
         engine: Its processes cast the ballots, if they are many.
-        progress: Told about the ballots.
+        progress: Called as ballots are processed.
 
     Returns:
         The references of some ballots.

@@ -53,7 +53,7 @@ Progress = Callable[[str, int, int], None]
 
 @dataclass(frozen=True, slots=True)
 class Figure:
-    """What something takes, and what the naive way took in the same run; in seconds for one.
+    """The time an operation takes, and the time the naive method took in the same run, in seconds.
 
     Attributes:
         seconds: For one ballot or share.
@@ -65,12 +65,12 @@ class Figure:
 
     @property
     def times(self) -> float:
-        """How many times the naive way takes as long."""
+        """The speed-up over the naive method."""
         return self.naive / self.seconds
 
 
 def in_turns(tasks: Mapping[str, Task], rounds: int, progress: Progress | None = None) -> dict[str, float]:
-    """Return the least seconds of every task over some rounds, in each of which all of them run once."""
+    """Run the tasks in turn for several rounds, and return each one's best time in seconds."""
     least = dict.fromkeys(tasks, float("inf"))
     for turn in range(rounds):
         for place, (name, task) in enumerate(tasks.items()):

@@ -296,7 +296,7 @@ def refusals(*statuses: int) -> dict[int | str, dict[str, Any]]:
 
 
 def text_answer(media_type: str, description: str, example: str) -> dict[int | str, dict[str, Any]]:
-    """Return the OpenAPI entry of an answer that is no JSON object of ours."""
+    """Return the OpenAPI entry of an answer that is not a JSON object of ours."""
     content = {media_type: {"schema": {"type": "string"}, "example": example}}
     return {200: {"description": description, "content": content}}
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The application: paths, border and errors put together.
+"""The application: routes, request limits and error handlers.
 
 Spec: WEB
 """
@@ -38,7 +38,7 @@ SILENT: Final[TelemetryConfig] = {
     "operation_spans": False,
     "auto_configure": False,
 }
-"""What `FastAPI(telemetry=…)` must be told: its traces and logs would hold voters' ids and the times of their casts."""
+"""Pass this as `FastAPI(telemetry=…)`; otherwise traces and logs would record who voted and when."""
 
 
 def create_app(
@@ -52,23 +52,23 @@ def create_app(
     threads: int = 8,
     body_seconds: float = 10.0,
 ) -> FastAPI:
-    """Make the web API of a ballot box: to be served by itself, or mounted in an application.
+    """Create the web API of a ballot box, to serve on its own or mount in another application.
 
     Args:
         box: The ballot box; stays open as long as the application is used.
         authenticate: Given the request, returns the voter's id on the roll, or raises `NotSignedIn`. A plain
             function is called in a worker thread.
-        host: The host name, and port if any, of the page that checks references; it stands in QR codes.
-        bureau: Given the request, returns who of the bureau asks, or raises `BureauOnly`. Without it nobody reads
-            before the closing what is for the bureau.
-        record: The record's folder, to be served; by default something else serves it.
-        sequencer: Publish in the background. Runs in the application's lifespan, which a host that mounts it does not
-            run: use `publishing` in its own.
-        threads: Casts at work at once.
+        host: The host name, and port if any, of the page that checks references; it appears in QR codes.
+        bureau: Given the request, returns the bureau member's id, or raises `BureauOnly`. Without it, nobody can read
+            the bureau's data until the vote is closed.
+        record: The record folder to serve; by default it is not served.
+        sequencer: Publish in the background. This uses the application's lifespan, which does not run when it is
+            mounted; in that case use `publishing` in the parent's lifespan.
+        threads: The maximum number of concurrent casts.
         body_seconds: Time for a request's body to arrive.
 
     Raises:
-        ParameterError: `host` is no host name (REF-8).
+        ParameterError: `host` is not a host name (REF-8).
 
     Spec: WEB
     """

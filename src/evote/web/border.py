@@ -29,9 +29,9 @@ _HEADERS: Final = {
 
 
 class Guard:
-    """Adds the headers of WEB-7, and answers what nobody foresaw.
+    """Adds the headers of WEB-7, and handles unexpected exceptions.
 
-    The sentence of an unforeseen exception may hold anything, a voter's id too: only its class is logged.
+    Only the class of such an exception is logged, because its message could contain a voter's id.
 
     Spec: WEB-6, WEB-7
     """
@@ -136,7 +136,7 @@ async def _refuse(error: RequestRefused, scope: Scope, receive: Receive, send: S
     found = answer(error)
     await send({"type": "http.response.start", "status": found.status_code, "headers": found.raw_headers})
     await send({"type": "http.response.body", "body": bytes(found.body), "more_body": True})
-    if "expect" not in Headers(scope=scope):  # who asked before sending does not send
+    if "expect" not in Headers(scope=scope):  # a client waiting for 100 Continue sends no body
         with anyio.move_on_after(_LINGER_SECONDS):
             while (await receive()).get("more_body", False):
                 pass

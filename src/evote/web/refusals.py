@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a request can be refused with, and the one form in which a refusal is answered.
+"""The errors of the web API, and the single JSON form in which they are returned.
 
 Spec: WEB-6
 """
@@ -81,7 +81,7 @@ class BodyTooSlow(RequestRefused):
 
 
 class NotSignedIn(RequestRefused):
-    """Nobody is signed in; raised by the integrator's hook."""
+    """Nobody is signed in; raised by the `authenticate` hook."""
 
     status = HTTPStatus.UNAUTHORIZED
     rule = "WEB-4"
@@ -89,7 +89,7 @@ class NotSignedIn(RequestRefused):
 
 
 class AnotherVoter(RequestRefused):
-    """The request names another voter than the one who is signed in; nothing was done."""
+    """The request names a different voter from the one signed in; nothing was done."""
 
     status = HTTPStatus.PRECONDITION_FAILED
     rule = "WEB-9"
@@ -97,7 +97,7 @@ class AnotherVoter(RequestRefused):
 
 
 class BureauOnly(RequestRefused):
-    """Only the bureau may have it; raised by the integrator's second hook."""
+    """The resource is restricted to the bureau; raised by the `bureau` hook."""
 
     status = HTTPStatus.FORBIDDEN
     rule = "WEB-5"
@@ -114,7 +114,7 @@ class Unavailable(RequestRefused):
 
 
 class ServiceFailed(RequestRefused):
-    """Something that was not foreseen; what it was is in no answer."""
+    """An unexpected failure, whose details are never sent to the client."""
 
     status = HTTPStatus.INTERNAL_SERVER_ERROR
     rule = "WEB-6"

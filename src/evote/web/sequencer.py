@@ -25,13 +25,13 @@ _SLOW_SECONDS: Final = 120.0
 
 @asynccontextmanager
 async def publishing(box: BallotBox, *, every: float = 10.0) -> AsyncIterator[None]:
-    """Publish what is due as long as this context lasts; for the lifespan of an application.
+    """Publish due ballots in the background while the context is active; use it in an application's lifespan.
 
-    Leaving it waits for a publication that is under way. Several processes may do this at once.
+    On exit it waits for a running publication. Several processes may use it at once.
 
     Args:
         box: The ballot box.
-        every: Seconds between two looks; publication begins so long after a sealed time at the latest.
+        every: Seconds between checks, and so the longest delay after a sealed publication time.
 
     Spec: WEB-8
     """

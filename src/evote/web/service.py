@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What every path of the web API works with: the box in worker threads, and the integrator's hooks.
+"""Shared by all routes: the box, called in worker threads, and the integrator's hooks.
 
 Spec: WEB-4, WEB-5, WEB-6
 """
@@ -52,7 +52,7 @@ class Service:
     Attributes:
         box: The ballot box.
         authenticate: Returns the voter's id or raises.
-        bureau: Returns who of the bureau asks or raises; None: nobody is of the bureau.
+        bureau: Returns the bureau member's id or raises; None refuses everybody.
         host: The host of references' addresses.
         record: The record's folder, or None where something else serves it.
         threads: How many casts and other calls of voters are at work at once.
@@ -87,9 +87,9 @@ class Service:
         return await self._run(partial(call, *arguments), self._voters, absent)
 
     async def look_up(self, call: Callable[..., _Result], *arguments: object) -> _Result:
-        """Do the same for what reads the log: few at once, and no thread taken from voters.
+        """Like `ask`, for calls that read the log; they have their own small pool of threads.
 
-        While the log is being written a reader may find files of two sizes; it looks again.
+        While the log is being written its files may disagree, so a failed call is retried.
         """
         for _ in range(_LOOKS - 1):
             try:
@@ -119,7 +119,7 @@ class Service:
         return await self.ask(lambda: self.box.public)
 
     async def phase(self) -> Phase:
-        """Return what the election has come to."""
+        """Return the current phase of the election."""
         return await self.ask(lambda: self.box.phase)
 
     async def is_public(self, *, record: bool) -> bool:
@@ -136,7 +136,7 @@ class Service:
         return await self.phase() in (Phase.CLOSED, Phase.TALLIED)
 
     async def verify_bureau(self, request: Request) -> None:
-        """Check that somebody of the bureau asks.
+        """Check that the request comes from a member of the bureau.
 
         Raises:
             BureauOnly: There is no hook, or it names nobody (WEB-5), or raises what it likes.
@@ -182,7 +182,7 @@ Here = Annotated[Service, Depends(_service)]
 
 
 def verify_same_voter(voter: str, named: str | None) -> None:
-    """Check that who is signed in is the voter for whom a page was made; for views of one's own, too.
+    """Check that the signed-in voter is the one the page was made for. Use it in your own views too.
 
     Args:
         voter: Who is signed in.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The register and the box: their two databases, and what an adapter to another one provides.
+"""The databases of the register and the box, and the interfaces for adapters to other databases.
 
 Spec: BOX-2
 """

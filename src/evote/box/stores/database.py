@@ -2,7 +2,7 @@
 """One database of the two: an SQLite file or a PostgreSQL database, through SQLAlchemy Core.
 
 In SQLite there is no `rowid`, no write-ahead log, freed pages are overwritten and `rebuild` writes all pages
-anew. In PostgreSQL `rebuild` writes every table anew, so that neither place nor transaction of a row tells when
+again. In PostgreSQL `rebuild` writes every table again, so that neither place nor transaction of a row tells when
 it came.
 
 Spec: BOX-2, BOX-10
@@ -55,7 +55,7 @@ CODE_POINTS: Final = Text().with_variant(TEXT(collation="C"), _POSTGRESQL)
 
 
 class Database:
-    """One of the two databases; safe for several threads and several processes.
+    """The base of `SqlRegister` and `SqlBox`; safe for several threads and processes.
 
     Attributes:
         engine: How it is reached; private.
@@ -158,7 +158,7 @@ class Database:
 
     @contextmanager
     def _trouble(self) -> Iterator[None]:
-        """Turn the database's errors into this library's; what they quote of a statement stays behind."""
+        """Convert database errors into this library's, leaving out any statement they quote."""
         try:
             yield
         except SQLAlchemyError as error:
@@ -256,7 +256,7 @@ class Database:
 
     @contextmanager
     def snapshot(self) -> Iterator[Callable[[], int]]:
-        """Yield what tells the number of this moment. A server counts later, while others write; a file at once."""
+        """Yield a function that returns the count as of now. PostgreSQL counts when it is called, SQLite at once."""
         if not self._is_postgresql:
             number = self.count()
             yield lambda: number
@@ -283,7 +283,7 @@ class Database:
 
     @contextmanager
     def alone(self) -> Iterator[None]:
-        """Keep out every other machine that asks for this; one machine alone has an SQLite file.
+        """Take an exclusive lock across machines. SQLite needs none, since only one machine has the file.
 
         Raises:
             StorageError: Another one held it for a minute, or the database fails.
@@ -301,10 +301,10 @@ class Database:
             postgresql.give_back(connection, _LOCK)
 
     def wait_for_others(self) -> None:
-        """Wait until every transaction that has written one of the tables is committed or undone.
+        """Wait until every transaction that wrote to one of the tables is committed or rolled back.
 
-        A PostgreSQL server goes on with the commit of a process that died, and may wait for a standby with it. What is
-        to be seen there may still be on its way, if a wait was cancelled or the server started again: it is waited for.
+        PostgreSQL completes the commit of a dead process, and may wait for a standby to do so. After a cancelled wait
+        or a restart, visible rows may not have reached the standby yet, so this waits for them too.
 
         Raises:
             StorageError: One took a minute, or the database fails.
@@ -324,7 +324,7 @@ class Database:
                 postgresql.write_something(connection)
 
     def _rewrite(self, *, on_disk: bool = False) -> None:
-        """Write everything anew in key order; the order of arrival is gone.
+        """Write everything again in key order; the order of arrival is gone.
 
         Args:
             on_disk: Let SQLite's copy be a temporary file, where it may be large and is public.

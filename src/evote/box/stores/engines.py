@@ -57,7 +57,7 @@ def connect(url: URL) -> Engine:
     """Make the engine of a database.
 
     Raises:
-        ParameterError: `EVOTE_CONNECTIONS` is no number (BOX-2).
+        ParameterError: `EVOTE_CONNECTIONS` is not a number (BOX-2).
         StorageError: The driver is not installed (BOX-2).
     """
     is_file = url.get_backend_name() == _SQLITE

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How many ballots there were: a number beside the databases that only grows, so that a restored one is noticed.
+"""A ballot counter kept outside the databases. It only grows, which exposes a restored backup.
 
-Every cast counts, and no clock does. The number is written in place, which needs no room on a full disk; after a loss
-of power it may lack the last seconds.
+It counts every cast and uses no clock. It is overwritten in place, so it works on a full disk; after a power cut it
+may miss the last few seconds.
 
 Spec: BOX-4
 """

@@ -42,7 +42,7 @@ class StoresFile(Document):
 
 @dataclass(frozen=True, slots=True)
 class Places:
-    """Where the stores are; secret where a URL holds a password.
+    """The locations of the two stores; secret if a URL contains a password.
 
     Attributes:
         register: Database URL, an engine for this database alone, or an adapter; "" for what is configured.
@@ -56,7 +56,7 @@ class Places:
 
 
 def places_configured(private: Path) -> bool:
-    """Tell whether an election has stores of its own choice."""
+    """Tell whether the election has a `stores.json`."""
     return is_file(private / PLACES_FILE)
 
 
@@ -81,7 +81,7 @@ def private_folder(directory: Path) -> Path:
 
 
 def owner_mark(private: Path, *, create: bool) -> str:
-    """Return what tells this election's databases from another's; made with them."""
+    """Return the identifier that ties the databases to this election; it is created with them."""
     path = private / _PLACE_FILE
     if not exists(path):
         if not create:

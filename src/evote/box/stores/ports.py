@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The two stores as the voting service sees them: what an adapter to another database must offer.
+"""The interfaces that an adapter to another database must implement.
 
-An adapter is right if it passes the suites of `evote.testing`. The two stores never share a transaction. Every
-method that changes something is durable when it returns, and all or nothing; whatever fails raises `StorageError`.
+An adapter must pass the suites in `evote.testing`. The two stores never share a transaction. Every change is atomic,
+and durable when the method returns. Any failure raises `StorageError`.
 
 Spec: BOX-2, BOX-3, BOX-4
 """
@@ -23,7 +23,7 @@ NONCE_BYTES: Final = 12
 
 
 class Attendance(IntEnum):
-    """What the register knows of a voter in a contest."""
+    """A voter's state in a contest."""
 
     NONE = 0
     IN_PROGRESS = 1
@@ -69,7 +69,7 @@ class MarkCount:
 
 @dataclass(frozen=True, slots=True)
 class Attendee:
-    """Somebody who has voted, for the bureau alone; the minute is in POSIX seconds."""
+    """A voter who has voted, for the bureau's eyes only. `minute` is in POSIX seconds."""
 
     voter: str = field(repr=False)
     name: str = field(repr=False)
@@ -77,15 +77,15 @@ class Attendee:
 
 
 class RegisterStore(Protocol):
-    """Who may vote where, and who has voted; nothing of a ballot.
+    """Stores who may vote in which contest and who has voted, but nothing about ballots.
 
-    A mark is (contest, voter) -> state, minute, ticket. The ticket is b"" but during a cast.
+    A mark maps (contest, voter) to a state, a minute and a ticket. The ticket is b"" except during a cast.
 
     Spec: BOX-3
     """
 
     def import_roll(self, voters: Iterable[RegisteredVoter], salt: bytes) -> None:
-        """Put a roll and its secret salt in the place of those before.
+        """Replace the roll and its secret salt.
 
         Raises:
             StateError: Somebody has connected or voted; nothing was changed (BOX-3).
@@ -98,22 +98,22 @@ class RegisterStore(Protocol):
         """Return the roll in ascending order of voter ids (by code points)."""
 
     def assign_units(self, units: Sequence[Unit]) -> None:
-        """Note for every section of a contest the unit that counts it."""
+        """Record the counting unit of each section of each contest."""
 
     def rights(self, voter: str) -> dict[str, Entitlement]:
-        """Return a voter's rights by contest; none for somebody unknown."""
+        """Return a voter's entitlements by contest; empty for an unknown voter."""
 
     def connect(self, voter: str, contest: str, minute: int) -> None:
         """Move a voter from NONE to IN_PROGRESS; no effect in another state."""
 
     def reserve(self, voter: str, contest: str, ticket: bytes, minute: int) -> bool:
-        """Move a voter to VOTED with a ticket; False if they are there already. Of several at once one succeeds."""
+        """Move a voter to VOTED with a ticket; False if already VOTED. Exactly one concurrent call succeeds."""
 
     def confirm(self, voter: str, contest: str, ticket: bytes) -> None:
-        """Erase this very ticket; the mark stays. No effect with another one."""
+        """Erase the ticket and keep the mark. Does nothing if the ticket does not match."""
 
     def release(self, voter: str, contest: str, ticket: bytes) -> None:
-        """Move a voter with this very ticket back to IN_PROGRESS. No effect with another one."""
+        """Move a voter back to IN_PROGRESS and erase the ticket. Does nothing if the ticket does not match."""
 
     def in_flight(self) -> list[InFlight]:
         """Return the marks that carry a ticket."""
@@ -134,24 +134,24 @@ class RegisterStore(Protocol):
         """Tell whether everybody is NONE."""
 
     def alone(self) -> AbstractContextManager[None]:
-        """Keep out every other process that asks for this, on whatever machine; may do nothing on one machine."""
+        """Take an exclusive lock across machines. May do nothing if only one machine can reach the store."""
 
     def role(self) -> str:
-        """Return the database user and server that this store works as, or "" where there is none."""
+        """Return the database user and server of this store, or "" if it has none."""
 
     def wait_for_others(self) -> None:
-        """Wait until all that others began is durable or undone: who died may have left a commit under way."""
+        """Wait until all other transactions are durable or rolled back; a dead process may have a commit pending."""
 
     def rebuild(self) -> None:
-        """After closing: forget when voters connected; write everything anew in key order, no trace of arrival."""
+        """After closing, erase connection times and rewrite everything in key order to hide the order of arrival."""
 
     def close(self) -> None:
-        """Give the database back."""
+        """Close the database."""
 
 
 @dataclass(frozen=True, slots=True)
 class SealedBallot:
-    """A ballot that is not published yet: nobody can read it, or tell which one it is, without the slot key.
+    """An unpublished ballot, which cannot be read or identified without the slot key.
 
     Attributes:
         key: Names it under the slot key.
@@ -173,7 +173,7 @@ class SealedBallot:
 
 @dataclass(frozen=True, slots=True)
 class SealedHead:
-    """Name and slot of a sealed ballot, and the nonce that belongs to its cast alone: the first bytes of `sealed`."""
+    """The name and slot of a sealed ballot, and the nonce unique to its cast (the first bytes of `sealed`)."""
 
     key: bytes
     slot: int
@@ -199,7 +199,7 @@ class PublishedBallot:
 
 @dataclass(frozen=True, slots=True)
 class BoxState:
-    """What the box remembers of itself; the state of a box that was never used is `BoxState()`.
+    """The persistent state of a box; `BoxState()` for one that was never used.
 
     Attributes:
         slot_key: Mark of the slot key that seals the ballots.
@@ -220,16 +220,16 @@ PutResult = Literal["stored", "copy", "stale"]
 
 
 class BoxStore(Protocol):
-    """The ballots: no voter, no time, no order of arrival.
+    """Stores the ballots, without voters, times or order of arrival.
 
     Spec: BOX-4
     """
 
     def state(self) -> BoxState:
-        """Return what the box remembers."""
+        """Return the current state."""
 
     def set_state(self, old: BoxState, new: BoxState) -> bool:
-        """Replace the state if it is still the old one; tell whether it was."""
+        """Replace the state if it still equals `old`; return whether it did."""
 
     def put(self, ballot: SealedBallot, digest: bytes, square: bytes, slot_key: bytes) -> PutResult:
         """Store a ballot.
@@ -246,16 +246,16 @@ class BoxStore(Protocol):
         """
 
     def sealed(self, keys: Sequence[bytes]) -> list[SealedBallot]:
-        """Return those of at most 256 sealed ballots that are there, in any order."""
+        """Return the sealed ballots for up to 256 keys, in any order, skipping unknown keys."""
 
     def sealed_heads(self) -> Iterator[SealedHead]:
         """Yield name, slot and nonce of every sealed ballot, in key order."""
 
     def add(self, ballots: Sequence[PublishedBallot]) -> None:
-        """Add at most 256 published ballots; those that are there stay. The sealed ones stay until `turn`."""
+        """Add up to 256 published ballots, skipping those already present. Their sealed forms stay until `turn`."""
 
     def turn(self, old: BoxState, new: BoxState, rest: Sequence[SealedBallot]) -> bool:
-        """Replace the state, and all sealed ballots by `rest`; False, and nothing done, if the state is not `old`."""
+        """Set the state and replace all sealed ballots with `rest`; do nothing and return False unless it was `old`."""
 
     def published(self, digest: bytes) -> PublishedBallot | None:
         """Return a published ballot by the SHA-256 of its bytes, or None."""
@@ -270,32 +270,32 @@ class BoxStore(Protocol):
         """Return the number of ballots, sealed and published."""
 
     def role(self) -> str:
-        """Return the database user and server that this store works as, or "" where there is none."""
+        """Return the database user and server of this store, or "" if it has none."""
 
     def wait_for_others(self) -> None:
-        """Wait until all that others began is durable or undone: who died may have left a commit under way."""
+        """Wait until all other transactions are durable or rolled back; a dead process may have a commit pending."""
 
     def rebuild(self) -> None:
-        """After closing: erase slots; write everything anew in key order, no trace of arrival."""
+        """After closing, erase the slots and rewrite everything in key order to hide the order of arrival."""
 
     def close(self) -> None:
-        """Give the database back."""
+        """Close the database."""
 
 
 @runtime_checkable
 class ForgettingBox(Protocol):
-    """What a box may offer besides: without it casts wait while `turn` removes all that was published.
+    """Optional for a box. Without it, casts wait while `turn` removes all the published ballots.
 
     Spec: BOX-9
     """
 
     def forget(self, keys: Sequence[bytes]) -> None:
-        """Remove at most 256 sealed ballots; those that are not there are no error."""
+        """Remove up to 256 sealed ballots, ignoring unknown keys."""
 
 
 @runtime_checkable
 class CopiedStore(Protocol):
-    """What a store whose database has a standby may offer besides, so that nobody is held up."""
+    """Optional for a store with a standby: waiting for replication without blocking others."""
 
     def wait_for_copy(self) -> None:
         """Wait until the standby has everything that can be read here."""
@@ -303,7 +303,7 @@ class CopiedStore(Protocol):
 
 @runtime_checkable
 class SnapshotStore(Protocol):
-    """What a store may offer besides: without it casts wait while its marks or ballots are counted."""
+    """Optional for a store. Without it, casts wait while marks or ballots are counted."""
 
     def snapshot(self) -> AbstractContextManager[Callable[[], int]]:
-        """Yield what tells later, whatever is written meanwhile, what `confirmed` or `count` would return now."""
+        """Yield a function that returns `confirmed` or `count` as of now, whatever is written afterwards."""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Connections to PostgreSQL: few, soon given up when a server falls silent, and doubted when a commit is.
+"""PostgreSQL connections: pool size, timeouts, failover, and commits that a standby may have missed.
 
 Spec: BOX-2
 """
@@ -21,7 +21,7 @@ from evote.errors import ParameterError
 
 SETTING: Final = "EVOTE_CONNECTIONS"
 _CONNECTIONS: Final = 4
-_FEWEST: Final = 2  # who is alone holds one for it
+_FEWEST: Final = 2  # the exclusive lock occupies one
 _SLOW_SECONDS: Final = 10
 _PATIENCE: Final = 60  # seconds
 _LOOK: Final = 0.005
@@ -58,7 +58,7 @@ def most_connections() -> int:
     """Return how many connections a process keeps to each database.
 
     Raises:
-        ParameterError: The setting is no such number (BOX-2).
+        ParameterError: The setting is not such a number (BOX-2).
     """
     given = os.environ.get(SETTING) or str(_CONNECTIONS)
     if not (given.isascii() and given.isdigit() and _FEWEST <= int(given) <= 1000):
@@ -77,9 +77,9 @@ def is_full(reason: str) -> bool:
 
 
 def watch_connections(engine: Engine) -> None:
-    """See to it that a server that falls silent is given up within seconds, and that its standby is found.
+    """Abandon an unresponsive server within seconds, and find its standby.
 
-    What the engine's own URL says of it stays.
+    Settings in the engine's URL take precedence.
     """
     if engine.driver != "psycopg":
         return
@@ -89,7 +89,7 @@ def watch_connections(engine: Engine) -> None:
         for name, value in SILENCE.items():
             options.setdefault(name, value)
         hosts, ports = (str(options.get(name, "")).split(",") for name in ("host", "port"))
-        if len(hosts) == len(ports) > 1:  # who answered last comes first: the others may be silent
+        if len(hosts) == len(ports) > 1:  # try the last host that answered first: the others may be down
             order = sorted(zip(hosts, ports, strict=True), key=lambda one: -_answered.get(one, 0.0))
             options["host"], options["port"] = (",".join(part) for part in zip(*order, strict=True))
 
@@ -118,7 +118,7 @@ def commit(connection: Connection, name: str) -> bool:
 
 
 def give_back(connection: Connection, lock: int) -> None:
-    """Give an advisory lock back with its connection, which is kept if it can be: casts would wait for a new one."""
+    """Release an advisory lock, keeping the connection if possible: casts would have to wait for a new one."""
     is_free = False
     try:
         with suppress(SQLAlchemyError):
@@ -130,7 +130,7 @@ def give_back(connection: Connection, lock: int) -> None:
 
 
 def identity(connection: Connection) -> str:
-    """Return what changes if another server answers, the server was started anew, or the database made anew."""
+    """Return a value that changes with the server, with each restart, and when the database is recreated."""
     asked = "SELECT pg_postmaster_start_time()::text || ' ' || oid FROM pg_database WHERE datname = current_database()"
     return str(connection.execute(text(asked)).scalar_one())
 
@@ -155,12 +155,12 @@ def wait_for_writers(connection: Connection, tables: Iterable[str]) -> bool:
 
 
 def write_something(connection: Connection) -> None:
-    """Write to the log of the server alone, so that the commit waits for the standby with all before it."""
+    """Write only to the server's WAL, so that the commit waits until the standby has everything before it."""
     connection.execute(text("SELECT pg_logical_emit_message(true, 'evote', '')"))
 
 
 def replace_rows(connection: Connection, table: Table, rows: Sequence[Mapping[str, object]]) -> None:
-    """Replace all rows of a table whose key is bytes, in a time that rows which were deleted before do not add to."""
+    """Replace all rows of a table keyed by bytes, without being slowed by previously deleted rows."""
     (key,) = table.primary_key
     for scan in ("seqscan", "bitmapscan"):  # they read the pages of deleted rows; the index knows better
         connection.execute(text(f"SET LOCAL enable_{scan} = off"))
@@ -174,7 +174,7 @@ def replace_rows(connection: Connection, table: Table, rows: Sequence[Mapping[st
 
 
 def rewrite(connection: Connection, table: Table) -> None:
-    """Write a table anew in key order, into new files; its name and grants stay."""
+    """Write a table again in key order, into new files; its name and grants stay."""
     name, keys = table.name, ", ".join(column.name for column in table.primary_key)
     for statement in (
         f"CREATE TEMPORARY TABLE {name}_old ON COMMIT DROP AS SELECT * FROM {name}",  # noqa: S608 - names of our own

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The slot key: what ties voters, sealed ballots and published ballots together, until it is destroyed.
 
-Under it a ballot is sealed until it is published, and the tickets of unfinished casts are made. It lies in files
+Under it a ballot is sealed until it is published, and the tickets of unfinished casts are made. It is kept in files
 outside both databases, their archives and their backups, and is replaced after every publication: from then on
 nobody, with whatever copies of the databases, can tell which sealed ballot became which published one.
 

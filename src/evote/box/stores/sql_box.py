@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The ballot box's database: it holds no voter, no time of arrival and no order.
 
-A ballot that is not published lies sealed, under names that only the slot key can make; a published one by
+A ballot that is not published is stored sealed, under names that only the slot key can make; a published one by
 its digest. All that a row tells of its arrival is the publication slot, which is erased at closing.
 
 Spec: BOX-4, BAL-4

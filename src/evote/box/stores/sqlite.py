@@ -31,7 +31,7 @@ _FILE: Final = "evote_file"
 
 
 def follow_file(engine: Engine, path: Path) -> None:
-    """Connect anew when another file has come into the place of the one that a connection has open.
+    """Reconnect when the file that a connection has open is replaced.
 
     SQLite would go on writing the old one, which has no name any more.
     """
@@ -53,7 +53,7 @@ def _identity(path: Path) -> tuple[int, int]:
 
 
 class FileMark:
-    """What a file was like when the service last wrote it; kept in its lock file, for whoever holds the lock.
+    """A file's metadata after the service last wrote to it. Kept in its lock file, and used under that lock.
 
     Args:
         path: The SQLite file.
@@ -73,7 +73,7 @@ class FileMark:
         return self._lock.read_bytes() == self._now()
 
     def renew(self) -> None:
-        """Keep what it is like now; without room on the disk it counts as written by others."""
+        """Save the current metadata. If the disk is full, the file counts as written by others."""
         with suppress(OSError):  # the next writer counts
             self._lock.write_bytes(self._now())
 

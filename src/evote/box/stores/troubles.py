@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What keeps the service from working, told to whoever runs it: one line a minute, however many voters meet it.
+"""Logging problems for the operator, at most once a minute each, however many voters are affected.
 
 A line names files, databases and settings. It never holds a voter or anything of a ballot.
 
@@ -74,7 +74,7 @@ def told_after(seconds: float, trouble: object) -> Iterator[None]:
 
 
 class ClockWatch:
-    """Notices that the machine's clock was set, or stood still with it."""
+    """Detects that the clock was changed or the machine was suspended."""
 
     def __init__(self) -> None:
         self._offset = self._now()

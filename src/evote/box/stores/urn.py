@@ -58,7 +58,7 @@ class Urn:
     Attributes:
         store: The box's database.
         keys: The slot key's files.
-        pause: Called with seconds between one of many things and the next, while casts go on.
+        pause: Sleeps for the given seconds between batches, to make room for casts.
     """
 
     store: BoxStore
@@ -86,7 +86,7 @@ class Urn:
             self.store.wait_for_copy()  # it is to be seen, but a standby may not have it yet
         return StoredBallot(found[0].slot, key.open(found[0])[1]) if found else None
 
-    # For who is alone
+    # Under the exclusive lock
 
     def is_settled(self) -> bool:
         """Tell whether `slot.key` is the key that the box's state names, if it names one."""
@@ -110,7 +110,7 @@ class Urn:
         return {key.ticket(head) for head in self.store.sealed_heads()}
 
     def sealed(self, known: AbstractSet[bytes] = frozenset()) -> Iterator[tuple[bytes, PublishedBallot]]:
-        """Yield every sealed ballot, opened; no more memory than their names.
+        """Yield the name and contents of every sealed ballot, keeping only the names in memory.
 
         Args:
             known: Names of those that are left out.
@@ -127,7 +127,7 @@ class Urn:
             yield from zip(some, self.open(some), strict=True)
 
     def find(self, digests: Collection[bytes]) -> Iterator[bytes]:
-        """Yield those of some digests whose ballots lie sealed in the box."""
+        """Yield those digests whose ballots are sealed in the box."""
         key = self.keys.current()
         names = {key.name(digest): digest for digest in digests}
         for some in self._batches(list(names)):
@@ -224,13 +224,13 @@ class Urn:
     ) -> None:
         """Forget the sealed form of published ballots, and replace the slot key; none is being cast.
 
-        Ballots that stay are sealed anew under the next key; then the old one is erased. Can be interrupted
+        Ballots that stay are sealed again under the next key; then the old one is erased. Can be interrupted
         anywhere and done again.
 
         Args:
             published: Names of sealed ballots that are in the log and among the published ones.
             until: The last publication time that is done.
-            head: What the log has come to.
+            head: The log's checkpoint.
             ready: What `reseal` has done before.
 
         Raises:
@@ -275,7 +275,7 @@ class Urn:
         self.keys.destroy()
 
     def in_order(self, items: Iterable[bytes], *, pausing: bool = True) -> Iterator[bytes]:
-        """Sort in short runs, which are merged as they are read: `sorted` would keep Python's lock from every cast."""
+        """Sort in short runs that are merged lazily; one long `sorted` would hold the GIL and block casts."""
         return heapq.merge(*map(sorted, self._batches(items, _RUN, pausing=pausing)))
 
     def _batches(
@@ -289,7 +289,7 @@ class Urn:
 
     @contextmanager
     def breathing(self, *, pausing: bool = True) -> Iterator[None]:
-        """Do one of many things, then pause: whoever casts has database, disk and processor meanwhile."""
+        """Pause after a batch of work, leaving the database, disk and processor to casts."""
         began = time.monotonic()
         yield
         if pausing:
@@ -298,7 +298,7 @@ class Urn:
 
 @contextmanager
 def sharing_python() -> Iterator[None]:
-    """Give Python's lock away ten times as often: a cast in another thread asks for it at each of its many steps."""
+    """Release the GIL ten times as often: a cast in another thread needs it at each of its many steps."""
     usual = sys.getswitchinterval()
     sys.setswitchinterval(min(usual, _TURN))
     try:
