@@ -26,9 +26,8 @@ time.time = lambda: NOW[0]  # before it is bound anywhere: what this process tak
 
 from click.testing import CliRunner  # noqa: E402
 
-from evote import files  # noqa: E402
 from evote.cli import _HOMES, main  # noqa: E402
-from services.crashes import Dying  # noqa: E402
+from support.dying import Dying, die_halfway  # noqa: E402
 
 for _home in _HOMES.values():  # once here, and not in every process that is forked
     import_module(f"evote.cli.{_home.partition(':')[0]}")
@@ -119,24 +118,11 @@ def killed(place: int, *, half: bool) -> Preparation:
 
     def prepare() -> None:
         if half:
-            files.create_file = _halving(files.create_file, place)
+            die_halfway(place)
         else:
             Dying(place, os.open(os.devnull, os.O_WRONLY), "").watch()
 
     return prepare
-
-
-def _halving(create: Callable[..., None], place: int) -> Callable[..., None]:
-    left = [place]
-
-    def dying(path: Path, data: bytes, *, mode: int) -> None:
-        left[0] -= 1
-        if left[0] == 0:
-            create(path, data[: len(data) // 2], mode=mode)
-            os.kill(os.getpid(), signal.SIGKILL)
-        create(path, data, mode=mode)
-
-    return dying
 
 
 def small_files(most: int) -> Preparation:

@@ -25,8 +25,7 @@ from evote.verify import audit_record
 from evote.verify.acts import verify_opening_act
 from support.honest_server import put
 from support.simulator import LAWFUL
-
-from .conftest import CLOSES, FIRST, GRACE_ENDS, OPENS, ROLL, World, encrypt
+from support.small_election import CLOSES, FIRST, GRACE_ENDS, OPENS, ROLL, World, encrypt
 
 
 def _vote(box: BallotBox) -> None:

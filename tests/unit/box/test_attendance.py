@@ -24,8 +24,7 @@ from evote.verify.claims.attendance import (
     verify_attendance_list,
     verify_roll,
 )
-
-from .conftest import CLOSES, OPENS, ROLL, World, encrypt, make_draft
+from support.small_election import CLOSES, OPENS, ROLL, World, encrypt, make_draft
 
 VOTED = {("bea", "council"), ("cyd", "council"), ("ada-lovelace", "board")}
 REASON = {"actor": "anne", "reason": "check of the closing"}

@@ -16,8 +16,7 @@ from evote.errors import AlreadyVoted, EvoteError, InvalidBallot, NotEligible, N
 from evote.record.ballot import Ballot
 from evote.verify.work.ballots import square_digest
 from support.honest_server import put
-
-from .conftest import CLOSES, FIRST, GRACE_ENDS, OPENS, SECOND, World, encrypt
+from support.small_election import CLOSES, FIRST, GRACE_ENDS, OPENS, SECOND, World, encrypt
 
 
 def test_a_ballot_is_taken_and_its_receipt_checks(world: World) -> None:

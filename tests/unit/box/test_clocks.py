@@ -12,8 +12,7 @@ from evote.box.stores import troubles
 from evote.box.stores.troubles import ClockWatch
 from evote.errors import NotOpen
 from evote.verify import audit_record
-
-from .conftest import CLOSES, FIRST, GRACE_ENDS, OPENS, encrypt
+from support.small_election import CLOSES, FIRST, GRACE_ENDS, OPENS, encrypt
 
 YEAR = 365 * 86_400
 

@@ -15,8 +15,7 @@ from evote.office.preparation import build_manifest
 from evote.office.sealing import seal_election
 from evote.office.setup import roll_commitments
 from evote.verify import audit_record
-
-from .conftest import World, encrypt
+from support.small_election import World, encrypt
 
 
 def _without_weights(premises: Premises) -> Manifest:

@@ -26,9 +26,8 @@ from evote.manifest import Witness as Named
 from evote.verify.work.ballots import square_digest
 from support.honest_server import copy, enter, open_office, two_contests
 from support.honest_server import encrypt as encrypt_vote
+from support.small_election import CLOSES, FIRST, SECOND, World, encrypt
 from support.witnesses import serving
-
-from .conftest import CLOSES, FIRST, SECOND, World, encrypt
 
 
 def _vote(box: BallotBox) -> dict[str, bytes]:

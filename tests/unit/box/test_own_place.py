@@ -13,8 +13,7 @@ from evote.errors import VerificationError
 from evote.office.sealing import seal_election
 from evote.record.ballot import Slot
 from support.honest_server import ROLL, enter, set_up
-
-from .conftest import World
+from support.small_election import World
 
 
 def refused(box, slot: Slot) -> str:

@@ -18,8 +18,7 @@ from evote.box import BallotBox, ProofProcesses
 from evote.box.proving import verify_proof
 from evote.box.stores import troubles
 from evote.errors import InvalidBallot, StorageError
-
-from .conftest import World, encrypt
+from support.small_election import World, encrypt
 
 
 @pytest.fixture(scope="module")

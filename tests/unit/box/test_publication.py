@@ -17,8 +17,7 @@ from evote.board.record_folder import RecordFolder
 from evote.crypto.merkle import leaf_hash
 from evote.errors import BoardInconsistency, ParameterError, StateError
 from evote.verify import audit_record
-
-from .conftest import CLOSES, FIRST, GRACE_ENDS, OPENS, SECOND, World, encrypt
+from support.small_election import CLOSES, FIRST, GRACE_ENDS, OPENS, SECOND, World, encrypt
 
 VOTES = [("ada-lovelace", "board"), ("bea", "board"), ("ada-lovelace", "council"), ("cyd", "council")]
 

@@ -11,8 +11,7 @@ import pytest
 
 from evote.box.stores.sql_register import SqlRegister
 from evote.errors import NotEligible, StateError, StorageError
-
-from .conftest import CLOSES, OPENS, encrypt
+from support.small_election import CLOSES, OPENS, encrypt
 
 
 def test_register_and_box_from_a_backup_are_refused(world_of, opened) -> None:

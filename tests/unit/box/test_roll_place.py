@@ -21,8 +21,7 @@ from evote.errors import BoardInconsistency, NotEligible, StateError, StorageErr
 from evote.office import setup
 from evote.office.sealing import seal_election
 from evote.record.attendance import roll_entry
-
-from .conftest import CLOSES, ROLL, World, encrypt
+from support.small_election import CLOSES, ROLL, World, encrypt
 
 VOTERS = (("ada-lovelace", "council"), ("bea", "council"), ("cyd", "council"), ("ada-lovelace", "board"))
 

@@ -23,8 +23,7 @@ from evote.record.changes import HoursChange, SoftwareChange, SuspendChange
 from evote.verify import audit_record, verify_closing
 from support.forgery import refused
 from support.simulator import LAWFUL
-
-from .conftest import CLOSES, GRACE_ENDS, OPENS, World, encrypt
+from support.small_election import CLOSES, GRACE_ENDS, OPENS, World, encrypt
 
 OTHER = ("lefevre", "petit", "fontaine")
 

@@ -19,8 +19,7 @@ from evote.box.stores.slot_key import SlotKey
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.urn import Urn
 from evote.errors import StateError
-
-from .conftest import FIRST, World, encrypt
+from support.small_election import FIRST, World, encrypt
 
 VOTES = (("ada-lovelace", "council"), ("ada-lovelace", "board"), ("bea", "council"), ("bea", "board"))
 

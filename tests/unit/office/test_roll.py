@@ -14,8 +14,7 @@ from evote.errors import ParameterError
 from evote.office.roll_import import parse_roll
 from evote.record.ballot import Slot
 from evote.tables import faults
-
-from .conftest import ROLL, make_draft
+from support.small_election import ROLL, make_draft
 
 DRAFT = make_draft()
 HEAD = "voter_id,name,contests\n"

@@ -21,8 +21,7 @@ from evote.record.changes import Change, HoursChange, ResumeChange, SoftwareChan
 from evote.verify import audit_record
 from support import honest_server as office
 from support.forgery import refused
-
-from .conftest import CLOSES, FIRST, GRACE_ENDS, OPENS, SECOND, World, encrypt
+from support.small_election import CLOSES, FIRST, GRACE_ENDS, OPENS, SECOND, World, encrypt
 
 LATER, LATER_GRACE = CLOSES + 3600, CLOSES + 3600 + 1200
 DELAY = 600

@@ -20,8 +20,7 @@ from evote.office.rehearsal import create_from_rehearsal
 from evote.office.sealing import seal_election
 from evote.verify.keys import verify_key_record
 from support.honest_server import set_up
-
-from .conftest import World, make_draft
+from support.small_election import World, make_draft
 
 
 def wrong(directory: Path) -> dict[str, str]:

@@ -21,8 +21,7 @@ from evote.office import resealing, setup
 from evote.office.sealing import seal_election
 from evote.software import software_digest
 from evote.verify import audit_record
-
-from .conftest import OPENS, ROLL, World, make_draft
+from support.small_election import OPENS, ROLL, World, make_draft
 
 
 def _seal_refused(world: World, error: type[EvoteError], check: str, reason: str = "") -> None:
