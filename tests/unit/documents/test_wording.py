@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from evote.documents.blocks import Aid, Fingerprint, Fraction, Hours, Moment, Ratio
 from evote.documents.wording import Wording
-from evote.documents.words import CHANGES, DECISIONS, DESTRUCTIONS, MACHINES, METHODS, OPERATIONS, ROLES
+from evote.documents.words import CHANGES, DECISIONS, DESTRUCTIONS, MACHINES, METHOD_NAMES, OPERATIONS, ROLES
 from evote.errors import ParameterError
 from evote.languages import zone_of
 from evote.manifest import Method
@@ -101,7 +101,7 @@ def test_an_unknown_zone_is_refused(name) -> None:
     ("words", "names"),
     [
         (ROLES, get_args(Role)),
-        (METHODS, get_args(Method)),
+        (METHOD_NAMES, get_args(Method)),
         (DECISIONS, (*get_args(TieRule), "average", "remainder", "no-effect")),
         (CHANGES, (*get_args(What), "resealed")),
         (OPERATIONS, get_args(Operation)),
