@@ -11,7 +11,7 @@ import textwrap
 from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
-from pkgutil import iter_modules
+from pkgutil import iter_modules, resolve_name
 
 import click
 from click.testing import CliRunner
@@ -29,6 +29,12 @@ FIRST = (
     "verify_record",
     "audit_record",
     "Draft",
+)
+RETURNED = (
+    "evote.record.tally:SeatsRecord",
+    "evote.record.tally:ListOutcome",
+    "evote.board.lookup:ReferenceVerdict",
+    "evote.box.stores.roll:Roll",
 )
 INTRODUCTION = """# Python reference
 
@@ -67,15 +73,20 @@ def python() -> Iterator[str]:
         for name in names:
             yield f"### {name}"
             yield from _described(name, getattr(import_module(door), name))
+    yield "## Returned objects"
+    yield "Methods return these; there is no need to import them."
+    for kind in map(resolve_name, RETURNED):
+        yield f"### {kind.__name__}"
+        yield from _class(kind)
 
 
 def _described(name: str, value: object) -> Iterator[str]:
     if inspect.isclass(value) and value.__module__.startswith("evote"):
         yield from _class(value)
-    elif inspect.isfunction(value):
+    elif inspect.isfunction(value) and value.__module__.startswith("evote"):
         yield from _function(_source(value))
     else:
-        yield "A constant." if name.isupper() else "A type, for annotations."
+        yield "A constant." if name.isupper() else "For type annotations."
 
 
 def _source(value: object) -> ast.AST:
@@ -108,7 +119,7 @@ def _class(kind: type) -> Iterator[str]:
 
 def _function(node: ast.FunctionDef) -> Iterator[str]:
     marks = [ast.unparse(one) for one in node.decorator_list]
-    arguments = re.sub(r"^(self|cls)\b(, )?", "", ast.unparse(node.args))
+    arguments = re.sub(r"^(self|cls)\b(, )?", "", ast.unparse(node.args)).replace("=", " = ")
     line = f"{node.name}({arguments}) -> {ast.unparse(node.returns)}"
     if any("property" in one for one in marks):
         line = f"{node.name}: {ast.unparse(node.returns)}"

@@ -105,7 +105,8 @@ def schema_files() -> Iterator[tuple[str, bytes]]:
         name = kind.model_fields["type"].default.removeprefix("evote/")
         generator = DraftGenerator if kind is Draft else Generator
         schema = {"$schema": DIALECT, **tidy(kind.model_json_schema(schema_generator=generator))}
-        yield f"{name}.json", (json.dumps(schema, indent=1, ensure_ascii=False) + "\n").encode()
+        text = json.dumps(schema, indent=1, ensure_ascii=False) + "\n"
+        yield f"{name}.json", text.replace("TrusteeRecord", "Trustee").encode()  # as it was published
 
 
 def main(*arguments: str) -> int:

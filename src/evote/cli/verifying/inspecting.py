@@ -23,6 +23,7 @@ from evote.board.tiles import (
     unpack_entries,
 )
 from evote.cli.terminal.console import console, moment, say, spoken
+from evote.cli.terminal.options import A_FILE
 from evote.cli.terminal.voice import spoken_text, visible
 from evote.crypto.notes import parse_signature, split_note
 from evote.encoding import decode_base64url
@@ -58,8 +59,8 @@ _SHORT_BYTES: Final = 16
 _INDENT: Final = "  "
 
 
-@click.command(short_help="Show a file of a record in plain words.")
-@click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
+@click.command()
+@click.argument("file", type=A_FILE)
 @click.option("--all", "everything", is_flag=True, help="Show long lists to their end.")
 def inspect(file: Path, *, everything: bool) -> None:
     """Show any file of a record in plain words. Nothing is verified: that does evote verify.

@@ -154,7 +154,7 @@ def _place(out: Path | None) -> Iterator[Path]:
     yield out
 
 
-@click.command(short_help="Test whether a verifier tells right records from false ones.")
+@click.command()
 @click.option("--out", type=click.Path(path_type=Path), metavar="FOLDER",
               help="Unpack the records into this new folder, and keep them.")  # fmt: skip
 @click.option("--verifier", metavar="COMMAND",
