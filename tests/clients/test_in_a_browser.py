@@ -110,3 +110,39 @@ def test_the_first_minute(page: Page, box: BallotBox) -> None:
 def test_a_browser_without_the_worker_is_told(page: Page) -> None:
     page.route("**/worker.js", lambda route: route.abort())
     assert page.evaluate(OPEN) == ["This browser cannot run the voting program."] * 2
+
+
+MISHAPS = """async (id) => {
+  const { BackgroundClient, Client } = await import("@evote/client");
+  const { BackgroundClient: Bundled } = await import("/client/bundled.js");
+  const outcome = (call) => call.then(() => "fine", (error) => error.kind ?? error.name);
+  const go = async (make) => {
+    const [unmounted, client, stop] = [make(), make(), new AbortController()];
+    const found = { closed: outcome(unmounted.open(id)) };
+    unmounted.close(); // as in React's strict mode
+    found.closed = await found.closed;
+    found.unset = await outcome(client.open(undefined));
+    found.early = await outcome(client.place("one"));
+    found.bare = await outcome(client.open());
+    const voting = client.vote("one", "blank", { signal: stop.signal });
+    stop.abort();
+    found.cancelled = await outcome(voting);
+    found.afterwards = await outcome(client.prepare("one", "blank"));
+    return found;
+  };
+  const own = (name) => new Bundled("/v1", { worker: new Worker(`/client/${name}.js`, { type: "module" }) });
+  const found = { own: await go(() => own("worker")), broken: await outcome(own("absent").open(id)) };
+  found.fetch = await outcome(new Client("/v1", fetch).open(id));
+  delete globalThis.Worker;
+  found.none = await outcome(new BackgroundClient("/v1").verifyDevice());
+  return { ...found, fallback: await go(() => new Bundled("/v1")) };
+}"""
+
+
+def test_closing_cancelling_and_other_workers(page: Page, box: BallotBox) -> None:
+    each = {"closed": "Closed", "unset": "TypeError", "early": "TypeError", "bare": "fine"}
+    each |= {"cancelled": "AbortError", "afterwards": "fine"}
+    found = page.evaluate(MISHAPS, box.public.id.hex())
+    assert found.pop("own") == found.pop("fallback") == each
+    assert found == {"broken": "Unsupported", "none": "Unsupported", "fetch": "fine"}
+    assert "voted" not in box.status("ada").values()

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Numbers modulo n and n². JavaScript has no arithmetic whose time tells nothing of the numbers: see the README.
+// Numbers modulo n and n². JavaScript has no constant-time arithmetic: see the README.
 
 /**
  * @param {bigint} a
@@ -13,7 +13,7 @@ export function gcd(a, b) {
 /**
  * Return the Jacobi symbol of a modulo n.
  *
- * @param {bigint} a Not negative.
+ * @param {bigint} a Non-negative.
  * @param {bigint} n Odd.
  */
 export function jacobi(a, n) {
@@ -47,7 +47,7 @@ export function oddPrimes(bound) {
 }
 
 /**
- * Tell whether n is a whole number to the power of k.
+ * Return whether n is a whole number to the power of k.
  *
  * @param {bigint} n Positive.
  * @param {number} k
@@ -55,7 +55,7 @@ export function oddPrimes(bound) {
  */
 export function isPower(n, k, bits) {
   const exponent = BigInt(k);
-  let root = 0n; // of all whose power is at most n the greatest, from its highest bit on
+  let root = 0n; // the largest number whose power is at most n, built from the top bit down
   for (let bit = 1n << BigInt(Math.floor(bits / k)); bit; bit >>= 1n) if ((root | bit) ** exponent <= n) root |= bit;
   return root ** exponent === n;
 }
@@ -64,7 +64,7 @@ export function isPower(n, k, bits) {
  * Return base^exponent modulo any number, by windows of five bits.
  *
  * @param {bigint} base
- * @param {bigint} exponent Not negative.
+ * @param {bigint} exponent Non-negative.
  * @param {bigint} modulus
  */
 export function power(base, exponent, modulus) {
@@ -155,7 +155,7 @@ export class FixedBase {
   /**
    * Return base^exponent modulo n².
    *
-   * @param {bigint} exponent Not negative, not longer than was said.
+   * @param {bigint} exponent Non-negative, and no longer than the table allows.
    */
   power(exponent) {
     const bits = exponent.toString(2).padStart(this.height * TEETH * COPIES, "0");

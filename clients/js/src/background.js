@@ -1,84 +1,149 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import { cancellable } from "./cancel.js";
 import { CouldNotCheck, DeviceError, Refused, ServiceError } from "./errors.js";
+import { pinnedId, verifySettings } from "./settings.js";
 
-/**
- * @typedef {object} Waiting
- * @property {(result: any) => void} resolve
- * @property {(error: Error) => void} reject
- * @property {(done: number, of: number) => void} [progress]
- * @property {(code: string) => void} [copied]
- */
+/** Milliseconds that a worker may take to load. */
+const STARTUP = 60_000;
 
-/** A `Client` in a Web Worker: the same methods. */
+/** @typedef {import("./client.js").Client} Client */
+/** @typedef {import("./client.js").VoteOptions} VoteOptions */
+/** @typedef {import("./dispatch.js").Message} Message */
+
+/** A `Client` that runs in a Web Worker. It has the same methods, and `close`. */
 export class BackgroundClient {
-  #worker = new Worker(new URL("./worker.js", import.meta.url), { type: "module" });
-  /** @type {Map<number, Waiting>} */
+  /** @type {Worker | undefined} */
+  #worker;
+  /** Messages that wait for the worker to start. @type {Message[]} */
+  #queue = [];
+  /** @type {(message: Message) => unknown} */
+  #send = (message) => this.#queue.push(message);
+  /** @type {Map<number, VoteOptions & { resolve: (result: any) => void, reject: (error: Error) => void }>} */
   #waiting = new Map();
   #calls = 0;
-  /** Why the worker answers no more. @type {DeviceError | undefined} */
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #startup;
+  /** Why the client has stopped. @type {DeviceError | undefined} */
   #ended;
 
   /**
-   * @param {string} api Address of the API, with `/v1`.
-   * @param {{ voter?: string }} [options] As those of `Client`.
+   * @param {string} api URL of the web API, including `/v1`.
+   * @param {import("./settings.js").ClientOptions & { worker?: Worker }} [options] `worker` replaces the built-in worker with a
+   *   new one of yours, whose script imports `@evote/client/worker`. `close` terminates it.
    */
-  constructor(api, options = {}) {
-    const lacking = new DeviceError("Unsupported", "This browser cannot run the voting program.");
-    this.#worker.addEventListener("message", ({ data }) => this.#hear(data));
-    this.#worker.addEventListener("error", () => this.#end(lacking));
-    this.#worker.postMessage({ call: 0, method: "start", given: [new URL(api, location.href).href, options] });
+  constructor(api, { worker, voter, timeout } = {}) {
+    verifySettings(api, { timeout });
+    if (typeof location === "undefined") {
+      this.#end(new DeviceError("Unsupported", "BackgroundClient needs a browser. On a server, use Client."));
+      return;
+    }
+    const start = { call: 0, method: "start", given: [new URL(api, location.href).href, { voter, timeout }] };
+    this.#connect(start, worker).catch(() => this.#end(unsupported()));
   }
 
-  /** @type {import("./client.js").Client["verifyDevice"]} */
+  /** Check that this browser can vote. Call it before showing a form. @type {Client["verifyDevice"]} */
   verifyDevice = () => this.#call("verifyDevice", []);
-  /** @type {import("./client.js").Client["open"]} */
-  open = (expected) => this.#call("open", [expected]);
-  /** @type {import("./client.js").Client["place"]} */
-  place = (contest) => this.#call("place", [contest]);
-  /** @type {import("./client.js").Client["prepare"]} */
-  prepare = (contest, choice, progress) => this.#call("prepare", [contest, choice], { progress });
-  /** @type {import("./client.js").Client["cast"]} */
-  cast = (ballot) => this.#call("cast", [ballot]);
-  /** @type {import("./client.js").Client["receipt"]} */
-  receipt = (ballot) => this.#call("receipt", [ballot]);
-  /** @type {import("./client.js").Client["restore"]} */
+  /** Load the election and verify it against the announced id. @type {Client["open"]} */
+  open = async (...given) => this.#call("open", [pinnedId(given) ?? { unpinned: true }], given[1]);
+  /** Return the voter's id and weight, to show before they confirm. @type {Client["place"]} */
+  place = (contest, options) => this.#call("place", [contest], options);
+  /** Encrypt a choice without sending it. @type {Client["prepare"]} */
+  prepare = (contest, choice, progress, options) => this.#call("prepare", [contest, choice], { ...options, progress });
+  /** Send a ballot and verify its receipt. Safe to repeat. @type {Client["cast"]} */
+  cast = (ballot, options) => this.#call("cast", [ballot], options);
+  /** Fetch and verify the receipt of a ballot sent earlier. @type {Client["receipt"]} */
+  receipt = (ballot, options) => this.#call("receipt", [ballot], options);
+  /** Rebuild a ballot from its stored bytes. @type {Client["restore"]} */
   restore = (bytes) => this.#call("restore", [bytes]);
-  /** @type {import("./client.js").Client["vote"]} */
-  vote = (contest, choice, events) => this.#call("vote", [contest, choice], events);
-  /** @type {import("./client.js").Client["check"]} */
-  check = (given) => this.#call("check", [given]);
-  /** @type {import("./client.js").Client["find"]} */
-  find = (typed) => this.#call("find", [typed]);
-  /** @type {import("./client.js").Client["dispute"]} */
-  dispute = (ballot, reference) => this.#call("dispute", [ballot, reference]);
+  /** Prepare and cast a ballot. @type {Client["vote"]} */
+  vote = (contest, choice, options) => this.#call("vote", [contest, choice], options);
+  /** Verify a reference and look for its ballot in the log. @type {Client["check"]} */
+  check = (given, options) => this.#call("check", [given], options);
+  /** Return the published ballots that have a short code. @type {Client["find"]} */
+  find = (typed, options) => this.#call("find", [typed], options);
+  /** Return the dispute file for a missing ballot. @type {Client["dispute"]} */
+  dispute = (ballot, reference, options) => this.#call("dispute", [ballot, reference], options);
 
-  /** Stop the worker, whatever it does. */
+  /** Stop the worker. Pending and later calls reject with a `DeviceError` of kind `Closed`. */
   close() {
     this.#end(new DeviceError("Closed", "The client is closed."));
   }
 
+  /**
+   * Return a substitute for a built-in worker that did not start.
+   *
+   * @protected
+   * @returns {Promise<typeof import("./dispatch.js").dispatcher>}
+   */
+  async fallback() {
+    throw unsupported();
+  }
+
+  /** @param {Message} start @param {Worker} [own] */
+  async #connect(start, own) {
+    try {
+      // Bundlers recognise a worker by this exact expression.
+      const worker = own ?? new Worker(new URL("./worker.js", import.meta.url), { type: "module" });
+      this.#worker = worker;
+      await new Promise((resolve, reject) => {
+        this.#startup = setTimeout(reject, STARTUP);
+        worker.addEventListener("message", ({ data }) => (data?.call === start.call ? resolve(data) : this.#hear(data ?? {})));
+        worker.addEventListener("error", reject);
+        worker.postMessage(start);
+      }).finally(() => clearTimeout(this.#startup));
+      worker.addEventListener("error", () => this.#end(unsupported()));
+      this.#send = (message) => worker.postMessage(message);
+    } catch (error) {
+      if (own || this.#ended) throw error;
+      this.#worker?.terminate();
+      this.#send = (await this.fallback())((answer) => this.#hear(answer));
+      this.#send(start);
+    }
+    for (const message of this.#queue.splice(0)) if (this.#waiting.has(message.call)) this.#post(message);
+  }
+
   /** @param {DeviceError} reason */
   #end(reason) {
-    this.#worker.terminate();
     this.#ended ??= reason;
-    for (const { reject } of this.#waiting.values()) reject(reason);
-    this.#waiting.clear();
+    for (const [call, { reject }] of this.#waiting) {
+      reject(reason);
+      this.#abort(call);
+    }
+    clearTimeout(this.#startup);
+    this.#worker?.terminate();
+  }
+
+  /** @param {number} call */
+  #abort(call) {
+    this.#waiting.delete(call);
+    this.#send({ call, method: "abort", given: [] });
+  }
+
+  /** Send a call. An argument that cannot be cloned fails that call only. @param {Message} message */
+  #post(message) {
+    try {
+      this.#send(message);
+    } catch (error) {
+      this.#hear({ call: message.call, error });
+    }
   }
 
   /**
    * @param {string} method
    * @param {unknown[]} given
-   * @param {Pick<Waiting, "progress" | "copied">} [events]
+   * @param {VoteOptions} [options]
    * @returns {Promise<any>}
    */
-  #call(method, given, events = {}) {
+  #call(method, given, options) {
     if (this.#ended) return Promise.reject(this.#ended);
     const call = ++this.#calls;
-    return new Promise((resolve, reject) => {
-      this.#waiting.set(call, { resolve, reject, ...events });
-      this.#worker.postMessage({ call, method, given });
-    });
+    const ask = () =>
+      new Promise((resolve, reject) => {
+        this.#waiting.set(call, { ...options, resolve, reject });
+        this.#post({ call, method, given });
+      });
+    return cancellable(options?.signal, ask, () => this.#abort(call));
   }
 
   /** @param {{ call: number, progress?: [number, number], copied?: string, error?: any, result?: any }} answer */
@@ -87,12 +152,17 @@ export class BackgroundClient {
     if (progress) return waiting?.progress?.(...progress);
     if (copied) return waiting?.copied?.(copied);
     this.#waiting.delete(call);
-    if (!error) return waiting?.resolve(result);
-    const { name, message, check, kind, status, passing } = error;
-    if (passing) return waiting?.reject(new CouldNotCheck(status, kind, check, message));
-    if (name === "Refused") return waiting?.reject(new Refused(check, message));
-    if (name === "ServiceError") return waiting?.reject(new ServiceError(status, kind, check, message));
-    if (name === "DeviceError") return waiting?.reject(new DeviceError(kind, message));
-    return waiting?.reject(new Error(message));
+    return error ? waiting?.reject(revived(error)) : waiting?.resolve(result);
   }
+}
+
+const unsupported = () => new DeviceError("Unsupported", "This browser cannot run the voting program.");
+
+/** Restore the class that an error lost on its way from the worker. @param {any} error */
+function revived({ name, message, check, kind, status, passing }) {
+  if (passing) return new CouldNotCheck(status, kind, check, message);
+  if (name === "Refused") return new Refused(check, message);
+  if (name === "ServiceError") return new ServiceError(status, kind, check, message);
+  if (name === "DeviceError") return new DeviceError(kind, message);
+  return name === "TypeError" ? new TypeError(message) : Object.assign(new Error(message), { name });
 }

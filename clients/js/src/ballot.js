@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Making and checking a ballot (BAL), and what the device knows of it before anything is sent.
+// Making and checking a ballot (BAL), and what the device knows about it before anything is sent.
 
 import { base64url, equal, readBase64url, readNumber, utf8, writeNumber } from "./bytes.js";
 import { canonicalBytes, positive, readDocument } from "./documents.js";
@@ -14,7 +14,7 @@ import { messageOf, proveSelection, verifySelection } from "./selection.js";
 /** @typedef {import("./election.js").Election} Election */
 
 /**
- * Where a voter's ballot is counted, as the service says.
+ * Where a voter's ballot is counted, according to the service.
  *
  * @typedef {{ contest: string, unit: string, weight: number } & Partial<import("./place.js").Entry>} Slot
  */
@@ -27,14 +27,14 @@ import { messageOf, proveSelection, verifySelection } from "./selection.js";
  * @property {string} contest
  * @property {string} voter Id of the voter whose place this is, or "" if the service does not show it.
  * @property {string} unit
- * @property {string[]} sections With which it is counted; none where the contest is counted as a whole. The service says so: let the voter see it.
- * @property {number} weight The same holds of it.
- * @property {Uint8Array} leafHash Of its entry in the log; a reference names it.
+ * @property {string[]} sections The sections it is counted with; empty if the contest is counted as a whole. Show them to the voter.
+ * @property {number} weight Its number of votes. Show this too, since both come from the service.
+ * @property {Uint8Array} leafHash Hash of its log entry, as named in a reference.
  * @property {string} code Short code.
  */
 
 /**
- * Encrypt a choice and prove it. The exponent of the encryption is forgotten.
+ * Encrypt a choice and prove it. The encryption randomness is discarded.
  *
  * @param {Election} election
  * @param {Slot} slot
@@ -75,16 +75,16 @@ export async function encryptBallot(election, slot, choice, { draw = drawNumber,
 }
 
 /**
- * Return a ballot with what its voter is to know of it.
+ * Return a ballot with the details that its voter should see.
  *
  * @param {Election} election
  * @param {Uint8Array} bytes
  * @returns {Promise<Prepared>}
- * @throws {import("./errors.js").Refused} It is none of this election.
+ * @throws {import("./errors.js").Refused} The bytes are not a ballot for this election.
  */
 export async function preparedOf(election, bytes) {
   const ballot = readDocument(bytes, BALLOT);
-  require(equal(readBase64url(ballot.election), election.id), "BAL-2", "The ballot is of another election.");
+  require(equal(readBase64url(ballot.election), election.id), "BAL-2", "The ballot belongs to a different election.");
   const { contest, unit, weight } = ballot;
   const sections = sectionsOf(election, { contest, unit });
   const { leafHash: leaf, code } = await namesOf(election, bytes);
@@ -99,7 +99,7 @@ export function sectionsOf(election, slot) {
 }
 
 /**
- * Check a ballot as a ballot box does, but for copies.
+ * Check a ballot as a ballot box does, except for detecting copies.
  *
  * Spec: BAL-1 to BAL-3, SEL-1 to SEL-4
  *
@@ -109,14 +109,14 @@ export function sectionsOf(election, slot) {
  */
 export async function verifyBallot(election, bytes) {
   const ballot = readDocument(bytes, BALLOT);
-  require(equal(readBase64url(ballot.election), election.id), "BAL-2", "The ballot is of another election.");
+  require(equal(readBase64url(ballot.election), election.id), "BAL-2", "The ballot belongs to a different election.");
   const { contest, unit, weight } = ballot;
   const slot = { contest, unit, weight };
   const { options, digitBits } = countingOf(election, slot, "BAL-3");
   const { key } = election;
   const number = (/** @type {string} */ text, /** @type {number} */ width) => {
     const data = readBase64url(text);
-    require(data.length === width, "PAR-3", "A number of the ballot has a wrong width.");
+    require(data.length === width, "PAR-3", "A number in the ballot has the wrong width.");
     return readNumber(data);
   };
   const proof = {
@@ -131,7 +131,7 @@ export async function verifyBallot(election, bytes) {
 /**
  * @param {Election} election
  * @param {Slot} slot
- * @param {string} check What is broken without such a contest.
+ * @param {string} check The rule to cite if the contest does not exist.
  */
 function countingOf(election, { contest, unit, weight }, check = "MAN-1") {
   const known = election.manifest.contests.some((one) => one.id === contest);
@@ -140,12 +140,12 @@ function countingOf(election, { contest, unit, weight }, check = "MAN-1") {
   const roll = counting.rolls.find((one) => one.unit === unit);
   const most = roll ? Math.min(roll.weight, roll.weight - roll.voters + 1) : 0; // every other voter has 1 or more
   const right = positive(weight) && (roll?.weights ? roll.weights.some((one) => one.weight === weight) : weight <= most);
-  require(right, "BAL-3", "The contest has no such counting unit, or not this weight.");
+  require(right, "BAL-3", "The contest has no such counting unit or weight.");
   return counting;
 }
 
 /**
- * Return what a ballot is called in the log and by its voter.
+ * Return a ballot's log entry, leaf hash and short code.
  *
  * Spec: BRD-8, REF-5
  *

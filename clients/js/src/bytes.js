@@ -19,7 +19,7 @@ export function readText(bytes) {
   try {
     return decoder.decode(bytes);
   } catch {
-    throw new Refused("ENC-5", "These bytes are no text.");
+    throw new Refused("ENC-5", "The data is not valid UTF-8.");
   }
 }
 
@@ -44,7 +44,7 @@ export const equal = (one, other) => one.length === other.length && one.every((b
 export const hex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 
 /**
- * Read hexadecimal digits, white space among them allowed.
+ * Read hexadecimal digits, ignoring white space.
  *
  * @param {string} text
  * @throws {Refused} ENC-5
@@ -59,7 +59,7 @@ export function readHex(text) {
 export const base64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
 
 /**
- * Read canonical base64 with padding; undefined if it is none.
+ * Read canonical base64 with padding; undefined if it is invalid.
  *
  * @param {string} text
  */
@@ -107,7 +107,7 @@ export const u64be = (value) => writeNumber(BigInt(value), 8);
 export const readNumber = (bytes) => (bytes.length ? BigInt(`0x${hex(bytes)}`) : 0n);
 
 /**
- * Write a number, not negative, in big-endian bytes.
+ * Write a non-negative number in big-endian bytes.
  *
  * @param {bigint} value
  * @param {number} width Number of bytes; the value fits.

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// A voter's device against the web API of a voting service (WEB): it relies on nothing that the service says.
+// The voter's side of the web API (WEB). It verifies the service's responses instead of trusting them.
 
 import { encryptBallot, preparedOf, sectionsOf } from "./ballot.js";
 import { base64url, equal, hex, readHex, readText } from "./bytes.js";
+import { cancellable, throwIfAborted } from "./cancel.js";
 import { verifyDevice } from "./device.js";
 import { canonicalBytes } from "./documents.js";
 import { Election } from "./election.js";
@@ -13,35 +14,46 @@ import { readCheckpoint } from "./notes.js";
 import { isRare, verifyPlace } from "./place.js";
 import { readCode, readReference, verifyReceipt } from "./reference.js";
 import { ATTEMPTS, Service, absent, patiently, pause } from "./service.js";
+import { pinnedId, verifySettings } from "./settings.js";
 
 const MOST_AMENDMENTS = 100;
 const PRESENCES = ["found", "pending", "missing", "unknown"];
-const MOVED = "The service names another place for this vote than before.";
+const MOVED = "The service changed the voter, counting unit or weight of this vote.";
 
 /**
  * @typedef {object} Receipt
  * @property {string} contest
  * @property {string} reference Compact form.
  * @property {string} code
- * @property {number} publishBy POSIX seconds: when the ballot is in the log at the latest.
+ * @property {number} publishBy Deadline for the ballot to appear in the log, in POSIX seconds.
  */
 
 /**
- * What is known of a reference that this election has signed.
+ * The result of checking a reference that this election signed.
  *
  * @typedef {object} Verdict
- * @property {"found" | "pending" | "missing" | "unknown" | "unread"} presence Of the ballot; `unread` says nothing.
- * @property {boolean} overdue Pending, and late by this device's clock alone: it could not be checked.
- * @property {"device" | "service"} by Who looked into the log.
+ * @property {"found" | "pending" | "missing" | "unknown" | "unread"} presence `found`: in the box. `pending`: due by
+ *   `publishBy`. `missing`: provably absent. `unknown`: absent, but there is no reference or its signing key was stolen.
+ *   `unread`: the log could not be read.
+ * @property {boolean} overdue Pending, but late according to this device's clock, which proves nothing.
+ * @property {"device" | "service"} by Who read the log.
  * @property {string} contest
  * @property {number} publishBy
- * @property {number} index Place in the log, or -1.
+ * @property {number} index Position in the log, or -1.
  */
 
 /** @typedef {import("./ballot.js").Prepared} Prepared */
+/** @typedef {import("./cancel.js").CallOptions} CallOptions */
 
 /**
- * An election that was checked.
+ * @typedef {object} VoteOptions
+ * @property {(done: number, of: number) => void} [progress] Called as encryption advances.
+ * @property {(code: string) => void} [copied] Called with the short code of a ballot that somebody copied.
+ * @property {AbortSignal} [signal] Cancels the call. A ballot that is already on its way may still be counted.
+ */
+
+/**
+ * A verified election.
  *
  * @typedef {object} Opened
  * @property {string} id In hexadecimal.
@@ -50,49 +62,50 @@ const MOVED = "The service names another place for this vote than before.";
  */
 
 /**
- * In whose name a ballot is cast, and how it counts.
+ * The voter a ballot is cast for, and how it is counted.
  *
  * @typedef {object} Place
  * @property {string} voter Id.
- * @property {string[]} sections As of a prepared ballot.
+ * @property {string[]} sections See `Prepared`.
  * @property {number} weight
  * @property {boolean} rare Few voters have this weight: the result may reveal the vote.
  */
 
+/** Casts and checks ballots on the calling thread. In a page, prefer `BackgroundClient`. */
 export class Client {
   #service;
   #voter;
   /** @type {Election | undefined} */
   #election;
   /**
-   * The log as this device last found it right.
+   * The last checkpoint that this device verified.
    *
    * @type {{ head: import("./notes.js").Checkpoint, note: Uint8Array } | undefined}
    */
   #seen;
-  /** The last head that it was shown, right or not. @type {Uint8Array | undefined} */
+  /** The last checkpoint received, valid or not. @type {Uint8Array | undefined} */
   #shown;
-  /** The head up to which the amendments were compared with the log. @type {Uint8Array | undefined} */
+  /** The checkpoint up to which the amendments were compared with the log. @type {Uint8Array | undefined} */
   #compared;
   /** Ballots that were sent and have no receipt yet, by contest. @type {Map<string, Prepared>} */
   #sent = new Map();
-  /** What the voter was told of their place, by contest. @type {Map<string, import("./ballot.js").Slot>} */
+  /** The place shown to the voter, by contest. @type {Map<string, import("./ballot.js").Slot>} */
   #told = new Map();
 
   /**
-   * @param {string} api Address of the API, with `/v1`.
+   * @param {string} api URL of the web API, including `/v1`.
    * @param {typeof fetch} [request]
-   * @param {object} [options]
-   * @param {string} [options.voter] Id of the voter for whom the page was made. If somebody else signs in meanwhile, nothing
-   *   is cast for them: `ServiceError`, `kind` `AnotherVoter`.
+   * @param {import("./settings.js").ClientOptions} [options]
    */
-  constructor(api, request = (...given) => fetch(...given), { voter } = {}) {
-    this.#service = new Service(api, request);
+  constructor(api, request = (...given) => fetch(...given), { voter, timeout } = {}) {
+    verifySettings(api, { timeout });
+    if (typeof request !== "function") throw new TypeError("The second argument must be a fetch function. Options come third.");
+    this.#service = new Service(api, (...given) => request(...given), timeout); // browsers reject fetch called as a method
     this.#voter = voter;
   }
 
   /**
-   * Check that this browser has all that voting needs: call it before you show a form.
+   * Check that this browser can vote. Call it before showing a form.
    *
    * @throws {import("./errors.js").DeviceError} `kind` `Unsupported`: ask for another browser.
    */
@@ -101,31 +114,35 @@ export class Client {
   }
 
   /**
-   * Read the election and check it; the table for encryption is made, so that voting is fast later.
+   * Load and verify the election, and precompute the table that makes encryption fast.
    *
-   * @param {string} [expected] Election id in hexadecimal, as the bureau announced it. Without it the service can show an
-   *   election of its own making.
+   * @param {import("./settings.js").OpenArguments} given The election id in hexadecimal, as announced by the bureau, then
+   *   options. `{ unpinned: true }` instead of the id accepts any election, even one that the service made up. Calling with no
+   *   argument does the same, but is deprecated.
    * @returns {Promise<Opened>}
    * @throws {Refused} Something was altered: do not vote here.
+   * @throws {TypeError} The id is undefined, empty or malformed.
    */
-  async open(expected) {
+  async open(...given) {
+    const [expected, signal] = [pinnedId(given), given[1]?.signal];
+    const service = this.#service.until(signal);
     await verifyDevice();
     const names = ["seal.json", "manifest.json", "keys.json"];
-    const [seal, manifest, keys] = await Promise.all(names.map((name) => this.#service.file(name)));
+    const [seal, manifest, keys] = await Promise.all(names.map((name) => service.file(name)));
     const announced = expected === undefined ? undefined : readHex(expected);
     const election = await Election.read({ seal, manifest, keys }, announced);
     await verifyModulus(election.key, election.keys.certificate);
-    await this.#amend(election);
+    await this.#amend(service, election);
     election.key.prepare();
     this.#election = election;
     return { id: hex(election.id), manifest: election.manifest, inForce: election.inForce };
   }
 
-  /** Read all amendments. @param {Election} election */
-  async #amend(election) {
-    const { amendments } = await this.#service.json("election");
+  /** Read all amendments. @param {Service} service @param {Election} election */
+  async #amend(service, election) {
+    const { amendments } = await service.json("election");
     const numbers = Array.from({ length: Math.min(amendments, MOST_AMENDMENTS) }, (_, i) => i + 1);
-    await election.amend(await Promise.all(numbers.map((number) => this.#service.file(`record/amendments/${number}.json`))));
+    await election.amend(await Promise.all(numbers.map((number) => service.file(`record/amendments/${number}.json`))));
   }
 
   get #opened() {
@@ -134,47 +151,52 @@ export class Client {
   }
 
   /**
-   * Encrypt and prove a choice. Nothing of it is sent.
+   * Encrypt and prove a choice. Nothing about the choice is sent.
    *
    * @param {string} contest
    * @param {string} choice Id of a list, or `blank`.
    * @param {(done: number, of: number) => void} [progress]
+   * @param {CallOptions} [options]
    * @returns {Promise<Prepared>}
-   * @throws {Refused} BAL-3: the service names a place that the voter cannot have, or another one than `place` told, or than for
-   *   a ballot that was sent.
+   * @throws {Refused} BAL-3: the service names a place that the voter cannot have, or one that differs from the result of
+   *   `place` or from a ballot already sent.
    */
-  async prepare(contest, choice, progress) {
-    const slot = await this.#slot(contest);
+  async prepare(contest, choice, progress, { signal } = {}) {
+    const service = this.#service.until(signal);
+    const slot = await this.#slot(service, contest);
     require(isSame(this.#told.get(contest) ?? slot, slot), "BAL-3", MOVED);
-    return encryptBallot(this.#opened, slot, choice, { progress });
+    return cancellable(signal, () => encryptBallot(this.#opened, slot, choice, { progress }));
   }
 
   /**
-   * Return in whose name, and with which weight, the voter votes: show it before they confirm.
+   * Return the voter's id and weight. Show them before the voter confirms.
    *
    * Spec: WGT-4
    *
    * @param {string} contest
+   * @param {CallOptions} [options]
    * @returns {Promise<Place>}
-   * @throws {Refused} As of `prepare`.
+   * @throws {Refused} As for `prepare`.
    */
-  async place(contest) {
-    const slot = await this.#slot(contest);
+  async place(contest, { signal } = {}) {
+    const service = this.#service.until(signal);
+    const slot = await this.#slot(service, contest);
     this.#told.set(contest, slot);
     const sections = sectionsOf(this.#opened, slot);
     return { voter: slot.voter || this.#voter || "", sections, weight: slot.weight, rare: isRare(this.#opened, slot) };
   }
 
   /**
-   * Ask where the voter's ballot is counted, and check it as far as the election lets a device do so.
+   * Ask where the voter's ballot is counted, and verify that as far as the election's version allows.
    *
+   * @param {Service} service
    * @param {string} contest
    * @returns {Promise<import("./ballot.js").Slot>}
    */
-  async #slot(contest) {
-    const slot = /** @type {import("./ballot.js").Slot} */ (await this.#service.json("slot", { contest }, this.#voter));
+  async #slot(service, contest) {
+    const slot = /** @type {import("./ballot.js").Slot} */ (await service.json("slot", { contest }, this.#voter));
     const own = this.#voter === undefined || [undefined, this.#voter].includes(slot.voter);
-    require(own, "WGT-4", "The service names the place of another voter.");
+    require(own, "WGT-4", "The service returned another voter's entry on the roll.");
     if (this.#opened.manifest.version > 1) await verifyPlace(this.#opened, slot);
     const sent = this.#sent.get(contest);
     const same = !sent || (sent.unit === slot.unit && sent.weight === slot.weight);
@@ -182,46 +204,50 @@ export class Client {
     return { ...slot, contest };
   }
 
-  /** Tell whether a page is used by one voter after the other. @param {Prepared} sent @param {import("./ballot.js").Slot} slot */
+  /** Return whether the next voter has taken over a shared page. @param {Prepared} sent @param {import("./ballot.js").Slot} slot */
   #isOfAnother = (sent, slot) => this.#voter === undefined && sent.voter !== "" && sent.voter !== slot.voter;
 
   /**
-   * Send a ballot, as often as it takes, and check the receipt. The same ballot is counted once, however often it is sent.
+   * Send a ballot, with retries, and verify the receipt. The same ballot is counted once, however often it is sent.
    *
    * @param {Prepared} ballot Keep it until there is a receipt.
+   * @param {CallOptions} [options]
    * @returns {Promise<Receipt>}
    * @throws {ServiceError} The box does not hold this ballot; `check` BAL-4: somebody sent a copy of it, so prepare another.
    *   Or there was no answer: send the same ballot again.
-   * @throws {Refused} The receipt is not that of this ballot; or, before anything is sent, ACT or BRD: the log is not as it must be.
+   * @throws {Refused} The receipt does not match this ballot; or, before anything is sent, ACT or BRD: the log is invalid.
    */
-  async cast(ballot) {
-    await this.#compareAmendments();
+  async cast(ballot, { signal } = {}) {
+    const service = this.#service.until(signal);
+    await this.#compareAmendments(service);
     this.#sent.set(ballot.contest, ballot);
     let answer;
     try {
-      answer = await this.#service.json("ballot", ballot.bytes, this.#voter ?? (ballot.voter || undefined));
+      answer = await service.json("ballot", ballot.bytes, this.#voter ?? (ballot.voter || undefined));
     } catch (refused) {
       const told = refused instanceof ServiceError && !refused.passing && refused.check !== "BAL-4";
-      const receipt = told ? await this.receipt(ballot) : undefined; // an earlier answer may be lost
+      const receipt = told ? await this.receipt(ballot, { signal }) : undefined; // an earlier answer may be lost
       if (receipt) return receipt;
       throw refused;
     }
-    return this.#believe(ballot, answer);
+    return this.#believe(service, ballot, answer);
   }
 
   /**
    * Ask for the receipt of a ballot that was sent, whoever is signed in, and check it.
    *
    * @param {Prepared} ballot
-   * @returns {Promise<Receipt | undefined>} Nothing if the box does not hold this ballot, or gives no receipts any more because
+   * @param {CallOptions} [options]
+   * @returns {Promise<Receipt | undefined>} Undefined if the box does not hold this ballot, or no longer issues receipts because
    *   the vote is closed: then `check` it.
    * @throws {ServiceError} There was no answer.
-   * @throws {Refused} The receipt is not that of this ballot; or ACT or BRD, as of `cast`.
+   * @throws {Refused} The receipt does not match this ballot; or ACT or BRD, as for `cast`.
    */
-  async receipt(ballot) {
-    if (!this.#compared) await this.#compareAmendments(); // the ballot was sent by an earlier page
+  async receipt(ballot, { signal } = {}) {
+    const service = this.#service.until(signal);
+    if (!this.#compared) await this.#compareAmendments(service); // the ballot was sent by an earlier page
     try {
-      return await this.#believe(ballot, await this.#service.json("receipt", ballot.bytes));
+      return await this.#believe(service, ballot, await service.json("receipt", ballot.bytes));
     } catch (refused) {
       if (refused instanceof ServiceError && refused.kind === "NotFound") return undefined;
       throw refused;
@@ -233,7 +259,7 @@ export class Client {
    *
    * @param {Uint8Array} bytes
    * @returns {Promise<Prepared>}
-   * @throws {Refused} It is none of this election.
+   * @throws {Refused} The bytes are not a ballot for this election.
    */
   async restore(bytes) {
     const ballot = await preparedOf(this.#opened, bytes);
@@ -242,19 +268,20 @@ export class Client {
   }
 
   /**
-   * Return a receipt once it is checked. It may be newer than the amendments that were read.
+   * Verify a receipt and return it. It may be newer than the amendments that were read.
    *
+   * @param {Service} service
    * @param {Prepared} ballot
    * @param {Record<string, any>} answer
    * @returns {Promise<Receipt>}
    */
-  async #believe(ballot, answer) {
+  async #believe(service, ballot, answer) {
     const election = this.#opened;
     const receipt = { reference: String(answer.reference), code: String(answer.code) };
     const reference = await verifyReceipt(election, ballot, receipt).catch(async (refused) => {
       const signed = await readReference(election, receipt.reference).catch(() => undefined);
-      if (signed?.withdrawn) throw refused; // for good
-      await this.#amend(election);
+      if (signed?.withdrawn) throw refused; // a withdrawal is permanent
+      await this.#amend(service, election);
       return verifyReceipt(election, ballot, receipt);
     });
     this.#sent.delete(ballot.contest);
@@ -262,39 +289,41 @@ export class Client {
     return { contest: ballot.contest, code: ballot.code, reference: reference.text, publishBy: reference.publishBy };
   }
 
-  /** Compare the amendments with the log, where everybody may read it: one that is kept back may withdraw a stolen key. */
-  async #compareAmendments() {
+  /**
+   * Compare the amendments with the log, if it is public: a withheld amendment may withdraw a stolen key.
+   *
+   * @param {Service} service
+   */
+  async #compareAmendments(service) {
     await patiently(async () => {
-      const note = await this.#head();
+      const note = await this.#head(service);
       if (!note || (this.#compared && equal(note, this.#compared))) return;
-      await this.#amend(this.#opened);
+      await this.#amend(service, this.#opened);
       this.#shown = note;
-      const head = await verifyAmendments(this.#opened, note, this.#service.ofLog, this.#seen?.head);
+      const head = await verifyAmendments(this.#opened, note, service.ofLog, this.#seen?.head);
       if (head) this.#seen = { head, note };
       this.#compared = note;
-    }, isBeingWritten);
+    }, isBeingWritten, service.signal);
   }
 
   /**
-   * Encrypt, send, and check the receipt. If somebody sent a copy first, the choice is encrypted afresh, once.
+   * Encrypt, send, and check the receipt. If somebody sent a copy first, the choice is re-encrypted once.
    *
    * @param {string} contest
    * @param {string} choice
-   * @param {object} [events]
-   * @param {(done: number, of: number) => void} [events.progress]
-   * @param {(code: string) => void} [events.copied] Told the short code of the ballot that was copied.
+   * @param {VoteOptions} [options]
    * @returns {Promise<Receipt>}
    */
-  async vote(contest, choice, { progress, copied } = {}) {
-    const ballot = await this.prepare(contest, choice, progress);
+  async vote(contest, choice, { progress, copied, signal } = {}) {
+    const ballot = await this.prepare(contest, choice, progress, { signal });
     try {
-      return await this.cast(ballot);
+      return await this.cast(ballot, { signal });
     } catch (error) {
       if (!(error instanceof ServiceError && error.check === "BAL-4")) throw error;
       copied?.(ballot.code);
-      const again = await this.prepare(contest, choice, progress);
+      const again = await this.prepare(contest, choice, progress, { signal });
       require(isSame(ballot, again), "BAL-3", MOVED);
-      return this.cast(again);
+      return this.cast(again, { signal });
     }
   }
 
@@ -303,25 +332,27 @@ export class Client {
    *
    * This device reads the log where it is public. Before that the service is asked, and the verdict says so.
    *
-   * @param {string | Prepared} given A reference; or a ballot that was sent and has none: if it is not found, nothing is known of it.
+   * @param {string | Prepared} given A reference, or a sent ballot without one (whose absence proves nothing).
+   * @param {CallOptions} [options]
    * @returns {Promise<Verdict>}
    * @throws {Refused} REF-1 to REF-3: this election did not issue it. BRD: the log is damaged.
    */
-  async check(given) {
-    return patiently(() => this.#look(given), isBeingWritten);
+  async check(given, { signal } = {}) {
+    const service = this.#service.until(signal);
+    return patiently(() => this.#look(service, given), isBeingWritten, signal);
   }
 
-  /** @param {string | Prepared} given @returns {Promise<Verdict>} */
-  async #look(given) {
+  /** @param {Service} service @param {string | Prepared} given @returns {Promise<Verdict>} */
+  async #look(service, given) {
     const election = this.#opened;
-    await this.#amend(election);
+    await this.#amend(service, election);
     const named = typeof given === "string" ? await readReference(election, given) : undefined;
     const { contest, leafHash } = named ?? /** @type {Prepared} */ (given);
     const { text = "", publishBy = 0 } = named ?? {};
     const known = { contest, publishBy };
     const late = Date.now() / 1000 > publishBy; // before the log is read, which may still grow
-    const note = await this.#head();
-    const ask = async () => (text ? this.#service.json("reference", { reference: text }) : { presence: "", index: -1 });
+    const note = await this.#head(service);
+    const ask = async () => (text ? service.json("reference", { reference: text }) : { presence: "", index: -1 });
     if (!note) {
       const told = (await ask()).presence;
       const presence = PRESENCES.includes(told) ? told : "unread";
@@ -329,45 +360,50 @@ export class Client {
     }
     this.#shown = note;
     const seen = this.#seen?.head;
-    const proved = await proveBallot(election, leafHash, note, this.#service.ofLog, seen, async () => (await ask()).index);
-    const { index, head, closed, dated } = proved ?? (await findBallot(election, leafHash, note, this.#service.ofLog, seen));
+    const proved = await proveBallot(election, leafHash, note, service.ofLog, seen, async () => (await ask()).index);
+    const { index, head, closed, dated } = proved ?? (await findBallot(election, leafHash, note, service.ofLog, seen));
     this.#seen = { head, note };
     const missing = index < 0 && named && (closed || (late && dated && (await dated()) > publishBy));
     const presence = index >= 0 ? "found" : !named || named.withdrawn === "stolen" ? "unknown" : missing ? "missing" : "pending";
     return { ...known, presence, overdue: late && presence === "pending", by: "device", index };
   }
 
-  /** Read the head of the log; again if it is older than the one seen, for one of several servers may lag behind. */
-  async #head() {
+  /** Fetch the checkpoint. Retry if it is older than the last one, since a replica may lag. @param {Service} service */
+  async #head(service) {
     for (let attempt = 1; ; attempt++) {
-      const note = await this.#service.file("record/checkpoint").catch(absent);
+      const note = await service.file("record/checkpoint").catch(absent);
       const size = note ? (await readCheckpoint(note, this.#opened.logKey)).size : 0;
       if (!this.#seen || size >= this.#seen.head.size) return note;
       this.#shown = note ?? this.#shown;
-      if (attempt === ATTEMPTS) throw new CouldNotCheck(503, "Unavailable", "BRD-15", "Less of the log is served than before.");
-      await pause(attempt);
+      if (attempt === ATTEMPTS) throw new CouldNotCheck(503, "Unavailable", "BRD-15", "The service returned an older log than before.");
+      await pause(attempt, service.signal);
     }
   }
 
   /**
-   * Return the published ballots with a short code: a label, never evidence.
+   * Return the published ballots that have a short code. A code is only a label, never evidence.
    *
    * @param {string} typed
+   * @param {CallOptions} [options]
    */
-  async find(typed) {
-    return this.#service.json(`code/${readCode(typed)}`);
+  async find(typed, { signal } = {}) {
+    const service = this.#service.until(signal);
+    return service.json(`code/${readCode(typed)}`);
   }
 
   /**
-   * Return the file that a voter hands over whose ballot is missing. It holds no secret.
+   * Return the file that a voter submits if their ballot is missing. It holds no secret.
    *
    * Spec: REF-9
    *
    * @param {Prepared} ballot
    * @param {string} reference
+   * @param {CallOptions} [options]
    */
-  async dispute(ballot, reference) {
-    const newest = await this.#service.file("record/checkpoint").catch(() => undefined); // whatever the service does
+  async dispute(ballot, reference, { signal } = {}) {
+    const service = this.#service.until(signal);
+    const newest = await service.file("record/checkpoint").catch(() => undefined); // whatever the service does
+    throwIfAborted(signal);
     const checkpoints = new Set();
     for (const note of [this.#seen?.note, this.#shown, newest]) {
       const head = note && (await readCheckpoint(note, this.#opened.logKey).catch(() => undefined));
@@ -384,11 +420,11 @@ export class Client {
   }
 }
 
-/** Tell whether a log seems wrong only because it grew while it was read, perhaps. @param {unknown} error */
+/** Return whether the log may look wrong only because it grew while being read. @param {unknown} error */
 const isBeingWritten = (error) => (error instanceof Refused || error instanceof CouldNotCheck) && ["ACT-7", "BRD-14"].includes(error.check);
 
 /**
- * Tell whether two ballots, or places, count the same way and are of one voter.
+ * Return whether two ballots, or places, count the same way and belong to the same voter.
  *
  * @param {{ unit: string, weight: number, voter?: string }} one
  * @param {{ unit: string, weight: number, voter?: string }} other

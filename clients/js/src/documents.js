@@ -8,7 +8,7 @@ import { Refused, require } from "./errors.js";
 /** @typedef {(value: unknown) => boolean} Shape Whether a JSON value is of a kind. */
 
 /**
- * Return the one byte string of a JSON value: sorted keys, no white space.
+ * Return the canonical bytes of a JSON value: sorted keys, no white space.
  *
  * Spec: ENC-1
  *
@@ -34,14 +34,14 @@ function sorted(value) {
  * @throws {Refused} ENC-1, ENC-5, ENC-6
  */
 export function readDocument(bytes, kind) {
-  require(bytes.length <= kind.limit, "ENC-6", `${kind.type} is longer than it may be.`);
+  require(bytes.length <= kind.limit, "ENC-6", `${kind.type} exceeds its size limit.`);
   let value;
   try {
     value = JSON.parse(readText(bytes));
   } catch {
-    throw new Refused("ENC-5", `${kind.type} is no JSON.`);
+    throw new Refused("ENC-5", `${kind.type} is not valid JSON.`);
   }
-  require(kind.shape(value), "ENC-5", `${kind.type} has a field too many, too few, or with a wrong value.`);
+  require(kind.shape(value), "ENC-5", `${kind.type} has an unknown, missing or invalid field.`);
   require(equal(canonicalBytes(value), bytes), "ENC-1", `${kind.type} is not in its canonical form.`);
   return value;
 }
@@ -56,7 +56,7 @@ export class Kind {
    * @param {string} type
    * @param {Record<string, Shape>} fields Without `type` and `version`.
    * @param {number} limit In bytes.
-   * @param {Record<string, Shape>} [second] Fields that version 2 has otherwise, if there is one.
+   * @param {Record<string, Shape>} [second] Fields that differ in version 2, if there is one.
    */
   constructor(type, fields, limit = 1 << 20, second) {
     this.type = type;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Signatures, in the one reading of RFC 8032 that the specification asks for (ENC-4).
+// Signatures, under the interpretation of RFC 8032 that the specification requires (ENC-4).
 
 import { concat, equal } from "./bytes.js";
+import { Point } from "./vendor/noble-ed25519.js"; // not lazily: Vite cannot split a worker into chunks by default
 
 const P = 2n ** 255n - 19n;
 const L = 2n ** 252n + 27742317777372353535851937790883648493n;
@@ -12,7 +13,7 @@ const SMALL = [0n, 1n, P - 1n, W, P - W];
 const littleEndian = (bytes) => bytes.reduceRight((value, byte) => (value << 8n) | BigInt(byte), 0n);
 
 /**
- * Tell whether a public key is written canonically and not of small order: under such a key anybody can sign.
+ * Return whether a public key is written canonically and not of small order: under such a key anybody can sign.
  *
  * Spec: ENC-4
  *
@@ -24,7 +25,7 @@ export function isUsableKey(key) {
 }
 
 /**
- * Tell whether a signature verifies.
+ * Return whether a signature verifies.
  *
  * Spec: ENC-4
  *
@@ -47,19 +48,18 @@ async function importKey(key) {
   try {
     return await crypto.subtle.importKey("raw", buffer(key), "Ed25519", false, ["verify"]);
   } catch {
-    return undefined; // this browser has no Ed25519, or the key is no point
+    return undefined; // this browser has no Ed25519, or the key is not a curve point
   }
 }
 
 /**
- * The same with the points of @noble/ed25519: slower, in every browser, and the last word.
+ * Verify a signature with @noble/ed25519. This is slower, but works in every browser and is authoritative.
  *
  * @param {Uint8Array} key
  * @param {Uint8Array} message
  * @param {Uint8Array} signature
  */
 export async function verifyByPoints(key, message, signature) {
-  const { Point } = await import("./vendor/noble-ed25519.js");
   const r = signature.subarray(0, 32);
   const digest = await crypto.subtle.digest("SHA-512", buffer(concat(r, key, message)));
   const k = littleEndian(new Uint8Array(digest)) % L;
@@ -68,6 +68,6 @@ export async function verifyByPoints(key, message, signature) {
     const negated = Point.fromBytes(key).negate().multiply(k, false);
     return equal(Point.BASE.multiply(s, false).add(negated).toBytes(), r);
   } catch {
-    return false; // the key is no point
+    return false; // the key is not a curve point
   }
 }

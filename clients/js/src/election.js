@@ -13,7 +13,7 @@ import { readNoteKey } from "./notes.js";
 const LONGEST_GRACE = 1800;
 
 /**
- * What holds after all amendments.
+ * The settings in force after all amendments.
  *
  * @typedef {object} InForce
  * @property {string[]} amendments How the log names them, in order.
@@ -25,14 +25,14 @@ const LONGEST_GRACE = 1800;
  * @property {string[]} suspended Ids of contests.
  */
 
-/** An election that was read and checked. */
+/** A verified election. */
 export class Election {
   /**
    * @param {Uint8Array} id
    * @param {import("./kinds.js").Manifest} manifest
    * @param {import("./kinds.js").Keys} keys
    * @param {PublicKey} key
-   * @param {import("./notes.js").NoteKey[]} noteKeys Of log, references and register.
+   * @param {import("./notes.js").NoteKey[]} noteKeys The log, reference and register keys.
    */
   constructor(id, manifest, keys, key, noteKeys) {
     this.id = id;
@@ -48,11 +48,11 @@ export class Election {
   }
 
   /**
-   * Read the files of an election. `Client` verifies the certificate of the key, too, by `verifyModulus`.
+   * Read the files of an election. `Client` also verifies the key's certificate with `verifyModulus`.
    *
    * Spec: ACT-1, ACT-7, ACT-8, KEY-7, KEY-8
    *
-   * @param {object} files As they lie in the record; untrusted.
+   * @param {object} files As published in the record; untrusted.
    * @param {Uint8Array} files.seal
    * @param {Uint8Array} files.manifest
    * @param {Uint8Array} files.keys
@@ -62,7 +62,7 @@ export class Election {
    */
   static async read({ seal: sealed, manifest: written, keys: dealt, amendments = [] }, expected) {
     const id = await sha256(sealed);
-    require(!expected || equal(id, expected), "ACT-1", "This is another election than the one that was announced.");
+    require(!expected || equal(id, expected), "ACT-1", "This is not the election that was announced.");
     const seal = readDocument(sealed, SEAL);
     const [manifest, keys] = [readDocument(written, MANIFEST), readDocument(dealt, KEYS)];
     const wrong = "The files of the election do not belong together.";
@@ -99,7 +99,7 @@ export class Election {
    *
    * Spec: ACT-7, AMD
    *
-   * @param {Uint8Array[]} files From the first on, in order; untrusted.
+   * @param {Uint8Array[]} files All of them, in order; untrusted.
    * @throws {import("./errors.js").Refused}
    */
   async amend(files) {
@@ -107,13 +107,13 @@ export class Election {
     for (const [place, file] of files.entries()) {
       const act = readDocument(file, AMENDMENT);
       const own = act.election === base64url(this.id) && act.number === place + 1;
-      require(own, "ACT-7", "An amendment is missing, or of another election.");
+      require(own, "ACT-7", "An amendment is missing or belongs to a different election.");
       await verifyBureau(this.keys, act);
       await apply(now, act, this.manifest, this.noteKeys);
       now.amendments.push(`evote/amend/v1 ${base64url(await sha256(file))}\n`);
     }
     const continued = this.inForce.amendments.every((one, place) => one === now.amendments[place]);
-    require(continued, "ACT-7", "An amendment that was in force is kept back.");
+    require(continued, "ACT-7", "An amendment that was in force is being withheld.");
     this.inForce = now;
   }
 
@@ -138,14 +138,14 @@ export class Election {
 }
 
 /**
- * Check that a name means one thing: else another choice than the voter's could be encrypted.
+ * Check that ids are unique. Otherwise the wrong choice could be encrypted.
  *
  * @param {string[]} names
  */
-const requireNames = (names) => require(new Set(names).size === names.length, "MAN-1", "A name means two things.");
+const requireNames = (names) => require(new Set(names).size === names.length, "MAN-1", "The election uses the same id twice.");
 
 /**
- * Check that a lawful quorum of the bureau signed an act; in a test, or nobody.
+ * Check that a lawful quorum of the bureau signed an act. In a test election it may also be unsigned.
  *
  * Spec: ACT-8, RES-3
  *
@@ -170,7 +170,7 @@ async function verifyBureau(keys, act) {
 }
 
 /**
- * Return what holds before any amendment.
+ * Return the settings in force before any amendment.
  *
  * @param {import("./kinds.js").Manifest} manifest
  * @param {import("./notes.js").NoteKey[]} noteKeys
@@ -190,7 +190,7 @@ function asSealed({ timetable, publication, software }, noteKeys) {
 }
 
 /**
- * @param {InForce} now Is changed.
+ * @param {InForce} now Modified in place.
  * @param {import("./kinds.js").Amendment} act
  * @param {import("./kinds.js").Manifest} manifest
  * @param {import("./notes.js").NoteKey[]} noteKeys
@@ -200,19 +200,19 @@ async function apply(now, { change, time }, manifest, noteKeys) {
     const key = await readNoteKey(change.key);
     const others = [...noteKeys, ...now.referenceKeys.map((one) => one.key)];
     const fresh = !others.some((one) => equal(one.publicKey, key.publicKey) || equal(one.id, key.id));
-    require(fresh && key.name === noteKeys[1].name, "ACT-7", "The new key of references is not a new one.");
+    require(fresh && key.name === noteKeys[1].name, "ACT-7", "The new reference key is misnamed or has been used before.");
     now.referenceKeys[now.referenceKeys.length - 1].withdrawn = change.cause;
     now.referenceKeys.push({ key, withdrawn: "" });
   } else if (change.what === "hours") {
     const { closes, grace_ends: graceEnds } = change;
     const later = time < now.closes && closes > now.closes && graceEnds >= now.graceEnds;
     const short = closes <= graceEnds && graceEnds <= closes + LONGEST_GRACE;
-    require(later && short, "AMD-1", "The vote can only be closed later, with half an hour of grace at most.");
+    require(later && short, "AMD-1", "The closing time can only be postponed, with a grace period of at most 30 minutes.");
     if (graceEnds !== now.graceEnds) now.publicationTimes.push(graceEnds);
     Object.assign(now, { closes, graceEnds });
   } else if (change.what === "software") {
     const same = equal(canonicalBytes(change.software), canonicalBytes(now.software));
-    require(!same, "AMD-2", "This software is in force already.");
+    require(!same, "AMD-2", "This software is already in force.");
     now.software = change.software;
   } else {
     const ids = manifest.contests.map((contest) => contest.id);

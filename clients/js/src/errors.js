@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/** Something that the election's rules refuse. */
+/** Data that breaks a rule of the specification. */
 export class Refused extends Error {
   /**
-   * @param {string} check Identifier of the rule in the specification, as `SEL-4`.
+   * @param {string} check Identifier of the rule in the specification, such as `SEL-4`.
    * @param {string} message One sentence, in English.
    */
   constructor(check, message) {
@@ -13,14 +13,15 @@ export class Refused extends Error {
   }
 }
 
-/** After these the same request can succeed; 0 is no answer. */
+/** HTTP statuses that are worth a retry; 0 means no response. */
 export const PASSING = [0, 408, 429, 500, 502, 503, 504];
 
-/** The service answered with a refusal, or not at all. */
+/** The service refused the request or did not respond. */
 export class ServiceError extends Error {
   /**
    * @param {number} status HTTP status; 0 if there was no answer.
-   * @param {string} kind As `AlreadyVoted`; `Unreachable` if there was no answer.
+   * @param {string} kind The service's error (WEB-6), such as `AlreadyVoted`, or else `Unreachable`, `Unavailable`,
+   *   `TooManyRequests` or `NotUnderstood`.
    * @param {string} check Rule that was broken, or "".
    * @param {string} message
    */
@@ -30,18 +31,18 @@ export class ServiceError extends Error {
     this.status = status;
     this.kind = kind;
     this.check = check;
-    /** Whether the same request may succeed later: it is not known what became of this one. */
+    /** Whether the failure is temporary. If so, the request may or may not have taken effect. */
     this.passing = PASSING.includes(status) || kind === "NotUnderstood";
   }
 }
 
-/** The third answer (ANS-1): no answer came, or none of the voting service. It says nothing of ballot, log or election. */
+/** No usable response came from the service (ANS-1). This says nothing about the ballot, the log or the election. */
 export class CouldNotCheck extends ServiceError {
   /** @override */
   passing = true;
 }
 
-/** This device cannot go on, whatever the service does. */
+/** This device cannot continue, whatever the service does. */
 export class DeviceError extends Error {
   /**
    * @param {"Unsupported" | "Closed"} kind The browser lacks something, or the client was closed.
@@ -55,7 +56,7 @@ export class DeviceError extends Error {
 }
 
 /**
- * Go on only if it holds.
+ * Throw `Refused` unless a condition holds.
  *
  * @param {unknown} holds
  * @param {string} check

@@ -12,7 +12,7 @@ export const sha256 = async (bytes) =>
 const framed = (bytes) => [u32be(bytes.length), bytes];
 
 /**
- * Hash a domain and a list of byte strings, so that nothing can be read in two ways.
+ * Hash a domain and a list of byte strings unambiguously.
  *
  * Spec: FS-1
  *
@@ -27,7 +27,7 @@ export const framedDigest = (domain, items) =>
  *
  * Spec: FS-3
  *
- * @param {bigint} n Of whole bytes.
+ * @param {bigint} n A whole number of bytes long.
  * @param {Uint8Array} label
  * @param {number} index
  */

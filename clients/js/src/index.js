@@ -7,6 +7,7 @@ export { Election } from "./election.js";
 export { CouldNotCheck, DeviceError, Refused, ServiceError } from "./errors.js";
 export { verifyModulus } from "./key.js";
 export { findBallot, verifyInclusion } from "./log.js";
+export { explainError, explainVerdict } from "./messages.js";
 export { qrText, readCode, readReference, verifyReceipt } from "./reference.js";
 
 /** @typedef {import("./ballot.js").Prepared} Prepared */
@@ -14,3 +15,8 @@ export { qrText, readCode, readReference, verifyReceipt } from "./reference.js";
 /** @typedef {import("./client.js").Verdict} Verdict */
 /** @typedef {import("./kinds.js").Manifest} Manifest */
 /** @typedef {import("./kinds.js").Contest} Contest */
+/** @typedef {import("./client.js").Opened} Opened */
+/** @typedef {import("./client.js").Place} Place */
+/** @typedef {import("./client.js").VoteOptions} VoteOptions */
+/** @typedef {import("./cancel.js").CallOptions} CallOptions */
+/** @typedef {import("./settings.js").ClientOptions} ClientOptions */

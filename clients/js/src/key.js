@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The key that ballots are encrypted under, and what a device can check of it (PAR, KEY-1, MOD).
+// The key that ballots are encrypted under, and the checks a device can run on it (PAR, KEY-1, MOD).
 
 import { FixedBase, gcd, isPower, jacobi, oddPrimes, power } from "./arithmetic.js";
 import { readBase64url, readNumber, utf8, writeNumber } from "./bytes.js";
@@ -16,6 +16,9 @@ const ROOTS = 8;
 const SQUARE_ROOTS = 128;
 /** No factor of a modulus is shorter than 21 bits. */
 const SMALL_BITS = 20;
+
+/** The last modulus and certificate that passed, so that retrying `open` does not repeat its slowest step. */
+let verified = "";
 
 /** A public key: n, and H which everybody derives from it. */
 export class PublicKey {
@@ -47,13 +50,13 @@ export class PublicKey {
    */
   static async read(parameters, modulus) {
     const bits = SETS.get(parameters);
-    require(bits, "PAR-1", "These parameters are not known.");
+    require(bits, "PAR-1", "The parameter set is unknown.");
     const bytes = readBase64url(modulus);
     const n = readNumber(bytes);
     require(
       bytes.length === bits / 8 && n & 1n && n >> BigInt(bits - 1),
       "MOD-1",
-      "The key has another length than its parameters say.",
+      "The key length does not match its parameter set.",
     );
     const x = await hashToUnit(n, utf8("h"), 0);
     const h = n - ((x * x) % n);
@@ -76,7 +79,7 @@ export class PublicKey {
     return 1n + (((m % this.n) + this.n) % this.n) * this.n;
   }
 
-  /** Tell whether a number is in its range and invertible modulo n². @param {bigint} x */
+  /** Return whether a number is in its range and invertible modulo n². @param {bigint} x */
   isUnit(x) {
     return x > 0n && x < this.square && gcd(x, this.n) === 1n;
   }
@@ -91,13 +94,15 @@ export class PublicKey {
  * @param {{ roots: string[], square_roots: string[] }} certificate
  */
 export async function verifyModulus({ n, bits }, certificate) {
-  const wrong = "The key has no right certificate.";
+  const [roots, squares] = [[...certificate.roots], [...certificate.square_roots]];
+  const claim = JSON.stringify([String(n), bits, roots, squares]);
+  if (claim === verified) return;
+  const wrong = "The key's certificate is invalid.";
   const exponents = [2, ...oddPrimes(Math.ceil(bits / SMALL_BITS))]; // the base of a higher power is small: MOD-4
   require(!exponents.some((k) => isPower(n, k, bits)), "MOD-3", wrong);
   const { value: nonSquare } = await unitsWithSymbol(n, "prime", -1).next();
   require(power(nonSquare, n / 2n, n) !== n - 1n, "MOD-2", wrong);
   require(oddPrimes(2 ** SMALL_BITS).every((prime) => n % BigInt(prime)), "MOD-4", wrong);
-  const { roots, square_roots: squares } = certificate;
   require(roots.length === ROOTS && squares.length === SQUARE_ROOTS, "MOD-5", wrong);
   const numbers = [...roots, ...squares].map((text) => {
     const bytes = readBase64url(text);
@@ -113,12 +118,13 @@ export async function verifyModulus({ n, bits }, certificate) {
     const square = root ** 2n % n;
     require(square === y || square === n - y, "MOD-8", wrong);
   }
+  verified = claim;
 }
 
 /**
- * Yield, without end, the derived units of a label that have this Jacobi symbol.
+ * Endlessly yield the derived units of a label that have this Jacobi symbol.
  *
- * @param {bigint} n No square.
+ * @param {bigint} n Not a square.
  * @param {string} label
  * @param {1 | -1} symbol
  * @returns {AsyncGenerator<bigint, never>}

@@ -8,7 +8,7 @@ import { readCheckpoint } from "./notes.js";
 
 const TILE_WIDTH = 256;
 const HASH_BYTES = 32;
-/** Files that are asked for at once. */
+/** Number of files requested in parallel. */
 const AT_ONCE = 8;
 /** Entries of the longest log that is read whole to find a ballot: a megabyte of hashes. */
 const SHORT_LOG = 128 * TILE_WIDTH;
@@ -22,8 +22,8 @@ const NEWEST_BUNDLES = 32;
  * @typedef {object} Found
  * @property {number} index The ballot's place, or -1.
  * @property {Checkpoint} head
- * @property {boolean} closed It is absent, and no ballot can come any more.
- * @property {() => Promise<number>} [dated] Where it is absent: reads the latest time that the log has signed.
+ * @property {boolean} closed It is absent, and no more ballots can be added.
+ * @property {() => Promise<number>} [dated] If it is absent, reads the latest time that the log has signed.
  */
 
 /**
@@ -89,7 +89,7 @@ export function tilePath(number, width, level = 0) {
 }
 
 /**
- * Read the files of a level, some at a time.
+ * Read the files of a level in batches.
  *
  * @param {number} size Of the log.
  * @param {0 | "entries"} level
@@ -112,7 +112,7 @@ async function filesOf(size, level, read, newest = Infinity) {
 /**
  * Look for a ballot in the log.
  *
- * The hashes of all entries are read, and no ballot: that each one is there and right is for whoever verifies the record.
+ * This reads the hashes of all entries, but no ballots. Checking those is left to verifiers of the whole record.
  *
  * Spec: REF-4, REF-7
  *
@@ -120,9 +120,9 @@ async function filesOf(size, level, read, newest = Infinity) {
  * @param {Uint8Array} leaf Leaf hash, from a reference.
  * @param {Uint8Array} note The file `checkpoint`.
  * @param {ReadFile} read
- * @param {Checkpoint} [seen] What this device saw before: the log continues it.
+ * @param {Checkpoint} [seen] An earlier checkpoint, which the log must extend.
  * @returns {Promise<Found>}
- * @throws {import("./errors.js").Refused} The log is not what its key has signed: nothing can be said of the ballot.
+ * @throws {import("./errors.js").Refused} The log is not what its key has signed: nothing can be said about the ballot.
  */
 export async function findBallot(election, leaf, note, read, seen) {
   const head = await readCheckpoint(note, election.logKey);
@@ -133,7 +133,7 @@ export async function findBallot(election, leaf, note, read, seen) {
   const entries = await entriesOf(head.size, read);
   const hashes = await Promise.all(entries.map(leafHash));
   const right = hashes.length === leaves.length && hashes.every((hash, place) => equal(hash, leaves[place]));
-  require(right, "BRD-11", "A file of the log is damaged.");
+  require(right, "BRD-11", "A log file is damaged.");
   const lines = entries.map(readText);
   compareAmendments(election, lines);
   return { index, head, closed: lines.some((line) => line.startsWith("evote/close/")), dated: () => dateOf(lines, read) };
@@ -144,7 +144,7 @@ async function dateOf(lines, read) {
   const events = lines.filter((line) => line.startsWith("evote/event/"));
   if (events.length === 0) return 0;
   const file = await read(`events/${events.length}.json`);
-  require(events.pop() === `evote/event/v1 ${base64url(await sha256(file))}\n`, "REC-3", "A file of the log is damaged.");
+  require(events.pop() === `evote/event/v1 ${base64url(await sha256(file))}\n`, "REC-3", "A log file is damaged.");
   return Number(JSON.parse(readText(file)).time);
 }
 
@@ -157,9 +157,9 @@ async function dateOf(lines, read) {
  * @param {Uint8Array} leaf Leaf hash, from a reference.
  * @param {Uint8Array} note The file `checkpoint`.
  * @param {ReadFile} read
- * @param {Checkpoint | undefined} seen What this device saw before.
+ * @param {Checkpoint | undefined} seen An earlier checkpoint, which the log must extend.
  * @param {() => Promise<number>} ask Asks the service for the place.
- * @returns {Promise<Found | undefined>} Nothing unless it is proved: only
+ * @returns {Promise<Found | undefined>} Undefined unless it is proved: only
  *   `findBallot` says that a ballot is absent, or what is wrong with a log.
  */
 export async function proveBallot(election, leaf, note, read, seen, ask) {
@@ -196,7 +196,7 @@ async function signedTiles(head, read) {
     known.set(path, hashes);
     if (width < TILE_WIDTH) return hashes;
     const above = await tile(level + 1, Math.floor(number / TILE_WIDTH));
-    require(equal(await rootOf(hashes), above[number % TILE_WIDTH]), "BRD-10", "A file of the log is damaged.");
+    require(equal(await rootOf(hashes), above[number % TILE_WIDTH]), "BRD-10", "A log file is damaged.");
     return hashes;
   };
   require(equal(await rootAt(head.size, tile), head.root), "BRD-13", "The log is not the one that was signed.");
@@ -217,21 +217,21 @@ async function rootAt(size, tile) {
 
 /** Return the hashes of a tile. @param {Uint8Array} file @param {number} width */
 function hashesOf(file, width) {
-  require(file.length === width * HASH_BYTES, "BRD-10", "A file of the log is damaged.");
+  require(file.length === width * HASH_BYTES, "BRD-10", "A log file is damaged.");
   return Array.from({ length: width }, (_, i) => file.slice(i * HASH_BYTES, (i + 1) * HASH_BYTES));
 }
 
 /**
- * Check that the log names the amendments that are at hand, and no other. Of a long log the newest entries are read.
+ * Check that the log names exactly the known amendments. If the log is long, only its newest entries are read.
  *
  * Spec: ACT-7, REF-6
  *
  * @param {import("./election.js").Election} election With all amendments.
  * @param {Uint8Array} note The file `checkpoint`.
  * @param {ReadFile} read
- * @param {Checkpoint} [seen] What this device saw before.
+ * @param {Checkpoint} [seen] An earlier checkpoint, which the log must extend.
  * @returns {Promise<Checkpoint | undefined>} The head, if the whole log was checked against it.
- * @throws {import("./errors.js").Refused} ACT-7: one is kept back. BRD: the log is not what its key has signed.
+ * @throws {import("./errors.js").Refused} ACT-7: one is being withheld. BRD: the log is not what its key has signed.
  */
 export async function verifyAmendments(election, note, read, seen) {
   const head = await readCheckpoint(note, election.logKey);
@@ -256,7 +256,7 @@ async function verifyLeaves(leaves, head, seen) {
   require(signed, "BRD-13", "The log is not the one that was signed.");
   if (!seen) return;
   const continued = seen.size <= head.size && equal(await rootOf(leaves.slice(0, seen.size)), seen.root);
-  require(continued, "BRD-15", "The log was changed since this device read it.");
+  require(continued, "BRD-15", "The log has been rewritten since this device read it.");
 }
 
 /**
@@ -264,14 +264,14 @@ async function verifyLeaves(leaves, head, seen) {
  *
  * @param {number} size
  * @param {ReadFile} read
- * @param {number} [newest] Of so many bundles; by default of all.
+ * @param {number} [newest] How many of the newest bundles to read; all by default.
  */
 async function entriesOf(size, read, newest) {
   /** @type {Uint8Array[]} */
   const entries = [];
   for (const { file } of await filesOf(size, "entries", read, newest))
     for (let at = 0; at < file.length; ) {
-      const start = at + 2; // an entry stands after its length
+      const start = at + 2; // each entry is prefixed with its length
       at = start + file[start - 2] * 256 + file[start - 1];
       entries.push(file.slice(start, at));
     }
@@ -279,16 +279,16 @@ async function entriesOf(size, read, newest) {
 }
 
 /**
- * An amendment that is kept back may say why a ballot is not found, or that the key of a receipt was stolen.
+ * A withheld amendment may show why a ballot is not found, or that the key of a receipt was stolen.
  *
  * Spec: REF-4, REF-7, ACT-7
  *
  * @param {import("./election.js").Election} election
  * @param {string[]} lines Of the log.
- * @param {boolean} [whole] Else they are its end.
+ * @param {boolean} [whole] False if the lines are only the end of the log.
  */
 function compareAmendments(election, lines, whole = true) {
   const named = lines.filter((line) => line.startsWith("evote/amend/")).join("");
   const known = election.inForce.amendments.join("");
-  require(whole ? known === named : known.endsWith(named), "ACT-7", "An amendment is kept back.");
+  require(whole ? known === named : known.endsWith(named), "ACT-7", "An amendment is being withheld.");
 }

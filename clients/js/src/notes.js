@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Signed notes, their keys, and the heads of the log (BRD-4 to BRD-7).
+// Signed notes, their keys, and the log's checkpoints (BRD-4 to BRD-7).
 
 import { base64, concat, equal, hex, readBase64, readText, utf8 } from "./bytes.js";
 import { KEY_NAME } from "./characters.js";
@@ -31,7 +31,7 @@ const PUBLISHED_KEY = new RegExp(`^(${KEY_NAME})\\+([0-9a-f]{8})\\+(.+)$`, "u");
  * @returns {Promise<NoteKey>}
  */
 export async function readNoteKey(text) {
-  const wrong = "This is not the text of a key.";
+  const wrong = "The key is malformed.";
   const parts = PUBLISHED_KEY.exec(text);
   const data = parts && readBase64(parts[3]);
   require(parts && data && data.length === 33 && data[0] === ED25519, "BRD-5", wrong);
@@ -48,7 +48,7 @@ export async function readNoteKey(text) {
  * Spec: BRD-4, BRD-6
  *
  * @param {Uint8Array} note
- * @param {NoteKey[]} keys Those that count.
+ * @param {NoteKey[]} keys The trusted keys.
  */
 export async function openNote(note, keys) {
   const malformed = "This is not a signed note.";
@@ -67,17 +67,17 @@ export async function openNote(note, keys) {
     const key = keys.find((one) => one.name === name && equal(one.id, data.subarray(0, 4)));
     if (!key) continue;
     const right = !signed.has(key) && (await verifySignature(key.publicKey, utf8(text), data.subarray(4)));
-    require(right, "BRD-6", "The signature of the note is wrong.");
+    require(right, "BRD-6", "The note's signature is invalid.");
     signed.add(key);
   }
-  require(signed.size, "BRD-6", "Nobody who counts has signed the note.");
+  require(signed.size, "BRD-6", "The note is not signed by a trusted key.");
   return text;
 }
 
 /** @typedef {{ size: number, root: Uint8Array }} Checkpoint Number of entries of the log, and the root over them. */
 
 /**
- * Read a signed head of the log.
+ * Read a signed checkpoint.
  *
  * Spec: BRD-7
  *
@@ -89,9 +89,9 @@ export async function readCheckpoint(note, key) {
   const [origin, size, written, ...rest] = (await openNote(note, [key])).split("\n");
   const root = readBase64(written ?? "");
   const right = origin === key.name && /^(0|[1-9][0-9]{0,15})$/.test(size) && Number.isSafeInteger(Number(size));
-  require(right && rest.join() === "" && rest.length === 1, "BRD-7", "This is not the head of this log.");
-  require(root?.length === 32, "BRD-7", "This is not the head of this log.");
+  require(right && rest.join() === "" && rest.length === 1, "BRD-7", "This is not a valid checkpoint for this log.");
+  require(root?.length === 32, "BRD-7", "This is not a valid checkpoint for this log.");
   const isEmpty = base64(root) === base64(await sha256(new Uint8Array()));
-  require(size !== "0" || isEmpty, "BRD-7", "This is not the head of this log.");
+  require(size !== "0" || isEmpty, "BRD-7", "This is not a valid checkpoint for this log.");
   return { size: Number(size), root };
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether unit and weight that a service names are the voter's own, by their entry on the sealed roll (WGT).
+// Checks the unit and weight that a service names against the voter's entry on the sealed roll (WGT).
 
 import { readBase64url, u64be, utf8 } from "./bytes.js";
 import { positive } from "./documents.js";
@@ -10,7 +10,7 @@ import { verifyInclusion } from "./log.js";
 /** @typedef {import("./election.js").Election} Election */
 
 /**
- * A voter's entry on the sealed roll, and what shows it. It is theirs alone.
+ * A voter's entry on the sealed roll, with its proof. It is private to that voter.
  *
  * @typedef {object} Entry
  * @property {string} section
@@ -21,7 +21,7 @@ import { verifyInclusion } from "./log.js";
  */
 
 /**
- * Tell whether voters of a contest have several units or sealed weights, so that a service could tell them apart.
+ * Return whether voters of a contest have several units or sealed weights, so that a service could tell them apart.
  *
  * @param {Election} election
  * @param {{ contest: string }} slot
@@ -30,7 +30,7 @@ export const hasSeveralPlaces = (election, { contest }) =>
   election.counting(contest).rolls.flatMap((one) => one.weights ?? []).length > 1;
 
 /**
- * Tell whether the result may reveal a vote, since few voters of the unit have its weight.
+ * Return whether the result may reveal a vote, since few voters of the unit have its weight.
  *
  * @param {Election} election
  * @param {{ unit: string, weight: number }} slot
@@ -45,7 +45,7 @@ export function isRare(election, { unit, weight }) {
 const rollOf = (election, unit) => election.manifest.roll.find((one) => one.unit === unit);
 
 /**
- * Check that a slot is an entry of the sealed roll. Whoever shows it to the voter sees to it that `voter` is theirs.
+ * Check that a slot is an entry of the sealed roll. The caller must make sure that `voter` is the right person.
  *
  * Spec: WGT-4
  *
@@ -54,7 +54,7 @@ const rollOf = (election, unit) => election.manifest.roll.find((one) => one.unit
  * @throws {Refused} WGT-4
  */
 export async function verifyPlace(election, slot) {
-  const wrong = "The voting service does not show that this unit and weight are the voter's on the sealed roll.";
+  const wrong = "The voting service did not prove that this unit and weight match the voter's entry on the sealed roll.";
   const unit = election.manifest.counting.units.find((one) => one.id === slot.unit && one.contest === slot.contest);
   const roll = rollOf(election, slot.unit);
   const { voter, section, salt, place, roll_path: path } = slot;

@@ -9,7 +9,7 @@ import { sha256 } from "./hashes.js";
 /** @typedef {import("./election.js").Election} Election */
 
 /**
- * What a right reference says.
+ * The contents of a valid reference.
  *
  * @typedef {object} Reference
  * @property {string} text Compact form.
@@ -38,7 +38,7 @@ export async function readReference(election, typed) {
   const found = election.inForce.referenceKeys.find((one) => equal(one.key.id, data.subarray(1, 5)));
   const contest = election.manifest.contests[Number(readNumber(data.subarray(13, 15)))]?.id;
   const own = found && contest && equal(data.subarray(5, 13), election.id.subarray(0, 8));
-  require(own, "REF-2", "The reference is of another election.");
+  require(own, "REF-2", "The reference belongs to a different election.");
   const [leafHash, publishBy] = [data.slice(15, 47), readNumber(data.subarray(47, 55))];
   const lines = ["evote/reference/v1", election.manifest.origin, base64url(election.id), contest];
   const signed = utf8([...lines, base64url(leafHash), publishBy, ""].join("\n"));
@@ -57,21 +57,21 @@ function decoded(text) {
 }
 
 /**
- * Check the receipt of a ballot against what this device knows of it.
+ * Check the receipt of a ballot against what this device knows about it.
  *
  * Spec: REF-6
  *
  * @param {Election} election With all amendments.
- * @param {import("./ballot.js").Prepared} ballot That was sent.
- * @param {{ reference: string, code: string }} receipt That came back.
+ * @param {import("./ballot.js").Prepared} ballot The ballot that was sent.
+ * @param {{ reference: string, code: string }} receipt The service's response.
  */
 export async function verifyReceipt(election, ballot, receipt) {
   const reference = await readReference(election, receipt.reference);
   const own = equal(reference.leafHash, ballot.leafHash) && reference.contest === ballot.contest;
-  require(own && receipt.code === ballot.code, "REF-6", "The receipt is of another ballot than the one that was sent.");
+  require(own && receipt.code === ballot.code, "REF-6", "The receipt does not match the ballot that was sent.");
   const delay = election.manifest.publication.delay;
   const promised = election.inForce.publicationTimes.includes(reference.publishBy - delay);
-  require(promised && !reference.withdrawn, "REF-6", "The receipt does not promise what was sealed.");
+  require(promised && !reference.withdrawn, "REF-6", "The receipt has the wrong publication time or a withdrawn signing key.");
   return reference;
 }
 
@@ -123,7 +123,7 @@ export function readCode(typed) {
  * Spec: REF-8
  *
  * @param {string} reference Compact form.
- * @param {string} host Of the page that shows it, or its origin: of a trial without TLS it begins with `http://`.
+ * @param {string} host The page's host name or origin. For a trial without TLS, include `http://`.
  */
 export function qrText(reference, host) {
   const part = "[a-z0-9]([a-z0-9-]*[a-z0-9])?";

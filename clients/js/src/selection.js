@@ -16,14 +16,14 @@ import { CHALLENGE_BITS, ciphertextOf, drawNumber } from "./key.js";
  * @property {string} contest
  * @property {string} unit
  * @property {number} weight
- * @property {number} options With the blank one.
+ * @property {number} options Including the blank option.
  * @property {number} digitBits Bits of a counter (PAR-4).
  * @property {bigint} ciphertext
  */
 
 /** @typedef {{ a: bigint[], e: bigint[], z: bigint[] }} Proof */
 
-/** @typedef {(bits: number) => bigint} Draw Draws a uniform number; tests of vectors bring their own. */
+/** @typedef {(bits: number) => bigint} Draw Draws a uniform number; test vectors supply their own. */
 
 const CHALLENGES = 1n << BigInt(CHALLENGE_BITS);
 
@@ -31,7 +31,7 @@ const CHALLENGES = 1n << BigInt(CHALLENGE_BITS);
 export const messageOf = ({ digitBits }, i) => 1n << BigInt(digitBits * i);
 
 /**
- * Spec: SEL, «Statement»
+ * Spec: SEL, "Statement"
  *
  * @param {Statement} statement
  * @param {bigint[]} commitments
@@ -116,7 +116,7 @@ export async function verifySelection(statement, { a, e, z }) {
 }
 
 /**
- * Tell whether two squares are equal but for a factor of small order: a multiple of every odd number below 1024 takes it away.
+ * Return whether two squares are equal up to a factor of small order: a multiple of every odd number below 1024 removes it.
  *
  * @param {bigint} x
  * @param {bigint} y

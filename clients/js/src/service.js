@@ -1,30 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
-// Asking the web API (WEB), again and again where that can help.
+// Requests to the web API (WEB), with retries where they can help.
 
-import { concat, readText, utf8 } from "./bytes.js";
+import { isForeign, notUnderstood, objectIn, refusal } from "./answers.js";
+import { concat, utf8 } from "./bytes.js";
+import { cancellable } from "./cancel.js";
 import { CouldNotCheck, PASSING, Refused, ServiceError } from "./errors.js";
 
 export const ATTEMPTS = 4;
-/** Milliseconds for one answer. */
-const PATIENCE = 60_000;
-/** Bytes of the longest file that a device reads, the manifest. */
+/** Milliseconds of silence after which a request is abandoned. */
+const TIMEOUT = 10_000;
+/** Milliseconds for a whole response, however steadily it arrives. */
+const DEADLINE = 60_000;
+/** The slowest upload allowed for, in bytes per millisecond: `fetch` does not report upload progress. */
+const UPLOAD_RATE = 4;
+/** Size limit of the largest file a device reads, the manifest. */
 const LONGEST_ANSWER = 4 << 20;
-/** What needs to know the voter; all else is asked without cookies. */
+/** Endpoints that identify the voter. All others are requested without cookies. */
 const SIGNED_IN = ["slot", "ballot"];
-/** What no cache may answer. */
+/** Responses that must never come from a cache. */
 const CHANGING = ["election", "record/checkpoint"];
 
 export class Service {
   #api;
   #fetch;
+  /** Shared with the views that `until` returns. */
+  #patience;
+  /** @type {AbortSignal | undefined} */
+  signal;
 
   /**
-   * @param {string} api Address of the API, with `/v1`.
+   * @param {string} api URL of the web API, including `/v1`.
    * @param {typeof fetch} request
+   * @param {number} [timeout]
    */
-  constructor(api, request) {
+  constructor(api, request, timeout = TIMEOUT) {
     this.#api = api.replace(/\/$/, "");
     this.#fetch = request;
+    this.#patience = { timeout, deadline: Math.max(timeout, DEADLINE) };
+  }
+
+  /** Return a view of this service whose requests a signal can cancel. @param {AbortSignal} [signal] */
+  until(signal) {
+    const view = new Service(this.#api, this.#fetch);
+    view.#patience = this.#patience;
+    view.signal = signal;
+    return view;
   }
 
   /** Return the bytes of a file. @param {string} path */
@@ -36,29 +56,26 @@ export class Service {
     }
   }
 
-  /** Return a file of the log. Nobody signs a «not found»: the log may have grown, or a server lag behind. @param {string} path */
+  /** Return a file of the log. A 404 proves nothing: the log may have grown, or a replica may lag. @param {string} path */
   ofLog = async (path) => {
     const file = await this.file(`record/${path}`).catch(absent);
-    if (!file) throw new CouldNotCheck(404, "Unavailable", "BRD-14", "A file of the log cannot be had now.");
+    if (!file) throw new CouldNotCheck(404, "Unavailable", "BRD-14", "A log file is temporarily unavailable.");
     return file;
   };
 
   /**
-   * Return an answer that is a JSON object.
+   * Request a JSON object.
    *
    * @param {string} path
    * @param {Uint8Array | object} [body] Sent as JSON.
-   * @param {string} [voter] For whom this is asked: if somebody else is signed in, it is refused (WEB-9).
+   * @param {string} [voter] The expected voter. The request is refused if somebody else is signed in (WEB-9).
    * @returns {Promise<Record<string, any>>}
    */
   async json(path, body, voter) {
-    const { status, bytes } = await this.#request(path, body, voter);
-    const told = objectIn(bytes);
-    if (!told) throw notUnderstood(status);
-    return told;
+    return objectIn((await this.#request(path, body, voter)).bytes);
   }
 
-  /** Ask until there is an answer that stays. @param {string} path @param {Uint8Array | object} [body] @param {string} [voter] */
+  /** Send a request, retrying temporary failures. @param {string} path @param {Uint8Array | object} [body] @param {string} [voter] */
   async #request(path, body, voter) {
     const data = body === undefined || body instanceof Uint8Array ? body : utf8(JSON.stringify(body));
     /** @type {Record<string, string>} */
@@ -69,107 +86,103 @@ export class Service {
     if (CHANGING.includes(path)) options.cache = "no-store";
     if (data) Object.assign(options, { method: "POST", body: data });
     for (let attempt = 1; ; attempt++) {
-      const answer = await this.#ask(path, options);
-      if (answer.ok && !isWebPage(answer.bytes)) return answer;
+      const answer = await this.#ask(path, options, data?.length ?? 0);
+      if (answer.ok && !isForeign(path, answer.bytes)) return answer;
       const refused = answer.ok ? notUnderstood(answer.status) : refusal(answer);
       if (attempt === ATTEMPTS || !PASSING.includes(answer.status)) throw refused;
-      await pause(attempt);
+      await pause(attempt, this.signal);
     }
   }
 
   /**
-   * Ask once. An answer that does not arrive whole has the status 0.
+   * Send a request once. An incomplete response has status 0.
    *
    * @param {string} path
    * @param {RequestInit} options
+   * @param {number} upload Size of the body in bytes.
    */
-  async #ask(path, options) {
+  async #ask(path, options, upload) {
+    const { timeout, deadline } = this.#patience;
     const waiting = new AbortController();
-    const end = setTimeout(() => waiting.abort(), PATIENCE);
+    const abort = () => waiting.abort();
+    const end = setTimeout(abort, deadline);
+    let silence = setTimeout(abort, timeout + upload / UPLOAD_RATE);
+    const heard = () => {
+      clearTimeout(silence);
+      silence = setTimeout(abort, timeout);
+    };
+    const exchange = async () => {
+      try {
+        const answer = await this.#fetch(`${this.#api}/${path}`, { ...options, signal: waiting.signal });
+        return { ok: answer.ok, status: answer.status, bytes: await bytesOf(answer, heard) };
+      } catch (error) {
+        if (error instanceof Refused || this.signal?.aborted) throw error;
+        const timedOut = waiting.signal.aborted && /** @type {Error} */ (error)?.name === "AbortError";
+        if (!timedOut) return { ok: false, status: 0, bytes: new Uint8Array() };
+        this.#patience.timeout = Math.min(2 * timeout, deadline); // a service that is merely slow gets through next time
+        throw new CouldNotCheck(0, "Unreachable", "", "The voting service did not respond in time.");
+      } finally {
+        clearTimeout(silence);
+      }
+    };
     try {
-      const answer = await this.#fetch(`${this.#api}/${path}`, { ...options, signal: waiting.signal });
-      return { ok: answer.ok, status: answer.status, bytes: await bytesOf(answer) };
-    } catch (error) {
-      if (error instanceof Refused) throw error;
-      return { ok: false, status: 0, bytes: new Uint8Array() };
+      return await cancellable(this.signal, exchange, abort);
     } finally {
-      clearTimeout(end);
+      for (const timer of [silence, end]) clearTimeout(timer);
     }
   }
 }
 
-/** Pass over a file that is not there, or not for us. @param {unknown} error */
+/** Ignore a file that does not exist or is not public. @param {unknown} error */
 export function absent(error) {
   if (error instanceof ServiceError && [401, 403, 404].includes(error.status)) return undefined;
   throw error;
 }
 
-/** Wait, longer after each attempt. @param {number} attempt */
-export const pause = (attempt) => new Promise((resolve) => setTimeout(resolve, 250 * 3 ** attempt));
+/** Wait, longer after each attempt. @param {number} attempt @param {AbortSignal} [signal] */
+export const pause = (attempt, signal) => cancellable(signal, () => new Promise((resolve) => setTimeout(resolve, 250 * 3 ** attempt)));
 
 /**
- * Do something again as long as it fails for a reason that may pass.
+ * Retry a task a few times while its failure may be temporary.
  *
  * @template T
  * @param {() => Promise<T>} act
  * @param {(error: unknown) => boolean} passes
+ * @param {AbortSignal} [signal]
  * @returns {Promise<T>}
  */
-export async function patiently(act, passes) {
+export async function patiently(act, passes, signal) {
   for (let attempt = 1; ; attempt++) {
     try {
       return await act();
     } catch (error) {
       if (attempt === ATTEMPTS || !passes(error)) throw error;
-      await pause(attempt);
+      await pause(attempt, signal);
     }
   }
 }
 
 /**
- * Read an answer to its end, unless it is longer than anything that is asked for.
+ * Read a whole response, up to the size limit.
  *
  * Spec: ENC-6
  *
  * @param {Response} answer
+ * @param {() => void} heard Called whenever data arrives.
  */
-async function bytesOf({ body }) {
+async function bytesOf({ body }, heard) {
   /** @type {Uint8Array[]} */
   const parts = [];
   const reader = body?.getReader();
   for (let left = LONGEST_ANSWER; reader; ) {
+    heard();
     const { done, value } = await reader.read();
     if (done) break;
     parts.push(value);
     left -= value.length;
     if (left >= 0) continue;
     await reader.cancel();
-    throw new Refused("ENC-6", "The service sends more than there can be.");
+    throw new Refused("ENC-6", "The response exceeds the size limit.");
   }
   return concat(...parts);
-}
-
-/** Return the JSON object in an answer, if it is one. @param {Uint8Array} bytes */
-function objectIn(bytes) {
-  try {
-    const told = JSON.parse(readText(bytes));
-    return typeof told === "object" && told !== null ? told : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-/** Tell whether a proxy or a hotel's network has answered with a page of its own. @param {Uint8Array} bytes */
-const isWebPage = (bytes) => /^\s*<(!doctype|!-- |\?xml|html|head|body|meta|script|title|h1>)/i.test(new TextDecoder().decode(bytes.slice(0, 256)));
-
-/** @param {number} status */
-const notUnderstood = (status) => new CouldNotCheck(status, "NotUnderstood", "", "This is no answer of a voting service.");
-
-/** @param {{ status: number, bytes: Uint8Array }} answer */
-function refusal({ status, bytes }) {
-  if (!status) return new CouldNotCheck(0, "Unreachable", "", "The voting service cannot be reached.");
-  const told = objectIn(bytes) ?? {};
-  const { error = "ServiceFailed", check = "", message = "The voting service failed." } = told;
-  const unchecked = PASSING.includes(status) || status > 500 || (status === 404 && !told.error);
-  return new (unchecked ? CouldNotCheck : ServiceError)(status, String(error), String(check), String(message));
 }

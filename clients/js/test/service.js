@@ -40,7 +40,12 @@ export class Signer {
   }
 }
 
-const hashOf = (...parts) => createHash("sha256").update(Buffer.concat(parts)).digest();
+/** Bytes are Latin-1 strings here, and hashes are remembered: long logs are rebuilt many times. */
+const hashes = new Map();
+function hashOf(text) {
+  if (!hashes.has(text)) hashes.set(text, createHash("sha256").update(text, "latin1").digest("latin1"));
+  return hashes.get(text);
+}
 
 /** Return root and files of a log. */
 function treeOf(lines) {
@@ -48,15 +53,15 @@ function treeOf(lines) {
   const write = (level, items) => {
     for (let first = 0; first < items.length; first += 256) {
       const some = items.slice(first, first + 256);
-      files.set(tilePath(first / 256, some.length, level), concat(...some));
+      files.set(tilePath(first / 256, some.length, level), new Uint8Array(Buffer.from(some.join(""), "latin1")));
     }
   };
-  write("entries", lines.map((line) => Buffer.concat([Buffer.of(0, line.length), Buffer.from(line)]))); // prettier-ignore
-  let row = lines.map((line) => hashOf(Buffer.of(0), Buffer.from(line)));
+  write("entries", lines.map((line) => `\0${String.fromCharCode(line.length)}${line}`)); // prettier-ignore
+  let row = lines.map((line) => hashOf(`\0${line}`));
   for (let height = 0; ; height++) {
     if (height % 8 === 0) write(height / 8, row.slice(0, lines.length >> height));
-    if (row.length === 1) return { root: row[0], files };
-    row = row.flatMap((left, i) => (i % 2 ? [] : [row[i + 1] ? hashOf(Buffer.of(1), left, row[i + 1]) : left]));
+    if (row.length === 1) return { root: Buffer.from(row[0], "latin1"), files };
+    row = row.flatMap((left, i) => (i % 2 ? [] : [row[i + 1] ? hashOf(`\x01${left}${row[i + 1]}`) : left]));
   }
 }
 
@@ -64,6 +69,7 @@ function treeOf(lines) {
 export class Service {
   #written;
   #tree;
+  #election;
   /** Paths that were asked for. */
   asked = [];
   events = [];
@@ -112,7 +118,7 @@ export class Service {
 
   /** Publish a ballot, and return its receipt. */
   async take(bytes) {
-    const election = await Election.read(this.files);
+    const election = (this.#election ??= await Election.read(this.files));
     await verifyBallot(election, bytes);
     const { entry, leafHash: leaf, code } = await namesOf(election, bytes);
     if (!this.entries.includes(entry)) this.entries.push(entry);

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// The far end of a `BackgroundClient`: turns its messages into calls on a `Client`.
+
+import { Client } from "./client.js";
+
+/** @typedef {{ call: number, method: string, given: any[] }} Message */
+
+/**
+ * Return a handler for the messages of one `BackgroundClient`.
+ *
+ * @param {(answer: any) => void} reply
+ * @returns {(message: Message) => Promise<void>}
+ */
+export function dispatcher(reply) {
+  /** @type {Client} */
+  let client;
+  /** @type {Map<number, AbortController>} */
+  const running = new Map();
+  return async ({ call, method, given }) => {
+    if (method === "abort") return running.get(call)?.abort();
+    const tell = (/** @type {object} */ answer) => reply({ call, ...answer });
+    const progress = (/** @type {number} */ done, /** @type {number} */ of) => tell({ progress: [done, of] });
+    const copied = (/** @type {string} */ code) => tell({ copied: code });
+    const controller = new AbortController();
+    const options = { signal: controller.signal, progress, copied };
+    running.set(call, controller);
+    try {
+      let result;
+      if (method === "start") client = new Client(given[0], undefined, given[1]);
+      else if (method === "prepare") result = await client.prepare(given[0], given[1], progress, options);
+      else result = await /** @type {any} */ (client)[method](...given, options);
+      tell({ result });
+    } catch (error) {
+      const { name, message, check, kind, status, passing } = /** @type {any} */ (error);
+      tell({ error: { name, message, check, kind, status, passing } });
+    } finally {
+      running.delete(call);
+    }
+  };
+}

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+// What to tell a voter, in English and French. An error's own `message` is meant for developers.
+
+import { DeviceError, Refused, ServiceError } from "./errors.js";
+
+/** @type {Record<string, [english: string, french: string]>} */
+const ERRORS = {
+  Unsupported: [
+    "You cannot vote in this browser. Check that the address starts with https, or use a newer browser or another device.",
+    "Ce navigateur ne permet pas de voter. Vérifiez que l’adresse commence par https, ou utilisez un navigateur plus récent ou un autre appareil.",
+  ],
+  Unreachable: [
+    "The voting service is not responding. Check your connection and try again.",
+    "Le service de vote ne répond pas. Vérifiez votre connexion et réessayez.",
+  ],
+  Unavailable: [
+    "The voting service is temporarily unavailable. Try again shortly.",
+    "Le service de vote est momentanément indisponible. Réessayez dans un instant.",
+  ],
+  TooManyRequests: [
+    "The voting service is busy. Wait a minute and try again.",
+    "Le service de vote est très sollicité. Patientez une minute et réessayez.",
+  ],
+  NotUnderstood: [
+    "The voting service could not be reached. You may need to sign in to your network or to this site again.",
+    "Le service de vote n’a pas pu être joint. Vous devez peut-être vous reconnecter à votre réseau ou à ce site.",
+  ],
+  NotSignedIn: ["You are not signed in. Sign in to vote.", "Aucune session n’est ouverte. Connectez-vous pour voter."],
+  AnotherVoter: [
+    "Someone else has signed in on this browser. Sign in again to vote.",
+    "Une autre personne s’est connectée dans ce navigateur. Reconnectez-vous pour voter.",
+  ],
+  NotEligible: [
+    "You are not on the electoral roll for this contest. If this is a mistake, contact the election officials.",
+    "Vous ne figurez pas sur la liste électorale de ce scrutin. S’il s’agit d’une erreur, contactez le bureau de vote.",
+  ],
+  NotOpen: ["Voting is not open at the moment.", "Le vote n’est pas ouvert actuellement."],
+  AlreadyVoted: [
+    "A vote has already been recorded in your name. If you did not cast it, contact the election officials.",
+    "Un vote est déjà enregistré à votre nom. Si vous n’avez pas voté, contactez le bureau de vote.",
+  ],
+  InvalidBallot: [
+    "Your ballot was not accepted. Vote again, and tell the election officials.",
+    "Votre bulletin n’a pas été accepté. Votez à nouveau et prévenez le bureau de vote.",
+  ],
+  unconfirmed: [
+    "Your vote is not confirmed yet. Keep this page open: your ballot counts only once, even if it is sent again.",
+    "Votre vote n’est pas encore confirmé. Gardez cette page ouverte\u00a0: même renvoyé, votre bulletin ne compte qu’une fois.",
+  ],
+  altered: [
+    "The election data failed a security check. Do not vote here, and tell the election officials.",
+    "Un contrôle de sécurité des données de l’élection a échoué. Ne votez pas ici et prévenez le bureau de vote.",
+  ],
+  unverified: [
+    "A security check failed, so your vote could not be confirmed. Keep this page open and contact the election officials.",
+    "Un contrôle de sécurité a échoué et votre vote n’a pas pu être confirmé. Gardez cette page ouverte et contactez le bureau de vote.",
+  ],
+  mistyped: [
+    "This reference or code is not valid for this election. Check that you copied all of it correctly.",
+    "Cette référence ou ce code n’est pas valable pour cette élection. Vérifiez votre saisie.",
+  ],
+  damaged: [
+    "The election record failed a security check, so your ballot could not be looked up. Tell the election officials.",
+    "Un contrôle de sécurité du dossier public a échoué et votre bulletin n’a pas pu être recherché. Prévenez le bureau de vote.",
+  ],
+  other: [
+    "Something went wrong. If it happens again, contact the help desk.",
+    "Une erreur s’est produite. Si elle persiste, contactez l’assistance.",
+  ],
+};
+
+/** @type {typeof ERRORS} */
+const VERDICTS = {
+  found: ["Your ballot is in the ballot box.", "Votre bulletin est dans l’urne."],
+  pending: [
+    "Your reference is valid. Your ballot has not been published yet.",
+    "Votre référence est valable. Votre bulletin n’est pas encore publié.",
+  ],
+  overdue: [
+    "By this device’s clock, your ballot should have been published. If the clock is right, tell the election officials.",
+    "D’après l’horloge de cet appareil, votre bulletin devrait être publié. Si elle est à l’heure, prévenez le bureau de vote.",
+  ],
+  missing: [
+    "Your ballot is missing from the ballot box. Keep your reference and contact the election officials.",
+    "Votre bulletin est absent de l’urne. Conservez votre référence et contactez le bureau de vote.",
+  ],
+  unknown: [
+    "Your ballot was not found, and there is no proof that it was accepted. Contact the election officials.",
+    "Votre bulletin est introuvable et rien ne prouve qu’il a été accepté. Contactez le bureau de vote.",
+  ],
+  unread: ["The log could not be read. Try again later.", "Le journal n’a pas pu être consulté. Réessayez plus tard."],
+  service: [
+    "This answer comes from the voting service; your device cannot verify it yet.",
+    "Cette réponse provient du service de vote\u00a0; votre appareil ne peut pas encore la vérifier.",
+  ],
+};
+
+/** @param {string} language */
+const columnOf = (language) => (/^fr\b/i.test(language) ? 1 : 0);
+
+/**
+ * Explain an error to a voter. The text is empty if your page closed the client or cancelled the call with a plain `abort()`.
+ *
+ * @param {unknown} error
+ * @param {"open" | "cast" | "check"} step What failed: `open` for anything before sending, `cast` for `cast`, `vote` and
+ *   `receipt`, and `check` for a look-up.
+ * @param {string} [language] A language tag. Any language other than French gives English.
+ * @returns {string}
+ */
+export function explainError(error, step, language = "en") {
+  const text = (/** @type {string} */ name) => ERRORS[name][columnOf(language)];
+  if (error instanceof DeviceError) return error.kind === "Closed" ? "" : text(error.kind);
+  if (error instanceof Refused) {
+    const names = { open: "altered", cast: "unverified", check: error.check.startsWith("REF-") ? "mistyped" : "damaged" };
+    return `${text(names[step] ?? "other")} (${error.check})`;
+  }
+  if (error instanceof ServiceError) {
+    const cause = text(Object.keys(ERRORS).includes(error.kind) ? error.kind : error.passing ? "Unavailable" : "other");
+    return error.passing && step === "cast" ? `${cause} ${text("unconfirmed")}` : cause;
+  }
+  return error instanceof Error && error.name === "AbortError" ? "" : text("other");
+}
+
+/**
+ * Explain the result of `check` to a voter, including whether it rests on the service's word alone.
+ *
+ * @param {import("./client.js").Verdict} verdict
+ * @param {string} [language] As for `explainError`.
+ * @returns {string}
+ */
+export function explainVerdict({ presence, overdue, by }, language = "en") {
+  const names = [overdue ? "overdue" : presence, ...(by === "service" && presence !== "unread" ? ["service"] : [])];
+  return names.map((name) => VERDICTS[name][columnOf(language)]).join(" ");
+}

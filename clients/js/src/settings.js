@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Checks what a page passes in. A missing setting is a programming error, and must never look like fraud or an outage.
+
+/**
+ * @typedef {object} ClientOptions
+ * @property {string} [voter] Id of the voter the page was rendered for. If somebody else signs in meanwhile, no ballot is cast
+ *   in their name: the call fails with a `ServiceError` of kind `AnotherVoter`.
+ * @property {number} [timeout] Milliseconds to wait for a silent server; 10,000 by default. Uploads get extra time, and each
+ *   timeout doubles the next wait, up to a minute.
+ */
+
+/** @typedef {[expected?: string | { unpinned: true }, options?: import("./cancel.js").CallOptions]} OpenArguments */
+
+/** @param {string} api @param {ClientOptions} options */
+export function verifySettings(api, { timeout }) {
+  if (api === undefined || api === null) throw new TypeError('The URL of the web API is missing, for example "/vote/v1".');
+  if (timeout !== undefined && !(typeof timeout === "number" && timeout > 0 && timeout <= 86_400_000))
+    throw new TypeError("The timeout must be a positive number of milliseconds, at most a day.");
+}
+
+/**
+ * Return the election id that `open` must insist on, or undefined if the caller opted out.
+ *
+ * @param {OpenArguments} given
+ */
+export function pinnedId(given) {
+  const [expected] = given;
+  if (typeof expected === "string" && /^[0-9a-f]{64}$/i.test(expected.replace(/\s/g, ""))) return expected;
+  if (typeof expected === "object" && expected?.unpinned === true) return undefined;
+  const advice = "Pass the announced election id (64 hexadecimal digits), or { unpinned: true } to accept any election.";
+  if (given.length > 0) throw new TypeError(`The election id is missing or malformed. ${advice}`);
+  console.warn(`@evote/client: open() without an argument is deprecated. ${advice}`);
+  return undefined;
+}
