@@ -1,9 +1,11 @@
-# Sees to browsers, a proxy and FAT for the tests: what is installed, else Debian's packages. Sourced by test.sh.
+# Provides browsers, npm, a proxy and FAT tools for the tests, from Debian's packages if they are missing. Sourced by test.sh.
 has() { PATH=$PATH:/usr/sbin command -v "$1" >/dev/null 2>&1; }
 has_browser() { has chromium || has google-chrome; }
 
 wanted=
 has_browser || wanted="$wanted chromium chromium-headless-shell"
+has npm || wanted="$wanted npm" # if its Node is too old, the tests use Playwright's
+has git || wanted="$wanted git"
 has mcopy || wanted="$wanted mtools"
 has nginx || wanted="$wanted nginx-light"
 has firefox-esr || has firefox || wanted="$wanted firefox-esr"

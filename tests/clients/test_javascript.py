@@ -4,16 +4,11 @@
 from __future__ import annotations
 
 import json
-import os
 import random
 import re
 import shutil
-import subprocess
-import tarfile
 from pathlib import Path
-from typing import NoReturn
 
-import pytest
 from benchmarks.browser import bench_election, election_files
 
 from evote.ballot import Choice, encrypt_ballot
@@ -25,68 +20,42 @@ from evote.record.acts import Seal
 from evote.record.ballot import Ballot, Slot
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
-
-ROOT = Path(__file__).parents[2]
-CLIENT = ROOT / "clients" / "js"
-OLDEST = 20
+from support.node import CLIENT, ROOT, npm, run
 
 
-def run(*command: object, cwd: Path = CLIENT, given: str = "") -> str:
-    done = subprocess.run(
-        [*map(str, command)], cwd=cwd, input=given, capture_output=True, text=True, check=False
-    )
-    assert done.returncode == 0, done.stdout[-4000:] + done.stderr[-4000:]
-    return done.stdout
-
-
-def missing(sentence: str) -> NoReturn:
-    if os.environ.get("CI") or os.environ.get("EVOTE_REQUIRE_BROWSER"):
-        pytest.fail(sentence)
-    pytest.skip(sentence)
-
-
-@pytest.fixture(scope="session")
-def node() -> Path:
-    """Node of the system, or the one that Playwright brings."""
-    places = [Path(found)] if (found := shutil.which("node")) else []
-    try:
-        import playwright
-    except ImportError:
-        pass
-    else:
-        places.append(Path(playwright.__file__).parent / "driver" / "node")
-    for one in places:
-        if one.exists() and int(re.findall(r"\d+", run(one, "--version"))[0]) >= OLDEST:
-            return one
-    missing(f"NO NODE: install version {OLDEST} or later, or playwright, to run this test")
-
-
-def test_its_own_tests(node: Path) -> None:
-    told = run(node, "--test", "--test-reporter=tap", *sorted((CLIENT / "test").glob("*.test.js")))
+def test_its_own_tests() -> None:
+    told = run("node", "--test", "--test-reporter=tap", *sorted((CLIENT / "test").glob("*.test.js")))
     counts = dict(re.findall(r"^# (\w+) (\d+)$", told, re.MULTILINE))
     assert int(counts["pass"]) > 250
     assert (counts["fail"], counts["skipped"], counts["todo"]) == ("0", "0", "0")
 
 
 def test_types_and_package(tmp_path: Path) -> None:
-    if not shutil.which("npm"):
-        missing("NO NPM: install it to check the types of the browser client")
+    """The declarations are committed so that installing needs no build; `npm run types` rewrites them."""
     copy = tmp_path / "client"
     shutil.copytree(CLIENT, copy, ignore=shutil.ignore_patterns("node_modules", "types"))
-    run("npm", "ci", "--no-audit", "--no-fund", cwd=copy)
-    (packed,) = json.loads(run("npm", "pack", "--json", "--silent", cwd=copy))
+    npm("ci", cwd=copy)
+    npm("run", "types", cwd=copy)
+    fresh, committed = ({one.name: one.read_bytes() for one in top.glob("types/*")} for top in (copy, CLIENT))
+    assert fresh == committed, "Run `npm run types` in clients/js."
+    (packed,) = json.loads(npm("pack", "--json", "--dry-run", cwd=copy))
     files = {one["path"] for one in packed["files"]}
     assert {"LICENSE", "README.md", "types/index.d.ts", "src/vendor/LICENSE-noble-ed25519"} <= files
     assert not [one for one in files if one.startswith(("test", "bench", "node_modules"))]
+    links = re.findall(r"\]\((?!https:)([^)#]+)", (CLIENT / "README.md").read_text(encoding="utf-8"))
+    assert {*links} <= files
 
-    installed = tmp_path / "page" / "node_modules" / "@evote"
-    with tarfile.open(copy / packed["filename"]) as package:
-        package.extractall(installed, filter="data")
-    (installed / "package").rename(installed / "client")
-    (example,) = re.findall(r"```js\n(.+?)```", (CLIENT / "README.md").read_text(encoding="utf-8"), re.DOTALL)
-    (tmp_path / "page" / "page.mts").write_text(example, encoding="utf-8")
-    strict = ["--strict", "--noEmit", "--target", "es2022", "--module", "nodenext", "page.mts"]
-    run(copy / "node_modules" / ".bin" / "tsc", *strict, cwd=tmp_path / "page")
+
+def test_the_repository_is_the_same_package() -> None:
+    outer = json.loads((ROOT / "package.json").read_text().replace("clients/js/", ""))
+    inner = json.loads((CLIENT / "package.json").read_text())
+    assert {*outer.pop("files")} >= {*inner["files"]}
+    assert {name for name in outer if outer[name] != inner.get(name)} == {"//", "private"}
+
+
+def test_lock_files_name_no_registry() -> None:
+    for folder in (CLIENT, Path(__file__).parent / "bundlers"):
+        assert '"resolved"' not in (folder / "package-lock.json").read_text()
 
 
 def toy() -> PublicElection:
@@ -107,7 +76,7 @@ def random_vote(election: PublicElection) -> tuple[Slot, str]:
     return Slot(contest.id, unit.sections[0], unit.id, random.randint(1, most)), choice
 
 
-def test_each_verifies_what_the_other_encrypts(node: Path) -> None:
+def test_each_verifies_what_the_other_encrypts() -> None:
     elections = {toy(): 500, bench_election("evote-3072", 10): 2}
     questions = []
     for election, count in elections.items():
@@ -128,7 +97,7 @@ def test_each_verifies_what_the_other_encrypts(node: Path) -> None:
                 ],
             }
         )
-    answers = json.loads(run(node, "test/exchange.js", given=json.dumps(questions)))
+    answers = json.loads(run("node", "test/exchange.js", given=json.dumps(questions)))
     for (election, count), made in zip(elections.items(), answers, strict=True):
         items = [election.selection_item(Ballot.from_bytes(decode_base64url(one))) for one in made]
         assert len(items) == count

@@ -1,0 +1,49 @@
+/** @typedef {import("./client.js").Client} Client */
+/** @typedef {import("./client.js").VoteOptions} VoteOptions */
+/** @typedef {import("./dispatch.js").Message} Message */
+/** A `Client` that runs in a Web Worker. It has the same methods, and `close`. */
+export class BackgroundClient {
+    /**
+     * @param {string} api URL of the web API, including `/v1`.
+     * @param {import("./settings.js").ClientOptions & { worker?: Worker }} [options] `worker` replaces the built-in worker with a
+     *   new one of yours, whose script imports `@evote/client/worker`. `close` terminates it.
+     */
+    constructor(api: string, { worker, voter, timeout }?: import("./settings.js").ClientOptions & {
+        worker?: Worker;
+    });
+    /** Check that this browser can vote. Call it before showing a form. @type {Client["verifyDevice"]} */
+    verifyDevice: Client["verifyDevice"];
+    /** Load the election and verify it against the announced id. @type {Client["open"]} */
+    open: Client["open"];
+    /** Return the voter's id and weight, to show before they confirm. @type {Client["place"]} */
+    place: Client["place"];
+    /** Encrypt a choice without sending it. @type {Client["prepare"]} */
+    prepare: Client["prepare"];
+    /** Send a ballot and verify its receipt. Safe to repeat. @type {Client["cast"]} */
+    cast: Client["cast"];
+    /** Fetch and verify the receipt of a ballot sent earlier. @type {Client["receipt"]} */
+    receipt: Client["receipt"];
+    /** Rebuild a ballot from its stored bytes. @type {Client["restore"]} */
+    restore: Client["restore"];
+    /** Prepare and cast a ballot. @type {Client["vote"]} */
+    vote: Client["vote"];
+    /** Verify a reference and look for its ballot in the log. @type {Client["check"]} */
+    check: Client["check"];
+    /** Return the published ballots that have a short code. @type {Client["find"]} */
+    find: Client["find"];
+    /** Return the dispute file for a missing ballot. @type {Client["dispute"]} */
+    dispute: Client["dispute"];
+    /** Stop the worker. Pending and later calls reject with a `DeviceError` of kind `Closed`. */
+    close(): void;
+    /**
+     * Return a substitute for a built-in worker that did not start.
+     *
+     * @protected
+     * @returns {Promise<typeof import("./dispatch.js").dispatcher>}
+     */
+    protected fallback(): Promise<typeof import("./dispatch.js").dispatcher>;
+    #private;
+}
+export type Client = import("./client.js").Client;
+export type VoteOptions = import("./client.js").VoteOptions;
+export type Message = import("./dispatch.js").Message;

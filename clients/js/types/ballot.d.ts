@@ -1,0 +1,110 @@
+/** @typedef {import("./election.js").Election} Election */
+/**
+ * Where a voter's ballot is counted, according to the service.
+ *
+ * @typedef {{ contest: string, unit: string, weight: number } & Partial<import("./place.js").Entry>} Slot
+ */
+/**
+ * A ballot ready to be sent.
+ *
+ * @typedef {object} Prepared
+ * @property {Uint8Array} bytes
+ * @property {string} contest
+ * @property {string} voter Id of the voter whose place this is, or "" if the service does not show it.
+ * @property {string} unit
+ * @property {string[]} sections The sections it is counted with; empty if the contest is counted as a whole. Show them to the voter.
+ * @property {number} weight Its number of votes. Show this too, since both come from the service.
+ * @property {Uint8Array} leafHash Hash of its log entry, as named in a reference.
+ * @property {string} code Short code.
+ */
+/**
+ * Encrypt a choice and prove it. The encryption randomness is discarded.
+ *
+ * @param {Election} election
+ * @param {Slot} slot
+ * @param {string} choice Id of a list, or `blank`.
+ * @param {object} [means]
+ * @param {import("./selection.js").Draw} [means.draw]
+ * @param {(done: number, of: number) => void} [means.progress]
+ * @returns {Promise<Prepared>}
+ * @throws {import("./errors.js").Refused} MAN-1: no such contest or choice; BAL-3: a slot that it does not have; WGT-4: one that is
+ *   not the voter's on the sealed roll.
+ */
+export function encryptBallot(election: Election, slot: Slot, choice: string, { draw, progress }?: {
+    draw?: import("./selection.js").Draw | undefined;
+    progress?: ((done: number, of: number) => void) | undefined;
+}): Promise<Prepared>;
+/**
+ * Return a ballot with the details that its voter should see.
+ *
+ * @param {Election} election
+ * @param {Uint8Array} bytes
+ * @returns {Promise<Prepared>}
+ * @throws {import("./errors.js").Refused} The bytes are not a ballot for this election.
+ */
+export function preparedOf(election: Election, bytes: Uint8Array): Promise<Prepared>;
+/** @param {Election} election @param {{ contest: string, unit: string }} slot @returns {string[]} */
+export function sectionsOf(election: Election, slot: {
+    contest: string;
+    unit: string;
+}): string[];
+/**
+ * Check a ballot as a ballot box does, except for detecting copies.
+ *
+ * Spec: BAL-1 to BAL-3, SEL-1 to SEL-4
+ *
+ * @param {Election} election
+ * @param {Uint8Array} bytes Untrusted.
+ * @throws {import("./errors.js").Refused}
+ */
+export function verifyBallot(election: Election, bytes: Uint8Array): Promise<void>;
+/**
+ * Return a ballot's log entry, leaf hash and short code.
+ *
+ * Spec: BRD-8, REF-5
+ *
+ * @param {Election} election
+ * @param {Uint8Array} bytes
+ */
+export function namesOf(election: Election, bytes: Uint8Array): Promise<{
+    entry: string;
+    leafHash: Uint8Array<ArrayBuffer>;
+    code: string;
+}>;
+export type Election = import("./election.js").Election;
+/**
+ * Where a voter's ballot is counted, according to the service.
+ */
+export type Slot = {
+    contest: string;
+    unit: string;
+    weight: number;
+} & Partial<import("./place.js").Entry>;
+/**
+ * A ballot ready to be sent.
+ */
+export type Prepared = {
+    bytes: Uint8Array;
+    contest: string;
+    /**
+     * Id of the voter whose place this is, or "" if the service does not show it.
+     */
+    voter: string;
+    unit: string;
+    /**
+     * The sections it is counted with; empty if the contest is counted as a whole. Show them to the voter.
+     */
+    sections: string[];
+    /**
+     * Its number of votes. Show this too, since both come from the service.
+     */
+    weight: number;
+    /**
+     * Hash of its log entry, as named in a reference.
+     */
+    leafHash: Uint8Array;
+    /**
+     * Short code.
+     */
+    code: string;
+};

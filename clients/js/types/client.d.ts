@@ -1,0 +1,246 @@
+/**
+ * @typedef {object} Receipt
+ * @property {string} contest
+ * @property {string} reference Compact form.
+ * @property {string} code
+ * @property {number} publishBy Deadline for the ballot to appear in the log, in POSIX seconds.
+ */
+/**
+ * The result of checking a reference that this election signed.
+ *
+ * @typedef {object} Verdict
+ * @property {"found" | "pending" | "missing" | "unknown" | "unread"} presence `found`: in the box. `pending`: due by
+ *   `publishBy`. `missing`: provably absent. `unknown`: absent, but there is no reference or its signing key was stolen.
+ *   `unread`: the log could not be read.
+ * @property {boolean} overdue Pending, but late according to this device's clock, which proves nothing.
+ * @property {"device" | "service"} by Who read the log.
+ * @property {string} contest
+ * @property {number} publishBy
+ * @property {number} index Position in the log, or -1.
+ */
+/** @typedef {import("./ballot.js").Prepared} Prepared */
+/** @typedef {import("./cancel.js").CallOptions} CallOptions */
+/**
+ * @typedef {object} VoteOptions
+ * @property {(done: number, of: number) => void} [progress] Called as encryption advances.
+ * @property {(code: string) => void} [copied] Called with the short code of a ballot that somebody copied.
+ * @property {AbortSignal} [signal] Cancels the call. A ballot that is already on its way may still be counted.
+ */
+/**
+ * A verified election.
+ *
+ * @typedef {object} Opened
+ * @property {string} id In hexadecimal.
+ * @property {import("./kinds.js").Manifest} manifest
+ * @property {import("./election.js").InForce} inForce
+ */
+/**
+ * The voter a ballot is cast for, and how it is counted.
+ *
+ * @typedef {object} Place
+ * @property {string} voter Id.
+ * @property {string[]} sections See `Prepared`.
+ * @property {number} weight
+ * @property {boolean} rare Few voters have this weight: the result may reveal the vote.
+ */
+/** Casts and checks ballots on the calling thread. In a page, prefer `BackgroundClient`. */
+export class Client {
+    /**
+     * @param {string} api URL of the web API, including `/v1`.
+     * @param {typeof fetch} [request]
+     * @param {import("./settings.js").ClientOptions} [options]
+     */
+    constructor(api: string, request?: typeof fetch, { voter, timeout }?: import("./settings.js").ClientOptions);
+    /**
+     * Check that this browser can vote. Call it before showing a form.
+     *
+     * @throws {import("./errors.js").DeviceError} `kind` `Unsupported`: ask for another browser.
+     */
+    verifyDevice(): Promise<void>;
+    /**
+     * Load and verify the election, and precompute the table that makes encryption fast.
+     *
+     * @param {import("./settings.js").OpenArguments} given The election id in hexadecimal, as announced by the bureau, then
+     *   options. `{ unpinned: true }` instead of the id accepts any election, even one that the service made up. Calling with no
+     *   argument does the same, but is deprecated.
+     * @returns {Promise<Opened>}
+     * @throws {Refused} Something was altered: do not vote here.
+     * @throws {TypeError} The id is undefined, empty or malformed.
+     */
+    open(expected?: string | {
+        unpinned: true;
+    } | undefined, options?: import("./cancel.js").CallOptions | undefined): Promise<Opened>;
+    /**
+     * Encrypt and prove a choice. Nothing about the choice is sent.
+     *
+     * @param {string} contest
+     * @param {string} choice Id of a list, or `blank`.
+     * @param {(done: number, of: number) => void} [progress]
+     * @param {CallOptions} [options]
+     * @returns {Promise<Prepared>}
+     * @throws {Refused} BAL-3: the service names a place that the voter cannot have, or one that differs from the result of
+     *   `place` or from a ballot already sent.
+     */
+    prepare(contest: string, choice: string, progress?: (done: number, of: number) => void, { signal }?: CallOptions): Promise<Prepared>;
+    /**
+     * Return the voter's id and weight. Show them before the voter confirms.
+     *
+     * Spec: WGT-4
+     *
+     * @param {string} contest
+     * @param {CallOptions} [options]
+     * @returns {Promise<Place>}
+     * @throws {Refused} As for `prepare`.
+     */
+    place(contest: string, { signal }?: CallOptions): Promise<Place>;
+    /**
+     * Send a ballot, with retries, and verify the receipt. The same ballot is counted once, however often it is sent.
+     *
+     * @param {Prepared} ballot Keep it until there is a receipt.
+     * @param {CallOptions} [options]
+     * @returns {Promise<Receipt>}
+     * @throws {ServiceError} The box does not hold this ballot; `check` BAL-4: somebody sent a copy of it, so prepare another.
+     *   Or there was no answer: send the same ballot again.
+     * @throws {Refused} The receipt does not match this ballot; or, before anything is sent, ACT or BRD: the log is invalid.
+     */
+    cast(ballot: Prepared, { signal }?: CallOptions): Promise<Receipt>;
+    /**
+     * Ask for the receipt of a ballot that was sent, whoever is signed in, and check it.
+     *
+     * @param {Prepared} ballot
+     * @param {CallOptions} [options]
+     * @returns {Promise<Receipt | undefined>} Undefined if the box does not hold this ballot, or no longer issues receipts because
+     *   the vote is closed: then `check` it.
+     * @throws {ServiceError} There was no answer.
+     * @throws {Refused} The receipt does not match this ballot; or ACT or BRD, as for `cast`.
+     */
+    receipt(ballot: Prepared, { signal }?: CallOptions): Promise<Receipt | undefined>;
+    /**
+     * Read the bytes of a ballot that was sent, to ask for its receipt after the page was closed.
+     *
+     * @param {Uint8Array} bytes
+     * @returns {Promise<Prepared>}
+     * @throws {Refused} The bytes are not a ballot for this election.
+     */
+    restore(bytes: Uint8Array): Promise<Prepared>;
+    /**
+     * Encrypt, send, and check the receipt. If somebody sent a copy first, the choice is re-encrypted once.
+     *
+     * @param {string} contest
+     * @param {string} choice
+     * @param {VoteOptions} [options]
+     * @returns {Promise<Receipt>}
+     */
+    vote(contest: string, choice: string, { progress, copied, signal }?: VoteOptions): Promise<Receipt>;
+    /**
+     * Check a reference: who signed it, and whether the ballot is in the log.
+     *
+     * This device reads the log where it is public. Before that the service is asked, and the verdict says so.
+     *
+     * @param {string | Prepared} given A reference, or a sent ballot without one (whose absence proves nothing).
+     * @param {CallOptions} [options]
+     * @returns {Promise<Verdict>}
+     * @throws {Refused} REF-1 to REF-3: this election did not issue it. BRD: the log is damaged.
+     */
+    check(given: string | Prepared, { signal }?: CallOptions): Promise<Verdict>;
+    /**
+     * Return the published ballots that have a short code. A code is only a label, never evidence.
+     *
+     * @param {string} typed
+     * @param {CallOptions} [options]
+     */
+    find(typed: string, { signal }?: CallOptions): Promise<Record<string, any>>;
+    /**
+     * Return the file that a voter submits if their ballot is missing. It holds no secret.
+     *
+     * Spec: REF-9
+     *
+     * @param {Prepared} ballot
+     * @param {string} reference
+     * @param {CallOptions} [options]
+     */
+    dispute(ballot: Prepared, reference: string, { signal }?: CallOptions): Promise<Uint8Array<ArrayBuffer>>;
+    #private;
+}
+export type Receipt = {
+    contest: string;
+    /**
+     * Compact form.
+     */
+    reference: string;
+    code: string;
+    /**
+     * Deadline for the ballot to appear in the log, in POSIX seconds.
+     */
+    publishBy: number;
+};
+/**
+ * The result of checking a reference that this election signed.
+ */
+export type Verdict = {
+    /**
+     * `found`: in the box. `pending`: due by
+     * `publishBy`. `missing`: provably absent. `unknown`: absent, but there is no reference or its signing key was stolen.
+     * `unread`: the log could not be read.
+     */
+    presence: "found" | "pending" | "missing" | "unknown" | "unread";
+    /**
+     * Pending, but late according to this device's clock, which proves nothing.
+     */
+    overdue: boolean;
+    /**
+     * Who read the log.
+     */
+    by: "device" | "service";
+    contest: string;
+    publishBy: number;
+    /**
+     * Position in the log, or -1.
+     */
+    index: number;
+};
+export type Prepared = import("./ballot.js").Prepared;
+export type CallOptions = import("./cancel.js").CallOptions;
+export type VoteOptions = {
+    /**
+     * Called as encryption advances.
+     */
+    progress?: ((done: number, of: number) => void) | undefined;
+    /**
+     * Called with the short code of a ballot that somebody copied.
+     */
+    copied?: ((code: string) => void) | undefined;
+    /**
+     * Cancels the call. A ballot that is already on its way may still be counted.
+     */
+    signal?: AbortSignal | undefined;
+};
+/**
+ * A verified election.
+ */
+export type Opened = {
+    /**
+     * In hexadecimal.
+     */
+    id: string;
+    manifest: import("./kinds.js").Manifest;
+    inForce: import("./election.js").InForce;
+};
+/**
+ * The voter a ballot is cast for, and how it is counted.
+ */
+export type Place = {
+    /**
+     * Id.
+     */
+    voter: string;
+    /**
+     * See `Prepared`.
+     */
+    sections: string[];
+    weight: number;
+    /**
+     * Few voters have this weight: the result may reveal the vote.
+     */
+    rare: boolean;
+};

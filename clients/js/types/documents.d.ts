@@ -1,0 +1,49 @@
+/**
+ * Read a published object.
+ *
+ * @template T
+ * @param {Uint8Array} bytes Untrusted.
+ * @param {Kind<T>} kind
+ * @returns {T}
+ * @throws {Refused} ENC-1, ENC-5, ENC-6
+ */
+export function readDocument<T>(bytes: Uint8Array, kind: Kind<T>): T;
+export function canonicalBytes(value: unknown): Uint8Array<ArrayBuffer>;
+/**
+ * A kind of published object.
+ *
+ * @template T
+ */
+export class Kind<T> {
+    /**
+     * @param {string} type
+     * @param {Record<string, Shape>} fields Without `type` and `version`.
+     * @param {number} limit In bytes.
+     * @param {Record<string, Shape>} [second] Fields that differ in version 2, if there is one.
+     */
+    constructor(type: string, fields: Record<string, Shape>, limit?: number, second?: Record<string, Shape>);
+    type: string;
+    limit: number;
+    shape: Shape;
+}
+export function object(fields: Record<string, Shape>): Shape;
+export function list(shape: Shape, least: number, most: number): Shape;
+export function integer(least: number, most: number): Shape;
+export function matching(pattern: RegExp): Shape;
+export function oneOf(...words: string[]): Shape;
+export function either(...shapes: Shape[]): Shape;
+export function bytes(length?: number): Shape;
+/** @type {Shape} */
+export const flag: Shape;
+export const empty: Shape;
+export const count: Shape;
+export const positive: Shape;
+export const time: Shape;
+export const digest: Shape;
+export const identifier: Shape;
+/** Text without characters that can make two texts look alike (ENC-4). */
+export const words: Shape;
+/**
+ * Whether a JSON value is of a kind.
+ */
+export type Shape = (value: unknown) => boolean;

@@ -1,0 +1,105 @@
+/**
+ * The settings in force after all amendments.
+ *
+ * @typedef {object} InForce
+ * @property {string[]} amendments How the log names them, in order.
+ * @property {{ key: import("./notes.js").NoteKey, withdrawn: "" | "lost" | "stolen" }[]} referenceKeys The last one signs.
+ * @property {number} closes
+ * @property {number} graceEnds
+ * @property {number[]} publicationTimes
+ * @property {import("./kinds.js").Software} software
+ * @property {string[]} suspended Ids of contests.
+ */
+/** A verified election. */
+export class Election {
+    /**
+     * Read the files of an election. `Client` also verifies the key's certificate with `verifyModulus`.
+     *
+     * Spec: ACT-1, ACT-7, ACT-8, KEY-7, KEY-8
+     *
+     * @param {object} files As published in the record; untrusted.
+     * @param {Uint8Array} files.seal
+     * @param {Uint8Array} files.manifest
+     * @param {Uint8Array} files.keys
+     * @param {Uint8Array[]} [files.amendments] In order.
+     * @param {Uint8Array} [expected] The election id that the bureau announced.
+     * @throws {import("./errors.js").Refused}
+     */
+    static read({ seal: sealed, manifest: written, keys: dealt, amendments }: {
+        seal: Uint8Array;
+        manifest: Uint8Array;
+        keys: Uint8Array;
+        amendments?: Uint8Array<ArrayBufferLike>[] | undefined;
+    }, expected?: Uint8Array): Promise<Election>;
+    /**
+     * @param {Uint8Array} id
+     * @param {import("./kinds.js").Manifest} manifest
+     * @param {import("./kinds.js").Keys} keys
+     * @param {PublicKey} key
+     * @param {import("./notes.js").NoteKey[]} noteKeys The log, reference and register keys.
+     */
+    constructor(id: Uint8Array, manifest: import("./kinds.js").Manifest, keys: import("./kinds.js").Keys, key: PublicKey, noteKeys: import("./notes.js").NoteKey[]);
+    id: Uint8Array<ArrayBufferLike>;
+    manifest: import("./kinds.js").Manifest;
+    keys: import("./kinds.js").Keys;
+    key: PublicKey;
+    noteKeys: import("./notes.js").NoteKey[];
+    inForce: InForce;
+    get logKey(): import("./notes.js").NoteKey;
+    /**
+     * Check all amendments, and put them into force. If one is wrong, or one that was in force is gone, nothing changes.
+     *
+     * Spec: ACT-7, AMD
+     *
+     * @param {Uint8Array[]} files All of them, in order; untrusted.
+     * @throws {import("./errors.js").Refused}
+     */
+    amend(files: Uint8Array[]): Promise<void>;
+    /**
+     * Return how ballots of a contest are made.
+     *
+     * Spec: PAR-4, MAN-6
+     *
+     * @param {string} contestId
+     */
+    counting(contestId: string): {
+        contest: import("./kinds.js").Contest;
+        rolls: {
+            unit: string;
+            voters: number;
+            weight: number;
+            weights?: {
+                weight: number;
+                voters: number;
+            }[];
+            root: string;
+        }[];
+        digitBits: number;
+        options: number;
+    };
+}
+/**
+ * The settings in force after all amendments.
+ */
+export type InForce = {
+    /**
+     * How the log names them, in order.
+     */
+    amendments: string[];
+    /**
+     * The last one signs.
+     */
+    referenceKeys: {
+        key: import("./notes.js").NoteKey;
+        withdrawn: "" | "lost" | "stolen";
+    }[];
+    closes: number;
+    graceEnds: number;
+    publicationTimes: number[];
+    software: import("./kinds.js").Software;
+    /**
+     * Ids of contests.
+     */
+    suspended: string[];
+};
+import { PublicKey } from "./key.js";

@@ -1,0 +1,48 @@
+/**
+ * Throw `Refused` unless a condition holds.
+ *
+ * @param {unknown} holds
+ * @param {string} check
+ * @param {string} message
+ * @returns {asserts holds}
+ */
+export function require(holds: unknown, check: string, message: string): asserts holds;
+/** Data that breaks a rule of the specification. */
+export class Refused extends Error {
+    /**
+     * @param {string} check Identifier of the rule in the specification, such as `SEL-4`.
+     * @param {string} message One sentence, in English.
+     */
+    constructor(check: string, message: string);
+    check: string;
+}
+/** HTTP statuses that are worth a retry; 0 means no response. */
+export const PASSING: number[];
+/** The service refused the request or did not respond. */
+export class ServiceError extends Error {
+    /**
+     * @param {number} status HTTP status; 0 if there was no answer.
+     * @param {string} kind The service's error (WEB-6), such as `AlreadyVoted`, or else `Unreachable`, `Unavailable`,
+     *   `TooManyRequests` or `NotUnderstood`.
+     * @param {string} check Rule that was broken, or "".
+     * @param {string} message
+     */
+    constructor(status: number, kind: string, check: string, message: string);
+    status: number;
+    kind: string;
+    check: string;
+    /** Whether the failure is temporary. If so, the request may or may not have taken effect. */
+    passing: boolean;
+}
+/** No usable response came from the service (ANS-1). This says nothing about the ballot, the log or the election. */
+export class CouldNotCheck extends ServiceError {
+}
+/** This device cannot continue, whatever the service does. */
+export class DeviceError extends Error {
+    /**
+     * @param {"Unsupported" | "Closed"} kind The browser lacks something, or the client was closed.
+     * @param {string} message
+     */
+    constructor(kind: "Unsupported" | "Closed", message: string);
+    kind: "Unsupported" | "Closed";
+}

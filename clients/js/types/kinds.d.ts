@@ -1,0 +1,202 @@
+/** @typedef {{ trustee: string, signature: string }} ActSignature */
+/**
+ * @typedef {object} Seal
+ * @property {string} manifest
+ * @property {string} keys
+ * @property {string} drill
+ * @property {string} log_key
+ * @property {string} reference_key
+ * @property {string} register_key
+ * @property {string[]} supersedes
+ * @property {string} reason
+ * @property {ActSignature[]} signatures
+ */
+/** @type {Kind<Seal>} */
+export const SEAL: Kind<Seal>;
+/** @type {Kind<Manifest>} */
+export const MANIFEST: Kind<Manifest>;
+/** @typedef {{ index: number, id: string, name: string, role: string, key: string }} Trustee */
+/**
+ * @typedef {object} Keys
+ * @property {"REAL" | "TEST"} mode
+ * @property {string} parameters
+ * @property {string} modulus
+ * @property {{ id: string, threshold: number, size: number, trustees: Trustee[] }[]} groups
+ * @property {{ roots: string[], square_roots: string[] }} certificate
+ */
+/** @type {Kind<Keys>} */
+export const KEYS: Kind<Keys>;
+/**
+ * @typedef {{ what: "reference-key", key: string, cause: "lost" | "stolen" }
+ *   | { what: "hours", closes: number, grace_ends: number }
+ *   | { what: "software", software: Software }
+ *   | { what: "suspend" | "resume", contests: string[] }} Change
+ */
+/**
+ * @typedef {object} Amendment
+ * @property {string} election
+ * @property {number} number
+ * @property {number} time
+ * @property {string} reason
+ * @property {Change} change
+ * @property {ActSignature[]} signatures
+ */
+/** @type {Kind<Amendment>} */
+export const AMENDMENT: Kind<Amendment>;
+/** @type {Kind<Ballot>} */
+export const BALLOT: Kind<Ballot>;
+export type ActSignature = {
+    trustee: string;
+    signature: string;
+};
+export type Seal = {
+    manifest: string;
+    keys: string;
+    drill: string;
+    log_key: string;
+    reference_key: string;
+    register_key: string;
+    supersedes: string[];
+    reason: string;
+    signatures: ActSignature[];
+};
+export type Candidate = {
+    name: string;
+    age_rank: number;
+};
+export type BallotList = {
+    id: string;
+    name: string;
+    affiliation: string;
+    unions: {
+        name: string;
+        parts: number;
+    }[];
+    candidates: Candidate[];
+    professions: {
+        file: string;
+        digest: string;
+    }[];
+};
+export type Contest = {
+    id: string;
+    title: string;
+    body: string;
+    college: string;
+    lists: BallotList[];
+    seats: number;
+    sections: {
+        id: string;
+        name: string;
+    }[];
+};
+export type Software = {
+    name: string;
+    release: string;
+    digest: string;
+};
+export type Manifest = {
+    version: 1 | 2;
+    mode: "REAL" | "TEST";
+    parameters: string;
+    origin: string;
+    event: string;
+    title: string;
+    timetable: {
+        opens: number;
+        closes: number;
+        grace_ends: number;
+    };
+    publication: {
+        times: number[];
+        audience: "bureau" | "public";
+        delay: number;
+    };
+    contests: Contest[];
+    policy: {
+        groups: {
+            id: string;
+            threshold: number;
+            members: Omit<Trustee, "key">[];
+        }[];
+    };
+    counting: {
+        minimum: number;
+        units: {
+            id: string;
+            contest: string;
+            sections: string[];
+        }[];
+    };
+    roll: {
+        unit: string;
+        voters: number;
+        weight: number;
+        weights?: {
+            weight: number;
+            voters: number;
+        }[];
+        root: string;
+    }[];
+    software: Software;
+};
+export type Trustee = {
+    index: number;
+    id: string;
+    name: string;
+    role: string;
+    key: string;
+};
+export type Keys = {
+    mode: "REAL" | "TEST";
+    parameters: string;
+    modulus: string;
+    groups: {
+        id: string;
+        threshold: number;
+        size: number;
+        trustees: Trustee[];
+    }[];
+    certificate: {
+        roots: string[];
+        square_roots: string[];
+    };
+};
+export type Change = {
+    what: "reference-key";
+    key: string;
+    cause: "lost" | "stolen";
+} | {
+    what: "hours";
+    closes: number;
+    grace_ends: number;
+} | {
+    what: "software";
+    software: Software;
+} | {
+    what: "suspend" | "resume";
+    contests: string[];
+};
+export type Amendment = {
+    election: string;
+    number: number;
+    time: number;
+    reason: string;
+    change: Change;
+    signatures: ActSignature[];
+};
+export type Ballot = {
+    type: string;
+    version: number;
+    election: string;
+    contest: string;
+    unit: string;
+    weight: number;
+    ciphertext: string;
+    proof: {
+        a: string[];
+        e: string[];
+        z: string[];
+    };
+};
+import { Kind } from "./documents.js";

@@ -1,0 +1,31 @@
+/**
+ * @typedef {object} ClientOptions
+ * @property {string} [voter] Id of the voter the page was rendered for. If somebody else signs in meanwhile, no ballot is cast
+ *   in their name: the call fails with a `ServiceError` of kind `AnotherVoter`.
+ * @property {number} [timeout] Milliseconds to wait for a silent server; 10,000 by default. Uploads get extra time, and each
+ *   timeout doubles the next wait, up to a minute.
+ */
+/** @typedef {[expected?: string | { unpinned: true }, options?: import("./cancel.js").CallOptions]} OpenArguments */
+/** @param {string} api @param {ClientOptions} options */
+export function verifySettings(api: string, { timeout }: ClientOptions): void;
+/**
+ * Return the election id that `open` must insist on, or undefined if the caller opted out.
+ *
+ * @param {OpenArguments} given
+ */
+export function pinnedId(given: OpenArguments): string | undefined;
+export type ClientOptions = {
+    /**
+     * Id of the voter the page was rendered for. If somebody else signs in meanwhile, no ballot is cast
+     * in their name: the call fails with a `ServiceError` of kind `AnotherVoter`.
+     */
+    voter?: string | undefined;
+    /**
+     * Milliseconds to wait for a silent server; 10,000 by default. Uploads get extra time, and each
+     * timeout doubles the next wait, up to a minute.
+     */
+    timeout?: number | undefined;
+};
+export type OpenArguments = [expected?: string | {
+    unpinned: true;
+}, options?: import("./cancel.js").CallOptions];
