@@ -15,12 +15,12 @@ from pathlib import Path
 
 import httpx
 import pytest
-from benchmarks.browser import chromium, open_browser
 from playwright.sync_api import Browser, Page
 
 from evote.box import BallotBox
 from support import honest_server as office
-from support.node import CLIENT, ROOT, missing, node, npm, run
+from support.browsing import chromium
+from support.node import CLIENT, ROOT, node, npm, run
 from support.website import HOST, current_plan, serve
 
 TOOLS = Path(__file__).parent / "bundlers"
@@ -94,13 +94,11 @@ class Portal:
 
 @pytest.fixture
 def portal(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Portal]:
-    if chromium() is None:
-        missing("NO CHROMIUM: install it (Debian: apt-get install chromium) to run this test")
     election = office.open_office(tmp_path / "election", current_plan("public"))
     for name, value in {"ELECTION": str(election), "HOST": HOST, "PORTAL_SECRET": SECRET}.items():
         monkeypatch.setenv(name, value)
     example, folder = runpy.run_path(str(CLIENT / "example" / "service.py")), tmp_path / "served"
-    with example["box"] as box, serve(example["app"]) as service, open_browser() as browser:
+    with example["box"] as box, serve(example["app"]) as service, chromium() as browser:
         given = {"election": box.public.id.hex(), "service": service, "secret": SECRET, "folder": str(folder)}
         command = [node(), "--input-type=module", "-e", PORTAL, json.dumps(given)]
         with subprocess.Popen(command, cwd=CLIENT / "example", stdout=subprocess.PIPE) as process:

@@ -16,6 +16,8 @@ import { readCode, readReference, verifyReceipt } from "./reference.js";
 import { ATTEMPTS, Service, absent, patiently, pause } from "./service.js";
 import { pinnedId, verifySettings } from "./settings.js";
 
+export { ServiceError }; // the first release exported it from here
+
 const MOST_AMENDMENTS = 100;
 const PRESENCES = ["found", "pending", "missing", "unknown"];
 const MOVED = "The service changed the voter, counting unit or weight of this vote.";

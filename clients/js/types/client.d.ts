@@ -1,3 +1,4 @@
+export { ServiceError };
 /**
  * @typedef {object} Receipt
  * @property {string} contest
@@ -244,3 +245,4 @@ export type Place = {
      */
     rare: boolean;
 };
+import { ServiceError } from "./errors.js";
