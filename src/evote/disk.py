@@ -12,6 +12,7 @@ import os
 import re
 import stat
 from collections.abc import Iterator
+from contextlib import contextmanager
 from fnmatch import fnmatchcase
 from itertools import islice
 from pathlib import Path
@@ -45,6 +46,17 @@ def unreadable(path: Path | str, error: OSError) -> StorageError:
     """Return the error for something that the system did not let us read."""
     name = printable(path)
     return storage_error(error, "{path}: cannot be read ({reason}).", path=name, subject=name)
+
+
+@contextmanager
+def storing(path: Path | str) -> Iterator[None]:
+    """Turn an error of the system into one sentence about a path."""
+    try:
+        yield
+    except OSError as error:
+        raise storage_error(
+            error, "{path}: {reason}.", path=printable(path), subject=printable(path)
+        ) from None
 
 
 def mode_of(path: Path, *, follow: bool = True) -> int:
@@ -119,3 +131,8 @@ def walk_files(folder: Path, *, leftovers: bool = False) -> Iterator[os.DirEntry
                 waiting.append(Path(entry.path))
             else:
                 yield entry
+
+
+def name_below(folder: Path, file: os.PathLike[str]) -> str:
+    """Return a file's path relative to a folder, with slashes on every system."""
+    return Path(file).relative_to(folder).as_posix()

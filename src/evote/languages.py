@@ -44,9 +44,6 @@ _VARIABLES: Final = ("LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG")
 def language_of_locale(environment: Mapping[str, str] = os.environ) -> Language:
     """Return the language that the locale asks for, in the order of gettext; English if it is none of ours.
 
-    Args:
-        environment: The process's environment.
-
     Spec: LNG-2
     """
     for name in _VARIABLES:
@@ -73,7 +70,6 @@ def say_in(language: Language, text: Phrase | Exception | str) -> str:
     """Return a text, an error's sentence or a literal in a language.
 
     Args:
-        language: The reader's.
         text: A phrase, an error of this library, or a template without values.
 
     Spec: LNG-1

@@ -43,19 +43,11 @@ class Phrase:
         self.values = {name: _kept(value) for name, value in values.items()}
 
     def filled(self, **values: object) -> Phrase:
-        """Return the same text with other values.
-
-        Args:
-            values: What fills the template.
-        """
+        """Return the same text with other values."""
         return Phrase(self.template, self.plural, self.number, **values)
 
     def render(self, translations: NullTranslations = ENGLISH) -> str:
-        """Return the text in a language.
-
-        Args:
-            translations: The language's catalogue.
-        """
+        """Return the text in a language."""
         if not self.template:
             return ""  # a catalogue's header stands under the empty text
         if self.plural:
@@ -93,11 +85,7 @@ def _with_quoted_paths(template: str, values: Mapping[str, object]) -> str:
 
 
 def utc(seconds: float) -> str:
-    """Return a moment as every machine writes it, whatever its time zone.
-
-    Args:
-        seconds: POSIX seconds.
-    """
+    """Return a moment as every machine writes it, whatever its time zone."""
     return f"{datetime.fromtimestamp(seconds, tz=UTC):%Y-%m-%d %H:%M} UTC"
 
 

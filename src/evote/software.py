@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.crypto.transcript import framed_digest
-from evote.disk import is_folder, walk_files
+from evote.disk import is_folder, name_below, walk_files
 from evote.files import read_bounded
 from evote.manifest import Software
 
@@ -49,10 +49,7 @@ def client_folder() -> Path:
 
 
 def _files(folder: Path, prefix: str = "") -> dict[str, Path]:
-    return {
-        prefix + Path(found.path).relative_to(folder).as_posix(): Path(found.path)
-        for found in walk_files(folder)
-    }
+    return {prefix + name_below(folder, found): Path(found.path) for found in walk_files(folder)}
 
 
 def _sources() -> Iterator[bytes]:

@@ -249,7 +249,7 @@ def test_a_wrong_decryption_share_is_named_and_a_right_one_stays(at, tmp_path) -
 def test_a_later_check_replaces_an_earlier_one(at, tmp_path) -> None:
     office, stick = at("sealed"), tmp_path / "stick"
     export_election(office, stick)
-    election, key = exchange.Measure.of(office).election, dealt()[1]["moreau"].signing_key
+    election, key = exchange.PostedFiles.of(office).election, dealt()[1]["moreau"].signing_key
     for time, brought in ((1000, 1), (900, 0), (2000, 1)):
         bare = ShareCheck.make(election=election.id, trustee="moreau", time=time, signature=b"")
         post(stick, "moreau", "checked.json", sign_statement(bare, key))

@@ -82,12 +82,12 @@ def test_a_real_election_follows_its_agenda(tmp_path, monkeypatch) -> None:
         yield from (Trustee.open(stick, files[one], CODES[one]) for one in ids)
         assert not office.collect(stick).refused
 
-    def signed(step: str):
+    def signed(step: str, **named):
         if step == "count":  # the bureau sees the result before it signs
             assert do(step).unsigned.check == "ACT-8"
         elif step != "amend":
             with pytest.raises(StateError) as refused:
-                do(step)
+                do(step, **named)
             assert refused.value.check == "ACT-8"
         assert (office.agenda().step, office.agenda().waits[0].missing) == ("sign", ("a", "b", "c"))
         for holder in visit("ab"):
@@ -117,9 +117,7 @@ def test_a_real_election_follows_its_agenda(tmp_path, monkeypatch) -> None:
     office.import_roll({"voter_id": n, "name": 'A "B", C'} for n in range(11))
     assert [one.kind for one in office.agenda().waits] == ["sealing"]
     office.revise(office.draft.replace(title="Staff council"))
-    with pytest.raises(StateError):
-        office.seal(reason="One voter was missing")
-    assert signed("seal").manifest.title == "Staff council"
+    assert signed("seal", reason="One voter was missing").manifest.title == "Staff council"
     assert office.agenda().done == {"roll", "order", "key", "contributions", "drill", "seal"}
     signed("open_vote")
     office.suspend(reason="A mistake")

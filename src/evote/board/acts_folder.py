@@ -215,7 +215,6 @@ class ActsFolder:
         """Write a proposal, replacing any earlier one; signatures of a different act do not count for it.
 
         Args:
-            name: Of the act.
             act: Without signatures.
             documents: For a seal, the documents it refers to that are not yet in the record, by file name.
 
@@ -230,9 +229,7 @@ class ActsFolder:
         """Make an act dated `moment`, or the first later second at which it differs from all withdrawn proposals.
 
         Args:
-            name: Of the act.
             make: Builds the act for a given time.
-            moment: POSIX seconds.
 
         Raises:
             VerificationError: The log of operations is damaged (EVT-1).
@@ -280,7 +277,6 @@ class ActsFolder:
         An act with a lawful quorum takes no more: it stays the same, whatever comes later.
 
         Args:
-            name: Of the act.
             keys: Verified.
 
         Raises:

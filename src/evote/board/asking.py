@@ -131,8 +131,6 @@ def ask_witnesses(
     """Ask several witnesses at once, each in a thread of its own; one that hangs is left behind.
 
     Args:
-        record: The record.
-        election: Its election.
         path: The checkpoint to be cosigned: `checkpoint` or `checkpoints/close`.
         witnesses: Those who have an address.
         seconds: How long to wait for each part of an answer; twice as long for everything.

@@ -48,7 +48,6 @@ def read_ballots(
 
     Args:
         source: Where the record is; untrusted.
-        number: Of the bundle.
         width: How many entries it holds.
         skip: How many at its beginning are passed over.
         digests: Of the following ballots, to the end of the bundle; b"" for an entry that is not a ballot.

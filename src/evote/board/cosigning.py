@@ -54,7 +54,6 @@ def cosign_published(
 
     Args:
         record: The office's own record.
-        election: Its election.
         private: The private folder next to the record.
         seconds: Timeout for each part of a witness's answer; twice this in total.
 
@@ -89,7 +88,6 @@ def cosign_record(witness: Witness, record: RecordFolder, election: PublicElecti
     Args:
         witness: Knows this log's key.
         record: Untrusted.
-        election: Of the record.
 
     Returns:
         A note, or two, of checkpoint text and cosignature: to be given to the bureau.
@@ -139,7 +137,6 @@ def verify_newest(
 
     Args:
         record: The office's own record; the vote is open or closed.
-        election: Its election.
         private: The private folder next to the record.
         seconds: Timeout for each part of a witness's answer; twice this in total.
 

@@ -198,7 +198,6 @@ def publish_events(record: RecordFolder, journal: Journal, log: LogWriter) -> in
 
     Args:
         record: The record that the log is of.
-        journal: The source.
         log: Open for writing. Before the seal and after the end it takes no events, and nothing is done.
 
     Returns:

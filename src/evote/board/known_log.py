@@ -49,7 +49,6 @@ class KnownLog:
         """Return place and leaf hash of every entry with a code.
 
         Args:
-            log: The log.
             code: As `code_of` gives it.
             code_of: Leaf hash -> its code; always the same function.
 

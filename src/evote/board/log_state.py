@@ -11,7 +11,7 @@ import os
 from pathlib import Path
 from typing import Final, Literal
 
-from evote.disk import printable
+from evote.disk import printable, storing
 from evote.encoding import Count, Digest, Document, Text
 from evote.errors import StateError, storage_error
 from evote.files import make_folder
@@ -36,13 +36,9 @@ class LogState(Document):
 def take_lock(private: Path) -> int:
     """Return the descriptor that holds the lock until it is closed; the system closes it after a crash."""
     path = private / LOCK_FILE
-    try:
+    with storing(path):
         make_folder(private, mode=0o700)
         descriptor = open_owned(path)
-    except OSError as error:
-        raise storage_error(
-            error, "{path}: {reason}.", path=printable(path), subject=printable(path)
-        ) from None
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except OSError as error:

@@ -286,7 +286,6 @@ def find_code_in(
 
     Args:
         folder: The record; untrusted.
-        election: Its seal, manifest and keys.
         code: As people write it.
         known: What was verified of this record's log before.
 

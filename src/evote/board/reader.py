@@ -43,7 +43,7 @@ from evote.crypto.merkle import (
     verify_inclusion,
 )
 from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
-from evote.disk import exists, is_file, is_folder, is_link, printable, walk_files
+from evote.disk import exists, is_file, is_folder, is_link, name_below, printable, walk_files
 from evote.errors import BoardInconsistency, EncodingError, ParameterError, WrongFile, concerning
 from evote.files import read_bounded
 from evote.record.acts import BallotsHead
@@ -255,7 +255,7 @@ class LogReader:
         """
         count = 0
         for found in self._found_files():
-            path = Path(found.path).relative_to(self.folder).as_posix()
+            path = name_below(self.folder, found)
             belongs = is_log_path(path, self.checkpoint.size)
             if not belongs and is_log_name(path):
                 raise _refuse(

@@ -15,7 +15,7 @@ from evote.board.checkpoint import Checkpoint
 from evote.board.reader import LogReader, read_checkpoint
 from evote.board.tiles import CHECKPOINT, is_log_name, is_log_path
 from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
-from evote.disk import exists, is_file, is_folder, is_link, printable, walk_files
+from evote.disk import exists, is_file, is_folder, is_link, name_below, printable, walk_files
 from evote.encoding import Document
 from evote.errors import (
     REFUSALS,
@@ -136,12 +136,12 @@ class RecordFolder:
             StorageError: The folder cannot be read.
         """
         for entry in walk_files(self.path):
-            yield Path(entry.path).relative_to(self.path).as_posix()
+            yield name_below(self.path, entry)
 
     def names_in(self, folder: str) -> list[str]:
         """Return the relative paths of all files under a subfolder, sorted."""
         found = () if is_link(self.path / folder) else walk_files(self.path / folder)
-        return sorted(Path(entry.path).relative_to(self.path).as_posix() for entry in found)
+        return sorted(name_below(self.path, entry) for entry in found)
 
     def election(self) -> PublicElection:
         """Read seal, manifest, keys and amendments.

@@ -20,14 +20,13 @@ from evote.board.checkpoint import Checkpoint
 from evote.board.witness_protocol import Submission, WitnessAnswer, judge_growth, own_signature
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner
 from evote.crypto.notes import NoteKey, open_note, split_note
-from evote.disk import exists, paths_in, printable
+from evote.disk import exists, paths_in, storing
 from evote.encoding import Bytes, Document, Field, Part, Text
 from evote.errors import (
     EncodingError,
     InvalidSignature,
     StateError,
     WrongFile,
-    storage_error,
 )
 from evote.files import (
     hold_lock,
@@ -95,7 +94,6 @@ class Witness:
         Args:
             folder: Made by `create`.
             logs: Keys of the logs that are witnessed, one an origin.
-            clock: POSIX seconds.
 
         Raises:
             StorageError: The folder holds no key, or cannot be read.
@@ -129,12 +127,8 @@ class Witness:
             StorageError: The folder has a key already, or cannot be written.
         """
         signer = WitnessSigner.generate(name)
-        try:
+        with storing(folder):
             make_folder(folder, mode=0o700)
-        except OSError as error:
-            raise storage_error(
-                error, "{folder}: {reason}.", folder=printable(folder), subject=printable(folder)
-            ) from None
         with hold_lock(folder / _LOCK_FILE):
             if not exists(folder / KEY_FILE):  # a new key has cosigned nothing
                 write_durably(folder / WITNESS_STATE, WitnessState.make(logs=()).to_bytes(), mode=0o600)

@@ -44,7 +44,7 @@ from evote.board.tiles import (
 )
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.notes import NoteSigner
-from evote.disk import exists, walk_files
+from evote.disk import exists, name_below, walk_files
 from evote.errors import BoardInconsistency, ParameterError, StateError, WrongFile
 from evote.files import (
     checkpoint_lock,
@@ -82,7 +82,6 @@ class LogWriter:
         """Take the lock, compare state, tiles and checkpoint, and finish what a crash interrupted.
 
         Args:
-            folder: The record's folder.
             private: The folder of state and lock; on the server only.
             signer: The log's key; its name is the origin; secret.
             witnessed_size: The greatest size that any witness knows.
@@ -296,7 +295,7 @@ class LogWriter:
         for folder in (self.folder / name for name in LOG_FOLDERS):
             for found in walk_files(folder):
                 path = Path(found.path)
-                if not is_log_path(path.relative_to(self.folder).as_posix(), self.size):
+                if not is_log_path(name_below(self.folder, path), self.size):
                     yield path
 
     def _verify_published(self, witnessed_size: int) -> Checkpoint | None:

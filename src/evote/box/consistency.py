@@ -105,7 +105,6 @@ def verify_stores(premises: Premises, *, beside_casts: bool = False) -> None:
     after a publication that was interrupted. Once the vote is closed, a slot key that survived is erased instead.
 
     Args:
-        premises: The service.
         beside_casts: Whether casts go on; else the caller holds `alone`.
 
     Raises:
@@ -144,7 +143,6 @@ def verify_log_is_held(premises: Premises, stored: AbstractSet[bytes]) -> None:
     """Check that every ballot of the log is among those of the box; the caller holds `sequencing`.
 
     Args:
-        premises: The service.
         stored: Digests of all ballots in the box.
 
     Raises:
@@ -176,10 +174,6 @@ def _lost(ballots: int) -> StateError:
 
 def verify_as_sealed(directory: Path, sealed: PublicElection) -> None:
     """Check that the editable files still match the seal, so that nobody opens an election they did not intend.
-
-    Args:
-        directory: The election folder.
-        sealed: From its record.
 
     Raises:
         StateError: `manifest.json`, the ceremony or the software was changed after sealing (ACT-2).

@@ -130,8 +130,6 @@ def keep_tree(private: Path, root: bytes, entries: Sequence[bytes]) -> None:
     """Write a tree, readable by its owner alone.
 
     Args:
-        private: The private folder.
-        root: Of the tree.
         entries: 32 bytes each.
 
     Raises:

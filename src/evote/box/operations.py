@@ -33,12 +33,10 @@ def note_operation(
     irreversible step, so that a crash never leaves an operation unrecorded.
 
     Args:
-        premises: The service.
         operation: What is done.
         actor: Who does it; published.
         reason: Why; published.
         detail: As in `Journal.record`.
-        once: As there.
 
     Raises:
         StateError: The journal is damaged, or not that of the log (EVT-1), or full (EVT-2).

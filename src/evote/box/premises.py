@@ -96,10 +96,8 @@ class Premises:
         """Open the two stores.
 
         Args:
-            directory: The election folder.
             places: Where they are; what is not said is taken from `private/stores.json`, else they are
                 SQLite files in `private`.
-            clock: POSIX seconds.
             proofs: Processes that verify proofs.
             alert: Called with each alert.
 

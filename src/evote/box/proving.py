@@ -78,7 +78,6 @@ def verify_proof(
 
     Args:
         record: Where another process reads the election.
-        election: The election.
         data: The ballot's canonical bytes.
         processes: Who verifies; None for this thread. A thread holds Python's lock for as long as the proof
             takes, about 9 ms at 3072 bits and 11 options.

@@ -30,7 +30,6 @@ def publication_slot(election: PublicElection, now: float, closed_until: int) ->
 
     Args:
         election: Gives the sealed times and the hours in force.
-        now: POSIX seconds.
         closed_until: The last publication time whose slot takes no more ballots.
 
     Returns:

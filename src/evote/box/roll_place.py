@@ -54,8 +54,6 @@ def roll_place(premises: Premises, contest: str, voter: str) -> RollPlace:
     """Return where a voter stands on the sealed roll, checked against the seal; from the sealing on.
 
     Args:
-        premises: The service.
-        contest: Contest id.
         voter: Authenticated by the caller; the answer is for them alone.
 
     Raises:
@@ -81,7 +79,6 @@ def shown_slot(premises: Premises, slot: Slot, voter: str) -> Slot:
     """Return a voter's slot with their entry on the sealed roll, where weights are sealed.
 
     Args:
-        premises: The service.
         slot: As the register has it.
         voter: Authenticated by the caller; the answer is for them alone.
 
@@ -107,7 +104,6 @@ def mark_path(premises: Premises, unit: str, place: int, mark: bytes) -> tuple[b
 
     Args:
         premises: The service; the vote is closed.
-        unit: Unit id.
         place: The voter's place on its roll.
         mark: What the register says of them.
 

@@ -12,8 +12,8 @@ from typing import Final
 
 from evote.board.log_state import LOG_KEY
 from evote.crypto.notes import NoteSigner
-from evote.disk import exists, printable
-from evote.errors import StateError, storage_error
+from evote.disk import exists, storing
+from evote.errors import StateError
 from evote.files import make_folder, remove_file
 
 REFERENCE_KEY: Final = "reference.key"
@@ -41,19 +41,14 @@ def create_service_keys(private: Path, origin: str) -> ServiceKeys:
 
     Args:
         private: The private folder; made if it is missing.
-        origin: The manifest's origin.
 
     Raises:
         StorageError: A key cannot be read or written.
 
     Spec: BOX-5
     """
-    try:
+    with storing(private):
         make_folder(private, mode=0o700)
-    except OSError as error:
-        raise storage_error(
-            error, "{folder}: {reason}.", folder=printable(private), subject=printable(private)
-        ) from None
     for file, suffix in KEY_FILES.items():
         path, name = private / file, origin + suffix
         if not exists(path):
@@ -68,12 +63,8 @@ def _rename_key(path: Path, signer: NoteSigner) -> None:
     fresh = path.with_name(path.name + ".new")
     remove_file(fresh)
     signer.save(fresh)
-    try:
+    with storing(path):
         fresh.replace(path)
-    except OSError as error:
-        raise storage_error(
-            error, "{path}: {reason}.", path=printable(path), subject=printable(path)
-        ) from None
 
 
 def load_service_keys(private: Path, origin: str) -> ServiceKeys:
@@ -93,9 +84,7 @@ def load_service_key(private: Path, file: str, origin: str) -> NoteSigner:
     """Read one of the service's keys, so that the loss of another one stops nothing that does not need it.
 
     Args:
-        private: The private folder.
         file: One of `KEY_FILES`.
-        origin: The manifest's origin.
 
     Raises:
         StorageError: It is missing or cannot be read.

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import json
 import time
 from datetime import UTC, datetime
 from functools import partial
@@ -12,7 +11,7 @@ from pathlib import Path
 import click
 
 from evote.board.record_folder import ElectionFolder
-from evote.cli.terminal.console import moment, progress_bar, say, say_digest
+from evote.cli.terminal.console import moment, progress_bar, say, say_digest, say_json
 from evote.cli.terminal.dialogue import confirm
 from evote.cli.terminal.new_codes import ask_new_code
 from evote.cli.terminal.options import (
@@ -231,7 +230,7 @@ def purge(
             "ballots": [printable(path) for path, has_ballots in seen if has_ballots],
             "unread": [printable(path) for path, has_ballots in seen if not has_ballots],
         }
-        click.echo(json.dumps(answer, sort_keys=True))
+        say_json(answer)
     else:
         _say_list(folder, found)
         _say_seen(places, seen)

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -12,7 +11,7 @@ import click
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.premises import Premises
-from evote.cli.terminal.console import moment, say, say_digest
+from evote.cli.terminal.console import moment, say, say_digest, say_json
 from evote.cli.terminal.options import (
     A_FILE,
     Commands,
@@ -107,7 +106,7 @@ def _tell(
     if as_json:
         answer = {"election": election.id.hex(), "contest": contest_id, "voter": voter, "present": present}
         answer |= {"minute": minute} if minute else {}
-        click.echo(json.dumps(answer, sort_keys=True, ensure_ascii=False))
+        say_json(answer)
         return
     contest = election.manifest.contest(contest_id)
     say("Voter:    {voter}", voter=printable(voter))

@@ -28,8 +28,6 @@ def complain(
 
     Args:
         folder: The copy of the record in which the ballot was looked for.
-        election: Its seal, manifest and keys.
-        text: The reference.
         ballot_file: What `evote vote --ballot` kept.
         out: Where it is written.
 
@@ -59,7 +57,6 @@ def settle(folder: RecordFolder, election: PublicElection, path: Path, *, as_jso
 
     Args:
         folder: A copy of the record, as new as can be had.
-        election: Its seal, manifest and keys.
         path: The dispute file; untrusted.
         as_json: For programs.
 

@@ -34,6 +34,9 @@ _out_option = click.option(
     type=A_FOLDER,
     help="Where the documents go.",
 )
+_contest_option = click.option(
+    "--contest", "contests", multiple=True, metavar="CONTEST", help="Only this contest; can be repeated."
+)
 
 
 def _form_options(command: Callable[..., None]) -> Callable[..., None]:
@@ -64,9 +67,7 @@ def _leave(reading: Reading) -> None:
 @click.command()
 @record_argument
 @_out_option
-@click.option(
-    "--contest", "contests", multiple=True, metavar="CONTEST", help="Only this contest; can be repeated."
-)
+@_contest_option
 @click.option(
     "--operations", is_flag=True, help="Only the minutes of the operations, or with --contest these too."
 )
@@ -117,9 +118,7 @@ def _write(
 @click.command(name="print", short_help="Make the lists as HTML, PDF and PNG, to put them up.")
 @record_argument
 @_out_option
-@click.option(
-    "--contest", "contests", multiple=True, metavar="CONTEST", help="Only this contest; can be repeated."
-)
+@_contest_option
 @_form_options
 def print_lists(
     folder: Path, out: Path, contests: tuple[str, ...], forms: tuple[str, ...], zone: str

@@ -19,7 +19,7 @@ from evote.files import read_bounded
 from evote.manifest import Drawing
 from evote.manifest.drawing import announcements_digest, tidy_name
 from evote.office.corrections import correct_drawing
-from evote.office.lists import drawing_tables, put_in_drawn_order
+from evote.office.lists import apply_drawing, drawing_tables
 from evote.tally.draw_files import Announcement, Revelation, parse_step
 from evote.tally.draws import DrawingTable, next_step
 
@@ -305,8 +305,7 @@ def by_hand(
 
 def _record(directory: Path, drawing: Drawing) -> None:
     """Say the order, and put the lists of a draft into it."""
-    if drawing.subject.purpose == "lists":
-        put_in_drawn_order(directory, drawing)
+    apply_drawing(directory, drawing)
     say("The order drawn for {contest}:", contest=drawing.subject.contest)
     for place, name in enumerate(drawing.order, 1):
         say("{place}. {list}", place=place, list=name)

@@ -3,14 +3,13 @@
 
 from __future__ import annotations
 
-import json
 from functools import partial
 from pathlib import Path
 
 import click
 
 from evote.board.record_folder import ElectionFolder
-from evote.cli.terminal.console import moment, say, say_digest
+from evote.cli.terminal.console import moment, say, say_digest, say_json
 from evote.cli.terminal.holder import check_share, destroy_share, open_holder
 from evote.cli.terminal.new_codes import ask_new_code
 from evote.cli.terminal.options import (
@@ -164,7 +163,7 @@ def status(directory: Path, *, as_json: bool) -> None:
             "possible": found.possible,
             "shown": found.shown,
         }
-        click.echo(json.dumps(state, sort_keys=True))
+        say_json(state)
     else:
         for one in keys.trustees:
             when = Phrase("in the drill before the sealing")

@@ -16,6 +16,7 @@ from evote.board.log_state import STATE_FILE
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.writer import open_log
 from evote.box import BallotBox, Phase, locks
+from evote.box.stores.places import private_folder
 from evote.cli.sessions.dealing import remind_of_handover
 from evote.cli.terminal.console import moment, say, say_json, verify_is_no_record
 from evote.cli.terminal.dialogue import say_mode, show_command, tell
@@ -174,7 +175,7 @@ def _state(folder: ElectionFolder, agenda: Agenda) -> dict[str, Any]:
 
 def _settle(folder: ElectionFolder) -> None:
     """Let the log remove what a crash left behind: the record is copied and verified next."""
-    if is_file(folder.private / STATE_FILE):
+    if folder.is_office and is_file(private_folder(folder.path) / STATE_FILE):
         with suppress(*REFUSALS), locks.sequencing(folder.private), open_log(folder.path) as log:
             publish_events(folder.record, Journal(folder.private), log)
 

@@ -32,7 +32,6 @@ def incident_blocks(reading: Reading, contest: str = "") -> Iterator[Block]:
     """Yield what departed from the planned course.
 
     Args:
-        reading: The record.
         contest: For this contest alone; "" for all.
 
     Spec: DOC-5

@@ -44,7 +44,6 @@ def compose(paper: Paper, wording: Wording) -> Plain:
     """Return a document as plain data: texts, lists and whole numbers.
 
     Args:
-        paper: The document.
         wording: For whom.
 
     Spec: DOC-1

@@ -41,7 +41,6 @@ def contest_chapter(reading: Reading, one: ContestReading) -> Chapter:
     """Return the minutes of a contest as a chapter.
 
     Args:
-        reading: The record.
         one: The contest and its minutes.
 
     Spec: DOC-5

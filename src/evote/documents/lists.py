@@ -33,7 +33,6 @@ def lists_paper(election: PublicElection, contests: Sequence[str] | None = None)
     """Return the lists of candidates of a sealed election as a document.
 
     Args:
-        election: The election.
         contests: Ids of contests; None for all.
 
     Raises:

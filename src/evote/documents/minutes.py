@@ -33,7 +33,6 @@ def minutes_paper(
     """Return the minutes of an election as a document.
 
     Args:
-        reading: The record.
         contests: Ids of contests; None for all.
         operations: Whether the minutes of the operations belong to it.
 

@@ -40,7 +40,6 @@ def results_csv(reading: Reading, *, excel: bool = False) -> bytes:
     """Return the results as CSV: one line for each list of each contest.
 
     Args:
-        reading: The record.
         excel: With a byte order mark and semicolons, as spreadsheets in French want it.
 
     Returns:

@@ -63,9 +63,7 @@ def verify_waiting(
 
     Args:
         folder: Of the trustee's copy; untrusted.
-        name: Of the act.
         now: This machine's clock, POSIX seconds.
-        means: How the record is verified.
         progress: Called as ballots are processed.
 
     Returns:
@@ -160,7 +158,6 @@ def sign_act(keys: KeyRecord, act: SignedAct, share: KeyShare) -> ActSignature:
     """Return a trustee's signature of an act.
 
     Args:
-        keys: Of the act's election.
         act: Verified by `verify_waiting`, and shown to the trustee.
         share: Secret; its signing key signs.
 

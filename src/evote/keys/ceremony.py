@@ -110,7 +110,6 @@ def verify_code_of(
     """Check the activation code that a holder has chosen.
 
     Args:
-        member: The holder.
         code: Secret.
         others: Trustee id -> code of those who have chosen before; secret.
         draft: The election; no name of its bureau and title is a part of a good code.
@@ -138,7 +137,6 @@ def verify_dealable(directory: Path, *, again: bool) -> None:
     """Check that a key may be dealt now.
 
     Args:
-        directory: The election folder.
         again: Whether a key that was dealt before is given up.
 
     Raises:
@@ -212,15 +210,11 @@ def keep_deal(
     record: KeyRecord,
     *,
     actor: str = SERVICE,
-    clock: Callable[[], float] = time.time,
 ) -> None:
     """Replace the previous deal, once every holder has their share of the new one.
 
     Args:
-        directory: The election folder.
         record: The new key record.
-        actor: Who does it, for the log of operations; published.
-        clock: POSIX seconds.
 
     Raises:
         StateError: The log of operations is damaged or full (EVT-1, EVT-2).
@@ -228,7 +222,7 @@ def keep_deal(
 
     Spec: KEY-P7, EVT-2
     """
-    _note(directory, "key-dealt", record, actor, clock)
+    _note(directory, "key-dealt", record, actor)
     folder = ceremony_folder(directory)
     if is_key_dealt(directory) and (before := read_keys(directory)) != record:
         known = {*superseded_keys(directory), before.digest().hex()} - {record.digest().hex()}
@@ -278,16 +272,11 @@ def take_part_in_drill(
     return contributed, due
 
 
-def hold_drill(
-    directory: Path, keys: KeyRecord, *, actor: str = SERVICE, clock: Callable[[], float] = time.time
-) -> Drill:
+def hold_drill(directory: Path, keys: KeyRecord, *, actor: str = SERVICE) -> Drill:
     """Open the drill's values with every required quorum, and keep the transcript.
 
     Args:
-        directory: The election folder.
         keys: The key record, verified.
-        actor: Who does it, for the log of operations; published.
-        clock: POSIX seconds.
 
     Raises:
         StateError: A position has not posted (DRL-1, DRL-3); the log of operations is damaged or full (EVT-1,
@@ -311,14 +300,12 @@ def hold_drill(
             check="DRL-3",
         )
     transcript = finish_drill(keys, progress.ordered, list(progress.shares.values()))
-    _note(directory, "drill-passed", keys, actor, clock)
+    _note(directory, "drill-passed", keys, actor)
     write_durably(ceremony_folder(directory) / DRILL_FILE, transcript.to_bytes())
     return transcript
 
 
-def _note(
-    directory: Path, operation: Operation, keys: KeyRecord, actor: str, clock: Callable[[], float]
-) -> None:
+def _note(directory: Path, operation: Operation, keys: KeyRecord, actor: str) -> None:
     """Note what was done with a key, once, where the office's journal is; a copy on another machine has none.
 
     Spec: EVT-2
@@ -326,15 +313,13 @@ def _note(
     private = ElectionFolder(directory).private
     if is_folder(private):
         detail = f"Key {keys.digest().hex()[:16]}."
-        Journal(private).record(operation, actor=actor, now=clock(), detail=detail, once=True)
+        Journal(private).record(operation, actor=actor, now=time.time(), detail=detail, once=True)
 
 
 def forget_drill_shares(directory: Path, keys: KeyRecord, position: str) -> None:
     """Take away the drill shares of a position, so that its holder makes them again.
 
     Args:
-        directory: The election folder.
-        keys: The key record.
         position: «group.member», as a faulty share is named.
 
     Spec: DRL-P2

@@ -30,7 +30,6 @@ def seal_key_share(
     """Seal a trustee's secret under their activation code.
 
     Args:
-        keys: The key record.
         trustee_id: Whose it is.
         secret: Secret.
         code: The activation code, at least 8 characters; secret.

@@ -31,7 +31,6 @@ def state_share_opens(election: PublicElection, share: KeyShare, now: float) -> 
     Args:
         election: Sealed.
         share: Opened and checked just before; its signing key signs.
-        now: This machine's clock.
 
     Raises:
         StateError: The share belongs to another election (KEY-8).
@@ -58,7 +57,6 @@ def verify_not_needed(
         election: As read from it.
         share: Opened; the trustee's.
         progress: Called as ballots are processed.
-        means: How the record is verified.
 
     Raises:
         StateError: It may still be needed (KEY-12), or belongs to another election (KEY-8).
@@ -124,7 +122,6 @@ def state_destruction(
     Args:
         election: Whose count is over, as `verify_not_needed` has checked.
         share: Its signing key signs for the last time.
-        now: This machine's clock.
         method: How.
 
     Spec: KEY-12

@@ -48,7 +48,6 @@ def join_small_rolls(election: Election, voters: Mapping[str, int]) -> CountingP
     """Return the plan to seal, merging units so small that they would reveal who has voted.
 
     Args:
-        election: The draft.
         voters: Number of voters on the roll of each of its units.
 
     Spec: WGT-7

@@ -226,7 +226,6 @@ def replay_2024(opens: int, parameters: str) -> Draft:
 
     Args:
         opens: When the vote opens, POSIX seconds.
-        parameters: Name of the parameter set.
     """
     return _all_of_2024(parameters, opens, 24, accept_small=True)
 
@@ -242,7 +241,6 @@ def demonstration(opens: int, parameters: str, lists: int) -> Draft:
 
     Args:
         opens: When the vote opens, POSIX seconds.
-        parameters: Name of the parameter set.
         lists: Lists in the CSPM contests, 3 to 10; the others have 3 and 5.
     """
     names = [*_LISTS_OF_2024, *((f"liste-{place}", f"Liste {place}") for place in range(6, lists + 1))]

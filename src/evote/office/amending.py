@@ -24,8 +24,8 @@ from evote.box import locks
 from evote.box.phase import log_phase
 from evote.box.service_keys import REFERENCE_KEY
 from evote.crypto.notes import NoteSigner
-from evote.disk import exists, printable
-from evote.errors import EncodingError, StateError, VerificationError, storage_error
+from evote.disk import exists, storing
+from evote.errors import EncodingError, StateError, VerificationError
 from evote.files import sync_folder
 from evote.phrases import Phrase
 from evote.record import layout
@@ -54,10 +54,8 @@ def propose_reference_key(directory: Path, *, cause: Cause, reason: str, now: fl
     Done again, it takes the key that was made before; an act that is the same keeps its signatures.
 
     Args:
-        directory: The election folder.
         cause: Why the key in use is withdrawn.
         reason: What happened, in words; published.
-        now: POSIX seconds.
 
     Returns:
         The act, as it waits.
@@ -82,10 +80,8 @@ def propose_change(directory: Path, change: Change, *, reason: str, now: float) 
     Done again, an act that is the same keeps its signatures.
 
     Args:
-        directory: The election folder.
         change: What is to change.
         reason: Why, in words; published, and told to voters of a contest that is suspended.
-        now: POSIX seconds.
 
     Returns:
         The act, as it waits.
@@ -183,11 +179,6 @@ def _new_key(private: Path, election: PublicElection) -> str:
 def apply_amendment(directory: Path, *, actor: str, now: float) -> Amendment:
     """Put the amendment that waits into force: record, log, and then the key if it is a new one.
 
-    Args:
-        directory: The election folder.
-        actor: Who does it, for the log of operations; published.
-        now: POSIX seconds.
-
     Returns:
         The act as it stands in the record.
 
@@ -257,9 +248,7 @@ def is_appliable(directory: Path, name: str, now: float) -> bool:
     """Tell whether an amendment that waits can still be put into force once it is signed; the caller is alone.
 
     Args:
-        directory: The election folder.
         name: Under which it waits, as `amend-2`.
-        now: POSIX seconds.
 
     Raises:
         StorageError: The record cannot be read.
@@ -319,7 +308,6 @@ def place_reference_key(private: Path, election: PublicElection) -> None:
     """Put the key that waits into the place of the one that was withdrawn, if the election's amendments say so.
 
     Args:
-        private: The private folder.
         election: As in the record, with its amendments.
 
     Raises:
@@ -331,10 +319,6 @@ def place_reference_key(private: Path, election: PublicElection) -> None:
     waiting = private / NEW_KEY_FILE
     if not exists(waiting) or NoteSigner.load(waiting).note_key != current_reference_key(election):
         return
-    try:
+    with storing(waiting):
         waiting.replace(private / REFERENCE_KEY)
         sync_folder(private)
-    except OSError as error:
-        raise storage_error(
-            error, "{path}: {reason}.", path=printable(waiting), subject=printable(waiting)
-        ) from None

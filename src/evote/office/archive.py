@@ -18,7 +18,7 @@ from typing import Final
 
 from evote.board.inbox import CHECKED, DESTROYED
 from evote.board.log_state import LOG_KEY
-from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder, RecordFolder
+from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
 from evote.box.attendance import export_attendance
 from evote.box.phase import Phase
 from evote.box.premises import Premises
@@ -26,7 +26,7 @@ from evote.box.service_keys import REGISTER_KEY, load_service_key
 from evote.box.stores.places import Places
 from evote.crypto.notes import NoteSigner
 from evote.crypto.sealing import SealingCost, seal, seal_under
-from evote.disk import exists, is_file, is_folder, paths_in, printable, walk_files
+from evote.disk import exists, is_file, is_folder, name_below, paths_in, printable, walk_files
 from evote.errors import (
     REFUSALS,
     ParameterError,
@@ -116,7 +116,6 @@ def make_archive(directory: Path, out: Path, order: ArchiveOrder, *, places: Pla
         directory: The election folder; it is not changed, but for an event in its log of operations.
         out: A folder or, if the name ends in .tar, a tar file, that is not there yet.
         order: By whom, for whom, when.
-        places: Where the stores are, if not where the election's folder says.
 
     Returns:
         The contents list.
@@ -152,7 +151,6 @@ def pack_record(directory: Path, out: Path) -> None:
 
     Args:
         directory: The election folder; the vote is closed.
-        out: The tar file.
 
     Raises:
         StorageError: The record cannot be read, or the file not written.
@@ -176,7 +174,7 @@ def _plain_files(top: Path) -> Iterator[tuple[str, Path]]:
     """Yield path below a folder, and path, of its plain files; what interrupted writes left is none."""
     for entry in walk_files(top):
         if not entry.name.startswith(".") and entry.is_file(follow_symlinks=False):
-            yield Path(entry.path).relative_to(top).as_posix(), Path(entry.path)
+            yield name_below(top, entry), Path(entry.path)
 
 
 def _seal_roll(premises: Premises, order: ArchiveOrder) -> dict[str, bytes]:
@@ -184,8 +182,7 @@ def _seal_roll(premises: Premises, order: ArchiveOrder) -> dict[str, bytes]:
     locks = []
     for one in order.locks:
         box = seal(key, one.code, SealedRoll.associated(election, "key"), cost=order.cost)
-        sealed = SealedSecret.of(box)
-        locks.append(RollLock.make(holder=one.holder, sealed=sealed))
+        locks.append(RollLock.make(holder=one.holder, sealed=SealedSecret.of(box)))
     roll = export_attendance(premises, actor=order.actor, reason=order.reason)
     return {
         ROLL_HEADER: SealedRoll.make(election=election, locks=tuple(locks)).to_bytes(),
@@ -285,7 +282,7 @@ def _fill(
         name, signer = _signer(premises)
         archive = Archive.make(
             election=premises.election.id,
-            closed=RecordFolder(premises.record.path).read(layout.CLOSE, Closing).time,
+            closed=premises.record.read(layout.CLOSE, Closing).time,
             made=int(order.now),
             files=tuple(listed),
             signer=name,

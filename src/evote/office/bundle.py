@@ -16,7 +16,7 @@ from typing import IO, Final, Protocol
 from evote.crypto.notes import NoteKey
 from evote.crypto.sealing import open_under, unseal
 from evote.crypto.signing import verify_signature
-from evote.disk import is_folder, is_leftover, printable, unreadable, walk_files
+from evote.disk import is_folder, is_leftover, name_below, printable, unreadable, walk_files
 from evote.errors import REFUSALS, EvoteError, StateError, StorageError, VerificationError, WrongFile
 from evote.files import open_plain
 from evote.notices import leave_alone
@@ -59,7 +59,7 @@ class _FolderBundle:
     def names(self) -> set[str]:
         found = set()
         for entry in walk_files(self._path, leftovers=True):
-            name = Path(entry.path).relative_to(self._path).as_posix()
+            name = name_below(self._path, entry)
             if not entry.is_file(follow_symlinks=False) and not is_leftover(name):
                 raise _wrong("{name} is not a plain file.", name)
             if name != PURGE_FILE:

@@ -66,10 +66,6 @@ class CheckItem:
 def check_set_up(directory: Path, places: Places | None = None) -> tuple[CheckItem, ...]:
     """Look at everything that is sealed, and change nothing.
 
-    Args:
-        directory: The election folder.
-        places: Where the stores are, if not where the election's folder says.
-
     Returns:
         All items, in the order in which the bureau reads them out.
 

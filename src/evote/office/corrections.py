@@ -14,7 +14,7 @@ from evote.board.acts_folder import MINUTES, ActsFolder
 from evote.errors import StateError
 from evote.languages import Language, say_in
 from evote.manifest import Drawing, DrawingSubject, drawn_by_hand
-from evote.office.lists import put_in_drawn_order, verify_lists_open
+from evote.office.lists import apply_drawing, verify_lists_open
 from evote.office.proposals import withdraw_act
 from evote.phrases import Phrase
 from evote.tally.draw_files import DrawingFiles
@@ -35,11 +35,9 @@ def correct_drawing(
     """Replace the order of a drawing by hand. Minutes that wait are taken back; the lists of a draft are reordered.
 
     Args:
-        directory: The election folder.
         subject: What was drawn.
         order: What really came out of the hat.
         reason: Published, with the order that was entered before.
-        actor: Who does it, for the log of operations; published.
         language: Of the sentence that is published.
 
     Raises:
@@ -67,8 +65,7 @@ def correct_drawing(
             else:
                 _take_minutes_back(directory, actor, note)
             files.finish(made)
-        if subject.purpose == "lists":
-            put_in_drawn_order(directory, made)
+        apply_drawing(directory, made)
     return made
 
 

@@ -10,7 +10,7 @@ Spec: EXC
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import nullcontext
 from dataclasses import dataclass, field
 from os import DirEntry
 from pathlib import Path
@@ -21,7 +21,7 @@ from evote.board.inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_fol
 from evote.board.journal import SERVICE
 from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
 from evote.box import locks
-from evote.disk import entries_of, exists, is_file, is_folder, is_link, printable, walk_files
+from evote.disk import entries_of, exists, is_file, is_folder, is_link, name_below, printable, walk_files
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, WrongFile
 from evote.files import holds, read_bounded, remove_file, write_durably
@@ -69,10 +69,8 @@ def collect_posts(directory: Path, folder: Path, *, new_key: bool = False, actor
     """Bring what trustees posted, and a key that was dealt, from a medium into the election folder.
 
     Args:
-        directory: The election folder.
         folder: A folder that `export_election` wrote, or that commands wrote with `--out`; untrusted.
         new_key: Take a key from there in the place of the one that is here.
-        actor: Who does it, for the log of operations; published.
 
     Returns:
         What was brought, kept and refused.
@@ -109,7 +107,8 @@ def export_election(directory: Path, folder: Path) -> Exported:
 
     Spec: EXC-4
     """
-    with _quiet(directory):
+    home = ElectionFolder(directory)
+    with locks.sequencing(home.private) if home.is_office else nullcontext():  # never during a publication
         names = list(_exported_names(directory))
         _verify_target(directory, folder)
         _verify_no_damage(directory, folder, names)
@@ -122,28 +121,17 @@ def export_election(directory: Path, folder: Path) -> Exported:
         written = sum(_copy(directory / name, folder / name) for name in names)
         wanted = set(names)
         for top in _MIRRORED:
-            for name in list(_names_below(folder, top)):
+            for name in _names_below(folder, top):
                 if name not in wanted:
                     remove_file(folder / name)
-        for name in list(_names_below(folder, INBOX)):  # of an earlier key
+        for name in _names_below(folder, INBOX):  # of an earlier key
             if name not in wanted and name.endswith((f"/{DRILL_CONTRIBUTION}", f"/{DRILL_SHARES}")):
                 remove_file(folder / name)
     return Exported(len(names), written)
 
 
-@contextmanager
-def _quiet(directory: Path) -> Iterator[None]:
-    """Copy between two publications and not during one, where this is the office's folder."""
-    if ElectionFolder(directory).is_office:
-        with locks.sequencing(ElectionFolder(directory).private):
-            yield
-    else:
-        yield
-
-
-def _names_below(folder: Path, top: str) -> Iterator[str]:
-    for entry in walk_files(folder / top):
-        yield Path(entry.path).relative_to(folder).as_posix()
+def _names_below(folder: Path, top: str) -> list[str]:
+    return [name_below(folder, entry) for entry in walk_files(folder / top)]
 
 
 def _verify_is_election(directory: Path) -> None:

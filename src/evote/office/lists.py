@@ -44,7 +44,6 @@ def lists_to_draw(directory: Path, contests: Sequence[str]) -> list[DrawingSubje
     """Return what the drawings of the order of lists are about.
 
     Args:
-        directory: The election folder.
         contests: Ids of contests; empty for all of two lists or more whose order is not drawn.
 
     Raises:
@@ -69,7 +68,6 @@ def put_in_drawn_order(directory: Path, drawing: Drawing) -> Contest:
     """Put the lists of a contest into the order that was drawn, and the drawing into the draft.
 
     Args:
-        directory: The election folder.
         drawing: Of the order of a contest's lists, finished.
 
     Raises:
@@ -87,6 +85,12 @@ def put_in_drawn_order(directory: Path, drawing: Drawing) -> Contest:
     return contest
 
 
+def apply_drawing(directory: Path, drawing: Drawing) -> None:
+    """Reorder the draft if lists were drawn; the next count reads a tie's drawing by itself."""
+    if drawing.subject.purpose == "lists":
+        put_in_drawn_order(directory, drawing)
+
+
 def in_drawn_order(contest: Contest, drawing: Drawing) -> Contest:
     """Return a contest with its lists, which are those of the drawing, in the drawn order."""
     by_id = {one.id: one for one in contest.lists}
@@ -97,9 +101,6 @@ def bind_profession(directory: Path | str, contest_id: str, list_id: str, file: 
     """Copy a list's profession de foi into the election folder, and name its digest in the draft.
 
     Args:
-        directory: The election folder.
-        contest_id: The contest.
-        list_id: The list.
         file: The profession de foi, at most 64 MiB; untrusted.
 
     Raises:

@@ -33,9 +33,9 @@ from evote.office.checklist import CheckItem, check_set_up
 from evote.office.exchange import Collected, Exported, collect_posts, export_election
 from evote.office.list_import import MAX_LISTS_BYTES, ImportedLists, import_lists
 from evote.office.lists import (
+    apply_drawing,
     bind_profession,
     drawing_tables,
-    put_in_drawn_order,
     verify_lists_open,
 )
 from evote.office.proposals import withdraw_act
@@ -154,8 +154,7 @@ class Office:
         """Record list ids as drawn from a hat: their order before the sealing, or a tie at the count."""
         (table,) = drawing_tables(self.folder, [contest])
         drawing = table.draw_by_hand(order, witnesses, remark)
-        if drawing.subject.purpose == "lists":
-            put_in_drawn_order(self.folder, drawing)
+        apply_drawing(self.folder, drawing)
         return drawing
 
     def deal_keys(

@@ -33,8 +33,6 @@ def withdraw_act(
     """Take back an act that waits for signatures, with the signatures that it has.
 
     Args:
-        directory: The election folder.
-        name: Of the act.
         actor: Who takes it back, for the log of operations; published.
         reason: Why; published.
         now: POSIX seconds; by default the machine's clock.

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.record_folder import ElectionFolder
-from evote.disk import entries_of, is_file, is_folder, paths_in, printable, walk_files
+from evote.disk import entries_of, is_file, is_folder, name_below, paths_in, printable, walk_files
 from evote.errors import ParameterError, StateError, storage_error
 from evote.files import read_document, remove_file, write_durably
 from evote.manifest.draft import DRAFT_FILE
@@ -164,7 +164,6 @@ def items_left(folder: Path, purge: Purge) -> tuple[PurgeItem, ...]:
 
     Args:
         folder: An election folder, or a bundle.
-        purge: Its list.
 
     Spec: ARC-5
     """
@@ -180,7 +179,7 @@ def unknown_files(folder: Path, purge: Purge) -> list[str]:
     """
     known = {path for item in _HERE for path in _files(folder, item, purge)}
     found = (Path(entry.path) for entry in walk_files(folder, leftovers=True))
-    names = (path.relative_to(folder).as_posix() for path in found if path not in known)
+    names = (name_below(folder, path) for path in found if path not in known)
     return sorted(name for name in names if not name.startswith(_KEPT))
 
 
@@ -240,7 +239,6 @@ def delete_due(folder: Path, *, by: str, now: float) -> Purge:
     Args:
         folder: An election folder, or a bundle in a folder.
         by: Who does it.
-        now: This machine's clock.
 
     Raises:
         StateError: It is not due yet, waits, or is a tar file (ARC-5).
@@ -286,7 +284,7 @@ def _files(folder: Path, item: PurgeItem, purge: Purge) -> Iterator[Path]:
     for top in _tops(folder, item, purge):
         for entry in walk_files(top, leftovers=True):
             path = Path(entry.path)
-            if not path.is_relative_to(folder) or not path.relative_to(folder).as_posix().startswith(_KEPT):
+            if not path.is_relative_to(folder) or not name_below(folder, path).startswith(_KEPT):
                 yield path
 
 

@@ -60,7 +60,6 @@ def find_ballots(places: Iterable[Path], election: bytes) -> Iterator[tuple[Path
 
     Args:
         places: Folders; a link that leads out of them is not followed, and is named as not read.
-        election: Election id.
 
     Yields:
         A file with ballots, and true; or what was not read to its end, and false: it may hold some.

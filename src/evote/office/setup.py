@@ -24,8 +24,8 @@ from evote.box.service_keys import create_service_keys
 from evote.box.stores.local_disk import warn_if_remote
 from evote.box.stores.places import Places, places_configured
 from evote.box.stores.roll import Roll
-from evote.disk import exists, is_file, printable
-from evote.errors import ParameterError, StateError, storage_error
+from evote.disk import exists, is_file, printable, storing
+from evote.errors import ParameterError, StateError
 from evote.files import make_folder, read_bounded, write_durably
 from evote.manifest import Draft, RollCommitment
 from evote.manifest.draft import DRAFT_FILE, read_draft, write_draft
@@ -64,13 +64,9 @@ def create_election_folder(
             check="BOX-12",
             subject=DRAFT_FILE,
         )
-    try:
+    with storing(directory):
         make_folder(ElectionFolder(directory).professions)
         make_folder(ElectionFolder(directory).private, mode=0o700)
-    except OSError as error:
-        raise storage_error(
-            error, "{directory}: {reason}.", directory=printable(directory), subject=printable(directory)
-        ) from None
     warn_if_remote(directory)
     create_service_keys(ElectionFolder(directory).private, draft.origin)
     for name, data in (professions or {}).items():
@@ -154,10 +150,6 @@ def voter_ids(directory: Path) -> list[str]:
 
 def roll_commitments(directory: Path, *, places: Places | None = None) -> tuple[RollCommitment, ...]:
     """Return voters, weight and root of every counting unit, as the seal would hold them now; once open, as it does.
-
-    Args:
-        directory: The election folder.
-        places: Where the stores are, if not where the election's folder says.
 
     Raises:
         StateError: There is no roll yet (BOX-1).

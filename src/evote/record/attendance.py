@@ -76,10 +76,7 @@ def attendance_mark(election: bytes, unit: str, voter: str, salt: bytes, *, vote
     """Return a voter's mark: 32 bytes that say nothing without the salt.
 
     Args:
-        election: Election id.
         unit: The unit that counts the voter's section.
-        voter: Voter id.
-        salt: The voter's salt.
         voted: Whether they have voted; the time is not committed to.
 
     Spec: ATT-3
@@ -130,7 +127,6 @@ class UnitTrees:
         """Put voters into their places.
 
         Args:
-            unit: Unit id.
             lines: Its voters, in any order.
         """
         entries = sorted(((line.entry(unit), line) for line in lines), key=itemgetter(0))

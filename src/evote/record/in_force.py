@@ -80,8 +80,6 @@ class InForce:
 
         Args:
             act: Untrusted; its number, election and signatures are not checked.
-            seal: The election's.
-            manifest: The election's.
 
         Raises:
             VerificationError: It cannot follow what holds now (ACT-7 a key, AMD-1 hours, AMD-2 software, AMD-3 a

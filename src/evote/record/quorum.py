@@ -48,7 +48,6 @@ def describe_need(keys: KeyRecord, given: Collection[str], absent: Collection[st
     """Say who is still needed: «2 more of the delegates: Claire Petit (or Jean Noël), …».
 
     Args:
-        keys: The key record.
         given: Ids of the trustees who have given a share, or signed.
         absent: Ids of trustees who cannot; they are not proposed.
 
@@ -99,7 +98,6 @@ def describe_replacements(
     """Say who can stand in for a trustee whose share is missing or faulty.
 
     Args:
-        keys: The key record.
         trustee: Whose share it is.
         given: Ids of those who have given a share already.
         absent: Ids of trustees who cannot; they are not proposed.
@@ -116,7 +114,6 @@ def is_wanted(keys: KeyRecord, trustee: TrusteeRecord, given: Collection[str]) -
     """Tell whether a trustee's share or signature would bring a quorum nearer.
 
     Args:
-        keys: The key record.
         trustee: Who.
         given: Ids of those who have given theirs.
     """

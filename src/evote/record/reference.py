@@ -145,11 +145,8 @@ def sign_reference(
     """Sign the reference of a ballot; the same ballot and slot give the same bytes again.
 
     Args:
-        election: The election.
         signer: The reference key; secret.
-        contest_id: The ballot's contest.
         leaf_hash: RFC 6962 hash of the ballot's log entry.
-        publish_by: POSIX seconds.
 
     Spec: REF-1
     """

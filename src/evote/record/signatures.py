@@ -86,7 +86,6 @@ def verify_trustee_signature(keys: KeyRecord, message: bytes, one: TrusteeSignat
     """Check one signature of an act.
 
     Args:
-        keys: The key record.
         message: `signed_bytes` of the act.
         one: Untrusted.
 
@@ -109,7 +108,6 @@ def verify_signed_act(keys: KeyRecord, act: SignedAct, mode: Mode) -> None:
     """Check that different trustees who are a lawful quorum have signed an act, and that no signature is wrong.
 
     Args:
-        keys: The key record.
         act: Untrusted.
         mode: In mode TEST an act may have no signatures at all.
 

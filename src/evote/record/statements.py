@@ -65,7 +65,6 @@ def verify_statement(keys: KeyRecord, election: bytes, statement: ShareStatement
 
     Args:
         keys: The election's key record.
-        election: Its id.
         statement: Untrusted.
         check: The rule that asks for it, KEY-10 or KEY-12.
 

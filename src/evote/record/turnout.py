@@ -54,7 +54,6 @@ def merge_hours(marks: Mapping[int, int], span: tuple[int, int], minimum: int) -
     Args:
         marks: Start of an hour -> how many voted in it. Hours outside the span count at its ends.
         span: From `turnout_span`.
-        minimum: The sealed minimum.
 
     Returns:
         At least one cell. None has fewer voters than the minimum unless it is the only one.

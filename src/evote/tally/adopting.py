@@ -24,8 +24,6 @@ def adopt_minutes(
 
     Args:
         directory: The election folder; its record holds the minutes of all contests.
-        closing: The verified closing.
-        now: POSIX seconds.
         signed: Whether signatures are asked for in mode TEST too.
         remarks: What the bureau has to say; None for what the act says that waits or was taken back.
 

@@ -24,7 +24,6 @@ def read_destructions(
 
     Args:
         directory: The election folder; what is posted there is untrusted.
-        election: The election.
 
     Spec: KEY-12
     """

@@ -83,7 +83,6 @@ class DrawingTable:
         """Commit to a fresh salt and a phrase, and return the file that holds the commitment.
 
         Args:
-            name: The participant's.
             phrase: Their own words, to be typed again when they reveal, or "". Secret.
 
         Raises:
@@ -129,7 +128,6 @@ class DrawingTable:
         """Reveal a participant's secret, and return the file that holds it.
 
         Args:
-            name: The participant's.
             phrase: The words they committed to, or "".
             heard: Digest of the announcement that was read aloud, as they confirm it; needed where the salt is in a
                 folder of their own.
@@ -370,7 +368,6 @@ def next_step(directory: Path, table: DrawingTable, one_of: int = 1) -> Phrase:
     """Return the command with which a drawing goes on.
 
     Args:
-        directory: The election folder.
         table: A drawing that is not finished.
         one_of: How many drawings are held at once; the command for more than one names no contest.
 

@@ -35,8 +35,6 @@ def open_sum(election: PublicElection, total: Sum, shares: Sequence[DecryptionSh
     """Open one sum.
 
     Args:
-        election: The election.
-        total: The recomputed sum.
         shares: Shares of this sum that verified, of a lawful quorum or more.
 
     Returns:

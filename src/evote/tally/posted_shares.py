@@ -37,10 +37,6 @@ def trustees_with_right_shares(
 ) -> tuple[tuple[str, ...], list[Phrase]]:
     """Return which trustees have posted a right share of every sum, and a sentence for each file that is wrong.
 
-    Args:
-        directory: The election folder.
-        closing: The verified closing.
-
     Spec: SHR-2 to SHR-4
     """
     shares, refused = read_posted_shares(directory, closing)

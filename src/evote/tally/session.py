@@ -15,16 +15,14 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from evote.board import Entry, Kind, LogWriter, write_durably
+from evote.board import Entry, Kind, write_durably
 from evote.board.acts_folder import MINUTES, ActsFolder
 from evote.board.cosigning import cosign_published
 from evote.board.damage import write_again
 from evote.board.inbox import post, share_name
 from evote.board.journal import Journal, publish_events
-from evote.board.log_state import LOG_KEY
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.writer import open_log
-from evote.crypto.notes import NoteSigner
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError
 from evote.files import checkpoint_lock, remove_tree
@@ -82,12 +80,12 @@ class _Stages:
     def __init__(self, directory: Path, closing: VerifiedClosing) -> None:
         self.record = ElectionFolder(directory).record
         self._private = ElectionFolder(directory).private
-        self._signer = NoteSigner.load(self._private / LOG_KEY)
+        self._directory = directory
         self._start = closing.point.size
 
     def done(self, kind: Kind) -> set[bytes]:
         """Return the digests of the log's entries of a kind."""
-        with LogWriter(self.record.path, self._private, self._signer) as log:
+        with open_log(self._directory) as log:
             return {entry.digest for entry in log.entries(self._start, log.size) if entry.kind == kind}
 
     def publish(self, kind: Kind, documents: Mapping[str, Document]) -> None:
@@ -95,7 +93,7 @@ class _Stages:
 
         Spec: ANS-4
         """
-        with LogWriter(self.record.path, self._private, self._signer) as log:
+        with open_log(self._directory) as log:
             if logged := {entry.digest for entry in log.entries(self._start, log.size) if entry.kind == kind}:
                 for name, document in documents.items():
                     if document.digest() in logged:
@@ -110,7 +108,7 @@ class _Stages:
         """Record an operation, once, in the journal and in the log."""
         journal = Journal(self._private)
         journal.record(operation, actor=actor, now=time.time(), detail=detail, once=True)
-        with LogWriter(self.record.path, self._private, self._signer) as log:
+        with open_log(self._directory) as log:
             publish_events(self.record, journal, log)
 
 
@@ -141,10 +139,18 @@ def _settle(directory: Path) -> EvoteError | None:
     return None
 
 
+def _sum_files(closing: VerifiedClosing) -> dict[str, Document]:
+    return {layout.sum_path(unit): total for unit, total in closing.sums.items()}
+
+
+def _share_files(shares: Sequence[DecryptionShare]) -> dict[str, Document]:
+    return {layout.share_path(one.unit, one.trustee): one for one in shares}
+
+
 def _publish_sums(stages: _Stages, closing: VerifiedClosing, actor: str) -> None:
     if not stages.done(Kind.SUM):
         stages.note("tally-started", actor, f"Election {closing.election.id.hex()[:16]}.")
-    stages.publish(Kind.SUM, {layout.sum_path(unit): total for unit, total in closing.sums.items()})
+    stages.publish(Kind.SUM, _sum_files(closing))
 
 
 def start_tally(
@@ -154,9 +160,6 @@ def start_tally(
 
     Args:
         directory: The election folder, with the log's key.
-        progress: Told about the ballots.
-        means: How the record is verified.
-        actor: Who starts it, for the log of operations; published.
 
     Raises:
         VerificationError: The record is wrong, or the vote is not closed.
@@ -194,7 +197,6 @@ def post_decryption_shares(
         closing: From `verify_closing` on this machine, just before.
         share: Secret.
         memory: What the share has served.
-        now: This machine's clock.
         common: The bureau lets several trustees decrypt on this machine.
         out: Where to post instead, if the folder is read-only.
 
@@ -240,9 +242,6 @@ def finish_tally(
     Args:
         directory: The election folder. Where the log cannot be written, the results are written to `opened/`
             beside the record, and the log is not ended.
-        progress: Told about the ballots.
-        means: How the record is verified.
-        actor: Who finishes it, for the log of operations; published.
         signed: Whether the bureau signs the minutes in mode TEST too.
         remarks: Observations and complaints for the minutes; None keeps those that were proposed last.
 
@@ -274,7 +273,7 @@ def finish_tally(
         _verify_quorum(closing, shares, refused)
     outcome = Outcome(stages.record.path, ended=False, refused=refused)
     documents = _derive(directory, closing, shares, outcome)
-    stages.publish(Kind.SHARE, {layout.share_path(one.unit, one.trustee): one for one in shares})
+    stages.publish(Kind.SHARE, _share_files(shares))
     stages.publish(Kind.RESULT, {layout.result_path(unit): one for unit, one in outcome.results.items()})
     for name, document in documents.items():
         stages.record.write(name, document)
@@ -317,9 +316,9 @@ def _mend_count(directory: Path, stages: _Stages, closing: VerifiedClosing) -> N
     Spec: ANS-4
     """
     with suppress(*REFUSALS):  # the verification names what stays damaged
-        stages.publish(Kind.SUM, {layout.sum_path(unit): total for unit, total in closing.sums.items()})
+        stages.publish(Kind.SUM, _sum_files(closing))
         shares = logged_shares(directory, closing, stages.done(Kind.SHARE))
-        stages.publish(Kind.SHARE, {layout.share_path(one.unit, one.trustee): one for one in shares})
+        stages.publish(Kind.SHARE, _share_files(shares))
         for unit, total in closing.sums.items():
             result = open_sum(closing.election, total, [one for one in shares if one.unit == unit])
             stages.publish(Kind.RESULT, {layout.result_path(unit): result})
@@ -388,11 +387,8 @@ def _open_without_log(directory: Path, closing: VerifiedClosing, unlogged: Evote
     _verify_quorum(closing, shares, refused)
     outcome = Outcome(directory / layout.OPENED, ended=False, refused=refused, unlogged=unlogged)
     derived = _derive(directory, closing, shares, outcome)
-    documents: dict[str, Document] = {layout.sum_path(unit): total for unit, total in closing.sums.items()}
-    documents |= {layout.share_path(one.unit, one.trustee): one for one in shares}
-    documents |= {layout.result_path(unit): one for unit, one in outcome.results.items()}
-    for name, document in (
-        documents | derived
-    ).items():  # its last file is the one that `counted_beside` looks for
+    results = {layout.result_path(unit): one for unit, one in outcome.results.items()}
+    documents = {**_sum_files(closing), **_share_files(shares), **results, **derived}
+    for name, document in documents.items():  # `counted_beside` looks for the last one
         write_durably(outcome.folder / name, document.to_bytes())
     return outcome

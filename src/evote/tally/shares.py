@@ -79,7 +79,6 @@ def machine_in_use(directory: Path, mode: str, *, common: bool) -> Machine:
 
     Args:
         directory: The election folder; one with `private/` is the office's machine.
-        mode: The election's.
         common: The bureau lets several trustees decrypt on this machine.
 
     Raises:

@@ -26,7 +26,6 @@ def drawings_of_ties(directory: Path, election: PublicElection, counts: Counts) 
 
     Args:
         directory: The election folder; what is to be drawn is noted in it.
-        election: The election.
         counts: Of every contest.
 
     Raises:

@@ -86,7 +86,6 @@ class NaiveWay:
     """The naive way on full-length random numbers.
 
     Args:
-        key: The public key.
         options: Options of the contest.
     """
 
@@ -121,7 +120,6 @@ class Bench:
     The key is a product of two plain primes, made here and forgotten: right for arithmetic, for nothing else.
 
     Args:
-        parameters: Name of the parameter set.
         lists: Lists in the contest, besides blank.
         voters: Weight of the roll.
 

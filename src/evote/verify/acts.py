@@ -82,7 +82,6 @@ def verify_opening_act(election: PublicElection, act: Opening, *, signed: bool =
     """Check that `open.json` belongs to this election, is signed by register and bureau, and is not too early.
 
     Args:
-        election: The election.
         act: Untrusted.
         signed: Whether the bureau must have signed it; False for a proposal.
 
@@ -101,7 +100,6 @@ def verify_closing_form(election: PublicElection, act: Closing, *, signed: bool 
     """Check what can be said of `close.json` without the ballots: signatures, hour, units, marks within the roll.
 
     Args:
-        election: The election.
         act: Untrusted.
         signed: Whether the bureau must have signed it; False for a proposal.
 
@@ -142,7 +140,6 @@ def verify_closing_act(
     """Check `close.json`: signatures and hour, shape, and as many ballots as attendance marks.
 
     Args:
-        election: The election.
         opening: `open.json`, if it could be read.
         act: Untrusted.
         ballots: The log up to its last ballot; None if log or ballots are wrong, which is found elsewhere.
@@ -193,7 +190,6 @@ def audit_bureau(election: PublicElection, acts: Mapping[str, SignedAct | None],
     """Check the bureau's signatures of the acts that could be read.
 
     Args:
-        election: The election.
         acts: File name -> act.
         step: Receives the findings (ACT-8).
 

@@ -169,7 +169,6 @@ def examine(
 
     Args:
         path: The record's folder; untrusted.
-        until: As in `audit_record`.
         means: Likewise.
         progress: Likewise.
 

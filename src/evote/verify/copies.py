@@ -27,7 +27,6 @@ def verify_at_rest(folder: RecordFolder, head: bytes, report: Report) -> None:
     """Give no verdict on a record that fails because it is being written.
 
     Args:
-        folder: The record.
         head: Its checkpoint before it was read.
         report: With findings.
 

@@ -18,8 +18,6 @@ def audit_destructions(folder: RecordFolder, election: PublicElection, step: Ste
     """Check every statement in the record; return the names of those whose shares are stated to be destroyed.
 
     Args:
-        folder: The record.
-        election: The election.
         step: Receives the findings (KEY-12).
 
     Spec: KEY-12

@@ -30,7 +30,6 @@ def drill_seed(keys: KeyRecord, contributions: Sequence[DrillContribution]) -> b
     """Return the label that the drill's values are derived from.
 
     Args:
-        keys: The key record.
         contributions: One from every position, in order of (group, member).
 
     Raises:

@@ -9,12 +9,11 @@ from __future__ import annotations
 import hashlib
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from pathlib import Path
 
 from evote.board.entries import Kind
 from evote.board.record_folder import RecordFolder
 from evote.board.tiles import CHECKPOINT, is_log_name
-from evote.disk import walk_files
+from evote.disk import name_below, walk_files
 from evote.errors import BoardInconsistency, VerificationError
 from evote.record import layout
 from evote.record.election import PublicElection
@@ -45,7 +44,7 @@ def verify_known_files(folder: RecordFolder, election: PublicElection, step: Ste
     """
     known = {CHECKPOINT, *_possible_files(election)}
     for entry in walk_files(folder.path):
-        name = Path(entry.path).relative_to(folder.path).as_posix()
+        name = name_below(folder.path, entry)
         of_log = name.startswith(("tile/", "ballots/"))
         possible = of_log or name in known or layout.is_numbered_path(name)
         if not possible or not entry.is_file(follow_symlinks=False):
@@ -93,7 +92,6 @@ def verify_entries(
     """Check that entries and files name each other, each once.
 
     Args:
-        folder: The record.
         entries: Kind and digest of every entry that is not a ballot.
         step: Receives the findings (REC-3).
         whole: Whether what comes after the closing is looked at.

@@ -32,10 +32,7 @@ def derive_minutes(election: PublicElection, contest: Contest, course: Course, s
     """Return the minutes of a contest: every figure follows from the record.
 
     Args:
-        election: The election.
-        contest: One of its contests.
         course: Acts, closing checkpoint and key holders.
-        seats: The contest's seats.
 
     Spec: MIN-1
     """

@@ -35,8 +35,6 @@ def tie_subject(election: PublicElection, contest: Contest, tied: Sequence[str])
     """Return what a drawing between lists that are equal at the count is about.
 
     Args:
-        election: The election.
-        contest: One of its contests.
         tied: From `tied_lists`.
 
     Spec: SEA-12
@@ -56,8 +54,6 @@ def verify_tie_drawing(
     """Check that lots were drawn exactly where a tie needs it, and as the drawing says.
 
     Args:
-        election: The election.
-        contest: One of its contests.
         counts: Counts over all units, blank first; None if the contest is withheld.
         drawing: Untrusted; None if none was recorded.
 
@@ -90,8 +86,6 @@ def derive_seats(
     """Allocate a contest's seats.
 
     Args:
-        election: The election.
-        contest: One of its contests.
         counts: Counts over all units, blank first; None if the contest is withheld.
         drawing: The drawing of lots that a tie needed, or None.
 

@@ -141,9 +141,6 @@ def verify_minutes_act(
     """Check `minutes.json`; return silently if it adopts the minutes of this record, after the closing.
 
     Args:
-        folder: The record.
-        election: The election.
-        closing: Its closing.
         act: Untrusted.
         signed: Whether the bureau must have signed it; False for a proposal.
 

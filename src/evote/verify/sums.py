@@ -36,7 +36,6 @@ def opened_groups(
 
     Args:
         manifest: As sealed.
-        contest: Contest id.
         tallies: What the verified ballots of each unit add up to.
 
     Spec: SUM-2, WGT-6
@@ -53,8 +52,6 @@ def expected_sums(
     """Return every sum that the sealed plan opens: name of the group of units -> sum.
 
     Args:
-        election: The election.
-        closing: Its closing checkpoint.
         tallies: What the verified ballots of each unit add up to.
 
     Spec: SUM-1, SUM-2
@@ -94,8 +91,6 @@ def share_item(election: PublicElection, total: Sum, posted: DecryptionShare) ->
     """Check all of a posted share but its proof, and return what remains to be proved.
 
     Args:
-        election: The election.
-        total: The recomputed sum.
         posted: Untrusted.
 
     Raises:
@@ -126,8 +121,6 @@ def find_invalid_shares(
     """Return (unit, trustee) -> error of every posted share that is invalid.
 
     Args:
-        election: The election.
-        sums: The recomputed sums.
         posted: Untrusted.
 
     Spec: SHR-1 to SHR-4, DEC-5
@@ -182,8 +175,6 @@ def verify_result(election: PublicElection, total: Sum, result: Result) -> None:
     """Check a published opening and its counts; return silently if they are those of the sum.
 
     Args:
-        election: The election.
-        total: The recomputed sum.
         result: Untrusted.
 
     Raises:

@@ -63,7 +63,6 @@ def verify_turnout_span(hours: Timetable, opening: Opening, act: Closing) -> Non
 
     Args:
         hours: Those in force.
-        opening: The opening.
         act: A closing whose turnout has the right shape, not earlier than the opening.
 
     Raises:

@@ -25,11 +25,7 @@ _DIGITS: Final = 20
 
 
 class HighWater:
-    """The greatest number of ballots that the box was seen to hold.
-
-    Args:
-        private: The private folder.
-    """
+    """The greatest number of ballots that the box was seen to hold."""
 
     def __init__(self, private: Path) -> None:
         self._path = private / _FILE

@@ -95,8 +95,6 @@ def voter_salt(salt: bytes, contest: str, voter: str) -> bytes:
 
     Args:
         salt: The roll salt; secret, shown to nobody.
-        contest: Contest id.
-        voter: Voter id.
 
     Spec: ATT-1
     """

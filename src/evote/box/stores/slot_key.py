@@ -106,7 +106,6 @@ class SlotKeyFiles:
     left out, never made.
 
     Args:
-        private: The private folder.
         spare: A folder on another disk, or None.
 
     Spec: BOX-15

@@ -53,12 +53,7 @@ def _identity(path: Path) -> tuple[int, int]:
 
 
 class FileMark:
-    """A file's metadata after the service last wrote to it. Kept in its lock file, and used under that lock.
-
-    Args:
-        path: The SQLite file.
-        lock: Its lock file.
-    """
+    """A file's metadata after the service last wrote to it. Kept in its lock file, and used under that lock."""
 
     def __init__(self, path: Path, lock: Path) -> None:
         self._path = path

@@ -23,7 +23,6 @@ def carry(directory: Path, trustees_command: Phrase) -> None:
     """Write files for trustees to a stick, or bring back what they posted.
 
     Args:
-        directory: The election folder.
         trustees_command: What a trustee types on their own machine.
 
     Raises:

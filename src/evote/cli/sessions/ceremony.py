@@ -64,7 +64,6 @@ def hold_ceremony(directory: Path, actor: str) -> None:
 
     Args:
         directory: The office's election folder, or a trustee's copy.
-        actor: Who does it, for the log of operations; published.
 
     Raises:
         StateError: There is no election folder here (BOX-12).

@@ -43,10 +43,8 @@ def deal_guided(
     """Lead the bureau through a deal, in the place of an earlier one if there is one.
 
     Args:
-        directory: The election folder.
         draft: Checked.
         visitors: Told where each share file is.
-        actor: Who does it, for the log of operations; published.
         before: The key that the bureau has agreed to give up; no other is replaced.
 
     Raises:

@@ -32,17 +32,13 @@ from evote.manifest import DrawingSubject
 from evote.manifest.draft import read_draft
 from evote.manifest.drawing import announcements_digest, tidy_name
 from evote.office.corrections import correct_drawing
-from evote.office.lists import put_in_drawn_order
+from evote.office.lists import apply_drawing
 from evote.phrases import Phrase
 from evote.tally.draws import DrawingTable
 
 
 def hold_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
     """Hold drawings until they are finished, from wherever they are; those that stand alike are held together.
-
-    Args:
-        directory: The election folder.
-        tables: The drawings.
 
     Raises:
         Leave: The bureau goes on later.
@@ -57,8 +53,7 @@ def hold_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
         state = left[0].state()
         _go_on(directory, [table for table in left if table.state() == state])
     for drawing in filter(None, (table.drawn() for table in tables)):
-        if drawing.subject.purpose == "lists":
-            put_in_drawn_order(directory, drawing)
+        apply_drawing(directory, drawing)
         tell("The order drawn by lot for {contest}:", contest=drawing.subject.contest)
         tell_each(f"{place}. {name}" for place, name in enumerate(drawing.order, 1))
 

@@ -49,8 +49,6 @@ def with_signatures(
     """Do an act of the bureau; as long as signatures are missing, let trustees sign, then do it again.
 
     Args:
-        directory: The election folder.
-        visitors: Where share files are.
         act: Proposes the act, and puts it into force once it is signed.
         changes: As for `sign_in_turn`.
 
@@ -72,9 +70,6 @@ def sign_in_turn(directory: Path, name: str, visitors: Visitors, changes: Sequen
     """Read an act out, and let trustees sign just that, here or on their own machines, until a quorum has.
 
     Args:
-        directory: The election folder.
-        name: Of the act.
-        visitors: Where share files are.
         changes: How the act can still be changed.
 
     Returns:

@@ -51,7 +51,6 @@ def hold_tally(directory: Path, actor: str) -> None:
 
     Args:
         directory: The office's election folder, or a trustee's copy.
-        actor: Who does it, for the log of operations; published.
 
     Raises:
         StateError: Nothing is sealed here, or the vote was not opened (ACT-1, ACT-3).

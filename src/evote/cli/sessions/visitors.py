@@ -85,7 +85,6 @@ class Visitors:
         """Ask a trustee for share file and code, open the share, and check it against the commitments.
 
         Args:
-            keys: Of the election.
             trustee: Who has come.
             verify: Raises if another window has changed what they came for; called before and after they type.
 

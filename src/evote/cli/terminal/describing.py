@@ -73,12 +73,7 @@ def describe_act(act: SignedAct, election: PublicElection, record: RecordFolder)
 
 @contextmanager
 def saying_what_waits(directory: Path, name: str) -> Iterator[None]:
-    """Show an act, and what comes next, when its step is refused because signatures are missing.
-
-    Args:
-        directory: The election folder.
-        name: Of the act.
-    """
+    """Show an act, and what comes next, when its step is refused because signatures are missing."""
     try:
         yield
     except StateError as error:

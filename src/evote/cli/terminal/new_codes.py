@@ -20,7 +20,6 @@ def ask_new_code(
     """Let a holder take a random code or choose one; it is typed until it is good enough and twice the same.
 
     Args:
-        name: Of the holder.
         verify: Raises an `EvoteError` whose sentence says why a code is not good enough.
         ask: Asks for a line that is not shown while it is typed.
 

@@ -24,7 +24,6 @@ class Refusal(click.ClickException):
 
     Args:
         text: A template, a phrase, or an error of this library.
-        values: What fills a template.
     """
 
     exit_code = 1
@@ -93,7 +92,6 @@ def spoken_text(
         text: A template, a phrase, or an error.
         plural: The template for any other number than one.
         number: What decides between the two.
-        values: What fills a template.
     """
     phrase = Phrase(text, plural, number, **values) if isinstance(text, str) else text
     return say_in(language_in_use(), phrase)

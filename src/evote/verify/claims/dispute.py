@@ -59,7 +59,6 @@ def settle_dispute(
         folder: A copy of the record, as new as can be had; untrusted.
         election: Its seal, manifest, keys and amendments, compared with the election id that the bureau announced.
         dispute: What the voter handed over; untrusted.
-        now: POSIX seconds.
 
     Raises:
         VerificationError: The complaint is of another election (REF-9).
