@@ -6,6 +6,7 @@ from __future__ import annotations
 import gzip
 import io
 import json
+import os
 import shutil
 import tarfile
 import zipfile
@@ -470,3 +471,10 @@ def test_archives_in_archives_and_links_are_named_as_not_read(made, tmp_path) ->
         archive.add(record / "seal.json")
     assert dict(find_ballots([look], election)) == unread
     assert look / "www" not in dict(find_ballots([look, record], election))
+
+
+def test_a_tar_file_is_on_the_medium_before_it_has_its_name(made, tmp_path, monkeypatch) -> None:
+    synced = set()
+    monkeypatch.setattr(os, "fsync", lambda descriptor: synced.add(os.fstat(descriptor).st_ino))
+    pack_record(made["office"], tmp_path / "record.tar")
+    assert (tmp_path / "record.tar").stat().st_ino in synced

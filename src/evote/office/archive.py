@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import io
+import os
 import secrets
 import tarfile
 from collections.abc import Iterator, Mapping
@@ -258,6 +259,7 @@ class _TarSink:
     def finish(self) -> None:
         self._tar.close()
         self._file.flush()
+        os.fsync(self._file.fileno())
         self._file.close()
         self._part.replace(self._out)
         sync_folder(self._out.parent)

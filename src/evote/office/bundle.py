@@ -11,7 +11,7 @@ import tarfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import IO, Final, Protocol
+from typing import IO, Final, LiteralString, Protocol
 
 from evote.crypto.notes import NoteKey
 from evote.crypto.sealing import open_under, unseal
@@ -39,7 +39,7 @@ class ArchiveBundle(Protocol):
         """Return the paths of all files.
 
         Raises:
-            VerificationError: Something is no plain file, or stands twice (ARC-1).
+            VerificationError: Something is no plain file, or appears twice (ARC-1).
         """
         ...
 
@@ -87,7 +87,7 @@ class _TarBundle:
         for count, member in enumerate(tar):
             _, _, name = member.name.partition("/")
             if count >= _MOST_MEMBERS or not name or name in self._members or not member.isreg():
-                raise _wrong("{name} is not a plain file, or stands twice.", printable(member.name))
+                raise _wrong("{name} is not a plain file, or appears twice.", printable(member.name))
             self._members[name] = member
 
     def names(self) -> set[str]:
@@ -100,7 +100,7 @@ class _TarBundle:
         return found
 
 
-def _wrong(sentence: str, name: str) -> VerificationError:
+def _wrong(sentence: LiteralString, name: str) -> VerificationError:
     return VerificationError(sentence, name=printable(name), check="ARC-1", subject=printable(name))
 
 
