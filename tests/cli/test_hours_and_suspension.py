@@ -251,13 +251,12 @@ def test_the_bureau_suspends_a_real_election_on_machines_of_its_own(stages, tmp_
 
 
 def test_other_software_is_accepted(at, monkeypatch) -> None:
-    from evote.box import integrity
 
     folder = at("voted")
     refused("AMD-2", "amend", "software", folder, "--reason", "the same")
     other = election(folder).software.replace(release="next", digest=b"t" * 32)
-    for module, name in ((integrity, "software"), ("evote.office.office.software")):
-        monkeypatch.setattr(module, name, lambda: other)
+    for name in ("evote.box.integrity.software", "evote.office.office.software"):
+        monkeypatch.setattr(name, lambda: other)
     assert "software-changed" in run("integrity", folder).stdout
     said = succeed("amend", "software", folder, "--reason", "a fault was mended")
     assert "7474  7474" in said

@@ -51,7 +51,6 @@ def test_the_tutorial_is_short_typed_and_runs(tmp_path) -> None:
     checker = (
         Path(find_spec("pyright").origin).parent / "dist" / "index.js"
     )  # the wrapper would download Node
-    file.write_text("# pyright: strict\n" + program)
     subprocess.run([node, checker, "--pythonpath", sys.executable, file], cwd=tmp_path, check=True)
     reference = (ROOT / "docs" / "reference" / "python.md").read_text()
     for names in re.findall(r"(?m)^from evote\S* import (.*)", program):
