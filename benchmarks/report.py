@@ -179,7 +179,7 @@ def option_table(figures: Sequence[OptionFigures]) -> str:
 def tally_table(tally: TallyFigures) -> str:
     """Write sums and shares."""
     rows = [
-        ["Sum, for each ballot", "one multiplication and reduction", *_pair(tally.sum)],
+        ["Sum, per ballot", "one multiplication and reduction", *_pair(tally.sum)],
         ["Decryption share with proof", "the same powers, in variable time", *_pair(tally.share)],
         [
             f"Verification of a share, in a batch of {tally.shares}",

@@ -43,7 +43,7 @@ class EvoteError(Exception):
 
 
 _GONE: Final = Phrase(
-    "the medium does not answer; if it was pulled out, put it back and run the command again"
+    "the medium is not responding; if it was removed, reinsert it and run the command again"
 )
 _SYSTEM: Final = {
     errno.EACCES: Phrase("Permission denied"),

@@ -206,11 +206,11 @@ def open_plain(path: Path) -> BinaryIO:
         descriptor = os.open(path, flags)
     except (OSError, ValueError) as error:
         if getattr(error, "errno", 0) in (ENXIO, ENOTSUP) and stat.S_ISSOCK(mode_of(path)):
-            raise _refuse(path, "{path}: is not a plain file.") from None
+            raise _refuse(path, "{path}: is not a regular file.") from None
         raise _failed(path, error, "{path}: cannot be read ({reason}).") from None
     if not stat.S_ISREG(os.fstat(descriptor).st_mode):
         os.close(descriptor)
-        raise _refuse(path, "{path}: is not a plain file.")
+        raise _refuse(path, "{path}: is not a regular file.")
     return os.fdopen(descriptor, "rb")
 
 
@@ -235,7 +235,7 @@ def read_bounded(path: Path | str, limit: int) -> bytes:
         except OSError as error:
             raise _failed(path, error, "{path}: cannot be read ({reason}).") from None
     if len(data) > limit:
-        raise _refuse(path, "{path}: is longer than the {limit} bytes allowed.", limit=limit)
+        raise _refuse(path, "{path}: exceeds the limit of {limit} bytes.", limit=limit)
     return data
 
 

@@ -92,7 +92,7 @@ def zone_of(name: str) -> ZoneInfo:
         if isinstance(error, OSError) and not is_about_the_file(error):
             raise storage_error(error, "{name}: {reason}.", name=name) from None
         raise ParameterError(
-            "{name} is no time zone that this machine knows; write one such as Europe/Paris.",
+            "{name} is not a time zone known to this machine; use one such as Europe/Paris.",
             name=repr(name),
             check="DOC-2",
         ) from None

@@ -120,8 +120,8 @@ def protect(private: Path) -> None:
         _close(private)
     if is_exposed(private):
         notice(
-            "Others on this machine can read the secrets in {folder}, and that cannot be changed here; move the "
-            "election to a disk that keeps permissions.",
+            "Others on this machine can read the secrets in {folder}, and that cannot be changed here; move "
+            "the election to a disk that supports permissions.",
             folder=printable(private),
         )
     else:

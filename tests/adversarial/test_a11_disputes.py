@@ -68,8 +68,8 @@ def test_a_ballot_that_the_box_should_have_refused_is_called_one(world) -> None:
     right = world.encrypt("one-all", "a")
     wrong = json.loads(right)
     wrong["weight"] += 1
-    assert "a right one" in reasons(world, complaint(world, right))
-    assert "none that the box may take" in reasons(world, complaint(world, canonical_json(wrong)))
+    assert "The ballot is valid" in reasons(world, complaint(world, right))
+    assert "should have refused" in reasons(world, complaint(world, canonical_json(wrong)))
 
 
 def test_a_made_up_complaint_accuses_nobody(world) -> None:
@@ -90,7 +90,7 @@ def test_a_second_history_is_evidence_and_an_old_copy_is_none(world, tmp_path) -
     seen = complaint(newer, ballot)
     assert finding(newer, seen) == "unfounded"
     assert finding(fork, seen) == "altered"
-    assert "signed another history" in reasons(fork, seen)
+    assert "signed a history other than" in reasons(fork, seen)
     with pytest.raises(CouldNotCheck) as caught:
         finding(older, seen)
     assert caught.value.check == "REF-9"
@@ -123,6 +123,6 @@ def test_the_voter_complains_and_the_bureau_settles(world, tmp_path) -> None:
     assert "hand it to the bureau" in said
     status, said = run("--dispute", out)
     assert status == 1
-    assert "THE BOX IS ALTERED" in said
+    assert "THE BOX WAS ALTERED" in said
     assert "there was no reason to leave it out" in said
     assert run()[0] == 2

@@ -87,7 +87,7 @@ def test_a_vote_that_the_server_extended_is_judged_by_the_sealed_hours(world) ->
     world.amend(world.act(LATER, FEW))
     world.close(time=CLOSES + 3600)
     assert checks(world, "closed") == [UNSIGNED]
-    assert "after the end of grace" in notes(world, "closed")
+    assert "after the grace period" in notes(world, "closed")
     with refused(VerificationError, UNSIGNED):  # no trustee's tool opens it
         verify_closing(world.record.path)
 
@@ -96,7 +96,7 @@ def test_a_vote_that_the_bureau_extended_closes_in_time(world) -> None:
     world.amend(world.act(LATER, LAWFUL))
     world.close(time=CLOSES + 3600, hours=world.election.timetable)
     assert checks(world, "closed") == []
-    assert "after the end of grace" not in notes(world, "closed")
+    assert "after the grace period" not in notes(world, "closed")
 
 
 def test_what_was_signed_for_one_change_serves_no_other(world) -> None:

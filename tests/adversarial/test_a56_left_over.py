@@ -205,7 +205,7 @@ def vote_at_a_shell(left: Left, voter: Voter) -> None:
 
     evote = f"{sys.executable} -m evote"
     shell.sendline(f"{evote} vote {left.election} --voter {voter.row['voter']} --contest {CONTEST}")
-    shell.expect_exact("(it is not shown):")
+    shell.expect_exact("(hidden):")
     look()
     shell.waitnoecho()
     shell.sendline(voter.choice)

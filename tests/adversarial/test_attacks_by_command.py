@@ -368,7 +368,7 @@ def test_a16_small_units_are_opened_together_or_not_at_all(tmp_path) -> None:
     for trustee in LAWFUL:
         succeeds(with_share("tally decrypt", world.folder, trustee))
     said = " ".join(succeeds(run("tally", "finish", world.folder)).split())
-    assert "Too few ballots to open, in all or of one weight, as sealed." in said
+    assert "Too few ballots to open, overall or of one weight, under the sealed plan." in said
     assert world.record.names_in("results") == ["results/one-a.json"]
     assert world.record.read("results/one-a.json", Result).counts == (0, 1, 2, 1)
 
@@ -386,7 +386,7 @@ def ceremony(tmp_path) -> Path:
 
 
 def test_a21_an_altered_share_is_caught_by_its_holder_before_the_sealing(ceremony) -> None:
-    assert "is right" in succeeds(with_share("ceremony check", ceremony, "moreau"))
+    assert "is valid" in succeeds(with_share("ceremony check", ceremony, "moreau"))
     deal = dealt()[0]
     number = bytearray(deal.secrets["moreau"].key_share)
     number[-1] ^= 1

@@ -31,7 +31,7 @@ from answers.sweep import computing_once
 from cli.conftest import write_shares
 
 PROGRAM = "from evote.__main__ import interrupts, main; interrupts.hold(); print(flush=True); main()"
-SENTENCE = "evote: Could not be checked or finished: Interrupted; run the command again, it goes on from where it was.\n"
+SENTENCE = "evote: Could not be checked or finished: Interrupted; run the command again to resume.\n"
 DECRYPT = "tally decrypt e --share e/shares/{0}.share --code-file e/shares/{0}.code"
 LINES = ("publish e --now", "integrity e", "close e", "tally start e", DECRYPT.format("garnier"), "tally finish e", "verify e/record")  # fmt: skip
 
@@ -57,7 +57,7 @@ def _once(base: Path, seconds: list[float], number: int) -> str:
     with tempfile.TemporaryDirectory(dir=base) as folder, working_in(Path(folder)):
         shutil.copytree(base / str(place), ".", dirs_exist_ok=True)
         status, out, err, _ = _run(LINES[place], random.Random(number).uniform(0, seconds[place]))
-        if (status, err) not in ((3, SENTENCE), (0, "")) or "NOT VERIFIED" in out or "Wrong" in out:
+        if (status, err) not in ((3, SENTENCE), (0, "")) or "NOT VERIFIED" in out or "problem" in out:
             return f"{LINES[place]}: {status} {out[-300:]} {err}"
         if status and (again := command(LINES[place])).status:
             return f"{LINES[place]}, again: {again}"

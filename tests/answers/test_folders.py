@@ -73,7 +73,7 @@ def test_a_whole_election_in_littered_folders_that_go_through_fat_and_zip(before
             named = [line for line in ending.err.splitlines() if line.startswith("  ")]
             assert len(named) == len(set(named))
             if step.name.startswith(("verify", "export", "collect", "integrity", "archive e")):
-                assert ending.err.count("Left alone") == 1
+                assert ending.err.count("Ignored") == 1
             if step.name.startswith("export"):
                 assert MARK not in [path.read_bytes() for path in Path("stick").rglob("*") if path.is_file()]
             if step.name == "audit_record":
@@ -100,7 +100,7 @@ def test_an_emptied_bundle_is_written_again_from_the_box(before, step, bundle) -
     (path,) = Path("e/record").glob(bundle)
     path.write_bytes(b"")
     ending = step.run()
-    assert ending.err.count("written again") == 1
+    assert ending.err.count("rewritten") == 1
     assert not ending.status or (bundle, ending.out[:17]) == (
         "checkpoint",
         "witnesses-missing",

@@ -126,10 +126,10 @@ def test_a_ballot_is_late_only_by_a_date_that_the_log_has_signed(before) -> None
     command(f"{check.name} --ballot ada.ballot --complain d")
     for ending in (ahead.run(), dispute.run()):
         assert ending.status == 3
-        assert "Compare your clock" in ending.out + ending.err
+        assert "Check your clock" in ending.out + ending.err
     Step("integrity e", at=NOW + DAY).run()  # the service says itself that it is so late
     assert (ahead.run().status, check.run().status) == (1, 0)
-    assert "THE BOX IS ALTERED" in dispute.run().out
+    assert "THE BOX WAS ALTERED" in dispute.run().out
 
 
 @pytest.mark.parametrize("moment", ["begin_destruction", "finish_destruction"])

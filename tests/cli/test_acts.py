@@ -95,7 +95,7 @@ def test_a_rehearsal_is_signed_from_the_seal_to_the_minutes(at, tmp_path) -> Non
 
     said = refused("ACT-8", "close", folder, "--signed")
     assert "one-all: 2" in said
-    assert "no ballot is taken" in succeed("status", folder)
+    assert "no ballot is accepted" in succeed("status", folder)
     late = run("vote", folder, "--voter", "cyd", "--contest", "one", "--choice", "a")
     assert (late.exit_code, "The vote is closed." in late.stderr) == (1, True)
     sign_at_home(folder, home)
@@ -383,7 +383,7 @@ def test_who_signs_a_seal_reads_the_minimum_and_where_it_does_not_hold(tmp_path)
     refused("ACT-8", "seal", folder, "--signed")
     said = " ".join(sign(folder, "roux").split())
     assert "Minimum for a result to be opened: 3 ballots." in said
-    assert "(accept_small), so that the result may tell how people voted: two." in said
+    assert "(accept_small), so the result may reveal how people voted: two." in said
     assert "two-y, weight 3 (1 voter)" in said
 
 
@@ -392,4 +392,4 @@ def test_who_seals_by_command_reads_that_few_voters_may_leave_no_result(tmp_path
     folder = set_up(tmp_path / "election", draft(contests, minimum=3))
     (tmp_path / "roll.csv").write_text(ROLL)
     assert "--check" in succeed("roll", "import", folder, tmp_path / "roll.csv")
-    assert "PERHAPS NO RESULT, if fewer than 3 of these vote" in succeed("seal", folder)
+    assert "POSSIBLY NO RESULT if fewer than 3 of these vote" in succeed("seal", folder)

@@ -28,7 +28,7 @@ def test_paths_and_ids_may_be_text(at, tmp_path) -> None:
         assert audit_record(f"{folder}/record", until="sealed", election=given).verified == same
     with pytest.raises(ParameterError, match="64 hexadecimal"):
         audit_record(f"{folder}/record", election="aa")
-    with BallotBox.open(folder) as box, pytest.raises(ParameterError, match="as str"):
+    with BallotBox.open(folder) as box, pytest.raises(ParameterError, match="as a str"):
         box.status(1001)
 
 

@@ -65,7 +65,7 @@ def test_the_note_that_a_voter_gets_at_once_is_checked_too(at, tmp_path) -> None
     file.write_bytes(note)
     told = succeed("--lang", "en", "attendance", "check", file, "--record", folder / "record")
     assert re.search(r"Voter: +ada\nContest: +one, .*\nVoted: +\d+ .* CES?T\n", told)
-    assert told.endswith("The register has signed that this voter has voted.\n")
+    assert told.endswith("The register certifies that this voter has voted.\n")
     answer = json.loads(succeed("attendance", "check", file, "--record", folder / "record", "--json"))
     assert answer["minute"] % 60 == 0
     file.write_bytes(note.replace(b"\n", b"\r\n"))  # as some programs save what was mailed
@@ -106,7 +106,7 @@ def test_the_list_is_secret_and_opens_the_closing(at) -> None:
     out, said = export(folder)
     before = contents(folder)
     assert "SECRET" in said
-    assert "The log of operations says" in said
+    assert "The log of operations records who exported" in said
     assert "check of the closing" in succeed("events", folder)
     assert stat.S_IMODE(out.stat().st_mode) == 0o600
     roll = folder.parent / "voters.csv"
@@ -162,7 +162,7 @@ def test_a_proof_against_a_record_without_closing(at, stages) -> None:
     file = prove(at("closed"), "ada")
     result = run("attendance", "check", file, "--record", stages["opened"] / "record")
     assert result.exit_code == 1
-    assert "not closed, or this record is of another election" in result.stderr
+    assert "not closed, or this record is from another election" in result.stderr
     assert result.stderr.rstrip().endswith("[REC-2]")
 
 
@@ -186,4 +186,4 @@ def test_other_refusals(at) -> None:
     file.write_bytes(file.read_bytes() + b" " * (64 << 10))
     result = run("attendance", "check", file, "--record", folder / "record")
     assert result.exit_code == 1
-    assert "longer than" in result.stderr
+    assert "exceeds the limit" in result.stderr

@@ -42,8 +42,8 @@ def test_batches_of_100_and_1000_are_measured_by_default() -> None:
 def test_the_table_names_every_figure() -> None:
     printed = succeed(*SMALL, "--ballots", 3)
     for words in (
-        "by the table",
-        "as at cast",
+        "using the table",
+        "when cast",
         "one by one",
         "batch of 3",
         "Sum",

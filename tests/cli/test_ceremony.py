@@ -92,10 +92,10 @@ def test_trustees_check_and_drill(at, tmp_path) -> None:
         assert "Still to contribute" in said
     said = check(TRUSTEES[-1])
     assert "Contributed to the drill." in said
-    assert "Posted the shares of the drill." in said
+    assert "Posted the drill shares." in said
     for trustee in TRUSTEES[:-1]:
-        assert "Posted the shares of the drill." in check(trustee)
-    assert "All have posted." in check("roux")
+        assert "Posted the drill shares." in check(trustee)
+    assert "Everyone has posted." in check("roux")
     refused(run("seal", folder), "ACT-1")
     for _ in range(2):  # noted once
         said = succeed("ceremony", "drill", folder, "--actor", "Paul Garnier")
@@ -135,7 +135,7 @@ def test_a_code_file_is_read_as_editors_of_windows_write_it(at) -> None:
     code = folder / "shares" / "moreau.code"
     code.write_bytes(b"\xef\xbb\xbf" + code_of("moreau").encode() + b"\r\n")
     share = folder / "shares" / "moreau.share"
-    assert "is right" in succeed("ceremony", "check", folder, "--share", share, "--code-file", code)
+    assert "is valid" in succeed("ceremony", "check", folder, "--share", share, "--code-file", code)
 
 
 def test_a_ballot_file_gives_the_receipt_again(at, tmp_path) -> None:
@@ -168,7 +168,7 @@ def test_a_kept_ballot_is_never_cast_for_another_choice_or_contest(at, tmp_path)
     earlier = kept.read_bytes()
     succeed(*vote, "blank")
     assert next(tmp_path.glob("ballot.*.earlier")).read_bytes() == earlier != kept.read_bytes()
-    assert "cast before" in succeed(*vote, "blank")
+    assert "already cast" in succeed(*vote, "blank")
     other = ("vote", folder, "--voter", "ada", "--contest", "two", "--ballot", kept, "--choice", "b")
     refused(run(*other), "BOX-6")
 
@@ -206,7 +206,7 @@ def test_a_key_that_is_dealt_after_the_sealing_is_sealed_before_the_vote_opens(a
     assert [one["kind"] for one in state["waits"]] == ["sealing", "drill"]
     assert state["next"] == f"evote ceremony check {folder} --share FILE"
     assert "the count is possible" not in succeed("status", folder)
-    assert "shares of the old one" in succeed("share", "status", folder)
+    assert "shares belong to the old one" in succeed("share", "status", folder)
     for _ in range(2):
         for trustee in TRUSTEES:
             (tmp_path / "code").write_text(code_of(trustee))

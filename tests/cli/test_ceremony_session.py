@@ -64,9 +64,9 @@ def choose(person: Terminal, way: str) -> None:
 
 def look_and_read_roll(person: Terminal) -> None:
     person.see("Step 1 of 8")
-    person.answer("Is all of this right? (yes/no)", "yes")
+    person.answer("Is all of this correct? (yes/no)", "yes")
     person.see("Step 2 of 8")
-    person.answer("File of the electoral roll (CSV or .xlsx):", "voters.csv")
+    person.answer("Electoral roll file (CSV or .xlsx):", "voters.csv")
     person.see("4 voters, 7 ballots")
 
 
@@ -74,7 +74,7 @@ def deal(person: Terminal, *, again: bool = False) -> None:
     choose(person, "All into one folder")
     person.answer("Folder for all share files:", "shares")
     if not again:
-        person.answer("Make it? (yes/no)", "yes")
+        person.answer("Create it? (yes/no)", "yes")
     choose_codes(person)
     person.see("Fingerprint of the public key")
     if not again:
@@ -83,15 +83,15 @@ def deal(person: Terminal, *, again: bool = False) -> None:
 
 def choose_codes(person: Terminal) -> None:
     for trustee in HOLDERS:
-        person.answer_hidden("(it is not shown):", code(trustee))
-        person.answer_hidden("The same once more:", code(trustee))
+        person.answer_hidden("(hidden):", code(trustee))
+        person.answer_hidden("Type it again:", code(trustee))
 
 
 def come(person: Terminal, trustee: str, name: str, secret: str | None = None, path: str = "") -> None:
     """Let a trustee come to the machine with share and code."""
     choose(person, f"{name} (")
     person.answer("Share file of", path or f"shares/{trustee}.share")
-    person.answer_hidden("(it is not shown):", secret or code(trustee))
+    person.answer_hidden("(hidden):", secret or code(trustee))
 
 
 def sign(person: Terminal, trustee: str, name: str) -> None:
@@ -111,12 +111,12 @@ def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(place: Path) -> 
     person.see("Step 3 of 8")
     choose(person, "All into one folder")
     person.answer("Folder for all share files:", "shares")
-    person.answer("Make it? (yes/no)", "yes")
-    person.answer_hidden("New activation code of Anne Lefèvre", "motdepasse-lefevre")
+    person.answer("Create it? (yes/no)", "yes")
+    person.answer_hidden("New activation code for Anne Lefèvre", "motdepasse-lefevre")
     person.see("easy to guess")
-    person.answer_hidden("New activation code of Anne Lefèvre", code("lefevre"))
-    person.answer_hidden("The same once more:", code("lefevre") + "!")
-    person.see("not the same")
+    person.answer_hidden("New activation code for Anne Lefèvre", code("lefevre"))
+    person.answer_hidden("Type it again:", code("lefevre") + "!")
+    person.see("not match")
     person.press_control_c()
     person.see("There is no key yet: every holder will choose a code again.")
     assert person.end() == 1
@@ -127,13 +127,13 @@ def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(place: Path) -> 
     (place / "shares").rmdir()
 
     person = start(place)
-    person.answer("Is all of this right? (yes/no)", "yes")
+    person.answer("Is all of this correct? (yes/no)", "yes")
     assert person.see("Step 2 of 9", "Step 3 of 9") == "Step 3 of 9"
     deal(person)
     person.see("Step 5 of 9")
     come(person, "garnier", called["garnier"], "not the code of the secretary")
     person.see("[KEY-9]")
-    person.answer_hidden("Activation code of Paul Garnier (it is not shown):", "")
+    person.answer_hidden("Activation code for Paul Garnier (hidden):", "")
     choose(person, "Jean Noël (substitute), at this machine")
     person.answer("Share file of Jean Noël", "shares/petit.share")
     person.see("is the share file of Claire Petit, not of Jean Noël")
@@ -154,11 +154,11 @@ def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(place: Path) -> 
     person.see("Step 6 of 9")
     for trustee in SHARERS[:-1]:
         come(person, trustee, called[trustee])
-        person.see("has posted the shares of the drill")
+        person.see("has posted the drill shares")
     person.see("opens with every required quorum")
     assert is_drilled(folder, read_keys(folder))
     person.see("Step 7 of 9")
-    person.answer("Does the bureau agree that this is sealed? (yes/no)", "yes")
+    person.answer("Does the bureau agree to seal this? (yes/no)", "yes")
     person.see("This is what the bureau signs:")
     sign(person, "lefevre", called["lefevre"])
     person.see("Signatures still needed: 2 more of the delegates: Philippe Moreau (or Jean Noël)")
@@ -175,7 +175,7 @@ def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(place: Path) -> 
     person.answer("Open the vote now? (yes/no)", "yes")
     for trustee in ("garnier", "moreau", "petit"):
         sign(person, trustee, called[trustee])
-    person.see("Done: the vote was opened.")
+    person.see("Done: the vote has been opened.")
     assert person.end() == 0
     assert log_phase(folder / "private") == Phase.VOTING
     assert "[WRONG]" not in person.text
@@ -193,7 +193,7 @@ def test_a_lost_share_is_mended_by_a_new_deal(place: Path) -> None:
     come(person, "lefevre", called["lefevre"])
     choose(person, "Claire Petit (")
     person.answer("Share file of Claire Petit", "shares/petit.share")
-    person.see("It did not work")
+    person.see("That did not work")
     choose(person, "Another trustee first")
     choose(person, "deal a new key")
     person.answer("become useless. (yes/no)", "yes")
@@ -207,7 +207,7 @@ def test_a_lost_share_is_mended_by_a_new_deal(place: Path) -> None:
     choose(person, "Not now")
     person.see("Step 5 of 9")
     come(person, "petit", called["petit"])
-    person.see("is of another key", "belongs to another key", "has contributed")
+    person.see("is not for this election's key", "belongs to another key", "has contributed")
     person.end_input()
     assert len(list((place / "shares").glob("*.share"))) == 2 * len(HOLDERS) - 1
 
@@ -218,12 +218,13 @@ def test_a_share_goes_to_its_holders_own_stick_and_a_void_deal_leaves_none(place
         stick.mkdir()
     person = start(place)
     look_and_read_roll(person)
-    choose(person, "To a USB stick")
+    choose(person, "To each holder's USB stick")
     choose_codes(person)
     person.answer("then press Enter.")
     person.answer("Its folder: (0 = back) ", "lefebvre")
     person.answer(
-        "If the stick is not plugged in, it would be made on this computer. Make it? (yes/no)", "no"
+        "If the stick is not plugged in, the folder will be created on this computer. Create it? (yes/no)",
+        "no",
     )
     person.answer("Its folder: (0 = back) ", "lefevre")
     person.see("Written for Anne Lefèvre")
@@ -252,20 +253,20 @@ def test_an_interrupted_new_deal_leaves_the_key_from_before(at) -> None:
     person.answer("become useless. (yes/no)", "yes")
     choose(person, "All into one folder")
     person.press_control_c()
-    person.see("the key from before stays, with its share files and codes.")
+    person.see("the previous key remains valid, with its share files and codes.")
     assert person.end() == 1
     assert read_keys(folder) == before
 
 
 def test_a_prompt_for_a_file_has_a_way_back_and_a_missing_roll_a_sample(place: Path) -> None:
     person = start(place)
-    person.answer("Is all of this right? (yes/no)", "yes")
-    person.answer("File of the electoral roll (CSV or .xlsx):", "voter.csv")
-    person.see("It did not work")
+    person.answer("Is all of this correct? (yes/no)", "yes")
+    person.answer("Electoral roll file (CSV or .xlsx):", "voter.csv")
+    person.see("That did not work")
     choose(person, "Help")
     person.see("voter_id,name,contests 1001,Ada Martin,")
     choose(person, "Try again")
-    person.answer("File of the electoral roll (CSV or .xlsx):", "0")
+    person.answer("Electoral roll file (CSV or .xlsx):", "0")
     choose(person, "Later")
     person.see("Nothing is lost")
     assert person.end() == 1
@@ -283,12 +284,12 @@ def test_a_faulty_share_in_the_drill_is_named_and_made_again_or_the_key_dealt_an
     path.write_bytes(posted.replace(values=values).to_bytes())
     person = start(folder.parent)
     person.see("Step 5 of 8")
-    person.see("A share of the drill by Samir Roux is wrong")
-    choose(person, "makes the shares of the drill again")
+    person.see("A drill share from Samir Roux is invalid")
+    choose(person, "redoes their drill shares")
     person.see("Still missing: Samir Roux")
     choose(person, "Samir Roux (")
     person.answer("Share file of Samir Roux:", str(folder / "shares" / "roux.share"))
-    person.answer_hidden("(it is not shown):", code_of("roux"))
+    person.answer_hidden("(hidden):", code_of("roux"))
     person.see("opens with every required quorum")
     person.end_input()
 
@@ -296,7 +297,7 @@ def test_a_faulty_share_in_the_drill_is_named_and_made_again_or_the_key_dealt_an
 @pytest.mark.parametrize("environment", [{"NO_COLOR": "1"}, {}])
 def test_no_colour_carries_a_meaning(place: Path, environment: dict[str, str]) -> None:
     person = start(place, term="xterm-256color", **environment)
-    person.see("Is all of this right? (yes/no)")
+    person.see("Is all of this correct? (yes/no)")
     assert BANNER in person.text
     person.end_input()
     person.see("Nothing is lost")

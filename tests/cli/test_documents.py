@@ -124,7 +124,7 @@ def test_a_record_that_is_wrong_gives_documents_that_say_so(record, tmp_path) ->
     (record / name).write_bytes(minutes.replace(registered=minutes.registered + 1).to_bytes())
     result = run("--lang", "en", "minutes", record, "--out", tmp_path / "out", "--html")
     assert result.exit_code == 1
-    assert "NOT verified" in result.stderr
+    assert "NOT fully verified" in result.stderr
     html = (tmp_path / "out" / "minutes-en.html").read_text()
     assert "NOT VERIFIED" in html.split("</title>")[0]
     assert "MIN-1" in html
@@ -170,7 +170,7 @@ def test_minutes_that_wait_for_signatures_are_verified_drafts(waiting, tmp_path)
     html = (tmp_path / "out" / "minutes-en.html").read_text()
     assert "TEST – DRAFT – NOT SIGNED" in html.split("</title>")[0]
     assert "NOT VERIFIED" not in html
-    assert "Everything is right so far; the record is not ended." in html
+    assert "Everything is correct so far; the record is not final." in html
     answer = json.loads(succeed("results", waiting))
     assert (answer["verified"], answer["ended"], answer["signed"]) == (True, False, False)
 

@@ -264,7 +264,7 @@ def test_words_are_typed_twice_and_not_shown(folder: Path) -> None:
             sys.executable, ["-m", "evote", *arguments], encoding="utf-8", timeout=60
         ) as child:
             for answer in answers:
-                child.expect("(?i)(words of|once more).*: ?")
+                child.expect("(?i)(words of|type it again).*: ?")
                 child.sendline(answer)
             child.expect(pexpect.EOF)
             said = str(child.before)
@@ -334,7 +334,9 @@ def test_a_drawing_of_a_tie_by_hand(tied: Path) -> None:
     assert "[LOT-6]" in refusal(*hand, "--contest", "two", "--order", "a,b")
     assert "[LOT-1]" in refusal(*hand, "--contest", "one", "--order", "a,b")
     succeed(*hand, "--contest", "one", "--order", "c,a")
-    told = "Lots for the tie in one were drawn by hand: c, a. Who drew, and who saw it: Anne Lefèvre, Samir Roux."
+    told = (
+        "Lots for the tie in one were drawn by hand: c, a. Drawn and witnessed by: Anne Lefèvre, Samir Roux."
+    )
     waiting = run("tally", "finish", tied, "--signed")
     assert "[ACT-8]" in waiting.stderr
     share = ["--share", tied / "shares/moreau.share", "--code-file", tied / "shares/moreau.code"]

@@ -41,11 +41,11 @@ def test_a_drill_held_on_sticks(at, tmp_path) -> None:
     shutil.rmtree(office / "inbox", ignore_errors=True)
     shutil.move(office / "shares", tmp_path / "shares")
     for _ in range(2):
-        assert "Nothing secret" in succeed("export", office, stick)
+        assert "None of them is secret" in succeed("export", office, stick)
         assert not (stick / "private").exists()
         for trustee in TRUSTEES:
             with_share(("ceremony", "check"), stick, tmp_path / "shares", trustee)
-        assert "Brought" in succeed("collect", office, stick)
+        assert "Collected" in succeed("collect", office, stick)
         assert "Nothing new" in succeed("collect", office, stick)
     assert "with every required quorum" in succeed("ceremony", "drill", office)
 
@@ -65,7 +65,7 @@ def test_decryption_on_a_stick_that_the_office_reads_only(at, tmp_path) -> None:
         with_share(("tally", "decrypt"), stick, office / "shares", trustee)
     before = tree(stick)
     said = succeed("collect", office, stick)
-    assert said.count("Brought") == 6  # two sums, three trustees
+    assert said.count("Collected") == 6  # two sums, three trustees
     assert tree(stick) == before
     assert "VERIFIED" in succeed("tally", "finish", office).upper()
 
@@ -181,7 +181,7 @@ def test_a_hostile_stick(drilled) -> None:
     }
     assert len(found.brought) == 8
     assert not (office / "inbox" / "escape").exists()
-    assert "longer than" in str(dict(found.refused)["inbox/garnier/drill-contribution.json"])
+    assert "exceeds the limit" in str(dict(found.refused)["inbox/garnier/drill-contribution.json"])
 
 
 def test_a_good_file_is_not_replaced_by_a_worse_one(drilled) -> None:

@@ -67,9 +67,7 @@ def test_minutes_that_changed_are_read_out_anew(at, late) -> None:
         choose(person, "Paul Garnier (")
         person.answer("Share file of", str(folder / "shares"))
     run("tally", "finish", folder, "--remarks", "Added next door.")
-    person.answer_hidden("(it is not shown):", code_of("garnier")) if late else choose(
-        person, "Paul Garnier ("
-    )
+    person.answer_hidden("(hidden):", code_of("garnier")) if late else choose(person, "Paul Garnier (")
     assert person.see("Added next door.", "Signed by", "Share file of") == "Added next door."
     leave(person)
     assert not list(folder.glob("inbox/*/sign-minutes.json"))
@@ -121,7 +119,7 @@ def test_no_complaint_is_lost(at, tmp_path) -> None:
     (editor := tmp_path / "editor.py").write_text("import sys; open(sys.argv[1], 'a').write('\\nedited')")
     person = sit(folder, VISUAL=f"{sys.executable} {editor}")
     choose(person, "in an editor")
-    choose(person, "complete and right")
+    choose(person, "complete and correct")
     come(person, folder, "garnier", "Paul Garnier")
     choose(person, "Add or correct observations")
     choose(person, "Type or paste more")
@@ -129,7 +127,7 @@ def test_no_complaint_is_lost(at, tmp_path) -> None:
     person.see("last")
     person.kill()
     person = sit(folder)
-    choose(person, "complete and right")
+    choose(person, "complete and correct")
     leave(person)
     assert remarks(folder) == ["first", "second", " third", long, "from next door", "edited", "last"]
 
@@ -140,13 +138,13 @@ def test_a_complaint_that_comes_after_the_last_signature_is_kept_as_an_annex(at)
     person.answer("enter in the minutes? (yes/no)", "yes")
     person.answer("> ", "too late\n")
     person.see("What now?")
-    assert "not in the minutes yet" in succeed("status", folder)
+    assert "not yet in the minutes" in succeed("status", folder)
     assert "[MIN-2]" in run("sign", folder, "--share", folder / "shares" / "roux.share").stderr
     succeed("export", folder, stick := folder.parent / "stick")
     shutil.copytree(folder / "shares", stick / "shares")
     sign(stick, *QUORUM)
     succeed("collect", folder, stick)
-    choose(person, "complete and right")
+    choose(person, "complete and correct")
     person.see("attach them to the minutes")
     leave(person)
     assert (folder / "private" / "remarks" / "annex.txt").read_text() == "too late"
@@ -154,7 +152,7 @@ def test_a_complaint_that_comes_after_the_last_signature_is_kept_as_an_annex(at)
 
 @pytest.mark.parametrize("command", ["ceremony check . --share", "share recode"])
 def test_a_code_is_hidden_again_after_ctrl_z(at, command) -> None:
-    window, asked = Window(at("undrilled"), "en", 0, "own"), ["Activation code of {name}:"]
+    window, asked = Window(at("undrilled"), "en", 0, "own"), ["Activation code for {name}:"]
     try:
         window.run(*command.split(), "shares/roux.share")
         window.question(asked)
@@ -163,8 +161,8 @@ def test_a_code_is_hidden_again_after_ctrl_z(at, command) -> None:
         window.send("fg\r")
         window.question(asked)
         window.send(code_of("roux") + "\r")
-        window.question(["(it is not shown):"])
-        assert "is right" in window.text or "New activation code" in window.text
+        window.question(["(hidden):"])
+        assert "is valid" in window.text or "New activation code" in window.text
         assert "hidden words" not in window.text
     finally:
         window.close()
@@ -193,7 +191,7 @@ def test_a_changed_holder_leads_to_a_new_key(at, stage) -> None:
         assert "before: Samir Roux; now: Samira Roux" in said
         assert "--again" in said
     person = sit(folder, "ceremony")
-    person.answer("Is all of this right? (yes/no)", "yes")
+    person.answer("Is all of this correct? (yes/no)", "yes")
     choose(person, "Deal a new key")
     person.answer("become useless. (yes/no)", "no")
     leave(person)
@@ -209,17 +207,19 @@ def test_a_key_of_another_window_is_neither_replaced_nor_overlooked(at, doing) -
     else:
         choose(person, "Samir Roux (")
         person.answer("Share file of", str(folder / "shares"))
-        person.see("(it is not shown):")
+        person.see("(hidden):")
     deal(folder, "new")
     person.type("yes" if doing == "dealing" else code_of("roux"))
-    assert person.see("Another window", "is right", "Where do the share") == "Another window"
+    assert (
+        person.see("dealt in another window", "is valid", "Where do the share") == "dealt in another window"
+    )
     leave(person)
 
 
 def test_shares_in_one_folder_stay_due_until_each_is_taken(at) -> None:
     folder = at("ready")
     deal(folder, "all")
-    assert "lie together in" in succeed("status", folder)
+    assert "are all in" in succeed("status", folder)
     (folder.parent / "stick").mkdir()
     share = (folder.parent / "all" / "roux.share").read_bytes()
     person = sit(folder, "ceremony")
@@ -240,7 +240,7 @@ def test_shares_in_one_folder_stay_due_until_each_is_taken(at) -> None:
         "petit",
     ]
     shutil.rmtree(folder.parent / "all")
-    assert "lie together" not in succeed("status", folder)
+    assert "are all in" not in succeed("status", folder)
 
 
 @pytest.mark.parametrize(("stage", "then"), [("closed", "evote tally"), ("ended", "evote minutes")])
@@ -259,7 +259,7 @@ def test_paths_are_read_as_they_are_pasted(at, tmp_path) -> None:
         choose(person, "A USB stick")
         choose(person, "Write the files")
         person.answer("Folder on the stick:", pasted)
-        assert person.see("Nothing secret", "Make it?") == "Nothing secret"
+        assert person.see("None of them is secret", "Create it?") == "None of them is secret"
     person.answer("Your choice (number):")
     person.see("Type a number")
     leave(person)
@@ -273,7 +273,7 @@ def test_remarks_for_final_minutes_are_refused_with_a_way_on(at) -> None:
 def test_a_stick_with_a_share_is_not_sent_round_without_a_word(at) -> None:
     folder = at("closed")
     stick = shutil.copytree(folder / "shares", folder.parent / "stick")
-    assert "hand this stick to nobody else" in run("export", folder, stick).stderr
+    assert "do not give this stick to anyone else" in run("export", folder, stick).stderr
 
 
 def test_a_session_that_begins_after_the_last_signature_does_not_end_the_log_unasked(at) -> None:

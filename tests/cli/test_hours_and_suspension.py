@@ -151,7 +151,7 @@ def test_a_contest_is_suspended_and_resumed(at) -> None:
     assert "  two\n" not in said
     assert state(folder)["session"] == f"evote amend apply {folder}"  # not the session that closes the vote
     succeed(*vote(folder))  # proposed, not in force
-    assert "Suspended now:\n  one\n" in succeed("amend", "apply", folder)
+    assert "Now suspended:\n  one\n" in succeed("amend", "apply", folder)
     assert state(folder)["suspended"] == "one"
     assert "suspended  one" in succeed("status", folder)
     assert "a name is wrong" in refused("BOX-16", *vote(folder, voter="bea"))

@@ -155,7 +155,7 @@ def test_a_share_on_a_read_only_medium_is_destroyed_by_hand(at, tmp_path) -> Non
     refused = own.evote("share", "destroy", office, *shared(safe, "moreau"))
     assert (refused.returncode, "[KEY-12]" in refused.stderr) == (1, True)
     assert not (office / "inbox" / "moreau" / "destroyed.json").exists()
-    assert "before the bureau" in own.succeed(
+    assert "in front of the bureau" in own.succeed(
         "share", "destroy", office, *shared(safe, "moreau"), "--by-hand"
     )
     assert (office / "inbox" / "moreau" / "destroyed.json").exists()
@@ -167,7 +167,7 @@ def test_collecting_from_a_read_only_stick(media, tmp_path) -> None:
         succeed("tally", "decrypt", stick, *shared(safe, trustee))
     before = tree(stick)
     own = MachineApart(tmp_path / "own", read_only=(stick,))
-    assert own.succeed("collect", office, stick).count("Brought") == 6
+    assert own.succeed("collect", office, stick).count("Collected") == 6
     assert tree(stick) == before
 
 
@@ -198,7 +198,7 @@ def test_a_stick_that_is_pulled_out_while_collecting(media, tmp_path, reads: int
         succeed("tally", "decrypt", stick, *shared(safe, trustee))
     refused = MachineApart(tmp_path / "own", pulled=stick, reads=reads).evote("collect", office, stick)
     assert refused.returncode == 3
-    assert "does not answer" in refused.stdout + refused.stderr
+    assert "is not responding" in refused.stdout + refused.stderr
     assert "Traceback" not in refused.stderr
     assert run("collect", office, stick).exit_code == 0
     succeed("tally", "finish", copy(office, tmp_path / "again"))

@@ -337,7 +337,7 @@ def test_status_of_an_open_vote(at, stages, tmp_path) -> None:
     state = json.loads(succeed("status", folder, "--json"))
     assert state["next publication"] < state["closes"]
     assert state["turnout"] == {"one": 2, "two": 1}
-    assert "no vote yet" not in succeed("status", folder)
+    assert "no votes yet" not in succeed("status", folder)
     said = succeed("status", copy(stages["opened"], tmp_path / "silent"))
     assert "2 contests" in said
     assert "turnout" not in said
@@ -362,7 +362,10 @@ def test_publication_waits_for_a_store_that_is_away(at, tmp_path) -> None:
             assert "Not published" in process.stdout.readline()
             (tmp_path / "away.db").rename(store)
             assert "Ballots published: 0." in next(line for line in process.stdout if "Not" not in line)
-            for names, said in ((("state", "away"), "Not published"), (("away", "state"), "works again")):
+            for names, said in (
+                (("state", "away"), "Not published"),
+                (("away", "state"), "is working again"),
+            ):
                 with contextlib.closing(sqlite3.connect(folder / "private" / "box.db")) as database:
                     database.execute("ALTER TABLE {} RENAME TO {}".format(*names))
                 assert said in next(line for line in process.stdout if said in line or "Not" not in line)

@@ -167,7 +167,7 @@ def test_the_replay_of_2024_scaled_down(tmp_path: Path) -> None:
     assert said.startswith("Published: 94,379 electors")
     assert "Made up, in proportion" in said
     assert f"{plan.electors:,} electors, 120 voters, {plan.ballots} ballots." in said
-    assert "All 24 counts are what the synthetic voters chose." in said
+    assert "All 24 counts match what the synthetic voters chose." in said
     for contest in ("cspm-1", "cspm-2"):
         assert f"{contest}: as proclaimed in 2024 (aph-amuf-cfdt 3, cmh-inph-snam 2)." in said
     assert "csn-ph-medecine: votes cast" in said
@@ -208,7 +208,7 @@ def test_the_plain_demonstration(tmp_path: Path) -> None:
     assert "\nVERIFIED\n" in said
     again = run("demo", tmp_path / "election", "--parameters", "toy-512")
     assert again.exit_code == 1
-    assert "holds an election already" in again.stderr
+    assert "already holds an election" in again.stderr
 
 
 def test_a_demonstration_with_one_voter(tmp_path: Path) -> None:
@@ -220,7 +220,7 @@ def test_a_demonstration_with_one_voter(tmp_path: Path) -> None:
     [
         (("--voters", 59), 1, "60 to 9438 voters"),
         (("--voters", 9_439), 1, "60 to 9438 voters"),
-        (("--lists", 5), 2, "leave --lists out"),
+        (("--lists", 5), 2, "omit --lists"),
     ],
 )
 def test_a_replay_refuses_what_does_not_fit(tmp_path: Path, arguments, status: int, sentence: str) -> None:

@@ -51,8 +51,8 @@ def test_random_codes_are_printed_one_a_line() -> None:
 def test_a_real_election_starts_from_its_rehearsal(at, tmp_path) -> None:
     rehearsal, real = at("ended"), tmp_path / "real"
     said = succeed("new", real, "--from", rehearsal)
-    assert "mode REAL" in said
-    assert '"accept_small" is false now' in said
+    assert "REAL mode" in said
+    assert '"accept_small" is now false' in said
     assert read_draft(real).mode == "REAL"
     assert not (real / "ceremony").exists()
     assert not (real / "record").exists()
@@ -101,8 +101,8 @@ def tied(tmp_path: Path) -> Path:
 
 
 def say_secret(person: Terminal, words: str) -> None:
-    person.answer_hidden("(not shown; may be empty):", words)
-    person.answer_hidden("The same once more:", words)
+    person.answer_hidden("(hidden; may be empty):", words)
+    person.answer_hidden("Type it again:", words)
 
 
 def test_a_tie_is_drawn_by_several_people_in_the_session(tied: Path, tmp_path) -> None:
@@ -110,23 +110,23 @@ def test_a_tie_is_drawn_by_several_people_in_the_session(tied: Path, tmp_path) -
     person.see("Lots decide between: a, b, in one.")
     for name in ("Anne Lefèvre", "Samir Roux"):
         choose(person, "Somebody commits")
-        person.answer("Name of who takes part:", name)
+        person.answer("Participant's name:", name)
         say_secret(person, f"words of {name}")
         person.see("has committed")
-    choose(person, "All have committed")
+    choose(person, "Everyone has committed")
     person.see("All commitments together, to be read aloud:")
     choose(person, "Samir Roux reveals")
-    person.answer_hidden("(not shown):", "words of Samir Roux")
+    person.answer_hidden("(hidden):", "words of Samir Roux")
     person.see("Samir Roux has revealed")
     person.kill()
 
     person = start(tied, tmp_path / "state")
     choose(person, "Anne Lefèvre reveals")
-    person.answer_hidden("(not shown):", "not the words")
+    person.answer_hidden("(hidden):", "not the words")
     person.see("[LOT-3]")
     choose(person, "Try again")
     choose(person, "Anne Lefèvre reveals")
-    person.answer_hidden("(not shown):", "words of Anne Lefèvre")
+    person.answer_hidden("(hidden):", "words of Anne Lefèvre")
     person.see("The order drawn by lot for one:")
     person.answer("enter in the minutes? (yes/no)", "no")
     for trustee, name in (
@@ -136,8 +136,8 @@ def test_a_tie_is_drawn_by_several_people_in_the_session(tied: Path, tmp_path) -
     ):
         come(person, tied, trustee, name)
         person.see("Signed by")
-    choose(person, "No other share is destroyed now")
-    person.answer("Is that right? (yes/no)", "yes")
+    choose(person, "Destroy no more shares now")
+    person.answer("Continue? (yes/no)", "yes")
     person.see("VERIFIED")
     assert person.end() == 0
     assert audit_record(tied / "record").verified
@@ -149,12 +149,12 @@ def test_the_lists_of_all_contests_are_drawn_together(tmp_path) -> None:
     person = Terminal(tmp_path, folder, program=("-c", DRAWS), environment={"LC_ALL": "C.UTF-8"})
     for name in ("Anne Lefèvre", "Samir Roux"):
         choose(person, "Somebody commits")
-        person.answer("Name of who takes part:", name)
+        person.answer("Participant's name:", name)
         say_secret(person, f"words of {name}")
-    choose(person, "All have committed")
+    choose(person, "Everyone has committed")
     for name in ("Anne Lefèvre", "Samir Roux"):
         choose(person, f"{name} reveals")
-        person.answer_hidden("(not shown):", f"words of {name}")
+        person.answer_hidden("(hidden):", f"words of {name}")
     person.see("The order drawn by lot for one:")
     person.see("The order drawn by lot for two:")
     assert person.end() == 0

@@ -31,17 +31,17 @@ def test_a_random_code_is_offered_first_and_taken_off_the_screen(at, tmp_path) -
     holder = Terminal(
         tmp_path, "share", "recode", share, "--code-file", share.with_suffix(".code"), term="xterm"
     )
-    holder.see("Best is a random code: press Enter alone")
-    holder.answer_hidden("New activation code of Philippe Moreau", "")
+    holder.see("A random code is best: just press Enter to get one")
+    holder.answer_hidden("New activation code for Philippe Moreau", "")
     holder.answer("see the screen? (yes/no)", "")
     holder.answer("see the screen? (yes/no)", "yes")
     holder.see("\x1b[?1049h")  # a screen of its own
-    holder.see("The code of Philippe Moreau:")
+    holder.see("Code for Philippe Moreau:")
     holder.see("Write it down")
     code = re.search(r"(?:[a-z]{4} ){3}[a-z]{4}", holder.text)[0]
     holder.type()
     holder.see("\x1b[?1049l")
-    holder.answer_hidden("The same once more:", code)
+    holder.answer_hidden("Type it again:", code)
     assert holder.end() == 0
     assert holder.text.count(code) == 1
     open_key_share(dealt()[0].record, read_share_file(share), code)
@@ -74,17 +74,17 @@ def test_a_share_is_checked_at_any_time_after_the_sealing(at, stage: str) -> Non
         state = json.loads(succeed("share", "status", folder, "--json"))
         assert len(state["checked"]) == number
         assert state["shown"] == (number == 3)
-    assert "a lawful quorum were shown" in succeed("share", "status", folder)
+    assert "A lawful quorum of shares has been checked" in succeed("share", "status", folder)
 
 
 def test_the_check_of_the_ceremony_goes_on_after_the_sealing(at) -> None:
     """The same command at any time; `evote status` says what the statements show."""
     folder = at("opened")
     shutil.rmtree(folder / "inbox", ignore_errors=True)
-    assert "0 shares shown to open" in succeed("status", folder)
+    assert "0 shares checked" in succeed("status", folder)
     succeed("ceremony", "check", folder, *options(folder, "moreau"))
     assert (inbox_folder(folder, "moreau") / "checked.json").is_file()
-    assert "1 share shown to open" in succeed("status", folder)
+    assert "1 share checked" in succeed("status", folder)
 
 
 def test_a_share_of_another_key_is_not_the_sealed_one(at, tmp_path) -> None:

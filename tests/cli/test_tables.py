@@ -106,7 +106,7 @@ def test_french_headings_and_columns_for_section_and_weight(at) -> None:
     (voter,) = import_roll(folder, as_xlsx(table)).entries
     assert [(one.contest, one.weight) for one in voter.slots] == [("one", 2), ("two", 2)]
     assert (voter.name, voter.slots[1].section) == ("B A", "y")
-    assert "These columns were not read: Ville." in load(folder, "roll", table).stderr
+    assert "These columns were ignored: Ville." in load(folder, "roll", table).stderr
 
 
 @pytest.mark.parametrize(
@@ -118,7 +118,7 @@ def test_french_headings_and_columns_for_section_and_weight(at) -> None:
         ("", "no value"),
         ("n/a", "no value"),
         ("#REF!", "error"),
-        ("ada@X.org", "on line 4 already"),
+        ("ada@X.org", "already on line 4"),
         ("ZoÃ©", "garbled"),
     ],
 )
@@ -188,11 +188,11 @@ def test_dates_of_birth_become_ranks(at, spelling) -> None:
 def test_ages_that_are_neither_ranks_nor_sure_dates_are_named(at) -> None:
     folder = at("ready")
     for table, status, said in (
-        (lists(["1964", "1965", "1970", "1980"]), 1, "no age rank among 4"),
-        (lists(["1", "2", "3", "5"]), 1, "line 5: 5 is no age rank"),
+        (lists(["1964", "1965", "1970", "1980"]), 1, "not an age rank among 4"),
+        (lists(["1", "2", "3", "5"]), 1, "line 5: 5 is not an age rank"),
         (lists(["31/05/1964", "05/31/1965", "1/1/70", "1/1/80"]), 1, "month first"),
         (lists(["01/02/1964", "02/01/1964", "1/1/70", "1/1/80"]), 0, "read as day/month/year"),
-        (lists("1234", "Dan Dumas 31/05/1964"), 1, "name holds a date"),
+        (lists("1234", "Dan Dumas 31/05/1964"), 1, "name contains a date"),
     ):
         done = load(folder, "lists", table)
         assert (done.exit_code, said in done.stderr) == (status, True), done.output
@@ -202,7 +202,7 @@ def test_ages_that_are_neither_ranks_nor_sure_dates_are_named(at) -> None:
 
 
 def test_one_person_on_two_lists_is_named_and_asked(at) -> None:
-    folder, twice = at("ready"), "LEFEVRE Zoe stands twice in one: on list a and on list b"
+    folder, twice = at("ready"), "LEFEVRE Zoe appears twice in one: on list a and on list b"
     done = load(folder, "lists", lists("1234", "LEFEVRE Zoe"))
     assert (done.exit_code, twice in done.stderr) == (1, True)
     person = Terminal(folder.parent, "lists", "import", folder, "table")
@@ -257,11 +257,11 @@ def test_no_weight_age_or_list_is_guessed(at) -> None:
         ("roll", [head, ["1", "A", "one", "?"]], "weight is empty"),
         ("roll", as_xlsx([head, ["1", "A", "one", "=5*10"]]), "weight is empty"),
         ("roll", as_xlsx([ROLL[0], ["1", "=D2", "one"]]), "never computed"),
-        ("roll", [head, ["1", "A", "one::3", "50"]], "another weight"),
+        ("roll", [head, ["1", "A", "one::3", "50"]], "disagrees with the weight"),
         ("roll", b'id;nom;scrutin;a;b\n1;A;one;x;"\n2;B;one;"\n', "quotation mark"),
-        ("lists", lists(["010564", "020350", "030170", "040180"]), "no age rank"),
-        ("lists", lists("1234", "Dan (né le 1er mai 1964)"), "holds a date"),
-        ("lists", [*lists("1234"), ["one", "b+", "", "", "", "Eve", "5"]], "not that of line 4"),
+        ("lists", lists(["010564", "020350", "030170", "040180"]), "not an age rank"),
+        ("lists", lists("1234", "Dan (né le 1er mai 1964)"), "contains a date"),
+        ("lists", [*lists("1234"), ["one", "b+", "", "", "", "Eve", "5"]], "differs from line 4"),
     ):
         assert cause in load(folder, what, table).stderr
 

@@ -35,7 +35,7 @@ def come(person: Terminal, folder: Path, trustee: str, name: str, code: str = ""
     """Let a trustee come to the machine with share and code."""
     choose(person, f"{name} (")
     person.answer(f"Share file of {name}:", str(folder / "shares" / f"{trustee}.share"))
-    person.answer_hidden("(it is not shown):", code or code_of(trustee))
+    person.answer_hidden("(hidden):", code or code_of(trustee))
 
 
 def test_a_whole_tally_with_faults_comes_to_the_verified_result(at, tmp_path) -> None:
@@ -53,24 +53,24 @@ def test_a_whole_tally_with_faults_comes_to_the_verified_result(at, tmp_path) ->
     person.see("3 ballots, 3 attendance marks")
     person.see("Closing root")
     choose(person, "Trustees work at this machine")
-    person.answer("for all? (yes/no)", "yes")
+    person.answer("to use this one? (yes/no)", "yes")
     come(person, folder, "moreau", "Philippe Moreau", "not the code")
     person.see("[KEY-9]")
-    person.answer_hidden("Activation code of Philippe Moreau (it is not shown):", "nor is this")
+    person.answer_hidden("Activation code for Philippe Moreau (hidden):", "nor is this")
     person.see("[KEY-9]")
-    person.answer_hidden("Activation code of Philippe Moreau (it is not shown):", code_of("moreau"))
+    person.answer_hidden("Activation code for Philippe Moreau (hidden):", code_of("moreau"))
     person.see("has decrypted their part")
 
     share = folder / "shares" / "petit.share"
     share.rename(folder / "pulled")
     choose(person, "Claire Petit (")
     person.answer("Share file of Claire Petit:", str(share))
-    person.see("It did not work")
-    person.see("In this place can act: Samir Roux, Lucie Fontaine.")
+    person.see("That did not work")
+    person.see("Can act instead: Samir Roux, Lucie Fontaine.")
     choose(person, "Another trustee first")
     choose(person, "who can act instead")
     choose(person, "Claire Petit")
-    person.see("can act: Samir Roux, Lucie Fontaine.")
+    person.see("Can act instead: Samir Roux, Lucie Fontaine.")
     (folder / "pulled").rename(share)
 
     come(person, folder, "petit", "Claire Petit")
@@ -85,13 +85,13 @@ def test_a_whole_tally_with_faults_comes_to_the_verified_result(at, tmp_path) ->
     assert person.see("Step 1 of", "Step 2 of") == "Step 2 of"
     if person.see("Step 3 of", "Step 4 of") == "Step 3 of":
         choose(person, "Trustees work at this machine")
-        person.answer("for all? (yes/no)", "yes")
+        person.answer("to use this one? (yes/no)", "yes")
         come(person, folder, "garnier", "Paul Garnier")
     person.see("This is the result:")
     person.answer("enter in the minutes? (yes/no)", "yes")
     person.answer("> ", "A delegate of list b complains of the heta.")
     person.answer("> ", "")
-    choose(person, "complete and right")
+    choose(person, "complete and correct")
     come(person, folder, "garnier", "Paul Garnier")
     person.see("Signed by")
     for way in ("Add or correct observations", "Remove one", "heta"):
@@ -100,7 +100,7 @@ def test_a_whole_tally_with_faults_comes_to_the_verified_result(at, tmp_path) ->
     choose(person, "Type or paste more")
     person.answer("> ", "A delegate of list b complains of the heat.")
     person.answer("> ", "")
-    choose(person, "complete and right")
+    choose(person, "complete and correct")
     person.see("This is what the bureau signs:")
     for trustee, name in (
         ("lefevre", "Anne Lefèvre"),
@@ -112,13 +112,13 @@ def test_a_whole_tally_with_faults_comes_to_the_verified_result(at, tmp_path) ->
     choose(person, "Samir Roux (")
     person.answer("for good? (yes/no)", "yes")
     person.answer("Share file of Samir Roux:", str(folder / "shares" / "roux.share"))
-    person.answer_hidden("(it is not shown):", code_of("roux"))
+    person.answer_hidden("(hidden):", code_of("roux"))
     person.see("overwritten and removed")
-    choose(person, "No other share is destroyed now")
-    person.see("These have not destroyed their share: Anne Lefèvre (president), Paul Garnier (secretary)")
-    person.answer("Is that right? (yes/no)", "no")
-    choose(person, "No other share is destroyed now")
-    person.answer("Is that right? (yes/no)", "yes")
+    choose(person, "Destroy no more shares now")
+    person.see("Shares not yet destroyed: Anne Lefèvre (president), Paul Garnier (secretary)")
+    person.answer("Continue? (yes/no)", "no")
+    choose(person, "Destroy no more shares now")
+    person.answer("Continue? (yes/no)", "yes")
     person.see("VERIFIED")
     person.see("Done: the count is finished and verified.")
     assert person.end() == 0
@@ -133,16 +133,16 @@ def test_a_whole_tally_with_faults_comes_to_the_verified_result(at, tmp_path) ->
 def test_a_lost_quorum_is_noticed(at, tmp_path) -> None:
     person = start(at("closed"), tmp_path / "state")
     for name, said in (
-        ("Claire Petit", "In this place can act: Philippe Moreau, Samir Roux, Lucie Fontaine."),
-        ("Samir Roux", "In this place can act: Philippe Moreau, Lucie Fontaine."),
-        ("Anne Lefèvre", "In this place can act: Paul Garnier."),
-        ("Paul Garnier", "Nobody else of the president and the secretary is left."),
+        ("Claire Petit", "Can act instead: Philippe Moreau, Samir Roux, Lucie Fontaine."),
+        ("Samir Roux", "Can act instead: Philippe Moreau, Lucie Fontaine."),
+        ("Anne Lefèvre", "Can act instead: Paul Garnier."),
+        ("Paul Garnier", "Nobody else among the president and the secretary is left."),
     ):
         choose(person, "who can act instead")
         choose(person, f"{name} (")
         person.see(said)
     person.see("No lawful quorum is left")
-    person.see("docs/how-to/lost-quorum.md")
+    person.see("docs/how-to/lost-shares.md")
     person.see("1 more of the president and the secretary: nobody is left")
     choose(person, "Later")
     assert person.end() == 1
@@ -157,14 +157,14 @@ def test_a_stick_is_not_made_on_this_computer_and_its_menu_has_a_way_back(at, tm
     choose(person, "A USB stick")
     choose(person, "Write the files")
     person.answer("Folder on the stick:", str(stick))
-    person.answer("Make it? (yes/no)", "no")
+    person.answer("Create it? (yes/no)", "no")
     person.answer("Folder on the stick:", "0")
     assert not stick.exists()
     choose(person, "A USB stick")
     choose(person, "Write the files")
     person.answer("Folder on the stick:", str(stick))
-    person.answer("Make it? (yes/no)", "yes")
-    person.see("Nothing secret is among them.")
+    person.answer("Create it? (yes/no)", "yes")
+    person.see("None of them is secret.")
     choose(person, "Later")
     assert person.end() == 1
 
@@ -201,13 +201,13 @@ def test_a_trustee_works_on_a_machine_of_their_own(at, tmp_path) -> None:
         own.see("to decrypt your part of the counts")
         own.see("Closing root")
         own.answer("Do you agree? (yes/no)", "yes")
-        own.answer_hidden("(it is not shown):", "not the code")
+        own.answer_hidden("(hidden):", "not the code")
         own.see("[KEY-9]")
-        own.answer_hidden("Activation code of", "")
+        own.answer_hidden("Activation code for", "")
         choose(own, "Try again")
         own.answer(f"{trustee}.share]", "")
         own.answer("Do you agree? (yes/no)", "yes")
-        own.answer_hidden("Activation code of", code_of(trustee))
+        own.answer_hidden("Activation code for", code_of(trustee))
         own.see("has decrypted their part of 2 counts")
         assert own.end() == 0
         succeed("collect", folder, stick)
@@ -218,12 +218,12 @@ def test_a_trustee_contributes_on_a_machine_of_their_own(at, tmp_path) -> None:
     folder, stick = at("undrilled"), tmp_path / "stick"
     shutil.rmtree(folder / "inbox", ignore_errors=True)
     succeed("export", folder, stick)
-    for status in ("has contributed", "Nothing is due"):
+    for status in ("has contributed", "Nothing for"):
         own = start(stick, tmp_path / "own", "ceremony")
         own.answer("Your share file:", str(folder / "shares" / "petit.share"))
         if status == "has contributed":
             own.answer("Do you agree? (yes/no)", "yes")
-            own.answer_hidden("(it is not shown):", code_of("petit"))
+            own.answer_hidden("(hidden):", code_of("petit"))
         own.see(status)
         assert own.end() == 0
     succeed("collect", folder, stick)
@@ -238,9 +238,9 @@ def test_a_folder_that_cannot_be_read_is_no_dead_end(at, tmp_path) -> None:
     person.see("Who is next?")
     manifest.write_text(good.replace('"seats"', '"chairs"'))
     come(person, folder, "lefevre", "Anne Lefèvre")
-    person.see("It did not work")
+    person.see("That did not work")
     choose(person, "Help")
-    person.see("mend what is named")
+    person.see("fix the problem reported")
     manifest.write_text(good)
     choose(person, "Try again")
     person.see("Still missing: Paul Garnier")

@@ -155,7 +155,7 @@ def test_finish_without_the_logs_key_opens_and_does_not_end(at, stages) -> None:
     assert verdict(folder / "record", "--until", "closed")[0] == 0
     assert verdict(folder / "record")[0] == 1
     succeed("minutes", folder, "--html", "--out", folder / "paper", "--lang", "en")
-    assert "the count is beside the record" in (folder / "paper" / "minutes-en.html").read_text()
+    assert "the count is next to the record" in (folder / "paper" / "minutes-en.html").read_text()
     opened, ended = (succeed("results", one, "--csv") for one in (folder, stages["ended"]))
     assert opened == ended.replace(",TEST,yes,yes,", ",TEST,yes,no,")  # verified, and not ended
 

@@ -76,8 +76,8 @@ def test_an_unfinished_and_a_foreign_reference_are_told_from_a_mistyped_one(at, 
         assert "incomplete" in sentence(cut)
     assert "INVALID" in mistyped
     assert "INVALID" in foreign
-    assert "another election" in foreign
-    assert "another election" not in mistyped
+    assert "different election" in foreign
+    assert "different election" not in mistyped
 
 
 def test_no_ballot_is_kept_of_who_has_voted(at, tmp_path) -> None:
@@ -101,10 +101,10 @@ def test_a_choice_is_asked_for_and_not_shown(at, tmp_path) -> None:
     voter.see("You vote as cyd, weight 1.")
     voter.see("  a: ")
     for typed in ("a?", "a"):
-        voter.answer_hidden("Your choice (it is not shown):", typed)
+        voter.answer_hidden("Your choice (hidden):", typed)
     voter.see("Reference:")
     assert voter.end() == 0
-    assert "This is none of the choices" in voter.text
+    assert "That is not one of the choices" in voter.text
     assert "a?" not in voter.text.partition("Your choice")[2]
 
 

@@ -163,7 +163,7 @@ def test_what_a_spreadsheet_did_to_accounts_is_named(site: VotingSite) -> None:
         ({"voter": ""}, "no value"),
         ({"voter": "n/a"}, "no value"),
         ({"voter": "12"}, "on no roll, but 0012 is"),
-        ({"voter": "9"}, "on no roll"),
+        ({"voter": "9"}, "not on any roll"),
         ({"email": "anna at example.org"}, "not a valid email"),
         ({"number": "1E+10"}, "shortened"),
     ]

@@ -206,7 +206,7 @@ def test_the_bureau_sees_turnout_and_checks_integrity(site: VotingSite, member: 
     assert "found nothing wrong" in member.fill("/bureau/").text
     key = folder / "private" / "register.key"
     key.rename(folder / "away")
-    assert "Bring it back" in member.fill("/bureau/").text
+    assert "Restore it" in member.fill("/bureau/").text
     (folder / "away").rename(key)
     assert "found nothing wrong" in member.fill("/bureau/").text
 

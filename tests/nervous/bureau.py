@@ -12,39 +12,39 @@ from nervous.window import KEYS, SHELL, Window, flat, pattern
 
 MENU, OBSERVATION = "Your choice (number):", ">"
 CODE, NEW_CODE = (
-    "Activation code of {name} (it is not shown):",
-    "New activation code of {name} (it is not shown):",
+    "Activation code for {name} (hidden):",
+    "New activation code for {name} (hidden):",
 )
 SHARE, OWN_SHARE = "Share file of {name}:", "Your share file:"
 HAT = "Is this what came out of the hat?"
 HERE, SIGNS = "{who}, at this machine", "{who} signs, at this machine"
-ADD = "Add or correct observations; who has signed already signs again"
+ADD = "Add or correct observations; anyone who has signed must sign again"
 STICK = "A USB stick: take files to the trustees' own machines, or bring them back"
-LATER = "Later: everything that was done is kept, leave now"
+LATER = "Later: quit now, keeping everything done so far"
 YES_OR_NO = (
-    "Is all of this right?",
-    "There is no folder {folder}. If the stick is not plugged in, it would be made on this computer. Make it?",
-    "{folder} holds the share of {others}. Write the share of {name} beside it all the same?",
-    "Deal a new key? All share files of the old one become useless.",
-    "Does the bureau agree that this is sealed?",
+    "Is all of this correct?",
+    "There is no folder {folder}. If the stick is not plugged in, the folder will be created on this computer. Create it?",
+    "{folder} holds the share of {others}. Write the share of {name} there anyway?",
+    "Deal a new key? All share files for the old one will become useless.",
+    "Does the bureau agree to seal this?",
     "Open the vote now?",
-    "The sealed hour has not come (mode TEST). Close the vote for good?",
-    "A common machine could keep what is typed into it. Does the bureau choose this machine for all?",
+    "It is not yet closing time (mode TEST). Close the vote for good?",
+    "A common machine could record what is typed into it. Does the bureau want everyone to use this one?",
     "Are there observations or complaints to enter in the minutes?",
     "Destroy the share of {name} for good?",
-    "The public log is ended now, for good. Is that right?",
+    "The public log will now be ended for good. Continue?",
     "Do you agree?",
     HAT,
 )
 TEXTS = {
-    "File of the electoral roll (CSV or .xlsx):": "'liste électorale.xlsx' ",
+    "Electoral roll file (CSV or .xlsx):": "'liste électorale.xlsx' ",
     "Folder for all share files:": "all\\ shares",
     "Folder on the stick:": '"sticks/travelling stick"',
     "Text file:": "objection.txt",
-    "Why it is sealed again (published):": "A delegate was replaced.",
-    "Who drew and who saw it (names, separated by commas):": "Paul Garnier; Claire Petit,",
+    "Reason for sealing again (published):": "A delegate was replaced.",
+    "Who drew and who watched (names, separated by commas):": "Paul Garnier; Claire Petit,",
     "How it was done (published):": "Two papers in a hat.",
-    "Why it is corrected (published, with the order entered before):": "A slip of the finger",
+    "Reason for the correction (published, with the previous order):": "A slip of the finger",
 }
 
 
@@ -97,16 +97,16 @@ class Sitting:
             OBSERVATION: self._observe,
             NEW_CODE: self._new_code,
             CODE: self._code,
-            "The same once more:": lambda: self.secret + "x" * self._once("mistyped"),
+            "Type it again:": lambda: self.secret + "x" * self._once("mistyped"),
             SHARE: self._stick,
             OWN_SHARE: (bureau.folder / "sticks" / holder).as_uri,
             "Plug in the USB stick of {who}, then press Enter.": self._plug_in,
             "Its folder:": self._folder,
-            "Name of who takes part:": lambda: (
+            "Participant's name:": lambda: (
                 "Claire Petit" if "Paul" in self._last("Committed so far: {names}.") else "Paul Garnier"
             ),
-            "Words of {name}, of any kind, to be typed again later (not shown; may be empty):": self._words,
-            "Words of {name} (not shown):": lambda: self._words() + "x" * self._once("mistyped"),
+            "Any words chosen by {name}, to be typed again later (hidden; may be empty):": self._words,
+            "Secret words of {name} (hidden):": lambda: self._words() + "x" * self._once("mistyped"),
             **dict.fromkeys(YES_OR_NO, self._agree),
             **dict.fromkeys(TEXTS, lambda: TEXTS[self.asked]),
         }
@@ -258,9 +258,7 @@ class Sitting:
         trustee = self._named()
         if self._once("Caps Lock"):
             return code_of(trustee).upper()
-        aloud = (
-            pattern(self.bureau.language, "What is signed, for comparison aloud:") + "((?: [0-9a-f]{4}){16})"
-        )
+        aloud = pattern(self.bureau.language, "What is signed, to compare aloud:") + "((?: [0-9a-f]{4}){16})"
         for digest in re.findall(aloud, flat(self.window.text))[-1:]:
             self.bureau.heard.add((trustee, digest.replace(" ", "")))
         return "wrong\x15" + code_of(trustee) + "é\x7f"

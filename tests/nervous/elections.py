@@ -33,15 +33,15 @@ BY_HAND = "Lots were drawn by hand, from a hat: enter what was drawn"
 CORRECT = "A draw from a hat was entered wrongly: correct it"
 READ_OUT, SIGNED = "This is what the bureau signs:", "Signed by {who}."
 USUAL = [
-    "To a USB stick or folder of each holder, one after the other (recommended)",
+    "To each holder's USB stick or folder in turn (recommended)",
     "{who} takes their share",
     SIGNS,
     HERE,
-    "Trustees work at this machine: a common machine, which the minutes will name",
-    "All have committed: read the commitments aloud",
+    "Trustees work at this machine: a common machine, which the minutes will record",
+    "Everyone has committed: read the commitments aloud",
     "Somebody commits to secret words",
     "{name} reveals",
-    "They are complete and right",
+    "They are complete and correct",
     "Deal a new key",
     "Try again",
 ]
@@ -119,7 +119,7 @@ def _ceremony(story: Story, bureau: Bureau) -> None:
     bureau.drawn = ["liste-b", "liste-a"]
     first = bureau.sit("ceremony", FOLDER).until("Where do the share files go?")
     second = bureau.sit("ceremony", FOLDER).until(
-        "A key is being dealt for this election in another window; go on there."
+        "A key is being dealt for this election in another window; continue there."
     )
     first.until("{who} has contributed to the drill.")
     keys = read_keys(bureau.folder / FOLDER)
@@ -153,10 +153,10 @@ def _count(story: Story, bureau: Bureau) -> None:
     office = bureau.sit("tally", FOLDER).until("The trustees decrypt the counts")
     if story.own_machines:
         with _choosing(bureau, STICK, "Write the files for the trustees to a stick"):
-            office.until("Then the stick comes back here.")
+            office.until("Then bring the stick back here.")
         for holder in ("garnier", "noel", "petit"):
             bureau.sit("tally", "sticks/travelling stick", holder=holder).until()
-        with _choosing(bureau, STICK, "Bring back what they posted"):
+        with _choosing(bureau, STICK, "Collect what they posted"):
             office.until("How are lots drawn?")
     office.until(READ_OUT).until(SIGNED)
     if story.hat:
@@ -164,15 +164,15 @@ def _count(story: Story, bureau: Bureau) -> None:
         with _choosing(bureau, CORRECT):
             office.until("Corrected to {now}; entered before: {order} ({reason}).")
         office.until(SIGNED)
-    with _choosing(bureau, ADD, "Add those of a text file"):  # a member objects, in another window
+    with _choosing(bureau, ADD, "Add them from a text file"):  # a member objects, in another window
         other = bureau.sit("tally", FOLDER).until("Déposée par écrit.")
     bureau.said.append("Déposée par écrit.")
     other.until(READ_OUT).window.close()
     office.until(
-        "Another window has changed this act since it was read out. Nobody signs what they have not heard."
+        "This act was changed in another window after it was read out. Nobody signs what they have not heard."
     )
-    office.until("The share of {name} is overwritten and removed.")
-    with _choosing(bureau, "No other share is destroyed now; later ones are entered in the archive"):
+    office.until("The share of {name} has been overwritten and removed.")
+    with _choosing(bureau, "Destroy no more shares now; later ones are entered in the archive"):
         office.until()
 
 

@@ -159,7 +159,7 @@ def test_this_installation_passes_its_selftest() -> None:
     *lines, last = answer.stdout.splitlines()
     assert len(lines) == len(SENTENCES)
     assert all(line.startswith("ok ") for line in lines)
-    assert last == f"PASSED: all {len(lines)} records were judged rightly."
+    assert last == f"PASSED: all {len(lines)} records were judged correctly."
 
 
 @pytest.mark.parametrize(("status", "wrong"), [(0, len(LIES)), (1, len(RIGHT)), (2, len(LIES) + len(RIGHT))])
@@ -190,7 +190,7 @@ def test_another_verifier_is_asked_as_the_index_says_and_the_records_are_kept(tm
     assert lines["another-election"].startswith("--election ")
     assert (kept / "index.json").is_file()
     again = run("selftest", "--out", kept)
-    assert (again.returncode, again.stderr) == (1, f"evote: {kept} exists already; name a new folder.\n")
+    assert (again.returncode, again.stderr) == (1, f"evote: {kept} already exists; choose a new folder.\n")
 
 
 def test_a_verifier_that_is_not_there_is_named() -> None:

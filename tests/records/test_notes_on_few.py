@@ -14,8 +14,8 @@ from support.simulator import contest
 
 WORDS = {
     "minimum": ("ballots may be opened", "ballots may be opened"),
-    "few": ("Whether they voted can be seen", "all see whether they voted"),
-    "unsealed": ("Some or all voters weigh more than 1", "nothing says how many have which weight"),
+    "few": ("Anyone can see whether they voted", "all see whether they voted"),
+    "unsealed": ("Some or all voters have a weight above 1", "nothing says how many have which weight"),
 }
 """Of the library, and of the second verifier."""
 

@@ -303,7 +303,7 @@ class Session:
             shutil.rmtree(found[1])
         elif found := re.search(r"evote withdraw DIR (\S+)", sentence):
             self.evote(commission.evote, "withdraw", commission.office, found[1])
-        elif outcome.check == "EXC-4" and "not collected" in sentence:
+        elif outcome.check == "EXC-4" and "not yet collected" in sentence:
             self.evote(commission.take_back, who)
         elif outcome.check == "EXC-4" and "empty" in sentence:
             shutil.rmtree(commission.machine(who))

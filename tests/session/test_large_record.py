@@ -112,6 +112,5 @@ def test_an_interrupted_run_ends_with_one_sentence(tmp_path) -> None:
     output, errors = running.communicate(timeout=60)
     assert (running.returncode, json.loads(output)["verified"]) == (3, None)
     assert (
-        errors
-        == "evote: Could not be checked or finished: Interrupted; run the command again, it goes on from where it was.\n"
+        errors == "evote: Could not be checked or finished: Interrupted; run the command again to resume.\n"
     )

@@ -138,7 +138,7 @@ def test_a_real_election_follows_its_agenda(tmp_path, monkeypatch) -> None:
     signed("close_vote")
     root = do("start_count").root
     for holder in visit("bc"):
-        with pytest.raises(StateError, match="another closing root"):
+        with pytest.raises(StateError, match="closing root is not the one announced"):
             holder.decrypt(bytes(32))
         holder.decrypt(root)
     with pytest.raises(StateError, match="lots must be drawn"):

@@ -50,7 +50,7 @@ def test_the_readme_session_runs_as_printed(tmp_path) -> None:
     assert run.stderr == ""
     said = run.stdout
     assert said.count("Contributed to the drill.") == 4
-    assert said.count("Posted the shares of the drill.") == 4
+    assert said.count("Posted the drill shares.") == 4
     assert "The key opens with every required quorum." in said
     assert said.count("Your ballot is in the box.") == 2
     assert "The ballot was accepted and is not due to be published yet." in said

@@ -54,18 +54,16 @@ def _set_up(told: Tutorial) -> None:
         "le bureau interrompt le programme avec Ctrl-C pour faire une pause."
     )
     with told.sit("ceremony", "repetition") as person:
-        person.agree("Is all of this right?")
-        person.answer("File of the electoral roll (CSV or .xlsx):", "electeur.csv")
+        person.agree("Is all of this correct?")
+        person.answer("Electoral roll file (CSV or .xlsx):", "electeur.csv")
         person.choose("Try again")
-        person.answer("File of the electoral roll (CSV or .xlsx):", "electeurs.csv")
-        person.choose("To a USB stick or folder of each holder, one after the other (recommended)")
+        person.answer("Electoral roll file (CSV or .xlsx):", "electeurs.csv")
+        person.choose("To each holder's USB stick or folder in turn (recommended)")
         person.type_hidden(
-            "New activation code of {name} (it is not shown):", "anne-lefevre-1975", name=NAMES["lefevre"]
+            "New activation code for {name} (hidden):", "anne-lefevre-1975", name=NAMES["lefevre"]
         )
-        person.type_hidden(
-            "New activation code of {name} (it is not shown):", code("lefevre"), name=NAMES["lefevre"]
-        )
-        person.see("The same once more:")
+        person.type_hidden("New activation code for {name} (hidden):", code("lefevre"), name=NAMES["lefevre"])
+        person.see("Type it again:")
         person.terminal.press_control_c()
         assert person.terminal.end() == 1
 
@@ -78,25 +76,25 @@ def _deal_and_check(told: Tutorial) -> None:
         "soit."
     )
     with told.sit("ceremony", "repetition") as person:
-        person.agree("Is all of this right?")
-        person.choose("To a USB stick or folder of each holder, one after the other (recommended)")
+        person.agree("Is all of this correct?")
+        person.choose("To each holder's USB stick or folder in turn (recommended)")
         for trustee, name in NAMES.items():
-            person.type_hidden("New activation code of {name} (it is not shown):", code(trustee), name=name)
-            person.type_hidden("The same once more:", code(trustee))
+            person.type_hidden("New activation code for {name} (hidden):", code(trustee), name=name)
+            person.type_hidden("Type it again:", code(trustee))
         for trustee in NAMES:
             (told.folder / "cles" / trustee).mkdir(parents=True)
             person.answer("Plug in the USB stick of {who}, then press Enter.", "")
             if trustee == "garnier":
                 person.answer("Its folder:", "cles/granier")
                 person.agree(
-                    "There is no folder {folder}. If the stick is not plugged in, it would be made on this computer. Make it?",
+                    "There is no folder {folder}. If the stick is not plugged in, the folder will be created on this computer. Create it?",
                     yes=False,
                 )
             person.answer("Its folder:", f"cles/{trustee}")
         for trustee in SHARERS[:2]:
             person.come(trustee, HERE)
             person.see("{who} has contributed to the drill.")
-        person.choose("Later: everything that was done is kept, leave now")
+        person.choose("Later: quit now, keeping everything done so far")
         assert person.terminal.end() == 1
     told.explain("Le bureau peut faire le point à tout moment :")
     told.run("status", "repetition")
@@ -109,7 +107,7 @@ def _deal_and_check(told: Tutorial) -> None:
         pulled.rename(told.folder / "poche")
         person.choose(HERE, who=NAMES["petit"])
         person.answer("Share file of {name}:", "cles/petit/petit.share", name=NAMES["petit"])
-        person.see("It did not work: {reason}")
+        person.see("That did not work: {reason}")
         (told.folder / "poche").rename(pulled)
         person.choose("Another trustee first")
         for trustee in SHARERS[2:]:
@@ -117,13 +115,13 @@ def _deal_and_check(told: Tutorial) -> None:
             person.see("{who} has contributed to the drill.")
         for trustee in SHARERS[:-1]:
             person.come(trustee, HERE)
-            person.see("{who} has posted the shares of the drill.")
+            person.see("{who} has posted the drill shares.")
         person.see("The key opens with every required quorum.")
         _seal_and_open_in(person)
 
 
 def _seal_and_open_in(person) -> None:
-    person.agree("Does the bureau agree that this is sealed?")
+    person.agree("Does the bureau agree to seal this?")
     for trustee in ("lefevre", "moreau", "roux"):
         person.come(trustee, SIGNS)
         person.see("Signed by {who}.")
@@ -151,7 +149,7 @@ def _vote(told: Tutorial) -> None:
     told.now = OPENS + 7200
     for voter, contest, choice in VOTES:
         with told.sit("vote", "repetition", "--voter", voter, "--contest", contest) as person:
-            person.type_hidden("Your choice (it is not shown):", choice)
+            person.type_hidden("Your choice (hidden):", choice)
             assert person.terminal.end() == 0
 
 
@@ -170,9 +168,9 @@ def _close_and_decrypt(told: Tutorial) -> None:
         for trustee in ("garnier", "moreau", "fontaine"):
             person.come(trustee, SIGNS)
             person.see("Signed by {who}.")
-        person.choose("Trustees work at this machine: a common machine, which the minutes will name")
+        person.choose("Trustees work at this machine: a common machine, which the minutes will record")
         person.agree(
-            "A common machine could keep what is typed into it. Does the bureau choose this machine for all?"
+            "A common machine could record what is typed into it. Does the bureau want everyone to use this one?"
         )
         person.come("moreau", HERE, "nuage tambour cuivre")
         person.type_code("moreau", "tambour cuivre nuage")
@@ -182,7 +180,7 @@ def _close_and_decrypt(told: Tutorial) -> None:
         pulled.rename(told.folder / "poche")
         person.choose(HERE, who=NAMES["petit"])
         person.answer("Share file of {name}:", "cles/petit/petit.share", name=NAMES["petit"])
-        person.see("It did not work: {reason}")
+        person.see("That did not work: {reason}")
         (told.folder / "poche").rename(pulled)
         person.choose("Try again")
         person.bring("petit")
@@ -201,23 +199,23 @@ def _finish(told: Tutorial) -> None:
         "puis le dossier public est vérifié une dernière fois."
     )
     with told.sit("tally", "repetition") as person:
-        person.choose("Trustees work at this machine: a common machine, which the minutes will name")
+        person.choose("Trustees work at this machine: a common machine, which the minutes will record")
         person.agree(
-            "A common machine could keep what is typed into it. Does the bureau choose this machine for all?"
+            "A common machine could record what is typed into it. Does the bureau want everyone to use this one?"
         )
         person.come("lefevre", HERE)
         person.agree("Are there observations or complaints to enter in the minutes?")
         person.answer("> ", "La déléguée Fontaine signale que la salle a ouvert dix minutes en retard.")
         person.answer("> ", "")
-        person.choose("They are complete and right")
+        person.choose("They are complete and correct")
         for trustee in ("lefevre", "petit", "fontaine"):
             person.come(trustee, SIGNS)
             person.see("Signed by {who}.")
         person.choose(HERE, who=NAMES["roux"])
         person.agree("Destroy the share of {name} for good?")
         person.bring("roux")
-        person.choose("No other share is destroyed now; later ones are entered in the archive")
-        person.agree("The public log is ended now, for good. Is that right?")
+        person.choose("Destroy no more shares now; later ones are entered in the archive")
+        person.agree("The public log will now be ended for good. Continue?")
         assert person.terminal.end() == 0
 
 

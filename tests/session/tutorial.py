@@ -220,6 +220,4 @@ class Person:
 
     def type_code(self, trustee: str, secret: str = "") -> None:
         """Type one's code, or what one takes for it."""
-        self.type_hidden(
-            "Activation code of {name} (it is not shown):", secret or code(trustee), name=NAMES[trustee]
-        )
+        self.type_hidden("Activation code for {name} (hidden):", secret or code(trustee), name=NAMES[trustee])

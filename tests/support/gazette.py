@@ -293,17 +293,17 @@ def events(found: PublicElection) -> tuple[Event, ...]:
 
 STEPS = (
     ("Seal, manifest and keys belong together", "ACT-1 ENC", 1),
-    ("The manifest keeps its rules", "MAN", 1),
-    ("The key is fit and dealt by the policy", "KEY MOD", 1),
+    ("The manifest follows the rules", "MAN", 1),
+    ("The key is sound and follows the policy", "KEY MOD", 1),
     ("The key opens with every required quorum", "DRL DEC", 1),
-    ("The log is whole and signed", "BRD", 10_024),
+    ("The log is complete and signed", "BRD", 10_024),
     ("Every ballot is canonical, known, proved and unique", "BAL SEL", 10_001),
     ("The acts are signed and agree with the ballots", "ACT AMD", 4),
     ("Every file is known and committed", "REC", 41),
     ("The operations are chained, in the order of the log", "EVT", 9),
-    ("The sums are those of the ballots and the sealed plan", "SUM", 4),
-    ("Every decryption share is right", "SHR DEC", 12),
-    ("Every opening is right and gives its counts", "RES OPN", 3),
+    ("The sums match the ballots and the sealed plan", "SUM", 4),
+    ("Every decryption share is valid", "SHR DEC", 12),
+    ("Every opening is valid and gives its counts", "RES OPN", 3),
     ("Seats and minutes follow from the counts", "SEA MIN", 6),
     ("The record is complete and ended", "END", 1),
 )

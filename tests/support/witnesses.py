@@ -39,7 +39,7 @@ class WitnessProcess:
             command += ["--log", str(log)]
         self.process = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
         line = ""
-        while "listens on" not in line:
+        while "is listening on" not in line:
             line = self.process.stdout.readline()
             assert line, "the witness did not start"
         self.url = line.split()[-1]

@@ -78,14 +78,14 @@ def test_it_goes_on_through_trouble_and_says_so_once(open_folders, tmp_path, cap
                 await anyio.to_thread.run_sync(wait_for, lambda: "Nothing could" in caplog.text)
                 await anyio.sleep(0.2)  # it tries again meanwhile
                 write_durably(key, whole, mode=0o600)
-                await anyio.to_thread.run_sync(wait_for, lambda: "works again" in caplog.text)
+                await anyio.to_thread.run_sync(wait_for, lambda: "is working again" in caplog.text)
 
         anyio.run(run)
         assert box.find(ballot.code)
     said = [record.getMessage() for record in caplog.records if record.name == "evote.web"]
     assert len(said) == 2
     assert said[0].startswith("Nothing could be published: ")
-    assert said[1] == "Publication works again."
+    assert said[1] == "Publication is working again."
     assert "ada" not in "".join(said)
 
 

@@ -66,7 +66,7 @@ class Roll:
                 voter=voter,
                 like=like,
             )
-        raise BadLine("voter {voter} is on no roll", voter=voter)
+        raise BadLine("voter {voter} is not on any roll", voter=voter)
 
     @staticmethod
     def _bare(voter: str) -> str:
@@ -155,7 +155,9 @@ def _phone(cell: str) -> str:
         raise ValueError(cell)
     if digits[0] not in "+0":
         if len(digits) < 10:  # too short to begin with a country
-            raise BadLine("phone {cell} has lost its 0; make that column text and enter it again", cell=cell)
+            raise BadLine(
+                "phone {cell} has lost its 0; format that column as text and enter it again", cell=cell
+            )
         notice(
             "Some phone numbers begin with neither 0 nor +. If the spreadsheet dropped that, make the column text."
         )

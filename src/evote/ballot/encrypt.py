@@ -89,7 +89,7 @@ class EncryptedBallot:
             signed = verify_reference(self.election, receipt.reference)
         except VerificationError as error:
             raise FaultyBoard(
-                "The receipt is not signed by this election; do not rely on it and report it.",
+                "The receipt is not signed by this election; report it and do not rely on it.",
                 check=error.check,
             ) from error
         if signed.key.withdrawn:
@@ -97,12 +97,12 @@ class EncryptedBallot:
         slot = receipt.reference.publish_by - self.election.manifest.publication.delay
         if slot not in self.election.publication_times:
             raise FaultyBoard(
-                "The receipt promises publication at no time of this election; report it.", check="REF-6"
+                "The receipt promises publication outside this election's schedule; report it.", check="REF-6"
             )
         received = (signed.contest, receipt.reference.leaf_hash, receipt.code)
         if received != (self.ballot.contest, self.leaf_hash, self.code):
             raise FaultyBoard(
-                "The receipt is that of another ballot; do not rely on it and report it.", check="REF-6"
+                "The receipt is for another ballot; report it and do not rely on it.", check="REF-6"
             )
 
 
@@ -137,7 +137,7 @@ def encrypt_ballot(
     Spec: BAL, SEL-P1 to SEL-P4, WGT-4
     """
     if not isinstance(choice, Choice):
-        raise ParameterError("A choice is made by Choice.blank() or Choice.list(id).", check="MAN-1")
+        raise ParameterError("Create a choice with Choice.blank() or Choice.list(id).", check="MAN-1")
     if slot.voter or _has_several_places(election, slot.contest):
         verify_place(election, slot)
     option = election.manifest.contest(slot.contest).option(choice.id)

@@ -43,8 +43,7 @@ def _origin(host: str) -> str:
     found = _HOST.fullmatch(host)
     if found is None or len(found[2]) > _LONGEST_HOST:
         raise ParameterError(
-            "This is no host name: write it as vote.example.org, in small letters and without a path.",
-            check="REF-8",
+            "Invalid host name: use lower case and no path, as in vote.example.org.", check="REF-8"
         )
     return f"{found[1] or 'https://'}{found[2]}"
 
@@ -99,7 +98,7 @@ def qr_png(reference: Reference, host: str, *, scale: int = 8) -> bytes:
     Spec: REF-8
     """
     if not 1 <= scale <= 40:
-        raise ParameterError("A module of a QR code has 1 to 40 pixels.", check="REF-8")
+        raise ParameterError("A QR code module must be 1 to 40 pixels wide.", check="REF-8")
     out = io.BytesIO()
     _code(reference, host).save(out, kind="png", border=_QUIET_ZONE, scale=scale)
     return out.getvalue()
@@ -115,7 +114,7 @@ def verify_drawable(name: str, host: str) -> None:
     Spec: REF-8
     """
     if not name.lower().endswith((".svg", ".png")):
-        raise ParameterError("A QR code is drawn into a file .svg or .png; name one.", check="REF-8")
+        raise ParameterError("The QR code's file name must end in .svg or .png.", check="REF-8")
     verify_host(host)
     _maker()
 

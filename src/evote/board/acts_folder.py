@@ -131,7 +131,7 @@ class ActsFolder:
         """
         if not _is_act(name):
             raise ParameterError(
-                "There is no act {name}; an act is seal, open, amend-1, close or minutes.",
+                "There is no act {name}; choose seal, open, amend-1, close or minutes.",
                 name=name,
                 check="ACT-8",
             )
@@ -189,7 +189,7 @@ class ActsFolder:
             EncodingError: It is not an act of this kind (ENC).
         """
         if not self.has(name):
-            raise StateError("No act {name} waits for signatures here.", name=name, check="ACT-8")
+            raise StateError("No act {name} is waiting for signatures here.", name=name, check="ACT-8")
         return self.read(name, Amendment if amendment_number(name) else _KINDS[name])
 
     def election_of(self, name: str) -> PublicElection:
@@ -256,7 +256,7 @@ class ActsFolder:
         """
         if self.is_withdrawn(name):
             raise StateError(
-                "The act {name} was taken back, and still lies here; finish that: evote withdraw DIR {name}",
+                "The act {name} was withdrawn but is still here; to finish, run: evote withdraw DIR {name}",
                 name=name,
                 check="ACT-11",
                 subject=name,
@@ -334,7 +334,7 @@ class ActsFolder:
         if collected.refused:
             wrong = Phrase(" Refused: {sentences}", sentences=Joined(" ", collected.refused))
         raise StateError(
-            "Signatures are missing of {act}. Still needed: {need}.{wrong}",
+            "Signatures are missing for {act}. Still needed: {need}.{wrong}",
             act=act_name(name),
             need=collected.need,
             wrong=wrong,

@@ -32,10 +32,10 @@ _SIZE: Final = re.compile(rb"(0|[1-9][0-9]{0,15})\n?")
 _REASONS: Final = {
     400: Phrase("it does not understand the checkpoint"),
     403: Phrase("it does not accept the log's key: was the election sealed again since it was set up?"),
-    404: Phrase("it does not know this log: its holder adds the log with evote witness serve --log"),
+    404: Phrase("it does not know this log: its operator must add it with evote witness serve --log"),
     409: Phrase("it has cosigned ANOTHER HISTORY of this log: keep the record, and compare"),
     422: Phrase(
-        "the proof of growth does not lead from what it cosigned: ANOTHER HISTORY of this log, or damaged tiles"
+        "the proof of growth does not start from what it cosigned: ANOTHER HISTORY of this log, or damaged tiles"
     ),
 }
 _CONFLICTS: Final = (409, 422)
@@ -96,7 +96,7 @@ def ask_witness(
         named = _named_size(answer)
         if named > checkpoint.size:
             sentence = Phrase(
-                "{name}: it says it has cosigned {named} entries, here are {size}.",
+                "{name}: it claims to have cosigned {named} entries, but the log has {size}.",
                 name=key.name,
                 named=named,
                 size=checkpoint.size,
@@ -106,10 +106,10 @@ def ask_witness(
             break
         old = named
     else:
-        return _unanswered(key.name, "{name}: others ask it at the same time; ask again.")
+        return _unanswered(key.name, "{name}: it is busy with other requests; try again.")
     same_size = answer.status == 422 and old == checkpoint.size  # no proof was sent that could be wrong
     reason = _REASONS.get(
-        409 if same_size else answer.status, Phrase("it answers with status {status}", status=answer.status)
+        409 if same_size else answer.status, Phrase("it returned status {status}", status=answer.status)
     )
     failure = Phrase("{name}: {reason}.", name=key.name, reason=reason)
     return Reply(key.name, conflict=answer.status in _CONFLICTS, failure=failure)
@@ -160,7 +160,9 @@ def _ask_all(witnesses: Sequence[Witness], ask: Callable[[Witness], Reply], seco
         try:
             replies.put(ask(witness))
         except Exception as error:  # noqa: BLE001 - no witness may keep the others from being asked
-            replies.put(_unanswered(name, "{name}: it cannot be asked ({kind}).", kind=type(error).__name__))
+            replies.put(
+                _unanswered(name, "{name}: it cannot be reached ({kind}).", kind=type(error).__name__)
+            )
 
     names = [witness.witness_key.name for witness in witnesses]
     for name, witness in zip(names, witnesses, strict=True):
@@ -173,6 +175,6 @@ def _ask_all(witnesses: Sequence[Witness], ask: Callable[[Witness], Reply], seco
             found[reply.name] = reply
     return [
         found.get(name)
-        or _unanswered(name, "{name}: it has not answered in {seconds:g} seconds.", seconds=seconds)
+        or _unanswered(name, "{name}: it did not answer within {seconds:g} seconds.", seconds=seconds)
         for name in names
     ]

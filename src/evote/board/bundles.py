@@ -62,14 +62,14 @@ def read_ballots(
     try:
         file = open_file(source, path)
     except WrongFile:
-        raise _refuse(path, "{path} is missing or not a plain file.") from None
+        raise _refuse(path, "{path} is missing or not a regular file.") from None
     with file:
         for _ in range(skip):
             _next_ballot(file, path)
         for digest in digests:
             ballot = _next_ballot(file, path)
             if not digest and ballot:
-                raise _refuse(path, "{path} holds bytes for an entry that is no ballot.")
+                raise _refuse(path, "{path} holds bytes for an entry that is not a ballot.")
             if digest and (not ballot or hashlib.sha256(ballot).digest() != digest):
                 raise _refuse(path, "{path} holds a ballot that is not the one its entry names.")
             yield ballot
@@ -94,8 +94,8 @@ def _next_ballot(file: BinaryIO, path: str) -> bytes:
     head = _read(file, BALLOT_LENGTH_BYTES, path)
     length = int.from_bytes(head, "big")
     if len(head) < BALLOT_LENGTH_BYTES or length > MAX_BALLOT_BYTES:
-        raise _refuse(path, "{path} is cut off or holds a ballot that is too long.", EncodingError)
+        raise _refuse(path, "{path} is truncated or holds a ballot that is too long.", EncodingError)
     ballot = _read(file, length, path)
     if len(ballot) < length:
-        raise _refuse(path, "{path} is cut off.", EncodingError)
+        raise _refuse(path, "{path} is truncated.", EncodingError)
     return ballot

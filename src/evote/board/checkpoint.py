@@ -42,7 +42,7 @@ class Checkpoint:
             or len(self.root) != HASH_BYTES
             or (self.size == 0 and self.root != EMPTY_ROOT)
         ):
-            raise EncodingError("Origin, size and root are not those of a checkpoint.", check="BRD-7")
+            raise EncodingError("The origin, size and root do not form a checkpoint.", check="BRD-7")
 
     def to_text(self) -> str:
         """Return the three lines that are signed."""
@@ -58,13 +58,13 @@ class Checkpoint:
         origin, _, rest = text.partition("\n")
         size, _, root = rest.partition("\n")
         if not _SIZE.fullmatch(size):
-            raise EncodingError("The size of a checkpoint is a decimal number.", check="BRD-7")
+            raise EncodingError("The size of a checkpoint must be a decimal number.", check="BRD-7")
         try:
             checkpoint = cls(origin, int(size), decode_base64(root.removesuffix("\n")))
         except EncodingError as error:
             raise EncodingError(error.phrase, check="BRD-7") from None
         if checkpoint.to_text() != text:  # extension lines
-            raise EncodingError("A checkpoint is origin, size and root, nothing else.", check="BRD-7")
+            raise EncodingError("A checkpoint has only an origin, a size and a root.", check="BRD-7")
         return checkpoint
 
     def sign(self, signer: NoteSigner) -> bytes:
@@ -77,7 +77,7 @@ class Checkpoint:
             ParameterError: The key has another name (BRD-7).
         """
         if signer.name != self.origin:
-            raise ParameterError("The key of a log has the name of its origin.", check="BRD-7")
+            raise ParameterError("A log's key must be named after its origin.", check="BRD-7")
         return sign_note(self.to_text(), [signer])
 
     @classmethod
@@ -96,6 +96,6 @@ class Checkpoint:
         checkpoint = cls.from_text(open_note(data, [key]))
         if checkpoint.origin != key.name:
             raise BoardInconsistency(
-                "The checkpoint is of another log.", check="BRD-7", subject=checkpoint.origin
+                "The checkpoint is from another log.", check="BRD-7", subject=checkpoint.origin
             )
         return checkpoint

@@ -101,7 +101,7 @@ def verify_cosigned(record: RecordFolder, manifest: Manifest) -> None:
     found = count_cosignatures(record, manifest, layout.CLOSING_CHECKPOINT)
     if not found.complete:
         raise VerificationError(
-            "{found}. Run evote close again, or bring the lines by file: evote board cosign.",
+            "{found}. Run evote close again, or import the cosignatures: evote board cosign.",
             found=found,
             check="ACT-6",
             subject=layout.CLOSING_CHECKPOINT,
@@ -178,7 +178,7 @@ def import_cosignatures(
     if not changed and not any(_selected(record, manifest, path, lines) for path in checkpoint_files(record)):
         sizes = Joined(" and ", (_with_size(record, path) for path in checkpoint_files(record)))
         raise InvalidSignature(
-            "No line of this file is a cosignature, by a witness of the manifest, of {sizes}.",
+            "This file has no cosignature of {sizes} by a witness named in the manifest.",
             sizes=sizes,
             check="WIT-8",
         )

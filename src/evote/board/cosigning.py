@@ -121,7 +121,7 @@ def cosign_record(witness: Witness, record: RecordFolder, election: PublicElecti
         cosigned[checkpoint.to_text()] = answer.body
     if not cosigned:
         raise CouldNotCheck(
-            "This witness has cosigned more entries than this record holds; get the newest copy.",
+            "This witness has cosigned more entries than this record holds; get the latest copy.",
             check="BRD-15",
         )
     return "".join(f"{text}\n{line}" for text, line in cosigned.items()).encode()
@@ -158,8 +158,8 @@ def verify_newest(
     others = Joined("; ", (reply.failure for reply in replies if reply.ahead or reply.conflict))
     if others:
         raise StateError(
-            "The log refuses to sign: {others} Was a backup restored? Bring back the newest state. A witness "
-            "that is wrong can be named in private/{file}.",
+            "The log refuses to sign: {others} Was a backup restored? Restore the latest state. A faulty "
+            "witness can be listed in private/{file}.",
             others=others,
             file=DISTRUSTED_FILE,
             check="BRD-18",

@@ -38,7 +38,7 @@ def damaged(path: Path) -> StateError:
     """Return the refusal to go on over a damaged file."""
     name = printable(path)
     return StateError(
-        "{path} is damaged or missing, and nothing is built on it; put a good copy in its place.",
+        "{path} is damaged or missing, so nothing can be added; replace it with a good copy.",
         path=name,
         check="ANS-4",
         subject=name,
@@ -57,7 +57,7 @@ def write_again(record: Path, name: str, data: bytes) -> None:
         write_durably(ElectionFolder(record.parent).private / EVIDENCE / kept, found, mode=0o600)
     write_durably(path, data)
     notice(
-        "{path} was damaged or missing; it was written again, as the log has signed it.", path=printable(path)
+        "{path} was damaged or missing; it has been rewritten to match the signed log.", path=printable(path)
     )
 
 

@@ -44,7 +44,7 @@ class Entry:
 
     def __post_init__(self) -> None:
         if len(self.digest) != _DIGEST_BYTES:
-            raise EncodingError("An entry holds a digest of 32 bytes.", check="BRD-8")
+            raise EncodingError("An entry must hold a 32-byte digest.", check="BRD-8")
 
     @classmethod
     def of(cls, kind: Kind, data: bytes) -> Self:
@@ -71,9 +71,9 @@ class Entry:
         try:
             entry = cls(_KINDS[head], decode_base64url(digest.removesuffix(b"\n").decode("ascii")))
         except (KeyError, ValueError):
-            raise EncodingError("This is not an entry of the log.", check="BRD-8") from None
+            raise EncodingError("This is not a log entry.", check="BRD-8") from None
         if len(data) != len(head) + _REST_BYTES:
-            raise EncodingError("This entry of the log is not canonical.", check="BRD-8")
+            raise EncodingError("This log entry is not canonical.", check="BRD-8")
         return entry
 
 

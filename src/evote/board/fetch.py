@@ -104,9 +104,9 @@ def _read(answer: IO[bytes], limit: int, seconds: float) -> bytes:
     while chunk := answer.read1(min(_CHUNK, limit + 1 - len(data))):  # type: ignore[attr-defined]
         data += chunk
         if len(data) > limit:
-            raise ParameterError("its answer is longer than the {limit} bytes allowed", limit=limit)
+            raise ParameterError("its answer exceeds the limit of {limit} bytes", limit=limit)
         if time.monotonic() > deadline:
             raise ParameterError("its answer is too slow")
     if getattr(answer, "length", None):  # bytes that were announced and did not come
-        raise ParameterError("its answer ends early")
+        raise ParameterError("its answer is truncated")
     return data

@@ -75,7 +75,7 @@ def _count(folder: Path) -> int:
     if missing := next((place for place in range(1, len(numbers) + 1) if place not in numbers), 0):
         name = layout.event_path(missing)
         raise VerificationError(
-            "{name} is missing, and a later event is there.", name=name, check="EVT-1", subject=name
+            "{name} is missing, but a later event exists.", name=name, check="EVT-1", subject=name
         )
     return len(numbers)
 
@@ -151,7 +151,7 @@ class Journal:
             end = self._end()
             if end.number >= layout.MAX_EVENTS - (0 if operation in _ACTS else _RESERVED):
                 raise StateError(
-                    "The log of operations is full: {events} events; what is done now is not in it.",
+                    "The log of operations is full: {events} events; further operations are not logged.",
                     events=end.number,
                     check="EVT-2",
                 )

@@ -59,20 +59,20 @@ _PRESENCE: Final = {
     "found": Phrase("The ballot was found in the published log."),
     "pending": Phrase("The ballot was accepted and is not due to be published yet."),
     "missing": Phrase(
-        "The ballot is NOT in the published log though its time has passed: keep this reference, get "
-        "the newest record, and if it is still missing report it: the reference is evidence."
+        "The ballot is NOT in the published log though it is overdue. Keep this reference and get the "
+        "latest record. If it is still missing, report it: the reference is evidence."
     ),
     "unknown": Phrase("Nothing can be said about a ballot without a valid signature."),
 }
 _DAMAGED: Final = (EncodingError, BoardInconsistency)
 """Errors of a log that fails as a whole. Single entries may still be provable, since ballots can be withdrawn."""
 _OVERDUE: Final = Phrase(
-    "It could not be checked whether the ballot is late: by this machine's clock its time has passed, but nothing in "
-    "this log is dated that late. Compare your clock and get the newest record; if it stays so, report it."
+    "Cannot tell whether the ballot is late: by this machine's clock it is overdue, but nothing in this log "
+    "is dated that late. Check your clock and get the latest record; if this persists, report it."
 )
 _STOLEN: Final = Phrase(
     "The ballot was not found, and this reference is no evidence that it was accepted: its key was stolen, and the "
-    "bureau has withdrawn it. Whoever keeps the ballot asks for its receipt again while the vote is open."
+    "bureau has withdrawn it. If you kept the ballot, request its receipt again while the vote is open."
 )
 
 
@@ -116,7 +116,7 @@ class ReferenceVerdict:
     def signature_phrase(self) -> Phrase:
         """The verdict on the signature, as a translatable text."""
         if self.withdrawn:
-            return Phrase("The signature is valid, by a key of this election that was withdrawn since.")
+            return Phrase("The signature is valid, but this election has since withdrawn the key.")
         if self.signature:
             return Phrase("The signature is valid: this election accepted the ballot, unaltered.")
         return self._invalid
@@ -157,8 +157,8 @@ class _Foreign(ReferenceVerdict):
 
     __slots__ = ()
     _invalid: ClassVar[Phrase] = Phrase(
-        "The signature is INVALID here: the reference is of another election than this record's, or it was mistyped; "
-        "compare this record's election id with the one that you were told."
+        "The signature is INVALID here: the reference belongs to a different election, or it was mistyped; "
+        "compare this record's election id with the one you were given."
     )
 
 
@@ -274,7 +274,7 @@ def _verify_amended(log: LogReader, election: PublicElection, known: KnownLog | 
     amended = [entry.digest for entry in acts if entry.kind == Kind.AMEND]
     if amended != [one.digest() for one in election.amendments]:
         raise BoardInconsistency(
-            "The log names other amendments than the record has; get a complete copy.", check="ACT-7"
+            "The log and the record list different amendments; get a complete copy.", check="ACT-7"
         )
     return acts
 

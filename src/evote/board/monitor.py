@@ -112,8 +112,8 @@ def watch_log(fetch: Fetch, key: NoteKey, saved_file: Path) -> Watch:
         write_durably(kept, note)
     else:
         raise CouldNotCheck(
-            "The place shows {now} entries, fewer than before; it may be a stale copy. Ask again later, and report it "
-            "if it stays so; its checkpoint is kept in {path}.",
+            "This source shows {now} entries, fewer than before; it may be a stale copy. Try again later, "
+            "and report it if it persists; its checkpoint is kept in {path}.",
             now=current.size,
             path=printable(kept),
             check="WIT-9",
@@ -141,7 +141,7 @@ def _conflict(saved_file: Path, size: int, known: bytes, other: bytes) -> BoardI
     return BoardInconsistency(
         "{reason} The log's key has signed both checkpoints: keep {path} and {conflict}, they are the evidence.",
         reason=Phrase(
-            "The published log is of another history: its first {before} entries are others.", before=size
+            "The published log has a different history: its first {before} entries differ.", before=size
         ),
         path=printable(beside),
         conflict=printable(path),
@@ -155,8 +155,8 @@ def _read_saved(path: Path, key: NoteKey) -> Checkpoint:
         return Checkpoint.from_note(read_bounded(path, MAX_NOTE_BYTES), key)
     except (InvalidSignature, BoardInconsistency):
         raise InvalidSignature(
-            "{path} was not signed by the key of this log: it is of another log, or the election was sealed "
-            "again. Keep the file, and give another one for this log.",
+            "{path} was not signed by the key of this log: it is from another log, or the election was "
+            "sealed again. Keep the file, and use another one for this log.",
             path=printable(path),
             check="BRD-6",
             subject=printable(path),

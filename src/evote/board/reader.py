@@ -103,7 +103,7 @@ def _read_file(folder: Path, path: str, limit: int, check: str) -> bytes:
     try:
         return read_bounded(folder / path, limit)
     except WrongFile:
-        raise _refuse(check, path, "{file} is missing, too long or not a plain file.") from None
+        raise _refuse(check, path, "{file} is missing, too long or not a regular file.") from None
 
 
 def read_checkpoint(path: Path | str, key: NoteKey) -> Checkpoint:
@@ -200,13 +200,13 @@ class LogReader:
         self._verify_not_shorter(prefix.size)
         edge = TileEdge.load(prefix.size, self._read_tile, size)
         if edge.root() != prefix.root:
-            raise _refuse("BRD-3", CHECKPOINT, "{file} does not continue the log that was verified before.")
+            raise _refuse("BRD-3", CHECKPOINT, "{file} does not extend the log that was verified before.")
         for number, width in tile_widths(size, prefix.size // TILE_WIDTH):
             path, lines = entries_path(number, width), self._read_lines(number, width)
             first, leaves = max(prefix.size, number * TILE_WIDTH), [leaf_hash(line) for line in lines]
             known = first - number * TILE_WIDTH
             if leaves[:known] != (edge.levels[0] if known else []):
-                raise _refuse("BRD-3", path, "{file} does not continue the log that was verified before.")
+                raise _refuse("BRD-3", path, "{file} does not extend the log that was verified before.")
             entries = [Entry.from_bytes(line) for line in lines[known:]]
             for leaf, entry in zip(leaves[known:], entries, strict=True):
                 phase = phase_after(phase, entry.kind, failure=BoardInconsistency)
@@ -217,7 +217,7 @@ class LogReader:
         for tile in edge.partial_tiles():
             self._verify_tile(tile)
         if edge.root() != self.checkpoint.root:
-            raise _refuse("BRD-13", CHECKPOINT, "{file} has another root than the entries give.")
+            raise _refuse("BRD-13", CHECKPOINT, "{file} has a root that does not match the entries.")
         self.verify_files()
 
     def _verify_not_shorter(self, before: int) -> None:
@@ -236,7 +236,7 @@ class LogReader:
 
     def _verify_tile(self, tile: Tile) -> None:
         if self._read_tile(tile.path) != tile.data:
-            raise _refuse("BRD-10", tile.path, "{file} holds other hashes than the entries give.")
+            raise _refuse("BRD-10", tile.path, "{file} has hashes that do not match the entries.")
 
     def paths(self) -> Iterator[str]:
         """Yield the relative path of every file that the log consists of.
@@ -261,7 +261,8 @@ class LogReader:
                 raise _refuse(
                     "BRD-14",
                     path,
-                    "{file} is of a log of another size, as in a copy made during a publication; get a fresh copy.",
+                    "{file} is from a log of a different size, as in a copy made during a publication; get "
+                    "a fresh copy.",
                 )
             if not belongs or not found.is_file(follow_symlinks=False):
                 raise _refuse(
@@ -310,7 +311,7 @@ class LogReader:
         """
         newer = self.checkpoint.size if new is None else new
         if not 0 <= old <= newer <= self.checkpoint.size:
-            raise ParameterError("The log has {size} entries only.", size=self.checkpoint.size, check="BRD-3")
+            raise ParameterError("The log has only {size} entries.", size=self.checkpoint.size, check="BRD-3")
         return tree_consistency(old, newer, self._nodes())
 
     def inclusion_proof(self, index: int) -> list[bytes]:
@@ -356,7 +357,7 @@ class LogReader:
         Spec: BRD-15
         """
         if earlier.origin != self.checkpoint.origin:
-            raise _refuse("BRD-15", CHECKPOINT, "{file} is of another log than the earlier checkpoint.")
+            raise _refuse("BRD-15", CHECKPOINT, "{file} and the earlier checkpoint are from different logs.")
         self._verify_not_shorter(earlier.size)
         if self.root_at(earlier.size) != earlier.root:
-            raise _refuse("BRD-15", CHECKPOINT, "{file} is of another history than the earlier checkpoint.")
+            raise _refuse("BRD-15", CHECKPOINT, "{file} has a different history from the earlier checkpoint.")

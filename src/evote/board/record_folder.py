@@ -65,7 +65,7 @@ class RecordFolder:
             return read_bounded(self.path / name, limit)
         except WrongFile:
             raise VerificationError(
-                "{name} is missing, too long or not a plain file.",
+                "{name} is missing, too long or not a regular file.",
                 name=printable(name),
                 check="REC-2",
                 subject=name,

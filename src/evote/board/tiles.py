@@ -124,7 +124,7 @@ def place_of(path: str) -> tuple[int, int, int]:
     """
     match = re.search(rf"(?:^|/){_PATH.pattern}\Z", path, re.ASCII)
     if not match:
-        raise ParameterError("{path} is no path of a tile or bundle.", path=path, check="BRD-14")
+        raise ParameterError("{path} is not the path of a tile or bundle.", path=path, check="BRD-14")
     _, level, groups, width = match.groups()
     return int(level or 0), int(groups.replace("x", "").replace("/", "")), int(width or TILE_WIDTH)
 
@@ -176,7 +176,7 @@ def _read_hashes(read: Callable[[str], bytes], level: int, number: int, size: in
     path = tile_path(level, number, width)
     data = read(path)
     if len(data) != width * HASH_BYTES:
-        raise BoardInconsistency("{path} has a wrong size.", path=path, check="BRD-10", subject=path)
+        raise BoardInconsistency("{path} has the wrong size.", path=path, check="BRD-10", subject=path)
     return split_hashes(data)
 
 

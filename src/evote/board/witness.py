@@ -111,8 +111,8 @@ class Witness:
             cosigned = state.of_origin(key.name)
             if self._logs.setdefault(key.name, key) != key or (cosigned and cosigned.key != key.to_text()):
                 raise StateError(
-                    "Two logs are called {name}: a witness cosigns one log of a name, ever. Make another witness for "
-                    "the other log.",
+                    "Two logs are called {name}: a witness only ever cosigns one log per name. Create "
+                    "another witness for the other log.",
                     name=key.name,
                     check="WIT-6",
                     subject=key.name,
@@ -196,8 +196,8 @@ class Witness:
             return read_document(self._folder / WITNESS_STATE, WitnessState)
         except WrongFile:
             raise StateError(
-                "The state of this witness is gone; without it the witness could cosign two histories. Retire its "
-                "key and make a new witness.",
+                "The state of this witness is gone; without it the witness could cosign two histories. "
+                "Retire its key and create a new witness.",
                 check="WIT-6",
                 subject=WITNESS_STATE,
             ) from None

@@ -66,7 +66,7 @@ class Submission:
         except EncodingError as error:
             raise EncodingError(error.phrase, check="WIT-4") from None
         if any(len(value) != HASH_BYTES for value in proof):
-            raise EncodingError("A proof of growth is of hashes of 32 bytes.", check="WIT-4")
+            raise EncodingError("A proof of growth consists of 32-byte hashes.", check="WIT-4")
         return cls(int(old.group(1)), proof, note)
 
 

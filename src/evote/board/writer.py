@@ -62,7 +62,7 @@ LogLine = tuple[Entry, bytes]
 
 def _restored(reason: LiteralString, /, **values: object) -> StateError:
     return StateError(
-        "The log refuses to sign: {reason}. Was a backup restored? Bring back the newest state.",
+        "The log refuses to sign: {reason}. Was a backup restored? Restore the latest state.",
         reason=Phrase(reason, **values),
         check="BRD-18",
     )
@@ -126,7 +126,7 @@ class LogWriter:
                 if read_document(path, LogState) != state:
                     raise StateError("There is a log here already.", check="BRD-18")
             elif exists(folder / CHECKPOINT):
-                raise StateError("There is a published log here, but not its state.", check="BRD-18")
+                raise StateError("There is a published log here, but its state is missing.", check="BRD-18")
             else:
                 write_durably(path, state.to_bytes(), mode=0o600)
         finally:
@@ -239,7 +239,7 @@ class LogWriter:
             raise StateError("The log has {size} entries, not {at}.", size=self.size, at=at, check="BRD-16")
         there = list(self.entries(at, min(self.size, at + len(lines))))
         if there != [entry for entry, _ in lines[: len(there)]]:
-            raise StateError("The log holds other entries at {at}.", at=at, check="BRD-16")
+            raise StateError("The log holds different entries at {at}.", at=at, check="BRD-16")
         return lines[len(there) :]
 
     def _write_bundles(self, lines: Sequence[LogLine]) -> TileEdge:
@@ -302,14 +302,16 @@ class LogWriter:
         """Refuse a state that is older than what was published, or of another history."""
         if witnessed_size > self.size:
             raise _restored(
-                "witnesses know {known} entries, the state {size}", known=witnessed_size, size=self.size
+                "witnesses have seen {known} entries, but the state has {size}",
+                known=witnessed_size,
+                size=self.size,
             )
         if not exists(self.folder / CHECKPOINT):
             return None
         published = read_checkpoint(self.folder / CHECKPOINT, self.signer.note_key)
         if published.size > self.size:
             raise _restored(
-                "{published} entries are published, the state knows {size}",
+                "{published} entries are published, but the state has {size}",
                 published=published.size,
                 size=self.size,
             )
@@ -318,7 +320,7 @@ class LogWriter:
         except (BoardInconsistency, WrongFile):
             raise _restored("tiles of the published log are missing") from None
         if published.root != root:
-            raise _restored("the published checkpoint is of another history")
+            raise _restored("the published checkpoint has a different history")
         return published
 
     def _load_edge(self) -> TileEdge:
@@ -334,11 +336,9 @@ class LogWriter:
         try:
             state = read_document(self._state_path, LogState)
         except WrongFile:
-            raise StateError(
-                "There is no state of a log here; begin the log first.", check="BRD-18"
-            ) from None
+            raise StateError("There is no log state here; create the log first.", check="BRD-18") from None
         if state.origin != self.signer.name:
-            raise StateError("The state is of another log.", check="BRD-18", subject=state.origin)
+            raise StateError("The state is from another log.", check="BRD-18", subject=state.origin)
         return state
 
     def _read_tile(self, path: str) -> bytes:
@@ -352,7 +352,7 @@ def _verify_line(line: LogLine) -> None:
     entry, ballot = line
     if entry.kind != Kind.BALLOT:
         if ballot:
-            raise ParameterError("An entry {kind} has no ballot.", kind=entry.kind, check="BRD-12")
+            raise ParameterError("An entry of kind {kind} has no ballot.", kind=entry.kind, check="BRD-12")
     elif not 0 < len(ballot) <= MAX_BALLOT_BYTES or hashlib.sha256(ballot).digest() != entry.digest:
         raise ParameterError("A ballot is not the one that its entry names.", check="BRD-12")
 

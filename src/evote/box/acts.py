@@ -88,7 +88,7 @@ def _signed_opening(premises: Premises, act: Opening) -> Opening:
     _propose_if_changed(premises, act)
     act = cast("Opening", premises.acts.require(OPEN, premises.election.keys))
     if premises.clock() < act.time:
-        raise NotOpen("The bureau has signed the opening; its hour has not come yet.", check="ACT-2")
+        raise NotOpen("The bureau has signed the opening, but it is not yet time.", check="ACT-2")
     return act
 
 
@@ -98,7 +98,7 @@ def _opening(premises: Premises) -> Opening:
     election, hours, now = premises.election, premises.election.timetable, int(premises.clock())
     if now >= hours.closes:
         raise StateError(
-            "The sealed closing hour is past; set new hours and seal again.",
+            "The sealed closing time has passed; set new times and seal again.",
             check="ACT-2",
             subject="timetable",
         )
@@ -133,7 +133,7 @@ def verify_empty(premises: Premises) -> None:
     marked, ballots = not premises.register.untouched(), premises.urn.store.count()
     if marked or ballots:
         raise StateError(
-            "Box and attendance list are not empty ({ballots} ballots): the vote cannot open.",
+            "The box and attendance list are not empty ({ballots} ballots): the vote cannot open.",
             ballots=ballots,
             check="ACT-2",
         )
@@ -145,7 +145,7 @@ def _verify_openable(premises: Premises) -> PublicElection:
     if log_phase(premises.private) != LogPhase.SEALED:
         if premises.acts.has(OPEN) and premises.record.has(layout.OPEN):
             premises.acts.clear(OPEN)
-        raise StateError("The vote is opened already.", check="ACT-2")
+        raise StateError("The vote is already open.", check="ACT-2")
     register, manifest = premises.register, election.manifest
     verify_empty(premises)
     if premises.roll(manifest).commitments(manifest, register.roll_salt()) != manifest.roll:
@@ -188,7 +188,7 @@ def propose_closing(premises: Premises) -> Closing:
     with locks.sequencing(premises.private), premises.alone():
         _verify_closable(premises)
         if premises.record.has(layout.CLOSE):
-            raise StateError("The vote is closed already.", check="ACT-3")
+            raise StateError("The vote is already closed.", check="ACT-3")
         act = _closing(premises)
         _propose_once(premises, act)
         return act
@@ -218,7 +218,7 @@ def _propose_once(premises: Premises, act: Closing) -> None:
 
 def _verify_closable(premises: Premises) -> None:
     if log_phase(premises.private) in (LogPhase.EMPTY, LogPhase.SEALED):
-        raise NotOpen("The vote was not opened.", check="ACT-3")
+        raise NotOpen("The vote has not been opened.", check="ACT-3")
     with premises.log() as log:
         mend_all(log, premises.urn)
     publish_operations(premises)  # a damaged journal refuses here, before anything is written
@@ -241,8 +241,8 @@ def _closing(premises: Premises) -> Closing:
         return premises.acts.renew(CLOSE, lambda time: _make_closing(premises, trees, time), earliest)
     if _make_closing(premises, trees, waiting.time) != waiting.replace(signatures=()):
         raise StateError(
-            "The closing that waits is not that of register, box and hours any more. Take it back, and close again: "
-            "evote withdraw DIR close",
+            "The pending closing no longer matches the register, box and timetable. Withdraw it and close "
+            "again: evote withdraw DIR close",
             check="ACT-3",
         )
     return waiting
@@ -253,10 +253,10 @@ def _verify_closing_hour(premises: Premises) -> None:
     if premises.manifest.mode != "REAL":
         return
     if now < hours.closes:
-        raise NotOpen("The hour of closing has not come.", check="ACT-3")
+        raise NotOpen("It is not yet closing time.", check="ACT-3")
     if now < hours.grace_ends and (waiting := premises.register.connected()):
         raise StateError(
-            "{waiting} ballots of connected voters are not finished; close when grace ends.",
+            "Connected voters have {waiting} unfinished ballots; close after the grace period.",
             waiting=waiting,
             check="ACT-3",
         )

@@ -30,7 +30,7 @@ def prove_attendance(premises: Premises, voter: str, contest: str) -> Attendance
     """
     right = premises.entitlement(voter, contest)
     if not is_closed(premises):
-        raise StateError("Proofs are made when the vote is closed.", check="ATT-11", subject=contest)
+        raise StateError("Proofs are available once the vote is closed.", check="ATT-11", subject=contest)
     election, present = premises.election, right.state == Attendance.VOTED
     place, salt, roll_path = roll_place(premises, contest, voter)
     unit = election.manifest.unit_of(contest, right.slot.section).id
@@ -57,11 +57,13 @@ def export_attendance(premises: Premises, *, actor: str, reason: str) -> bytes:
     Spec: ATT-7, ATT-11
     """
     if not reason.strip():
-        raise ParameterError("Say why the attendance list is exported.", check="ATT-7", subject="reason")
+        raise ParameterError(
+            "Give a reason for exporting the attendance list.", check="ATT-7", subject="reason"
+        )
     premises.verify_sealed()
     with locks.sequencing(premises.private):  # nobody opens the vote meanwhile
         if premises.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING):
-            raise StateError("Nobody's attendance is exported while the vote is open.", check="ATT-11")
+            raise StateError("Attendance cannot be exported while the vote is open.", check="ATT-11")
         note_operation(premises, "attendance-exported", actor=actor, reason=reason)
         trees = sealed_trees(premises)
     order = {contest.id: place for place, contest in enumerate(premises.manifest.contests)}
@@ -90,8 +92,7 @@ def verify_roll_file(lines: Iterable[AttendanceLine], roll: Roll) -> None:
     }
     if listed != kept:
         raise VerificationError(
-            "{lost} lines of the list are not in the roll's file, and {strange} lines of the file are not in "
-            "the list.",
+            "{lost} lines of the list are not in the roll file, and {strange} lines of the file are not in the list.",
             lost=len(listed - kept),
             strange=len(kept - listed),
             check="ATT-10",

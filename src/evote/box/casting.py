@@ -51,7 +51,7 @@ def cast_ballot(premises: Premises, voter: str, data: bytes) -> Receipt:
     """
     # 1. Canonical bytes.
     if not isinstance(data, bytes):
-        raise ParameterError("Give the bytes of the ballot: ballot.to_bytes().", check="BOX-6")
+        raise ParameterError("Pass the ballot as bytes: ballot.to_bytes().", check="BOX-6")
     try:
         ballot = Ballot.from_bytes(data)
     except REFUSALS as error:
@@ -113,9 +113,7 @@ def _record(premises: Premises, voter: str, contest: str, data: bytes, square: b
         register.release(voter, contest, ticket)
     if stored == "stale":
         raise _Unsettled("the box expects another slot key")
-    premises.alert(
-        make_alert(AlertKind.COPY_REFUSED, contest, "A ballot was cast that the box holds already.")
-    )
+    premises.alert(make_alert(AlertKind.COPY_REFUSED, contest, "A ballot already in the box was cast again."))
     raise InvalidBallot(
         "The box holds a copy of this ballot; encrypt the choice afresh and cast that.", check="BAL-4"
     )
@@ -155,7 +153,7 @@ def verify_not_suspended(premises: Premises, contest: str) -> None:
     election = premises.election
     if election.is_suspended(contest):
         raise NotOpen(
-            "The vote is suspended here by the bureau, for this reason: {reason}",
+            "The bureau has suspended this contest. Reason: {reason}",
             reason=suspensions(election, contest)[-1].reason,
             check="BOX-16",
             subject=contest,
@@ -169,7 +167,7 @@ def _verify_taken_now(premises: Premises, contest: str, right: Entitlement) -> N
     """
     if _verify_voting_hours(premises) == Phase.GRACE and right.state == Attendance.NONE:
         raise NotOpen(
-            "The vote is over; only voters who were connected before the closing hour may finish.",
+            "The vote is over; only voters who were connected before the closing time may finish.",
             check="BOX-8",
         )
     verify_not_suspended(premises, contest)
@@ -183,7 +181,7 @@ def _verify_ballot(premises: Premises, ballot: Ballot, data: bytes, slot: Slot) 
     if ballot.election != premises.election.id:
         raise InvalidBallot("The ballot belongs to another election.", check="BAL-2")
     if (ballot.unit, ballot.weight) != (slot.unit, slot.weight):
-        raise InvalidBallot("The ballot names another unit or weight than the voter's.", check="BAL-3")
+        raise InvalidBallot("The ballot's unit or weight does not match the voter's.", check="BAL-3")
     try:
         return verify_proof(premises.record, premises.election, data, premises.proofs)
     except (EncodingError, ParameterError, VerificationError) as error:

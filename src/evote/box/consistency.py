@@ -197,4 +197,4 @@ def verify_as_sealed(directory: Path, sealed: PublicElection) -> None:
                 subject=DRAFT_FILE,
             )
     if is_dealt_anew(directory, sealed.keys):
-        raise StateError("The key was dealt anew after sealing; drill and seal again.", check="ACT-2")
+        raise StateError("A new key was dealt after sealing; rerun the drill and seal again.", check="ACT-2")

@@ -88,19 +88,19 @@ def _look_at_machine(premises: Premises) -> Iterator[Alert]:
         yield make_alert(
             AlertKind.SOFTWARE_CHANGED,
             "software",
-            "The software here is not the sealed one, nor one that the bureau has put in its place.",
+            "The software here is neither the sealed version nor one approved by the bureau.",
         )
     role = premises.register.role()
     if role and role == premises.urn.store.role():
         yield make_alert(AlertKind.STORES_SHARE_A_ROLE, role, "One role can read both register and box.")
     if premises.urn.keys.spare_is_away:
         yield make_alert(
-            AlertKind.SPARE_AWAY, "spare", "The spare folder is away: an old slot key may lie there."
+            AlertKind.SPARE_AWAY, "spare", "The spare folder is missing: it may hold an old slot key."
         )
     voting = premises.phase in (Phase.OPEN, Phase.GRACE)
     if voting and premises.urn.store.state().published_until > premises.clock():
         yield make_alert(
-            AlertKind.CLOCK_WENT_BACK, "clock", "A publication time to come is done: the clock was wrong."
+            AlertKind.CLOCK_WENT_BACK, "clock", "A future publication is marked as done: the clock was wrong."
         )
 
 
@@ -123,7 +123,7 @@ def _verify_no_act_is_half_done(premises: Premises) -> None:
     }
     if command := next(filter(half_done.get, half_done), ""):
         raise CouldNotCheck(
-            "An act is only half in the record. If its command was interrupted, run it again: evote {command} {folder}",
+            "An act is only partly recorded. If its command was interrupted, run it again: evote {command} {folder}",
             command=command,
             folder=premises.directory,
             check="ANS-1",
@@ -138,7 +138,7 @@ def _look_at_keys(premises: Premises) -> Iterator[Alert]:
         try:
             premises.signer(file)
         except REFUSALS as error:
-            yield make_alert(AlertKind.SERVICE_KEY_MISSING, file, "{error} Bring it back.", error=error)
+            yield make_alert(AlertKind.SERVICE_KEY_MISSING, file, "{error} Restore it.", error=error)
 
 
 def _look_at_stores(premises: Premises) -> Iterator[Alert]:
@@ -216,7 +216,7 @@ def _compare_log(premises: Premises, census: Census, most: int) -> Iterator[Aler
         yield make_alert(
             AlertKind.BALLOT_LOST,
             "box",
-            "There were {most} ballots, and there are {now}.",
+            "There were {most} ballots, but now there are {now}.",
             most=most,
             now=now,
         )
@@ -224,14 +224,14 @@ def _compare_log(premises: Premises, census: Census, most: int) -> Iterator[Aler
         yield make_alert(
             AlertKind.BALLOT_ALTERED,
             "box",
-            "The box calls {number} ballots published that are not.",
+            "The box wrongly marks {number} ballots as published.",
             number=len(strange),
         )
     if premises.phase in (Phase.OPEN, Phase.GRACE):
         state, delay = premises.urn.store.state(), premises.manifest.publication.delay
         if (slot := last_slot(premises.election, premises.clock() - delay)) > state.published_until:
             yield make_alert(
-                AlertKind.LATE_PUBLICATION, utc(slot), "What was due then is not published: publish it."
+                AlertKind.LATE_PUBLICATION, utc(slot), "This publication is overdue: publish now."
             )
 
 
@@ -241,8 +241,8 @@ def _look_at_record(premises: Premises) -> Iterator[Alert]:
         yield make_alert(
             AlertKind.RECORD_WRONG,
             f"private/{EVIDENCE}",
-            "Files of the record were found altered, and written again. Once that is explained, "
-            "move this folder, which keeps them, elsewhere.",
+            "Altered files were found in the record and rewritten. This folder keeps them; move it "
+            "elsewhere once the cause is known.",
         )
     with suppress(*REFUSALS):  # a file that is not an act is found below
         _verify_no_act_is_half_done(premises)
@@ -263,7 +263,9 @@ def _look_at_witnesses(premises: Premises) -> Iterator[Alert]:
         return
     asked = premises.ask_witnesses()
     for name in asked.others:
-        yield make_alert(AlertKind.OTHER_HISTORY, name, "It says it has cosigned more, or another history.")
+        yield make_alert(
+            AlertKind.OTHER_HISTORY, name, "It claims to have cosigned more, or another history."
+        )
     if not asked.cosigned.complete:
         yield make_alert(
             AlertKind.WITNESSES_MISSING, asked.cosigned.path, "{cosigned}.", cosigned=asked.cosigned.phrase

@@ -224,7 +224,7 @@ class Premises:
                     return
                 if not self.urn.store.state().slot_key:
                     raise StateError(
-                        "The box has no slot key, but the register unfinished casts.", check="BOX-15"
+                        "The box has no slot key, but the register has unfinished casts.", check="BOX-15"
                     )
             try:
                 self._settle_casts(waiting)
@@ -315,7 +315,7 @@ class Premises:
         state = self.urn.store.state()
         if state.log_size and not self._log_extends(state.log_size, state.log_root):
             raise restored(
-                Phrase("the box knows a log of {size} entries that is not this one", size=state.log_size)
+                Phrase("the box refers to a different log, of {size} entries", size=state.log_size)
             )
         return LogWriter(self.record.path, self.private, self.signer(LOG_KEY))
 
@@ -329,7 +329,7 @@ class Premises:
     def rights(self, voter: str) -> dict[str, Entitlement]:
         """Return all rights of a voter, by contest; none for somebody on no roll."""
         if not isinstance(cast("object", voter), str):
-            raise ParameterError("Give the voter's id as str, as the roll has it.", check="BOX-7")
+            raise ParameterError("Pass the voter id as a str, exactly as on the roll.", check="BOX-7")
         return {} if _is_hostile(voter) else self.register.rights(voter)
 
     def entitlement(self, voter: str, contest: str) -> Entitlement:

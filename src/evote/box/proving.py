@@ -94,7 +94,7 @@ def verify_proof(
         found = _ask(processes, str(record.path), election.id, data)
     except (BrokenExecutor, OSError, RuntimeError):
         raise CouldNotCheck(
-            "No process could verify the ballot; cast the same one again, or start the service again."
+            "No process could verify the ballot; cast the same one again, or restart the service."
         ) from None
     if found.check:
         raise InvalidProof(found.reason, check=found.check)
@@ -127,7 +127,7 @@ def _election(path: str, identifier: bytes) -> PublicElection:
     """Read an election once in a process."""
     found = RecordFolder(path).election()
     if found.id != identifier:
-        raise CouldNotCheck("The record is of another election.", check="BAL-2")
+        raise CouldNotCheck("The record is from another election.", check="BAL-2")
     return found
 
 

@@ -62,7 +62,7 @@ def publish_due(premises: Premises, *, forced: bool = False) -> int:
         premises.ask_witnesses_again()
         return 0  # nobody waits for that
     if forced and premises.manifest.mode != "TEST":
-        raise StateError("Only a test election publishes before the sealed time.", check="BOX-9")
+        raise StateError("Only a test election can publish before the sealed time.", check="BOX-9")
     with locks.sequencing(premises.private), sharing_python():
         if not _is_due(premises, forced=forced):
             return 0

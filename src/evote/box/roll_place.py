@@ -183,7 +183,7 @@ def _read(
                         raise refusal from None
                     tree.remove()
         keep_trees(premises)
-    raise CouldNotCheck("The trees in private/{folder} do not stay as they were written.", folder=TREES)
+    raise CouldNotCheck("The trees in private/{folder} keep changing after being written.", folder=TREES)
 
 
 def _marks(premises: Premises) -> dict[str, bytes]:
@@ -206,4 +206,4 @@ def _other_roll(unit: str) -> StateError:
 
 
 def _changed(unit: str) -> VerificationError:
-    return VerificationError("The closing does not say this of the voter.", check="ATT-6", subject=unit)
+    return VerificationError("The closing does not confirm this voter's status.", check="ATT-6", subject=unit)

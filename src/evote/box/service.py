@@ -202,7 +202,7 @@ class BallotBox:
         """
         found = self._premises.rights(voter)
         if not found:
-            raise NotEligible("This voter is on no roll of this election.", check="BOX-7")
+            raise NotEligible("This voter is not on any roll of this election.", check="BOX-7")
         return {contest: _STATUS[right.state] for contest, right in found.items()}
 
     def attendance_note(self, voter: str, contest: str) -> bytes:

@@ -66,7 +66,7 @@ _SECTIONS: Final = {
         "events": ("events", Phrase("Print the log of operations.")),
         "board": ("board", Phrase("Monitor the public log, or add cosignatures.")),
         "witness": ("witness", Phrase("Act as a witness of the public log.")),
-        "bench": ("bench", Phrase("Measure this machine.")),
+        "bench": ("bench", Phrase("Benchmark this machine.")),
     },
 }
 """Heading of the help -> command -> its module below `evote.cli` (and its name there, if another), and a summary."""
@@ -130,6 +130,6 @@ def _say_version(ctx: click.Context, _option: click.Parameter, asked: bool) -> N
     cls=LateCommands, context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100}
 )
 @click.option("--version", is_flag=True, is_eager=True, expose_value=False, callback=_say_version,
-              help="Show release and digest of this software, and exit.")  # fmt: skip
+              help="Show this software's release and digest and exit.")  # fmt: skip
 def main() -> None:
     """Verifiable elections by list ballot."""

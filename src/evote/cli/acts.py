@@ -42,11 +42,7 @@ from evote.tally.remarks import Remarks
     metavar="NAME",
     help="Sign this act only: seal, open, amend-1, close, minutes.",
 )
-@click.option(
-    "--out",
-    type=A_FOLDER,
-    help="Write the signature below this folder, where DIR cannot be written.",
-)
+@click.option("--out", type=A_FOLDER, help="Write the signature to this folder if DIR is read-only.")
 @workers_option
 def sign(
     directory: Path,
@@ -56,9 +52,9 @@ def sign(
     out: Path | None,
     workers: int | None,
 ) -> None:
-    """Verify and show the acts that wait for signatures, and sign them.
+    """Verify and show the acts awaiting signatures, and sign them.
 
-    On a machine of your own, with a copy of the election folder; the signatures go back to the bureau as files.
+    Run it on your own machine, with a copy of the election folder; the signatures go back to the bureau as files.
 
     Example: evote sign election --share moreau.share
     """
@@ -66,14 +62,14 @@ def sign(
     folder, file = ActsFolder(directory), read_share_file(share_file)
     names = (only,) if only else folder.proposed()
     if not names:
-        raise StateError("No act waits for signatures here.", check="ACT-8")
+        raise StateError("No act is waiting for signatures here.", check="ACT-8")
     target = ActsFolder(out or directory)
     _verify_writable(target.signature_path(names[0], file.header.trustee).parent)
     holder = None
     for name in names:
         Remarks(directory).verify_none_waits()
         proposal = read_out_act(
-            directory, name, workers, Phrase("What follows was verified with the record that is here.")
+            directory, name, workers, Phrase("The following was verified against this copy of the record.")
         )
         holder = holder or open_holder(directory, share_file, code_file, proposal.election.keys, out)
         _sign(holder, proposal)
@@ -105,8 +101,7 @@ def _verify_writable(folder: Path) -> None:
     except OSError as error:  # raised below
         reason = error.strerror
     raise CouldNotCheck(
-        "The signature would be written to {folder}, which cannot be written ({reason}); name another folder: "
-        "--out FOLDER",
+        "The signature cannot be written to {folder} ({reason}); choose another folder: --out FOLDER",
         folder=folder,
         reason=reason,
         check="ACT-8",
@@ -116,18 +111,18 @@ def _verify_writable(folder: Path) -> None:
 @click.command()
 @folder_argument
 @click.argument("name", metavar="ACT")
-@click.option("--reason", default="", help="Why; published in the log of operations.")
+@click.option("--reason", default="", help="Reason; published in the log of operations.")
 @actor_option
 def withdraw(directory: Path, name: str, reason: str, actor: str) -> None:
-    """Take back an act that waits for signatures, with the signatures that it has.
+    """Withdraw an act awaiting signatures, along with any it already has.
 
-    ACT is seal, open, amend-1, close or minutes; evote status names those that wait. An act that a lawful quorum has
-    signed is not taken back. After a closing is taken back, the vote goes on.
+    ACT is seal, open, amend-1, close or minutes; evote status lists the pending ones. An act that a lawful quorum has
+    signed cannot be withdrawn. After a closing is withdrawn, the vote continues.
 
-    Example: evote withdraw election close --reason "The clock of the server was wrong"
+    Example: evote withdraw election close --reason "The server clock was wrong"
     """
     Office(directory, actor).withdraw(name, reason=reason)
     if name == SEAL:
-        say("The seal is taken back. Signatures of it count again only if the very same seal is proposed.")
+        say("The seal is withdrawn. Its signatures count again only if the very same seal is proposed.")
     else:
-        say("The act {name} is taken back. Signatures of it count no more.", name=name)
+        say("The act {name} is withdrawn. Its signatures no longer count.", name=name)

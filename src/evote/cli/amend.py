@@ -25,15 +25,15 @@ from evote.record.changes import (
 )
 from evote.record.election import PublicElection
 
-reason_option = click.option("--reason", required=True, help="What happened, in words; published.")
+reason_option = click.option("--reason", required=True, help="What happened (will be published).")
 contest_option = click.option(
-    "--contest", "contests", multiple=True, metavar="ID", help="Contest; once for each. By default all."
+    "--contest", "contests", multiple=True, metavar="ID", help="Contest; repeat for each. By default all."
 )
 
 
 @click.group(cls=Commands)
 def amend() -> None:
-    """Amendments of a sealed election, signed by the bureau."""
+    """Amendments to a sealed election, signed by the bureau."""
 
 
 def _say_proposed(directory: Path, act: Amendment) -> None:
@@ -41,39 +41,37 @@ def _say_proposed(directory: Path, act: Amendment) -> None:
     election = record.election()
     describe_act(act, election, record)
     if election.manifest.mode == "TEST":
-        say("In mode TEST no signature is needed: evote amend apply {directory}", directory=directory)
+        say("In TEST mode no signature is needed: evote amend apply {directory}", directory=directory)
     say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
 
 
-@amend.command(name="reference-key", short_help="Make a new key of ballot references.")
+@amend.command(name="reference-key", short_help="Create a new ballot reference key.")
 @folder_argument
 @click.option(
     "--cause", required=True, type=click.Choice(["lost", "stolen"]), help="Why the key is withdrawn."
 )
 @reason_option
 def reference_key(directory: Path, cause: Cause, reason: str) -> None:
-    """Make a new key of ballot references and write the act that the bureau signs to put it into use.
+    """Create a new ballot reference key and propose the act that brings it into use.
 
-    Example: evote amend reference-key election --cause lost --reason "Disk of the server failed"
+    Example: evote amend reference-key election --cause lost --reason "The server's disk failed"
     """
     _say_proposed(directory, Office(directory).replace_reference_key(cause, reason=reason))
 
 
-@amend.command(short_help="Let the vote close later.")
+@amend.command(short_help="Postpone the closing.")
 @folder_argument
-@click.option(
-    "--closes", required=True, type=Hour(), help="New hour of closing, later than the one in force."
-)
+@click.option("--closes", required=True, type=Hour(), help="New closing time, later than the one in force.")
 @click.option(
     "--grace-ends",
     type=Hour(),
-    help="Until when connected voters may finish; by default as long after the closing as now.",
+    help="Deadline for connected voters to finish; by default the grace period keeps its length.",
 )
 @reason_option
 def hours(directory: Path, closes: int, grace_ends: int | None, reason: str) -> None:
-    """Write the act that the bureau signs to let the vote close later; never earlier, and before it has closed.
+    """Propose an act that postpones the closing. It cannot be brought forward, or moved once it has passed.
 
-    Hours are those of Paris (EVOTE_ZONE names another zone), unless they name their offset.
+    Times without an offset are Paris time, unless EVOTE_ZONE sets another zone.
 
     Example: evote amend hours election --closes "2024-06-18 18:00" --reason "No network from 10 to 11"
     """
@@ -84,9 +82,9 @@ def hours(directory: Path, closes: int, grace_ends: int | None, reason: str) -> 
 @folder_argument
 @reason_option
 def software(directory: Path, reason: str) -> None:
-    """Write the act that the bureau signs to accept the software installed here instead of the sealed one.
+    """Propose an act that accepts the software installed here instead of the sealed one.
 
-    Example: evote amend software election --reason "Release 0.9.1 mends the export"
+    Example: evote amend software election --reason "Release 0.9.1 fixes the export"
     """
     _say_proposed(directory, Office(directory).accept_software(reason=reason))
 
@@ -96,11 +94,11 @@ def software(directory: Path, reason: str) -> None:
 @contest_option
 @reason_option
 def suspend(directory: Path, contests: tuple[str, ...], reason: str) -> None:
-    """Write the act that the bureau signs to stop taking ballots for a while; the hours stay as they are.
+    """Propose an act that suspends voting; the timetable does not change.
 
-    The reason is told to voters of these contests.
+    The reason is shown to voters in these contests.
 
-    Example: evote suspend election --contest cspm-2 --reason "A list was shown with a wrong name"
+    Example: evote suspend election --contest cspm-2 --reason "A list was shown with the wrong name"
     """
     _say_proposed(directory, Office(directory).suspend(*contests, reason=reason))
 
@@ -110,9 +108,9 @@ def suspend(directory: Path, contests: tuple[str, ...], reason: str) -> None:
 @contest_option
 @reason_option
 def resume(directory: Path, contests: tuple[str, ...], reason: str) -> None:
-    """Write the act that the bureau signs to take ballots again.
+    """Propose an act that resumes voting.
 
-    Example: evote resume election --reason "The page is right again"
+    Example: evote resume election --reason "The page has been fixed"
     """
     _say_proposed(directory, Office(directory).resume(*contests, reason=reason))
 
@@ -121,7 +119,7 @@ def resume(directory: Path, contests: tuple[str, ...], reason: str) -> None:
 @folder_argument
 @actor_option
 def apply_(directory: Path, actor: str) -> None:
-    """Put the amendment that waits into force, once a lawful quorum has signed it.
+    """Put the pending amendment into force once a lawful quorum has signed it.
 
     Example: evote amend apply election
     """
@@ -141,5 +139,5 @@ def _say_result(election: PublicElection, change: Change) -> None:
             say("The software of the election is release {release}.", release=election.software.release)
         case SuspendChange() | ResumeChange():
             suspended = election.in_force.suspended
-            say("Suspended now:" if suspended else "No contest is suspended.")
+            say("Now suspended:" if suspended else "No contest is suspended.")
             name_contests(suspended)

@@ -59,7 +59,7 @@ class ArchiveCommands(SessionCommands):
 
 @click.group(cls=ArchiveCommands)
 def archive() -> None:
-    """The bundle that is kept after an election: make it, verify it, open the roll in it.
+    """The bundle kept after an election: create it, verify it, open the roll in it.
 
     Example: evote archive election --out /media/archive/cspm-2024.tar
     """
@@ -67,18 +67,18 @@ def archive() -> None:
 
 @archive.command(hidden=True)
 @folder_argument
-@click.option(
-    "--out", required=True, type=click.Path(path_type=Path), help="A folder or a .tar file to be made."
-)
+@click.option("--out", required=True, type=click.Path(path_type=Path), help="Folder or .tar file to create.")
 @click.option("--codes", type=A_FILE,
-              help="Who can open the roll, any one of them, at least two: lines of name, TAB, code.")  # fmt: skip
-@click.option("--reason", default="", help="Why roll and attendance are exported, for the log of operations.")
+              help="At least two people, each able to open the roll: lines of name, TAB, code.")  # fmt: skip
+@click.option(
+    "--reason", default="", help="Why the roll and attendance are exported, for the log of operations."
+)
 @actor_option
 @workers_option
 def make(
     directory: Path, out: Path, codes: Path | None, reason: str, actor: str, workers: int | None
 ) -> None:
-    """Make the bundle of an election that has ended: record, minutes, statements, log of operations, sealed roll.
+    """Create the bundle of a finished election: record, minutes, statements, log of operations, sealed roll.
 
     Example: evote archive election --out /media/archive/cspm-2024.tar
     """
@@ -97,18 +97,21 @@ def make(
     )
     if made.signer == "nobody":
         say("The contents list is not signed: neither the register's key nor the log's is here.")
-    say("SHA-256 of the contents list, to be kept apart:")
+    say("SHA-256 of the contents list, to be kept separately:")
     say_digest(made.digest())
-    say("Roll and attendance are sealed apart; they can be opened by: {names}.", names=", ".join(given))
+    say(
+        "The roll and attendance are sealed separately; they can be opened by: {names}.",
+        names=", ".join(given),
+    )
     say("Next: evote archive verify {path}", path=out)
     if not verified:
-        say("The record is NOT verified to its end; run: evote verify")
+        say("The record is NOT fully verified; run: evote verify")
         raise SystemExit(1)
 
 
 def _ask_keepers() -> dict[str, str]:
     """Ask two people for their names, and each for a code."""
-    say("Two people can open the sealed roll later, each with a code of their own.")
+    say("Two people can open the sealed roll later, each with their own code.")
     names: list[str] = []
     while len(names) < _FEWEST_KEEPERS:
         name = click.prompt(spoken_text("Name of person {number}", number=len(names) + 1), err=True).strip()
@@ -128,7 +131,7 @@ def verify(bundle: Path) -> None:
     with open_bundle(bundle) as opened:
         found, wrong = audit_bundle(opened)
     for error in wrong:
-        say("Wrong: {what}", what=sentence_of(error))
+        say("Problem: {what}", what=sentence_of(error))
     say("Election {election}, closed {time}.", election=found.election.hex()[:16], time=moment(found.closed))
     say("SHA-256 of the contents list:")
     say_digest(found.digest())
@@ -142,7 +145,7 @@ def verify(bundle: Path) -> None:
         )
     )
     if found.signer == "nobody":
-        say("Nobody signed the contents list: compare its SHA-256 with the one that was kept apart.")
+        say("Nobody signed the contents list: compare its SHA-256 with the one kept separately.")
     if is_folder(bundle):
         say("Next: evote verify {record}", record=ElectionFolder(bundle).record.path)
     else:
@@ -151,33 +154,33 @@ def verify(bundle: Path) -> None:
 
 @archive.command(name="open-roll")
 @bundle_argument
-@click.option("--out", required=True, type=A_FILE, help="File to be made.")
+@click.option("--out", required=True, type=A_FILE, help="File to create.")
 @code_file_option
 def open_roll(bundle: Path, out: Path, code_file: Path | None) -> None:
-    """Open the sealed roll with the attendance marks, for a contest or a request of a voter; then destroy the file.
+    """Open the sealed roll with the attendance marks, for a dispute or a voter's request; then destroy the file.
 
     Example: evote archive open-roll cspm-2024.tar --out attendance.csv
     """
     with open_bundle(bundle) as opened:
         data = open_sealed_roll(opened, ask_code("archive", code_file))
     create_file(out, data, mode=0o600)
-    say("{path} holds roll and attendance in clear; destroy it when it has served.", path=out)
+    say("{path} holds the roll and attendance unencrypted; destroy it after use.", path=out)
 
 
 @click.command()
 @click.argument("folder", metavar="DIR|BUNDLE", type=click.Path(path_type=Path))
-@click.option("--done", "item", metavar="ITEM", help="Note that people destroyed this.")
-@click.option("--delete", "deleting", is_flag=True, help="Delete what lies here and is due, and note it.")
-@click.option("--hold", metavar="REASON", help="Let everything wait: the election is contested.")
-@click.option("--release", is_flag=True, help="Let nothing wait any more.")
-@click.option("--remark", default="", help="What else to note of what was destroyed.")
+@click.option("--done", "item", metavar="ITEM", help="Record that this item was destroyed by hand.")
+@click.option("--delete", "deleting", is_flag=True, help="Delete the items here that are due, and log it.")
+@click.option("--hold", metavar="REASON", help="Put everything on hold: the election is contested.")
+@click.option("--release", is_flag=True, help="Lift the hold.")
+@click.option("--remark", default="", help="Further note on what was destroyed.")
 @click.option(
     "--look",
     "places",
     multiple=True,
     metavar="FOLDER",
     type=A_FOLDER,
-    help="Look for ballots of this election there too: web folders, archive media, backups. Can be repeated.",
+    help="Also search here for this election's ballots: web folders, archive media, backups. Can be repeated.",
 )
 @click.option("--yes", is_flag=True, help="Delete without asking.")
 @actor_option
@@ -195,10 +198,10 @@ def purge(
     yes: bool,
     as_json: bool,
 ) -> None:
-    """Say what must be destroyed two years after the closing, and what was; delete it when it is due.
+    """Show what must be destroyed two years after the closing, and what already has been; delete what is due.
 
     Lists of candidates, seats and minutes are kept. Nothing is ever deleted without --delete, and then only what is in
-    the folder, and this user's certificates. What is elsewhere is named, with who destroys it.
+    the folder, and this user's certificates. Anything stored elsewhere is listed, with who must destroy it.
 
     Example: evote purge election --look /srv/www --look /media/archive
     """
@@ -208,7 +211,7 @@ def purge(
         found = note_destroyed(folder, item, by=actor, now=time.time(), remark=remark)
     elif hold is not None:
         if not hold.strip():
-            raise ParameterError("Say why it waits.", check="ARC-5")
+            raise ParameterError("Give a reason for the hold.", check="ARC-5")
         found = hold_purge(folder, hold)
     elif release:
         found = hold_purge(folder, "")
@@ -216,7 +219,7 @@ def purge(
         verify_due(folder, time.time())
         if not yes:
             _say_list(folder, read_purge(folder))
-            if not confirm("Delete for good?"):
+            if not confirm("Delete permanently?"):
                 raise click.Abort
         found = delete_due(folder, by=actor, now=time.time())
     else:
@@ -237,9 +240,13 @@ def purge(
 
 
 def _say_list(folder: Path, found: Purge) -> None:
-    say("Closed {closed}; to be destroyed from {due} on.", closed=moment(found.closed), due=_day(found.due))
+    say(
+        "Closed {closed}; to be destroyed on or after {due}.",
+        closed=moment(found.closed),
+        due=_day(found.due),
+    )
     if found.hold:
-        say("Everything waits: {reason}", reason=found.hold)
+        say("Everything is on hold: {reason}", reason=found.hold)
     for one in found.done:
         say(
             "  destroyed {day} by {by}: {item}",
@@ -255,9 +262,7 @@ def _say_list(folder: Path, found: Purge) -> None:
         )
         say("  still to be destroyed: {item} ({how})", item=left.what, how=how)
     if others := unknown_files(folder, found):
-        say(
-            "  Other files here, which only you know; look at them, and destroy what is of voters or ballots:"
-        )
+        say("  Unrecognised files; review them and destroy any that hold voter or ballot data:")
         for name in others[:_MOST_NAMED]:
             say("    {name}", name=printable(name))
         if len(others) > _MOST_NAMED:

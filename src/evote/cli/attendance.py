@@ -47,15 +47,15 @@ def attendance() -> None:
     """Who has voted: a voter's own proof, the bureau's list."""
 
 
-@attendance.command(short_help="Make a voter's proof that they are or are not marked as having voted.")
+@attendance.command(short_help="Create a proof of whether a voter is marked as having voted.")
 @folder_argument
 @click.option("--voter", required=True, help="Voter id as on the roll.")
 @click.option("--contest", required=True, help="Contest id.")
 @click.option("--out", type=A_FILE, help="File to write; by default it is printed.")
 def prove(directory: Path, voter: str, contest: str, out: Path | None) -> None:
-    """Make a voter's proof that the closing has them as having voted, or as not having voted.
+    """Create a proof of whether the closing records a voter as having voted.
 
-    It is for that voter alone. After the closing only.
+    It is for that voter alone, and only available after the closing.
 
     Example: evote attendance prove election --voter 1003 --contest cspm-2 --out 1003.json
     """
@@ -65,7 +65,7 @@ def prove(directory: Path, voter: str, contest: str, out: Path | None) -> None:
         click.echo(data)
         return
     write_durably(out, data, mode=0o600)
-    say("Made {path}: give it to this voter and to nobody else.", path=printable(out))
+    say("Created {path}: give it to this voter and to nobody else.", path=printable(out))
     say("They check it: evote attendance check {path} --record RECORD", path=printable(out))
 
 
@@ -78,8 +78,8 @@ def check(file: Path, record: Path, *, as_json: bool) -> None:
 
     FILE is the signed note that a voter gets once they have voted, or the proof that is made after the closing.
 
-    Exit status 0 if it is right, whatever it says; 1 if it is not. Compare voter and election id with your own;
-    evote verify says whether the record is right.
+    Exit status 0 if it is valid, whatever it says; 1 if it is not. Compare the voter and election id with your own;
+    evote verify says whether the record is valid.
 
     Example: evote attendance check 1003.json --record election/record
     """
@@ -93,7 +93,7 @@ def check(file: Path, record: Path, *, as_json: bool) -> None:
     proof = AttendanceProof.from_bytes(data)
     if not folder.has(layout.CLOSE):
         raise VerificationError(
-            "The vote is not closed, or this record is of another election: it holds no closing.",
+            "The vote is not closed, or this record is from another election: it holds no closing.",
             check="REC-2",
         )
     verify_attendance(election, read_closing(folder, election), proof)
@@ -116,7 +116,7 @@ def _tell(
     say("Election:")
     say_digest(election.id)
     if minute:
-        say("The register has signed that this voter has voted.")
+        say("The register certifies that this voter has voted.")
     else:
         say(
             "This voter is marked as having voted."
@@ -131,18 +131,18 @@ def _tell(
 @click.option("--reason", required=True, help="Why the list is exported; published in the log of operations.")
 @actor_option
 def export(directory: Path, out: Path, reason: str, actor: str) -> None:
-    """Write the bureau's attendance list: the whole roll, who has voted when, and what opens every mark.
+    """Write the bureau's attendance list: the whole roll, who voted and when, and what opens every mark.
 
-    Before the vote is opened it is the roll alone; while the vote is open there is none.
+    Before the vote opens it holds only the roll; while the vote is open it is not available.
 
     Example: evote attendance export election --out attendance.csv --reason "check of the closing"
     """
     with Premises.enter(directory) as premises:
         data = export_attendance(premises, actor=actor, reason=reason)
     write_durably(out, data, mode=0o600)
-    say("Wrote {path}, readable by you alone.", path=printable(out))
-    say("The log of operations says that it was made, by whom and why.")
-    say("This list is SECRET: who voted, who did not, and what opens every mark. For the bureau alone.")
+    say("Wrote {path}, readable only by you.", path=printable(out))
+    say("The log of operations records who exported it and why.")
+    say("This list is SECRET: it shows who voted, who did not, and what opens every mark. Bureau only.")
     say(
         "Next: evote attendance check-list {path} --record {record}",
         path=printable(out),
@@ -150,17 +150,14 @@ def export(directory: Path, out: Path, reason: str, actor: str) -> None:
     )
 
 
-@attendance.command(short_help="Check the bureau's list against seal and closing; offline.")
+@attendance.command(short_help="Check the bureau's list against the seal and closing; offline.")
 @_file_argument
 @record_option
 @click.option(
-    "--roll",
-    "roll_file",
-    type=A_FILE,
-    help="The bureau's own file of the roll, to compare every voter with.",
+    "--roll", "roll_file", type=A_FILE, help="The bureau's own roll file, to compare every voter with."
 )
 def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
-    """Check the bureau's list against seal and closing; offline. Exit status 0 if everything fits.
+    """Check the bureau's list against the seal and closing; offline. Exit status 0 if everything matches.
 
     Example: evote attendance check-list attendance.csv --record election/record --roll voters.csv
     """
@@ -179,11 +176,11 @@ def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
     say("Election:")
     say_digest(election.id)
     say(
-        "The list is the sealed roll, {lines}, nobody twice in a contest.",
+        "The list matches the sealed roll, {lines}, nobody twice in a contest.",
         lines=Phrase("{number} line", "{number} lines", len(lines)),
     )
     if roll_file is not None:
-        say("Every line is that of {path}.", path=printable(roll_file))
+        say("Every line matches {path}.", path=printable(roll_file))
     say("{marked}:", marked=marked)
     for contest in election.manifest.contests:
         marks = [line.voted for line in lines if line.contest == contest.id]

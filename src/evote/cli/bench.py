@@ -25,11 +25,11 @@ _LARGEST_BATCH: Final = 10_000
 _ROUNDS: Final = 5
 _SUMMED: Final = 1000
 _TITLES: Final = {
-    "encrypt_table": Phrase("Encryption with proof, by the table"),
+    "encrypt_table": Phrase("Encryption with proof, using the table"),
     "encrypt_cold": Phrase("Encryption with proof, one ballot without the table"),
-    "verify_cast": Phrase("Verification of one ballot as at cast"),
+    "verify_cast": Phrase("Verification of one ballot when cast"),
     "verify_alone": Phrase("Verification one by one, the reference"),
-    "sum": Phrase("Sum, for each ballot"),
+    "sum": Phrase("Sum, per ballot"),
     "share": Phrase("Decryption share with proof"),
 }
 
@@ -67,14 +67,14 @@ class _Results:
 )  # fmt: skip
 @click.option(
     "--rounds", default=_ROUNDS, show_default=True, type=click.IntRange(1, 1000),
-    help="How often each thing is measured; the least time counts.",
+    help="Runs per measurement; the fastest counts."
 )  # fmt: skip
 @json_option
 def bench(parameters: str, lists: int, batches: tuple[int, ...], rounds: int, *, as_json: bool) -> None:
     """Measure encryption and verification on one core of this machine, with a stand-in key.
 
-    The naive way takes, for each option of a ballot, one power with a full and one with a 256-bit exponent modulo
-    n squared. It is measured in turns with everything else, and every figure is given as times the naive way too.
+    The naive way takes, for each option of a ballot, one power with a full and one with a 256-bit exponent modulo n
+    squared. It is measured alternately with everything else, and every figure is also given relative to it.
 
     Example: evote bench --ballots 1000
     """
@@ -150,8 +150,8 @@ def _print(results: _Results, parameters: str, lists: int) -> None:
     console.print(table)
     built, once = results.table_seconds, results.table_seconds / naive["prove"]
     say(
-        "Table: {megabytes:.0f} MB, built in {built} ms, as long as {once} ballots by the naive way. A ballot has "
-        "{bytes:,} bytes.",
+        "Table: {megabytes:.0f} MB, built in {built} ms, as long as {once} ballots take the naive way. A "
+        "ballot is {bytes:,} bytes.",
         megabytes=results.table_bytes / 1e6,
         built=_number(built * 1000),
         once=_number(once),

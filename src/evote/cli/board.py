@@ -29,7 +29,7 @@ class Unseen(Refusal):
 
 @click.group(cls=Commands)
 def board() -> None:
-    """The public log: witnesses' cosignatures, and watching it."""
+    """The public log: witnesses' cosignatures and monitoring."""
 
 
 @board.command()
@@ -38,7 +38,7 @@ def board() -> None:
 def cosign(directory: Path, file: Path) -> None:
     """Add to the record the cosignatures that a witness sent in a file.
 
-    Each goes to the checkpoint that it is of, if it verifies; to no other.
+    Each valid cosignature is added only to the checkpoint it signs.
 
     Example: evote board cosign election cosignature.txt
     """
@@ -53,7 +53,7 @@ def cosign(directory: Path, file: Path) -> None:
     if changed:
         say("Added to {files}.", files=Joined(" and ", changed))
     else:
-        say("All of it was there already.")
+        say("Everything was already there.")
     if record.has(layout.CLOSING_CHECKPOINT):
         found = count_cosignatures(record, manifest, layout.CLOSING_CHECKPOINT)
         say("{found}.", found=found)
@@ -64,14 +64,14 @@ def cosign(directory: Path, file: Path) -> None:
 @board.command()
 @click.argument("place")
 @click.option("--saved", required=True, type=A_FILE,
-              help="Where the checkpoint is kept from run to run; the first run makes it.")  # fmt: skip
+              help="Where the checkpoint is kept between runs; the first run creates it.")  # fmt: skip
 @click.option("--key", "pinned", default="", metavar="KEY",
               help="Key of the log, as text; by default the one that the record's seal names.")  # fmt: skip
 def monitor(place: str, saved: Path, pinned: str) -> None:
-    """Check that a published log, in a folder or on the web, continues the checkpoint saved before.
+    """Check that a published log, in a folder or on the web, extends the checkpoint saved earlier.
 
-    Exit status 1 if it does not; then both checkpoints are kept as evidence, in FILE and FILE.conflict. Exit
-    status 2 if it could not be compared: the place does not answer, or a file is not right.
+    Exit status 1 if it does not; then both checkpoints are kept as evidence, in FILE and FILE.conflict. Exit status 2
+    if it could not be compared: the source does not answer, or a file is invalid.
 
     Example: evote board monitor https://vote.example/record --saved checkpoint.saved
     """
@@ -97,11 +97,11 @@ def monitor(place: str, saved: Path, pinned: str) -> None:
         grown = head.size - found.saved.size
         entries = Phrase("{number} entry", "{number} entries", head.size)
         say(
-            "{log} only grew: {entries}, {grown} more than saved. Saved in {path}.",
+            "{log} has only grown: {entries}, {grown} more than before. Saved in {path}.",
             log=head.origin,
             entries=entries,
             grown=grown,
             path=saved,
         )
-    say("Root, for comparison aloud:")
+    say("Root, to compare aloud:")
     say_digest(head.root)

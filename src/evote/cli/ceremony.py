@@ -48,9 +48,9 @@ from evote.record.quorum import names_at
 def ceremony() -> None:
     """The set-up of an election by its bureau, from the lists to the open vote.
 
-    evote ceremony DIR is a guided session on a terminal: it leads through all steps, says who must be present, and
-    goes on where it was interrupted. On a trustee's copy it does what is due from this trustee. The commands below do
-    single steps, unattended.
+    evote ceremony DIR is a guided session on a terminal: it takes you through every step, says who must be present, and
+    resumes after an interruption. On a trustee's copy it performs that trustee's tasks. The commands below run single
+    steps, unattended.
 
     Example: evote ceremony election
     """
@@ -60,7 +60,7 @@ def ceremony() -> None:
 @folder_argument
 @actor_option
 def session(directory: Path, actor: str) -> None:
-    """Lead through the set-up of an election.
+    """Guide the bureau through setting up an election.
 
     Example: evote ceremony election
     """
@@ -75,10 +75,10 @@ def session(directory: Path, actor: str) -> None:
               help="Folder for the share files, on a medium that the holders take away.")  # fmt: skip
 @click.option("--codes", type=A_FILE,
               help="Activation codes for scripted runs: lines of trustee, TAB, code.")  # fmt: skip
-@click.option("--again", is_flag=True, help="Deal anew; the earlier shares become useless.")
+@click.option("--again", is_flag=True, help="Deal a new key; the earlier shares become useless.")
 @actor_option
 def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again: bool) -> None:
-    """Make the election key, prove it, split it among the bureau, and forget it.
+    """Generate the election key, certify it, split it among the bureau, and forget it.
 
     Run it on a machine without a network. Each holder types their own activation code.
 
@@ -90,7 +90,7 @@ def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again
         def chosen() -> dict[str, str]:
             found = read_codes(codes) if codes else _choose_codes(office.draft)
             bits = office.draft.sizes.modulus_bits // 2
-            shown.enter_context(waiting(Phrase("Searching two safe primes of {bits} bits", bits=bits)))
+            shown.enter_context(waiting(Phrase("Searching for two safe primes of {bits} bits", bits=bits)))
             return found
 
         files = office.deal_keys(chosen, shares, again=again)
@@ -111,7 +111,7 @@ def _choose_codes(draft: Draft) -> dict[str, str]:
 
 
 @ceremony.command()
-@click.option("--number", default=6, show_default=True, type=click.IntRange(1, 100), help="How many.")
+@click.option("--number", default=6, show_default=True, type=click.IntRange(1, 100), help="Number of codes.")
 def codes(number: int) -> None:
     """Print random activation codes, to be cut apart, folded and drawn by the holders.
 
@@ -130,10 +130,10 @@ def codes(number: int) -> None:
 @code_file_option
 @out_option
 def check(directory: Path, share_file: Path, code_file: Path | None, out: Path | None) -> None:
-    """Check a trustee's own share, and do what is due from this trustee in the drill.
+    """Check a trustee's own share and do their part of the drill.
 
-    Each trustee runs it twice: first for the contribution, then, when all have contributed, for the shares. After the
-    sealing, at any time: it states, signed, that the share opens.
+    Each trustee runs it twice: first for the contribution, then, when all have contributed, for the shares. At any time
+    after sealing, it signs a statement that the share opens.
 
     Example: evote ceremony check election --share moreau.share
     """
@@ -142,34 +142,34 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
         sealed = open_holder(directory, share_file, code_file, election.keys, out)
         if not record.has(layout.OPEN) and is_dealt_anew(directory, election.keys):
             notice(
-                "A new key was dealt after the sealing; this share is of the old one, and will count nothing."
+                "A new key was dealt after sealing; this share belongs to the old one and is of no use for the count."
             )
         check_share(sealed)
         return
     keys = read_verified_keys(directory, read_draft(directory))
     holder = open_holder(directory, share_file, code_file, keys, out)
-    with waiting(Phrase("Making the shares of the drill")):
+    with waiting(Phrase("Computing the drill shares")):
         contributed, posted = holder.drill()
-    say("The share of {who} is right.", who=named(holder.person))
+    say("The share of {who} is valid.", who=named(holder.person))
     say_fingerprint(keys)
     if contributed:
         say("Contributed to the drill.")
     if posted:
-        say("Posted the shares of the drill.")
+        say("Posted the drill shares.")
     progress = read_drill_progress(directory, keys, out)
     if progress.without_contribution:
         say("Still to contribute: {names}.", names=names_at(keys, progress.without_contribution))
     elif progress.without_shares:
         say("Still to post shares: {names}.", names=names_at(keys, progress.without_shares))
     else:
-        say("All have posted. Next: evote ceremony drill {directory}", directory=directory)
+        say("Everyone has posted. Next: evote ceremony drill {directory}", directory=directory)
 
 
 @ceremony.command()
 @folder_argument
 @actor_option
 def drill(directory: Path, actor: str) -> None:
-    """Open the drill values with every required quorum: the key will open on election night.
+    """Open the drill values with every required quorum, to show that the key will open on election night.
 
     Example: evote ceremony drill election
     """

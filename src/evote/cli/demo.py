@@ -63,20 +63,20 @@ def _chapter(title: LiteralString, **values: object) -> Iterator[None]:
 @click.option(
     "--voters",
     type=click.IntRange(1, 100_000),
-    help="How many voters vote; by default 60, in a replay as many as there were.",
+    help="Number of voters; by default 60, or the real number in a replay.",
 )
 @click.option("--lists", type=click.IntRange(3, 10), help="Lists in the CSPM contests; by default 10.")
 @click.option(
     "--parameters", default=DEFAULT_PARAMETERS, show_default=True, type=click.Choice(PARAMETER_NAMES)
 )
 @click.option(
-    "--seed", type=int, help="Seed of the synthetic choices alone; keys and nonces are always fresh."
+    "--seed", type=int, help="Seed for the synthetic choices only; keys and nonces are always fresh."
 )
 @click.option(
     "--workers",
     type=click.IntRange(1, 1024),
     metavar="N",
-    help="Processes that cast and verify many ballots; by default one for each free core.",
+    help="Processes that cast and verify many ballots; by default one per free core.",
 )
 def demo(
     directory: Path | None,
@@ -89,15 +89,15 @@ def demo(
 ) -> None:
     """Run a whole election, from the key ceremony to the verified result, with synthetic voters.
 
-    --replay cspm-2024 is the election of the French hospital doctors of June 2024 at its real size: 94,379
-    electors, the votes and seats that were published, and made-up figures in between.
+    --replay cspm-2024 is the election of French hospital doctors of June 2024 at its real size: 94,379 electors, the
+    votes and seats that were published, and made-up figures for the rest.
 
     Example: evote demo --voters 60
     """
     if replay and lists:
-        raise click.UsageError(spoken_text("A replay has the lists of its election: leave --lists out."))
+        raise click.UsageError(spoken_text("A replay uses its election's lists: omit --lists."))
     if directory is not None and exists(directory / DRAFT_FILE):
-        raise StateError("{directory} holds an election already; name a new folder.", directory=directory)
+        raise StateError("{directory} already holds an election; choose a new folder.", directory=directory)
     opens = int(time.time()) - 60
     source = random.Random(seed)  # noqa: S311 - synthetic choices, never keys or nonces
     if replay:
@@ -172,7 +172,7 @@ def _own_command() -> str:
 
 def hold_ceremony(folder: Path, draft: Draft) -> None:
     """Deal and drill the key; the released demonstration site calls this too."""
-    with waiting("Searching two safe primes"):
+    with waiting("Searching for two safe primes"):
         bureau.hold_ceremony(folder)
     keys = read_keys(folder)
     say(
@@ -212,11 +212,11 @@ def _verify_counts(draft: Draft, plan: Plan, outcome: Outcome) -> None:
     for contest in draft.contests:
         if outcome.results[contest.id].counts != plan.counts(contest):
             raise TallyMismatch(
-                "The counts of {contest} are not what the synthetic voters chose.",
+                "The counts of {contest} do not match what the synthetic voters chose.",
                 contest=contest.id,
                 subject=contest.id,
             )
-    say("   All {contests} counts are what the synthetic voters chose.", contests=len(draft.contests))
+    say("   All {contests} counts match what the synthetic voters chose.", contests=len(draft.contests))
 
 
 def print_replay(draft: Draft, outcome: Outcome) -> bool:

@@ -34,9 +34,7 @@ def complain(
     Spec: REF-9
     """
     if ballot_file is None:
-        raise click.UsageError(
-            spoken_text("--complain needs --ballot: the file that was kept with the vote.")
-        )
+        raise click.UsageError(spoken_text("--complain needs --ballot: the file saved when voting."))
     dispute = Dispute.make(
         election=election.id,
         reference=str(Reference.parse(text)),
@@ -47,7 +45,7 @@ def complain(
     )
     write_durably(out, dispute.to_bytes(), mode=0o600)
     say(
-        "{path} holds reference, encrypted ballot and checkpoints: hand it to the bureau or an expert.",
+        "{path} holds the reference, encrypted ballot and checkpoints: hand it to the bureau or an expert.",
         path=out,
     )
 

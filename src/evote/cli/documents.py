@@ -43,9 +43,9 @@ def _form_options(command: Callable[..., None]) -> Callable[..., None]:
     """Add the options for how a document looks."""
     for option in (
         click.option("--zone", default=DEFAULT_ZONE, show_default=True, envvar="EVOTE_ZONE",
-                     help="Time zone whose hours are told."),
-        click.option("--png", "forms", multiple=True, flag_value="png", help="Pictures of the pages; needs the same."),
-        click.option("--pdf", "forms", multiple=True, flag_value="pdf", help="PDF; needs typst (extra documents)."),
+                     help="Time zone for displayed times."),
+        click.option("--png", "forms", multiple=True, flag_value="png", help="Page images; also needs typst."),
+        click.option("--pdf", "forms", multiple=True, flag_value="pdf", help="PDF; needs typst (documents extra)."),
         click.option("--html", "forms", multiple=True, flag_value="html", help="One HTML file that can be printed."),
     ):  # fmt: skip
         command = option(command)
@@ -60,7 +60,7 @@ def _read(folder: Path, workers: int | None) -> Reading:
 def _leave(reading: Reading) -> None:
     """End with status 1 if the record is not verified, and say so."""
     if not reading.report.verified:
-        click.echo(spoken_text("The record is NOT verified to its end; run: evote verify"), err=True)
+        click.echo(spoken_text("The record is NOT fully verified; run: evote verify"), err=True)
         raise SystemExit(1)
 
 
@@ -69,7 +69,7 @@ def _leave(reading: Reading) -> None:
 @_out_option
 @_contest_option
 @click.option(
-    "--operations", is_flag=True, help="Only the minutes of the operations, or with --contest these too."
+    "--operations", is_flag=True, help="Only the minutes of the operations, or add them to --contest."
 )
 @_form_options
 @workers_option
@@ -83,11 +83,11 @@ def minutes(
     *,
     operations: bool,
 ) -> None:
-    """Verify a record and make its minutes to read, print and sign: by default HTML and PDF.
+    """Verify a record and produce its minutes to read, print and sign: by default HTML and PDF.
 
-    In all languages of the election, or that of --lang. Works on any copy of a record. What is not the signed minutes
-    of a real election says so on every page. Exit status 1 if the record is not verified: the documents are made, and
-    say that too.
+    In all languages of the election, or the one set by --lang. Works on any copy of a record. Anything but the signed
+    minutes of a real election says so on every page. Exit status 1 if the record is not verified: the documents are
+    still produced, and say so.
 
     Example: evote minutes election --out minutes
     """
@@ -115,7 +115,7 @@ def _write(
                 say("Wrote {path}", path=str(out / file))
 
 
-@click.command(name="print", short_help="Make the lists as HTML, PDF and PNG, to put them up.")
+@click.command(name="print", short_help="Produce the lists as HTML, PDF and PNG, for display.")
 @record_argument
 @_out_option
 @_contest_option
@@ -123,9 +123,9 @@ def _write(
 def print_lists(
     folder: Path, out: Path, contests: tuple[str, ...], forms: tuple[str, ...], zone: str
 ) -> None:
-    """Make the sealed lists of candidates to put up and to hand out: by default HTML and PDF, a page for each contest.
+    """Produce the sealed lists of candidates to display and hand out: by default HTML and PDF, one page per contest.
 
-    In all languages of the election, or that of --lang.
+    In all languages of the election, or the one set by --lang.
 
     Example: evote lists print election --out lists
     """
@@ -144,7 +144,7 @@ def print_lists(
 def results(folder: Path, form: str, out: Path | None, workers: int | None, *, excel: bool) -> None:
     """Verify a record and print its results for other programs.
 
-    Exit status 1 if the record is not verified: the results are printed, and say that too.
+    Exit status 1 if the record is not verified: the results are still printed, and say so.
 
     Example: evote results election --csv --out results.csv
     """

@@ -26,14 +26,14 @@ from evote.tally.draws import DrawingTable, next_step
 _MAX_STEP = 1 << 20
 
 contest_option = click.option(
-    "--contest", "contests", multiple=True, metavar="ID", help="Contest; once for each. By default all to be drawn."
+    "--contest", "contests", multiple=True, metavar="ID", help="Contest; repeat for each. By default all to be drawn."
 )  # fmt: skip
-participant_option = click.option("--participant", required=True, metavar="NAME", help="Who takes part.")
+participant_option = click.option("--participant", required=True, metavar="NAME", help="Participant's name.")
 secret_option = click.option(
     "--secret",
     "own",
     type=A_FOLDER,
-    help="On a machine of one's own: the folder that keeps the secret until it is revealed.",
+    help="On your own machine: the folder that keeps the secret until it is revealed.",
 )
 phrase_file_option = click.option(
     "--phrase-file",
@@ -44,7 +44,7 @@ phrase_file_option = click.option(
 
 @click.group(cls=Commands)
 def draw() -> None:
-    """Draw lots, so that everybody can check it: the order of the lists, or a tie at the count.
+    """Draw lots in a way anyone can check, for the order of the lists, or a tie at the count.
 
     Everybody commits to a secret (commit), the commitments are read aloud (announce), everybody reveals (reveal), and
     the order follows from all secrets (finish). Or the bureau draws from a hat (by-hand).
@@ -66,10 +66,9 @@ def _begun(directory: Path, contests: tuple[str, ...], own: Path | None = None) 
 def commit(
     directory: Path, contests: tuple[str, ...], participant: str, own: Path | None, phrase_file: Path | None
 ) -> None:
-    """Commit to a secret: a random number of this machine's, and words of one's own, typed without echo.
+    """Commit to a secret: a random number from this machine and words of your choice, hidden as you type.
 
-    The words may be left out. They are typed again to reveal them, and are published then: take none that serve as
-    a password.
+    The words are optional. You type them again to reveal them, and they are then published: never use a password.
 
     Example: evote draw commit election --participant "Anne Lefèvre"
     """
@@ -84,7 +83,7 @@ def commit(
         say("{name} has committed to a secret for {contest}: {items}.",
             name=name, contest=subject.contest, items=", ".join(subject.items))  # fmt: skip
         if own is not None:
-            say("Bring this file to the bureau: {file}", file=file)
+            say("Take this file to the bureau: {file}", file=file)
     if own is not None:
         say("Keep {folder} to yourself until the commitments are announced.", folder=own)
         return
@@ -93,11 +92,11 @@ def commit(
         directory=directory)  # fmt: skip
 
 
-@draw.command(short_help="Fix the commitments and show them.")
+@draw.command(short_help="Lock the commitments and show them.")
 @folder_argument
 @contest_option
 def announce(directory: Path, contests: tuple[str, ...]) -> None:
-    """Fix the commitments, before any secret is revealed, and show what is read aloud and noted on paper.
+    """Lock the commitments before any secret is revealed, and show what to read aloud and write down.
 
     Example: evote draw announce election
     """
@@ -105,7 +104,7 @@ def announce(directory: Path, contests: tuple[str, ...]) -> None:
     announced = [table.announce() for table in tables]
     _say_all_announced([one for one, _ in announced])
     for _, file in announced:
-        say("For participants on machines of their own: {file}", file=file)
+        say("For participants on their own machines: {file}", file=file)
     _say_next(directory, tables)
 
 
@@ -138,7 +137,7 @@ def _say_announced(announced: Announcement) -> None:
 @secret_option
 @phrase_file_option
 @click.option("--announced", "heard", metavar="HEX",
-              help="With --secret: the digest that was read aloud, as noted, instead of being asked.")  # fmt: skip
+              help="With --secret: the digest that was read aloud, as you noted it; skips the question.")  # fmt: skip
 def reveal(
     directory: Path,
     contests: tuple[str, ...],
@@ -147,10 +146,10 @@ def reveal(
     phrase_file: Path | None,
     heard: str | None,
 ) -> None:
-    """Reveal the secret that one committed to, after the announcement.
+    """Reveal the secret you committed to, after the announcement.
 
-    With a secret in a folder of one's own, compare what is shown with what was read aloud before everybody: whoever
-    learns a secret earlier can choose the order.
+    If the secret is in your own folder, compare what is shown with what was read aloud to everyone: whoever learns a
+    secret earlier can choose the order.
 
     Example: evote draw reveal election --participant "Anne Lefèvre"
     """
@@ -166,9 +165,9 @@ def reveal(
                 raise
             phrase = tidy_name(ask_phrase(name, phrase_file, twice=False))
             file = table.reveal(name, phrase, one.announced_digest())
-        say("{name} has revealed for {contest}.", name=name, contest=table.subject.contest)
+        say("{name} has revealed a secret for {contest}.", name=name, contest=table.subject.contest)
         if own is not None:
-            say("Bring this file to the bureau: {file}", file=file)
+            say("Take this file to the bureau: {file}", file=file)
     if own is None:
         _say_next(directory, tables)
 
@@ -184,11 +183,9 @@ def _verify_heard(announced: list[Announcement], heard: str | None) -> None:
         same = "".join(heard.split()).lower() == digest.hex()
     else:
         try:
-            same = confirm(
-                "Was this last fingerprint read aloud before everybody, and is it the one that you noted?"
-            )
+            same = confirm("Was this last fingerprint read aloud to everyone, and is it the one you noted?")
         except EOFError:
-            raise Refusal("Nobody is here to compare; name what was read aloud with --announced.") from None
+            raise Refusal("Cannot ask for confirmation; pass what was read aloud with --announced.") from None
     if not same:
         raise StateError(
             "This is not the announcement that was read aloud: reveal nothing, and tell everybody.",
@@ -203,13 +200,13 @@ def _say_next(directory: Path, tables: list[DrawingTable]) -> None:
     say("Next: {command}", command=next_step(directory, table, one_of=len(tables)))
 
 
-@draw.command(short_help="Take files that participants bring.")
+@draw.command(short_help="Import files from participants.")
 @folder_argument
 @click.argument("files", nargs=-1, required=True, metavar="FILE...", type=A_FILE)
 def accept(directory: Path, files: tuple[Path, ...]) -> None:
-    """Take the commitment or revelation of a participant who works on a machine of their own.
+    """Import the commitment or revealed secret of a participant who works on their own machine.
 
-    On that machine, it takes the bureau's announcement, and refuses one that changed the participant's commitment.
+    On that machine, it imports the bureau's announcement, and refuses one that changed the participant's commitment.
 
     Example: evote draw accept election /media/stick/commitment-1f3a.json
     """
@@ -220,7 +217,7 @@ def accept(directory: Path, files: tuple[Path, ...]) -> None:
         if isinstance(step, Announcement):
             _say_announced(step)
         elif isinstance(step, Revelation):
-            say("{name} has revealed for {contest}.", name=step.name, contest=step.subject.contest)
+            say("{name} has revealed a secret for {contest}.", name=step.name, contest=step.subject.contest)
             _say_next(directory, [table])
         else:
             say("{name} has committed for {contest}.", name=step.name, contest=step.subject.contest)
@@ -245,13 +242,13 @@ def finish(directory: Path, contests: tuple[str, ...]) -> None:
 @folder_argument
 @contest_option
 def void(directory: Path, contests: tuple[str, ...]) -> None:
-    """Declare an attempt void in which somebody does not reveal; their names stay in the drawing.
+    """Declare an attempt void if somebody does not reveal; their name stays in the drawing.
 
     Example: evote draw void election
     """
     tables = _begun(directory, contests)
     for table in tables:
-        say("Void for {contest}: {names} did not reveal. This stays recorded.",
+        say("Void for {contest}: {names} did not reveal. This stays on record.",
             contest=table.subject.contest, names=", ".join(table.declare_void()))  # fmt: skip
     _say_next(directory, tables)
 
@@ -259,18 +256,18 @@ def void(directory: Path, contests: tuple[str, ...]) -> None:
 @draw.command(name="by-hand", short_help="Record a drawing from a hat.")
 @folder_argument
 @click.option("--contest", required=True, metavar="ID", help="The contest.")
-@click.option("--order", required=True, metavar="LIST,LIST", help="The lists as they were drawn.")
+@click.option("--order", required=True, metavar="LIST,LIST", help="The lists in the order drawn.")
 @click.option("--witness", "witnesses", multiple=True, metavar="NAME",
-              help="Who drew, and who saw it; once for each.")  # fmt: skip
+              help="Person who drew or watched; repeat for each.")  # fmt: skip
 @click.option("--remark", default="", help="How it was done; published.")
 @click.option(
     "--correct",
     "reason",
     default="",
     metavar="WHY",
-    help="Correct the order that was entered before; published.",
+    help="Correct the order entered earlier; the reason is published.",
 )
-@click.option("--yes", "sure", is_flag=True, help="Do not ask at a terminal whether the order is right.")
+@click.option("--yes", "sure", is_flag=True, help="Do not ask for confirmation of the order.")
 @actor_option
 def by_hand(
     directory: Path,
@@ -283,7 +280,7 @@ def by_hand(
     *,
     sure: bool,
 ) -> None:
-    """Record a drawing that the bureau made by hand. It shows what was said, and proves nothing.
+    """Record a drawing that the bureau made by hand. It records what was declared but proves nothing.
 
     Example: evote draw by-hand election --contest cspm-1 --order list-b,list-a --witness "Anne Lefèvre"
     """
@@ -313,7 +310,7 @@ def _record(directory: Path, drawing: Drawing) -> None:
 
 def _say_what_follows(directory: Path, drawing: Drawing) -> None:
     if drawing.subject.purpose == "lists":
-        say("The lists stand in the drawn order in manifest.json, with the drawing.")
+        say("manifest.json now holds the drawing, and the lists in the order drawn.")
         say("Next: evote status {directory}", directory=directory)
     else:
         say("Next: evote tally finish {directory}", directory=directory)

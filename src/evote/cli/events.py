@@ -38,9 +38,9 @@ def _events_in(folder: Path) -> Iterator[Event]:
 @click.argument("folder", metavar="DIR|RECORD", type=A_FOLDER)
 @json_option
 def events(folder: Path, *, as_json: bool) -> None:
-    """Print what was done on the system, by whom, when and why: of an election folder, or of a record.
+    """Print what was done on the system, by whom, when and why, from an election folder or a record.
 
-    The chain is checked here; that a record's events are those of its log, evote verify checks.
+    This checks the chain; evote verify checks that a record's events match its log.
 
     Example: evote events election
     """

@@ -20,10 +20,9 @@ medium_argument = click.argument("folder", metavar="FOLDER", type=A_FOLDER)
 @folder_argument
 @medium_argument
 def export(directory: Path, folder: Path) -> None:
-    """Copy what trustees need on machines of their own to a USB stick: the record, acts, the key; nothing secret.
+    """Copy what trustees need on their own machines to a USB stick: the record, acts, the key; nothing secret.
 
-    Run it again whenever something has changed. On the other machine, FOLDER is the DIR of every command of
-    a trustee.
+    Run it again whenever something has changed. On the other machine, FOLDER is the DIR for every trustee command.
 
     Example: evote export election /media/usb/election
     """
@@ -37,9 +36,9 @@ def export(directory: Path, folder: Path) -> None:
             written=done.written,
         )
     )
-    say("Nothing secret is among them. Take the medium out only after it was ejected.")
+    say("None of them is secret. Eject the medium before removing it.")
     say(
-        "When trustees have worked with it, run: evote collect {directory} {folder}",
+        "When the trustees are done with it, run: evote collect {directory} {folder}",
         directory=directory,
         folder=folder,
     )
@@ -48,14 +47,12 @@ def export(directory: Path, folder: Path) -> None:
 @click.command()
 @folder_argument
 @medium_argument
-@click.option(
-    "--new-key", is_flag=True, help="Take a key that was dealt on the other machine in the place of ours."
-)
+@click.option("--new-key", is_flag=True, help="Replace the key here with one dealt on the other machine.")
 @actor_option
 def collect(directory: Path, folder: Path, actor: str, *, new_key: bool) -> None:
-    """Bring what trustees posted from a USB stick into the election folder. Nothing good is ever replaced.
+    """Copy what trustees posted from a USB stick into the election folder. Valid files are never replaced.
 
-    Every file is checked; one that is wrong is named and left out. Exit status 1 if there is such a file.
+    Every file is checked; an invalid one is reported and skipped. Exit status 1 if there is such a file.
 
     Example: evote collect election /media/usb/election
     """

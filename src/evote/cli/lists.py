@@ -24,14 +24,16 @@ def lists() -> None:
 @lists.command(name="import", short_help="Import lists from a spreadsheet.")
 @folder_argument
 @click.argument("file", type=A_FILE)
-@click.option("--namesakes", is_flag=True, help="Candidates of one name in a contest are different people.")
+@click.option(
+    "--namesakes", is_flag=True, help="Candidates with the same name in a contest are different people."
+)
 def import_(directory: Path, file: Path, *, namesakes: bool) -> None:
     """Import lists from a CSV or .xlsx file with the columns contest,list,name,affiliation,unions,candidate,age.
 
-    One line a candidate, in the order of the list. What is the same for a whole list stands on its first line.
-    «unions»: of a common list, as «Union A:3;Union B:2»; without numbers they share equally. «age»: the age rank in
-    the contest (1 is the oldest), or the date of birth, of which the rank alone is kept. The lists of every contest
-    that is named are replaced. Nothing is imported if a line is bad; every bad line is named.
+    One line per candidate, in the order of the list. Values for the whole list go on its first line. 'unions': for a
+    common list, e.g. 'Union A:3;Union B:2'; without numbers they share equally. 'age': the age rank in the contest (1
+    is the oldest), or the date of birth, of which only the rank is kept. The lists of every contest in the file are
+    replaced. If any line is invalid, nothing is imported and every invalid line is reported.
 
     Example: evote lists import election lists.csv
     """
@@ -54,11 +56,11 @@ def import_(directory: Path, file: Path, *, namesakes: bool) -> None:
                 order=", ".join(one.id for one in entered),
             )
     for contest in found.to_draw:
-        say("The order of the lists of {contest} is not drawn. Next: evote draw commit {directory} --contest {contest} "
-            "--participant NAME", contest=contest, directory=directory)  # fmt: skip
+        say("The order of the lists of {contest} is not drawn yet. Next: evote draw commit {directory} "
+"--contest {contest} --participant NAME", contest=contest, directory=directory)  # fmt: skip
 
 
-@lists.command(short_help="Bind a list's profession de foi.")
+@lists.command(short_help="Attach a list's profession de foi.")
 @folder_argument
 @click.argument("contest")
 @click.argument("list_id", metavar="LIST")

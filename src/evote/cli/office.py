@@ -28,7 +28,7 @@ from evote.office.rehearsal import create_from_rehearsal
 from evote.phrases import Phrase
 
 _HOUR = 3600
-_EARLY = Phrase(" (before the sealed hour, mode TEST)")
+_EARLY = Phrase(" (before the sealed time, mode TEST)")
 _TEMPLATES = {"cspm-2024": cspm_2024, "small": small}
 
 
@@ -37,28 +37,28 @@ _TEMPLATES = {"cspm-2024": cspm_2024, "small": small}
 @click.option("--template", default="cspm-2024", show_default=True, type=click.Choice(sorted(_TEMPLATES)),
               help="24 contests of hospital doctors, or one contest with two lists.")  # fmt: skip
 @click.option("--from", "rehearsal", type=A_FOLDER,
-              help="Folder of a rehearsal: take its manifest, in mode REAL, and nothing else of it.")  # fmt: skip
+              help="Rehearsal folder: copy only its manifest, switched to REAL mode.")  # fmt: skip
 def new(directory: Path, template: str, rehearsal: Path | None) -> None:
-    """Make an election folder with an editable manifest.json.
+    """Create an election folder with an editable manifest.json.
 
     Example: evote new election --template small
     """
     if rehearsal is not None:
         create_from_rehearsal(directory, rehearsal)
         say(
-            "Made {directory}/manifest.json from the rehearsal {rehearsal}, in mode REAL. Edit its hours. Nothing else "
-            "of the rehearsal is here: import the roll, and deal a new key.",
+            "Created {directory}/manifest.json from the rehearsal {rehearsal}, in REAL mode. Edit its "
+            "times. Nothing else was copied: import the roll, and deal a new key.",
             directory=directory,
             rehearsal=rehearsal,
         )
         if any(one.accept_small for one in read_draft(rehearsal).contests):
-            say('"accept_small" is false now: no result of fewer ballots than the minimum is opened.')
+            say('"accept_small" is now false: no result of fewer ballots than the minimum is opened.')
         say("Next: evote ceremony {directory}", directory=directory)
         return
     opens = (int(time.time()) // _HOUR + 24) * _HOUR
     Office.create(directory, _TEMPLATES[template](opens))
     say(
-        "Made {directory}/manifest.json from the template {template}, in mode TEST. Edit it: lists, hours, bureau.",
+        "Created {directory}/manifest.json from the template {template}, in TEST mode. Edit it: lists, times, bureau.",
         directory=directory,
         template=template,
     )
@@ -71,37 +71,32 @@ def new(directory: Path, template: str, rehearsal: Path | None) -> None:
 @click.option("--box", default="", help="Database URL of the ballot box; by default private/box.db.")
 @click.option("--spare", default="", help="Folder on another disk for a second copy of the slot key.")
 def stores(directory: Path, register: str, box: str, spare: str) -> None:
-    """Say where register and box are, before anything is in them: two databases, two roles.
+    """Set where the register and the box are stored, while still empty: two databases, two roles.
 
-    Leave passwords to PostgreSQL's own password file (.pgpass): a URL stays in the shell's history, and others on this
-    machine see it while the command runs.
+    Leave passwords in PostgreSQL's own password file (.pgpass): a URL stays in the shell's history, and others on this
+    machine can see it while the command runs.
 
     Example: evote stores election --register postgresql+psycopg://evote_register@db/register
     --box postgresql+psycopg://evote_box@db/box
     """
     Office(directory).use_stores(register, box, spare)
-    own = Phrase("a database of its own")
+    own = Phrase("a separate database")
     say("Register: {store}.", store=own if register else "private/register.db")
     say("Box:      {store}.", store=own if box else "private/box.db")
-    say("Both are reachable, and empty or this election's own.")
+    say("Both are reachable, and are empty or belong to this election.")
     say("Next: evote roll import {directory} voters.csv", directory=directory)
 
 
 @click.command()
 @folder_argument
-@click.option("--reason", default="", help="Why an election that was sealed before is sealed again.")
-@click.option(
-    "--check",
-    "only_check",
-    is_flag=True,
-    help="Only say the whole check list.",
-)
+@click.option("--reason", default="", help="Reason for sealing the election again.")
+@click.option("--check", "only_check", is_flag=True, help="Only print the full checklist.")
 @signed_option
 @actor_option
 def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: bool) -> None:
     """Check the whole set-up and the empty box, and seal the election.
 
-    In mode REAL the bureau signs first: evote sign, then run it again.
+    In REAL mode the bureau signs first: run evote sign, then rerun this command.
 
     Example: evote seal election
     """
@@ -131,10 +126,10 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
     tell_minimum(manifest)
     minimum = manifest.counting.minimum
     if unsure := name_unsure(manifest, manifest.roll, 4 * minimum):
-        say("PERHAPS NO RESULT, if fewer than {minimum} of these vote: {few}.", minimum=minimum, few=unsure)
+        say("POSSIBLY NO RESULT if fewer than {minimum} of these vote: {few}.", minimum=minimum, few=unsure)
     say("Digest of the roll:")
     say_digest(roll_digest(manifest.roll))
-    say("Election id, for comparison aloud:")
+    say("Election id, to compare aloud:")
     say_digest(election.id)
     say(
         "Next: evote open {directory}, from {time}",
@@ -148,9 +143,9 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
 @signed_option
 @actor_option
 def open_(directory: Path, actor: str, *, signed: bool) -> None:
-    """Open the vote: the box and the attendance list are empty, and that is signed.
+    """Open the vote, certifying that the box and the attendance list are empty.
 
-    In mode REAL the bureau signs too, before the hour if it likes: evote sign, then run it again at the hour.
+    In REAL mode the bureau signs too, in advance if it wishes: run evote sign, then rerun this at opening time.
 
     Example: evote open election
     """
@@ -169,7 +164,7 @@ def open_(directory: Path, actor: str, *, signed: bool) -> None:
 def close(directory: Path, actor: str, *, signed: bool) -> None:
     """Close the vote: publish all ballots and commit to the attendance lists.
 
-    In mode REAL no ballot is taken from then on, and the bureau signs: evote sign, then run it again.
+    In REAL mode no ballot is accepted from then on, and the bureau signs: run evote sign, then rerun this command.
 
     Example: evote close election
     """
@@ -177,7 +172,7 @@ def close(directory: Path, actor: str, *, signed: bool) -> None:
         public = box.public
         early = public.manifest.mode == "TEST" and time.time() < public.timetable.closes
         ask = box.phase == Phase.OPEN and early and sys.stdin.isatty()
-        if ask and not confirm("The sealed hour has not come (mode TEST). Close the vote for good?"):
+        if ask and not confirm("It is not yet closing time (mode TEST). Close the vote for good?"):
             raise click.Abort
         with saying_what_waits(directory, CLOSE):
             act = box.close_vote(actor=actor, signed=signed)
@@ -195,6 +190,7 @@ def close(directory: Path, actor: str, *, signed: bool) -> None:
             say("Next: evote tally start {directory}", directory=directory)
         else:
             say(
-                "The trustees' tools wait for the witnesses. Next: run evote close again, or bring the lines by file:"
+                "The trustees' tools are waiting for the witnesses. Next: run evote close again, or import "
+                "the cosignatures:"
             )
             say("  evote board cosign {directory} FILE", directory=directory)

@@ -29,8 +29,8 @@ def roll() -> None:
 def import_(directory: Path, voters: Path, actor: str) -> None:
     """Import the roll from a CSV or .xlsx file with the columns voter_id,name,contests.
 
-    The third holds contest[:section[:weight]] items, separated by semicolons. Nothing is imported if a line
-    is bad; every bad line is named.
+    The third holds contest[:section[:weight]] items, separated by semicolons. If any line is invalid, nothing is
+    imported and every invalid line is reported.
 
     Example: evote roll import election voters.csv
     """
@@ -45,7 +45,7 @@ def import_(directory: Path, voters: Path, actor: str) -> None:
     say_digest(roll_digest(roll_commitments(directory)))
     if sealed:
         say(
-            'The sealed roll is not this one any more. Next: evote seal {directory} --reason "why"',
+            'The roll now differs from the sealed one. Next: evote seal {directory} --reason "why"',
             directory=directory,
         )
     elif is_key_dealt(directory):

@@ -20,8 +20,10 @@ _LOOK_AGAIN = 5
 
 @click.command()
 @folder_argument
-@click.option("--watch", is_flag=True, help="Stay and publish at every sealed time until the vote is closed.")
-@click.option("--now", "forced", is_flag=True, help="Publish everything at once (mode TEST only).")
+@click.option(
+    "--watch", is_flag=True, help="Keep running and publish at every sealed time until the vote is closed."
+)
+@click.option("--now", "forced", is_flag=True, help="Publish everything at once (TEST mode only).")
 def publish(directory: Path, *, watch: bool, forced: bool) -> None:
     """Publish the ballots that are due.
 
@@ -74,7 +76,7 @@ def _publish_again(box: BallotBox, *, failed: bool) -> bool:
         _say_unpublished(error)
         return False
     if failed:
-        say("Publication works again.")
+        say("Publication is working again.")
     if count:
         say("Ballots published: {count}.", count=count)
         say_cosigned(box)
@@ -82,16 +84,16 @@ def _publish_again(box: BallotBox, *, failed: bool) -> bool:
 
 
 def _say_unpublished(error: StorageError) -> None:
-    say("Not published, tried again in {seconds} s: {error}", seconds=_LOOK_AGAIN, error=error)
+    say("Not published; retrying in {seconds} s: {error}", seconds=_LOOK_AGAIN, error=error)
 
 
 @click.command()
 @folder_argument
-@click.option("--reason", default="", help="Why; published in the log of operations.")
+@click.option("--reason", default="", help="Reason; published in the log of operations.")
 @actor_option
 @json_option
 def integrity(directory: Path, *, reason: str, actor: str, as_json: bool) -> None:
-    """Compare register, box, log, record, software and witnesses; people can vote meanwhile.
+    """Cross-check the register, box, log, record, software and witnesses; voting can continue.
 
     Exit status 0 if nothing is wrong.
 
@@ -108,8 +110,8 @@ def integrity(directory: Path, *, reason: str, actor: str, as_json: bool) -> Non
         for one in report.alerts:
             say("{kind}: {place}: {detail}", kind=one.kind.value, place=one.subject, detail=one.phrase)
         if report.sound:
-            say("Nothing is wrong.")
+            say("No problems found.")
         else:
-            say("Wrong: {number} thing.", "Wrong: {number} things.", len(report.alerts))
+            say("{number} problem found.", "{number} problems found.", len(report.alerts))
     if not report.sound:
         raise SystemExit(1)

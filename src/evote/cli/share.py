@@ -50,7 +50,7 @@ def share() -> None:
 @share.command()
 @file_argument
 def show(file: Path) -> None:
-    """Show whose share a file holds and of which key; no code is needed.
+    """Show whose share a file holds and for which key; no code is needed.
 
     Example: evote share show moreau.share
     """
@@ -65,7 +65,7 @@ def show(file: Path) -> None:
     say("Share {member} of group {group}, of the key:", member=header.member, group=header.group)
     say_digest(header.keys)
     say(
-        "Sealed under an activation code: {memory} MiB and {passes} passes for one guess.",
+        "Sealed under an activation code: {memory} MiB and {passes} passes per guess.",
         memory=found.sealed.memory_kib >> 10,
         passes=found.sealed.passes,
     )
@@ -80,7 +80,7 @@ def show(file: Path) -> None:
     help="Read the new code from a file instead of asking.",
 )
 def recode(file: Path, code_file: Path | None, new_code_file: Path | None) -> None:
-    """Give a share file another activation code. The old file is kept until the new one has been opened.
+    """Change a share file's activation code. The old file is kept until the new one has been opened.
 
     Example: evote share recode moreau.share
     """
@@ -126,7 +126,7 @@ def destroy(
     *,
     by_hand: bool,
 ) -> None:
-    """Destroy a share after the count, and state so, signed, for the minutes.
+    """Destroy a share after the count, and sign a statement for the minutes.
 
     Refused while the share may still be needed.
 
@@ -138,7 +138,7 @@ def destroy(
             # The only statement is not posted into a mistyped folder.
             ElectionFolder(directory).election()
             finish_destruction(share_file, out or directory)
-        say("{file}: the destruction that was interrupted is finished.", file=share_file)
+        say("{file}: the interrupted destruction is now complete.", file=share_file)
         return
     holder = open_holder(directory, share_file, code_file, ElectionFolder(directory).election().keys, out)
     destroy_share(holder, workers, by_hand=by_hand)
@@ -148,9 +148,9 @@ def destroy(
 @folder_argument
 @json_option
 def status(directory: Path, *, as_json: bool) -> None:
-    """Say for each share when it was last shown to open, and whether the tally is still possible.
+    """Show when each share was last confirmed to open, and whether the tally is still possible.
 
-    Only statements that the trustees signed count. Exit status 1 if the tally is not possible any more.
+    Only statements that the trustees signed count. Exit status 1 if the tally is no longer possible.
 
     Example: evote share status election
     """
@@ -166,25 +166,25 @@ def status(directory: Path, *, as_json: bool) -> None:
         say_json(state)
     else:
         for one in keys.trustees:
-            when = Phrase("in the drill before the sealing")
+            when = Phrase("in the drill before sealing")
             if one.role == "substitute":
-                when = Phrase("not yet since the sealing")
+                when = Phrase("not yet since sealing")
             if one.id in found.checked:
                 when = Phrase("{time}", time=moment(found.checked[one.id]))
             if one.id in found.destroyed:
                 when = Phrase("destroyed")
             say("{name} ({role}): {when}", name=one.name, role=role_name(one.role), when=when)
         if is_dealt_anew(directory, keys):
-            say("A new key was dealt after the sealing: these are shares of the old one, and count nothing. Drill "
-                "the new key, and seal again.")  # fmt: skip
+            say("A new key was dealt after sealing: these shares belong to the old one and are of no use. "
+"Run the drill with the new key, and seal again.")  # fmt: skip
         elif not found.possible:
             given = [one.id for one in keys.trustees if one.id not in found.destroyed]
             say("No lawful quorum of shares is left. Missing: {need}.", need=describe_need(keys, given))
         elif found.shown:
-            say("Shares of a lawful quorum were shown to open since the sealing: the tally is possible.")
+            say("A lawful quorum of shares has been checked since sealing: the tally is possible.")
         else:
             given = [one for one in found.checked if one not in found.destroyed]
-            say("The drill showed every share before the sealing. Since then not yet: {need}.",
+            say("The drill tested every share before sealing. Not checked since: {need}.",
                 need=describe_need(keys, given))  # fmt: skip
     if not found.possible:
         raise SystemExit(1)

@@ -42,10 +42,8 @@ _WORDS = {
     Phase.DRAFT: Phrase("The election is being set up; nothing is sealed yet."),
     Phase.SEALED: Phrase("The election is sealed; the vote is not open yet."),
     Phase.OPEN: Phrase("The vote is open."),
-    Phase.GRACE: Phrase(
-        "The closing hour has come: who was connected may still finish, and the bureau can close."
-    ),
-    Phase.CLOSING: Phrase("The closing waits for the bureau's signatures; no ballot is taken."),
+    Phase.GRACE: Phrase("It is closing time: connected voters may still finish, and the bureau can close."),
+    Phase.CLOSING: Phrase("The closing is waiting for the bureau's signatures; no ballot is accepted."),
     Phase.CLOSED: Phrase("The vote is closed; the count is not finished."),
     Phase.TALLIED: Phrase("The count is finished; the record is complete."),
 }
@@ -57,7 +55,7 @@ _NAMES = {
     "opens": Phrase("opens"),
     "closes": Phrase("closes"),
     "closed": Phrase("closed"),
-    "sealed closing": Phrase("closing that was sealed"),
+    "sealed closing": Phrase("sealed closing time"),
     "next publication": Phrase("next publication"),
     "witnesses": Phrase("witnesses"),
     "shares": Phrase("key shares"),
@@ -98,9 +96,7 @@ def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
     manifest = public.manifest
     state = _public_state(record, phase) | {"turnout": box.turnout()}
     if phase == Phase.SEALED and is_dealt_anew(directory, public.keys):
-        state["shares"] = Phrase(
-            "a new key was dealt after the sealing; with the sealed one nothing is counted"
-        )
+        state["shares"] = Phrase("a new key was dealt after sealing; the sealed one cannot be used to count")
     elif phase != Phase.TALLIED:
         state["shares"] = _shares_in_words(read_statements(directory)[1])
     if suspended := [one.id for one in manifest.contests if public.is_suspended(one.id)]:
@@ -119,11 +115,11 @@ def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
 def _shares_in_words(shares: Availability) -> Phrase:
     """Say whether the count is still possible, by what the trustees have signed of their shares."""
     if not shares.possible:
-        return Phrase("no lawful quorum is left: the count is not possible any more")
+        return Phrase("no lawful quorum is left: the count is no longer possible")
     shown = [one for one in shares.checked if one not in shares.destroyed]
     return Phrase(
-        "the count is possible; {number} share shown to open since the sealing",
-        "the count is possible; {number} shares shown to open since the sealing",
+        "the count is possible; {number} share checked since sealing",
+        "the count is possible; {number} shares checked since sealing",
         len(shown),
     )
 
@@ -132,14 +128,15 @@ def _shares_in_words(shares: Availability) -> Phrase:
 @folder_argument
 @json_option
 def status(directory: Path, *, as_json: bool) -> None:
-    """Say where the election is, what it waits for, and what to type next.
+    """Show where the election stands, what it is waiting for, and what to type next.
 
     Example: evote status election
     """
     verify_is_no_record(directory)
     if not is_file(directory / DRAFT_FILE):
         raise ParameterError(
-            "{directory} is not an election folder; make one with: evote new {directory}", directory=directory
+            "{directory} is not an election folder; create one with: evote new {directory}",
+            directory=directory,
         )
     folder = ElectionFolder(directory)
     _settle(folder)
@@ -208,7 +205,7 @@ def _say_turnout(turnout: dict[str, int]) -> None:
         if count:
             _say_fact(Phrase("turnout {contest}", contest=contest), count)
     if silent := sum(not count for count in turnout.values()):
-        _say_fact(Phrase("no vote yet"), Phrase("{number} contest", "{number} contests", silent))
+        _say_fact(Phrase("no votes yet"), Phrase("{number} contest", "{number} contests", silent))
 
 
 def _say_fact(name: Phrase, value: object) -> None:

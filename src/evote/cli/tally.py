@@ -46,9 +46,9 @@ from evote.verify.sums import needs_opening
 def tally() -> None:
     """The count: from the closing to the verified result.
 
-    evote tally DIR is a guided session on a terminal: it leads through all steps, says who must be present, and goes
-    on where it was interrupted. On a trustee's copy it does what is due from this trustee. The commands below do
-    single steps, unattended.
+    evote tally DIR is a guided session on a terminal: it takes you through every step, says who must be present, and
+    resumes after an interruption. On a trustee's copy it performs that trustee's tasks. The commands below run single
+    steps, unattended.
 
     Example: evote tally election
     """
@@ -58,7 +58,7 @@ def tally() -> None:
 @folder_argument
 @actor_option
 def session(directory: Path, actor: str) -> None:
-    """Lead from the closing to the verified result.
+    """Guide the bureau from the closing to the verified result.
 
     Example: evote tally election
     """
@@ -76,7 +76,7 @@ def _describe(closing: VerifiedClosing) -> None:
         sums=sums,
         units=", ".join(to_open) or Phrase("none"),
     )
-    say("Closing root, for comparison aloud:")
+    say("Closing root, to compare aloud:")
     say_digest(closing.root)
 
 
@@ -100,8 +100,8 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
         say("Next: trustees run: evote tally decrypt {directory} --share FILE", directory=directory)
     elif any(marks.voters for marks in closing.closing.marks):
         say(
-            "Too few voted, in all or with one weight, for any result to be opened, by the sealed counting plan. "
-            "Next: evote tally finish {directory}",
+            "Under the sealed counting plan, too few voted, overall or with one weight, for any result to "
+            "be opened. Next: evote tally finish {directory}",
             directory=directory,
         )
     else:
@@ -113,7 +113,7 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
 @share_option
 @code_file_option
 @click.option("--common-machine", "common", is_flag=True,
-              help="The bureau lets several trustees decrypt on this machine; the minutes name it.")  # fmt: skip
+              help="The bureau lets several trustees decrypt on this machine; the minutes record this.")  # fmt: skip
 @out_option
 @workers_option
 def decrypt(
@@ -157,7 +157,7 @@ def decrypt(
         sums=Phrase("{number} sum", "{number} sums", made),
     )
     say(
-        "It is in {folder}; from a machine of your own, evote collect brings it.",
+        "It is in {folder}; evote collect brings it over from a trustee's machine.",
         folder=inbox_folder(out or directory, trustee.id),
     )
     if need:
@@ -165,7 +165,7 @@ def decrypt(
     elif ElectionFolder(directory).is_office:
         say("A quorum is reached. Next: evote tally finish {directory}", directory=directory)
     else:  # a copy, on the trustee's own machine
-        say("A quorum is reached. Bring {folder} back to the bureau.", folder=out or directory)
+        say("A quorum is reached. Take {folder} back to the bureau.", folder=out or directory)
 
 
 @tally.command()
@@ -185,7 +185,7 @@ def finish(
 ) -> None:
     """Check the shares, open the sums, write results, seats and minutes, end the log, verify once more.
 
-    In mode REAL the bureau signs the minutes before the log is ended: evote sign, then run it again.
+    In REAL mode the bureau signs the minutes before the log is ended: run evote sign, then rerun this command.
 
     Example: evote tally finish election
     """
@@ -204,7 +204,7 @@ def finish(
     say_results(office.election.manifest, outcome)
     if outcome.unsigned is not None:
         say(
-            "The minutes wait for the bureau. Next: trustees run: evote sign {directory} --share FILE",
+            "The minutes await the bureau. Next: trustees run: evote sign {directory} --share FILE",
             directory=directory,
         )
         raise outcome.unsigned
@@ -222,7 +222,7 @@ def finish(
 def _say_what_is_left_out(directory: Path, before: str, remarks: str | None) -> None:
     for line in before.splitlines():
         if remarks is not None and line not in remarks:
-            notice("This remark is no longer in the minutes: {line}", line=line)
+            notice("This observation is no longer in the minutes: {line}", line=line)
     if (typed := Remarks(directory)).is_begun():
         notice(
             "Observations that were typed in a session are not in these minutes, but in {file}; see: "

@@ -49,8 +49,8 @@ _OF_A_REFERENCE = re.compile(r"[\w-]{20}|^[ \t]*r[eé]f", re.IGNORECASE | re.MUL
 @click.option(
     "--choice",
     default="",
-    help="List id, or «blank». It stays in the shell's history, and others on this machine see it while the command "
-    "runs: leave it out, and it is asked for unseen.",
+    help="List id, or 'blank'. It stays in the shell's history, and others on this machine can see it while "
+    "the command runs: omit it to get a hidden prompt.",
 )
 @click.option(
     "--ballot",
@@ -62,9 +62,9 @@ _OF_A_REFERENCE = re.compile(r"[\w-]{20}|^[ \t]*r[eé]f", re.IGNORECASE | re.MUL
     "--qr",
     "qr_file",
     type=A_FILE,
-    help="Draw the reference's QR code into this file, .svg or .png (extra evote[qr]); needs --host.",
+    help="Save the reference's QR code to this file, .svg or .png (extra evote[qr]); needs --host.",
 )
-@click.option("--host", default="", help="Host of the page that checks references, as vote.example.org.")
+@click.option("--host", default="", help="Host of the page that checks references, e.g. vote.example.org.")
 def vote(
     directory: Path,
     voter: str,
@@ -74,15 +74,15 @@ def vote(
     qr_file: Path | None,
     host: str,
 ) -> None:
-    """Encrypt a choice here, cast it, check the receipt, and print code and reference.
+    """Encrypt a choice here, cast it, check the receipt, and print the code and reference.
 
-    The choice is asked for, and not shown while it is typed; a script writes it to standard input.
+    The choice is prompted for and hidden as you type; a script can write it to standard input.
 
     Example: evote vote election --voter 1000056696 --contest cspm-2
     """
     if qr_file is not None and not host:
         raise ParameterError(
-            "--qr needs --host: the host of the page that checks references, as vote.example.org.",
+            "--qr needs --host: the host of the page that checks references, e.g. vote.example.org.",
             check="REF-8",
         )
     if qr_file is not None:
@@ -121,7 +121,7 @@ def _cast(
     slot = box.slot(voter=voter, contest=contest)
     if box.status(voter)[contest] == "voted":
         raise AlreadyVoted(
-            "This voter has voted in this contest; a vote is final.", check="BOX-7", subject=contest
+            "This voter has already voted in this contest; a vote is final.", check="BOX-7", subject=contest
         )
     _show_place(election, slot, voter)
     if asking:
@@ -133,7 +133,7 @@ def _cast(
     except InvalidBallot as refusal:
         if refusal.check != "BAL-4":
             raise
-        say("Somebody has cast a copy of your ballot: report it. It is encrypted afresh.")
+        say("Somebody has cast a copy of your ballot: report it. Yours is being re-encrypted.")
         ballot = encrypt_ballot(election, slot, Choice(choice))
         _keep(ballot_file, ballot)
         receipt = box.cast(voter=voter, ballot=ballot.to_bytes())
@@ -168,14 +168,14 @@ def _ask_choice(contest: Contest) -> str:
         say("  {id}: {name}", id=one.id, name=one.name)
     say("  blank")
     while True:
-        typed = ask_unseen(Phrase("Your choice (it is not shown):"), "--choice").strip()
+        typed = ask_unseen(Phrase("Your choice (hidden):"), "--choice").strip()
         typed = next(
             (one.id for one in contest.lists if one.name.casefold() == typed.casefold()), typed.lower()
         )
         with suppress(ParameterError):  # which repeats what was typed
             contest.option(typed)
             return typed
-        say("This is none of the choices; type one as it is written above.")
+        say("That is not one of the choices; type one exactly as shown above.")
 
 
 def _keep(ballot_file: Path | None, ballot: EncryptedBallot) -> None:
@@ -195,7 +195,7 @@ def _receipt_again(box: BallotBox, ballot_file: Path, contest: str) -> tuple[Enc
     ballot = EncryptedBallot(box.public, read_document(ballot_file, Ballot))
     if ballot.ballot.contest != contest:
         raise StateError(
-            "{path} holds a ballot of {contest}; name another file.",
+            "{path} holds a ballot for {contest}; choose another file.",
             path=ballot_file,
             contest=ballot.ballot.contest,
             check="BOX-6",
@@ -206,7 +206,7 @@ def _receipt_again(box: BallotBox, ballot_file: Path, contest: str) -> tuple[Enc
         if error.check != "BOX-6" or box.phase in (Phase.CLOSED, Phase.TALLIED):
             raise
         return None
-    say("{path} holds a ballot that was cast before; this is its receipt, not a new vote.", path=ballot_file)
+    say("{path} holds a ballot that was already cast; this is its receipt, not a new vote.", path=ballot_file)
     return ballot, receipt
 
 
@@ -229,7 +229,7 @@ def _receipt_again(box: BallotBox, ballot_file: Path, contest: str) -> tuple[Enc
     "--dispute",
     "dispute_file",
     type=A_FILE,
-    help="Settle such a file: is the complaint made up, or the box altered?",
+    help="Settle a dispute file: is the complaint made up, or the box altered?",
 )
 @json_option
 def check(
@@ -241,10 +241,10 @@ def check(
     *,
     as_json: bool,
 ) -> None:
-    """Check a ballot reference, or look a code up, in a record; offline.
+    """Check a ballot reference, or look up a code, in a record; offline.
 
-    Without one it is asked for, so that it stays in no history; a script writes it, or the whole receipt, to standard
-    input.
+    If omitted, it is prompted for, which keeps it out of the shell history; a script can write it, or the whole
+    receipt, to standard input.
 
     Exit status 0 if the ballot is found, or accepted and not due yet.
 
@@ -289,7 +289,7 @@ def _look_up(folder: RecordFolder, election: PublicElection, text: str) -> _Answ
     lines = [Phrase("Ballots with this code in the published log: {number}.", number=len(matches))]
     lines += [_describe(election, one) for one in matches]
     if not matches:
-        lines.append(Phrase("It is not published yet, or mistyped; the full reference tells which."))
+        lines.append(Phrase("It is not published yet, or was mistyped; the full reference tells which."))
     answer: dict[str, object] = {
         "code": code,
         "found": len(matches),
@@ -302,7 +302,7 @@ def _look_up(folder: RecordFolder, election: PublicElection, text: str) -> _Answ
 def _describe(election: PublicElection, found: FoundBallot) -> Phrase:
     if not found.contest:
         return Phrase(
-            "  Place {place}; this copy lacks the ballot itself, as after the archive period.",
+            "  Place {place}; this copy lacks the ballot itself, e.g. after the retention period.",
             place=found.index,
         )
     title = election.manifest.contest(found.contest).title
@@ -323,7 +323,7 @@ def _check_reference(folder: RecordFolder, election: PublicElection, text: str) 
     if verdict.overdue:
         lines.append(
             Phrase(
-                "It was promised by {time}; here it is {now}.",
+                "It was promised by {time}; it is now {now}.",
                 time=moment(verdict.publish_by),
                 now=moment(int(time.time())),
             )

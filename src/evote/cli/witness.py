@@ -30,16 +30,18 @@ def witness() -> None:
 
 @witness.command()
 @folder_of_witness
-@click.option("--name", required=True, help="Name of the witness, as observer.example/evote; without spaces.")
+@click.option(
+    "--name", required=True, help="Name of the witness, e.g. observer.example/evote; without spaces."
+)
 def new(folder: Path, name: str) -> None:
-    """Make a witness's folder with its key, and print the key for the manifest.
+    """Create a witness's folder with its key, and print the key for the manifest.
 
-    The folder is never to be restored from a backup: a witness that has forgotten could cosign two histories.
+    Never restore the folder from a backup: a witness that has lost its state could cosign two histories.
 
     Example: evote witness new witness --name observer.example/evote
     """
     key = Witness.create(folder, name)
-    say("Give this text to the bureau, for «witnesses» of the manifest:")
+    say("Give this text to the bureau, for 'witnesses' in the manifest:")
     say(key.to_text())
     say("Next, when the election is sealed: evote witness serve {folder} --log KEY_OR_RECORD", folder=folder)
 
@@ -47,12 +49,12 @@ def new(folder: Path, name: str) -> None:
 @witness.command()
 @folder_of_witness
 @click.option("--log", "logs", multiple=True, required=True, metavar="KEY_OR_RECORD",
-              help="A log to witness: its key as text, or a record. Can be given again.")  # fmt: skip
+              help="A log to witness: its key as text, or a record. Can be repeated.")  # fmt: skip
 @click.option("--listen", default="127.0.0.1:8765", show_default=True, metavar="HOST:PORT")
 def serve(folder: Path, logs: tuple[str, ...], listen: str) -> None:
-    """Cosign checkpoints that are sent, each only if it continues the last one.
+    """Cosign each checkpoint received, provided it extends the last one.
 
-    Put a web server that speaks https in front of it. It can be stopped at any time, in any way.
+    Put an HTTPS server in front of it. It can be stopped at any time, in any way.
 
     Example: evote witness serve witness --log record --listen 127.0.0.1:8765
     """
@@ -67,7 +69,7 @@ def serve(folder: Path, logs: tuple[str, ...], listen: str) -> None:
     door = _open_door(listen)
     host, port = door.getsockname()[:2]
     address = f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
-    say("{name} listens on {address}", name=served.key.name, address=address)
+    say("{name} is listening on {address}", name=served.key.name, address=address)
     config = uvicorn.Config(
         WitnessApp(served), log_level="warning", access_log=False, server_header=False,
         limit_concurrency=_MOST_REQUESTS,
@@ -78,7 +80,7 @@ def serve(folder: Path, logs: tuple[str, ...], listen: str) -> None:
 def _verify_made(folder: Path) -> None:
     if not is_file(folder / KEY_FILE):
         raise WrongFile(
-            "{folder} holds no witness; make one with: evote witness new {folder} --name NAME",
+            "{folder} holds no witness; create one with: evote witness new {folder} --name NAME",
             folder=printable(folder),
             check="BRD-5",
         )
@@ -101,7 +103,7 @@ def _log_key(text: str) -> NoteKey:
 
 
 def _say_election(election: bytes, key: NoteKey) -> None:
-    say("Log {name}. Election id, for comparison aloud with the bureau:", name=key.name)
+    say("Log {name}. Election id, to compare aloud with the bureau:", name=key.name)
     say_digest(election)
 
 
@@ -109,7 +111,7 @@ def _open_door(listen: str) -> socket.socket:
     host, _, port = listen.rpartition(":")
     host = host.removeprefix("[").removesuffix("]")
     if not host or not port.isascii() or not port.isdigit() or int(port) >= 1 << 16:
-        raise ParameterError("Write where to listen as HOST:PORT, as in 127.0.0.1:8765.")
+        raise ParameterError("Give the address as HOST:PORT, as in 127.0.0.1:8765.")
     try:
         family = socket.AF_INET6 if ":" in host else socket.AF_INET
         return socket.create_server((host, int(port)), family=family)
@@ -123,7 +125,7 @@ def _open_door(listen: str) -> socket.socket:
 @click.option("--out", default="cosignature.txt", show_default=True,
               type=A_FILE, help="Where to write the cosignature.")  # fmt: skip
 def cosign(folder: Path, record: Path, out: Path) -> None:
-    """Cosign the checkpoint of a record at hand, without a network.
+    """Cosign the checkpoint of a local record, without a network.
 
     Example: evote witness cosign witness record
     """

@@ -68,7 +68,7 @@ class WitnessSigner(NamedSigner):
         Spec: WIT-2
         """
         if not 0 < time <= _LATEST:
-            raise ParameterError("A cosignature needs the time of its making.", check="WIT-2")
+            raise ParameterError("A cosignature needs a timestamp.", check="WIT-2")
         signature = self.key.sign(_signed_message(text, time))
         blob = self.witness_key.id + time.to_bytes(_TIME_BYTES, "big") + signature
         return f"\u2014 {self.name} {encode_base64(blob)}"

@@ -65,7 +65,9 @@ def encode_number(value: mpz, width: int) -> bytes:
     try:
         return bytes(mpz(value).to_bytes(width, "big"))
     except OverflowError:
-        raise ParameterError("The number does not fit {width} bytes.", width=width, check="PAR-3") from None
+        raise ParameterError(
+            "The number does not fit in {width} bytes.", width=width, check="PAR-3"
+        ) from None
 
 
 def decode_number(data: bytes, width: int) -> mpz:
@@ -76,7 +78,7 @@ def decode_number(data: bytes, width: int) -> mpz:
     """
     if len(data) != width:
         raise EncodingError(
-            "A number has {length} bytes where {width} are due.", length=len(data), width=width, check="PAR-3"
+            "A number has {length} bytes instead of {width}.", length=len(data), width=width, check="PAR-3"
         )
     return mpz.from_bytes(data, "big")
 

@@ -128,7 +128,7 @@ def tree_consistency(old: int, new: int, nodes: NodeSource) -> list[bytes]:
     """
     if not 0 <= old <= new:
         raise ParameterError(
-            "A tree of {new} leaves does not continue one of {old}.", new=new, old=old, check="BRD-3"
+            "A tree of {new} leaves does not extend one of {old}.", new=new, old=old, check="BRD-3"
         )
     if old in (0, new):
         return []
@@ -160,7 +160,7 @@ def consistency_proof(hashes: Sequence[bytes], old: int) -> list[bytes]:
 
 
 def _refuse(check: str, what: Phrase) -> BoardInconsistency:
-    return BoardInconsistency("The proof of {what} does not check.", what=what, check=check)
+    return BoardInconsistency("The proof of {what} is invalid.", what=what, check=check)
 
 
 def _check_hashes(check: str, what: Phrase, hashes: Sequence[bytes]) -> None:

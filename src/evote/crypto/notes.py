@@ -108,7 +108,7 @@ class NamedSigner:
 
     def __post_init__(self) -> None:
         if not is_key_name(self.name):
-            raise ParameterError("A key name has no white space and no plus sign.", check="BRD-5")
+            raise ParameterError("A key name cannot contain white space or a plus sign.", check="BRD-5")
 
     @classmethod
     def generate(cls, name: str) -> Self:
@@ -241,5 +241,5 @@ def open_note(data: bytes, keys: Sequence[NoteKey]) -> str:
         verify_signature(key.public, text.encode(), signature, check="BRD-6", subject=name, what=what)
         seen.add(key)
     if not seen:
-        raise InvalidSignature("No key that is trusted here signed this note.", check="BRD-6")
+        raise InvalidSignature("No trusted key signed this note.", check="BRD-6")
     return text

@@ -112,7 +112,9 @@ def seal(secret: bytes, code: str, associated: bytes, *, cost: SealingCost = STA
     except ValueError:
         raise ParameterError("This code cannot be used: it is too long or not text.", check="KEY-9") from None
     if len(password.decode()) < MIN_CODE_LENGTH:
-        raise ParameterError("A code has at least {least} characters.", least=MIN_CODE_LENGTH, check="KEY-9")
+        raise ParameterError(
+            "A code needs at least {least} characters.", least=MIN_CODE_LENGTH, check="KEY-9"
+        )
     if len(secret) > _MAX_SECRET_BYTES or not cost.is_allowed():
         raise ParameterError("The secret is too long or the cost of sealing is out of bounds.", check="KEY-9")
     salt, nonce = secrets.token_bytes(_SALT_BYTES), secrets.token_bytes(_NONCE_BYTES)
@@ -159,7 +161,7 @@ def unseal(box: SealedBox, code: str, associated: bytes) -> bytes:
         raise CouldNotCheck("There is not enough memory to open this secret.", check="KEY-9") from None
     except (InvalidTag, ValueError):
         raise StateError(
-            "The code is wrong, or the file was altered. Mind capital letters (caps lock) and the keyboard's language.",
+            "The code is wrong, or the file was altered. Check Caps Lock and the keyboard layout.",
             check="KEY-9",
         ) from None
 
@@ -192,4 +194,4 @@ def open_under(key: bytes, sealed: bytes, associated: bytes) -> bytes:
     try:
         return ChaCha20Poly1305(key).decrypt(sealed[:_NONCE_BYTES], sealed[_NONCE_BYTES:], associated)
     except (InvalidTag, ValueError):
-        raise StateError("What was sealed was altered, or belongs to another key.", check="BOX-4") from None
+        raise StateError("The sealed data was altered, or belongs to another key.", check="BOX-4") from None

@@ -173,7 +173,7 @@ def save_signing_key(path: Path, name: str, key: SigningKey, kind: bytes = ED255
         StorageError: The file exists or cannot be written (BRD-5).
     """
     if not is_key_name(name):
-        raise ParameterError("A key name has no white space and no plus sign.", check="BRD-5")
+        raise ParameterError("A key name cannot contain white space or a plus sign.", check="BRD-5")
     secret = encode_base64(kind + key.seed_bytes())
     line = f"{_FILE_PREFIX}+{name}+{key_id(name, key.public, kind).hex()}+{secret}\n"
     try:

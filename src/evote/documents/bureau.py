@@ -40,7 +40,7 @@ def incident_blocks(reading: Reading, contest: str = "") -> Iterator[Block]:
     found = incidents_of(election, contest) if contest else incidents(election)
     if found:
         yield Table(
-            Phrase("What departed from the planned course, with the reason that the bureau gave"),
+            Phrase("Departures from the planned procedure, with the bureau's reasons"),
             (
                 Column(Phrase("What"), width=3),
                 Column(Phrase("When"), width=3),
@@ -51,7 +51,7 @@ def incident_blocks(reading: Reading, contest: str = "") -> Iterator[Block]:
         )
     early = [act for act in (reading.opening, reading.closing) if act.early]
     if early:
-        yield prose("The vote was opened or closed before the sealed hour, as a test may.")
+        yield prose("The vote was opened or closed before the sealed time, which a test allows.")
     alerts = sum(event.operation == "alert" for event in reading.events)
     if alerts:
         yield Paragraph(
@@ -80,9 +80,9 @@ def _detail(one: Incident) -> Value:
     if one.what in ("suspend", "resume"):
         return joined(one.contests)
     if one.cause == "lost":
-        return Phrase("The key before was lost.")
+        return Phrase("The previous key was lost.")
     if one.cause:
-        return Phrase("The key before was stolen.")
+        return Phrase("The previous key was stolen.")
     if one.what == "software":
         return Phrase("{before} replaced by {after}", before=one.before[:40], after=one.after[:40])
     return Phrase("Replaces election {id}.", id=one.before[:16])
@@ -112,8 +112,8 @@ def signature_places(reading: Reading) -> Iterator[Block]:
     if reading.act is not None and signed:
         yield Paragraph(
             Phrase(
-                "Act of the minutes of {time}, signed electronically by {number} member of the bureau.",
-                "Act of the minutes of {time}, signed electronically by {number} members of the bureau.",
+                "Act adopting the minutes, dated {time}, signed electronically by {number} member of the bureau.",
+                "Act adopting the minutes, dated {time}, signed electronically by {number} members of the bureau.",
                 len(signed),
                 time=Moment(reading.act.time),
             )

@@ -76,14 +76,14 @@ def _what_was_done(one: ContestReading) -> Phrase:
     hours = {"opened": Moment(one.minutes.opened), "closed": Moment(one.minutes.closed)}
     if one.outcome.withheld:
         return Phrase(
-            "The electronic vote was open from {opened} to {closed}. Nothing of this contest was opened. The figures "
-            "below follow from the public record of the election, and anybody can compute them again.",
+            "The electronic vote was open from {opened} to {closed}. Nothing in this contest was opened. The figures "
+            "below follow from the public record of the election, and anybody can recompute them.",
             **hours,
         )
     return Phrase(
-        "The electronic vote was open from {opened} to {closed}. After it was closed, the bureau opened the sum of "
-        "the encrypted ballots; no ballot was opened by itself. The figures below follow from the public record of "
-        "the election, and anybody can compute them again.",
+        "The electronic vote was open from {opened} to {closed}. After it was closed, the bureau opened the "
+        "sum of the encrypted ballots; no ballot was opened individually. The figures below follow from the "
+        "public record of the election, and anybody can recompute them.",
         **hours,
     )
 
@@ -115,19 +115,17 @@ def _reconciliation(one: ContestReading) -> Paragraph:
     figures = {"cast": cast, "blank": blank, "weight": weight}
     if cast + blank != weight:
         return prose(
-            "Votes cast and blank votes are NOT as many as the votes that the marked voters have: "
-            "{cast} + {blank}, and {weight}.",
+            "Votes cast and blank votes do NOT add up to the weight of those who voted: {cast} + {blank}, "
+            "against {weight}.",
             **figures,
         )
     if weight != one.minutes.voters:
         return prose(
-            "Votes cast and blank votes are as many as the votes that the marked voters have: {cast} + {blank} = "
-            "{weight}.",
+            "Votes cast and blank votes add up to the weight of those who voted: {cast} + {blank} = {weight}.",
             **figures,
         )
     return prose(
-        "Votes cast and blank votes are as many as the attendance marks: {cast} + {blank} = {weight}.",
-        **figures,
+        "Votes cast and blank votes add up to the attendance marks: {cast} + {blank} = {weight}.", **figures
     )
 
 
@@ -138,13 +136,12 @@ def _why_withheld(few: bool) -> Phrase:
     """
     if few:
         return Phrase(
-            "Fewer ballots were cast than the sealed minimum. As the counting plan says, they were not "
-            "opened: this contest has no result and its seats stay vacant."
+            "Fewer ballots were cast than the sealed minimum. Under the counting plan, they were not "
+            "opened: this contest has no result and its seats remain vacant."
         )
     return Phrase(
-        "Fewer ballots of one weight were cast than the sealed minimum, so that the result could tell how these "
-        "people voted. As the counting plan says, no ballot was opened: this contest has no result and its seats "
-        "stay vacant."
+        "Fewer ballots of one weight were cast than the sealed minimum, so the result could reveal how these people "
+        "voted. Under the counting plan, no ballot was opened: this contest has no result and its seats remain vacant."
     )
 
 
@@ -163,9 +160,9 @@ def _votes(one: ContestReading) -> Iterator[Block]:
         Column(Phrase("List"), width=1),
         Column(Phrase("Votes"), number=True),
         Column(Phrase("Exact share"), number=True),
-        Column(Phrase("In percent"), number=True),
+        Column(Phrase("Percentage"), number=True),
     )
-    yield Table(Phrase("Votes of each list, in the sealed order of the lists"), columns, rows, total=True)
+    yield Table(Phrase("Votes for each list, in the sealed order of the lists"), columns, rows, total=True)
     yield BarChart(Phrase("Votes by list"), tuple(bars))
 
 
@@ -187,7 +184,7 @@ def _elected(one: ContestReading) -> Iterator[Block]:
     yield _seat_chart(one)
     if one.outcome.vacant:
         yield Paragraph(
-            Phrase("{number} seat stays vacant.", "{number} seats stay vacant.", one.outcome.vacant)
+            Phrase("{number} seat remains vacant.", "{number} seats remain vacant.", one.outcome.vacant)
         )
 
 
@@ -205,7 +202,7 @@ def _seat_chart(one: ContestReading) -> SeatChart:
 
 def _unions(one: ContestReading) -> Iterator[Block]:
     yield prose(
-        "Votes of a common list are divided among its unions by the key that was published with the list."
+        "Votes for a common list are divided among its unions in the proportions published with the list."
     )
     for party, _ in one.lists:
         if party.unions:
@@ -215,8 +212,8 @@ def _unions(one: ContestReading) -> Iterator[Block]:
     columns = (
         Column(Phrase("Union"), width=1),
         Column(Phrase("Exact votes"), number=True),
-        Column(Phrase("In figures"), number=True),
-        Column(Phrase("In percent"), number=True),
+        Column(Phrase("As a decimal"), number=True),
+        Column(Phrase("Percentage"), number=True),
     )
     rows = tuple(
         (
@@ -227,14 +224,12 @@ def _unions(one: ContestReading) -> Iterator[Block]:
         )
         for union in one.outcome.unions
     )
-    yield Table(Phrase("Votes of each union, over all lists"), columns, rows)
+    yield Table(Phrase("Votes for each union, across all lists"), columns, rows)
 
 
 def _hours(one: ContestReading) -> Iterator[Block]:
     yield Paragraph(
-        Phrase(
-            "Hours with few voters are told together with those after them, so that nobody is recognised."
-        ),
+        Phrase("Hours with few voters are merged with the following ones, so that nobody can be identified."),
         note=True,
     )
     yield TurnoutByDay(one.minutes.turnout)

@@ -66,13 +66,13 @@ def cautions(reading: Reading) -> Iterator[Caution]:
     if reading.election.manifest.mode == "TEST":
         yield Caution(Phrase("TEST"), Phrase("This was a test. Nobody is elected by it."))
     if not reading.ended:
-        yield Caution(Phrase("DRAFT"), Phrase("The record of the election is not ended."))
+        yield Caution(Phrase("DRAFT"), Phrase("The election record is not final yet."))
     if reading.act is None or not reading.act.signatures:
         yield Caution(Phrase("NOT SIGNED"), Phrase("The bureau has not signed the minutes electronically."))
     if not reading.report.verified:
         yield Caution(
             Phrase("NOT VERIFIED"),
-            Phrase("The record could not be verified to its end; the annex says what is wrong."),
+            Phrase("The record could not be fully verified; the annex says what is wrong."),
         )
 
 
@@ -98,9 +98,9 @@ def _lead(reading: Reading) -> Iterator[Block]:
     )
     yield Paragraph(
         Phrase(
-            "This document follows from the public record of the election alone: anybody who has a copy can make it "
-            "again and compare. Exact fractions stand before decimal numbers, which are rounded where they are "
-            "marked «≈». Parameters of the encryption: {parameters}.",
+            "This document follows from the public record of the election alone: anybody who has a copy can "
+            "regenerate it and compare. Exact fractions precede decimals, which are rounded where marked "
+            "'≈'. Encryption parameters: {parameters}.",
             parameters=reading.election.manifest.parameters,
         ),
         note=True,

@@ -54,12 +54,12 @@ def operations_chapter(reading: Reading) -> Chapter:
 def _bureau(reading: Reading) -> Iterator[Block]:
     groups = reading.election.manifest.policy.groups
     needs = [
-        Phrase("{number} of {size} in «{group}»", number=one.threshold, size=one.size, group=one.name)
+        Phrase("{number} of {size} in '{group}'", number=one.threshold, size=one.size, group=one.name)
         for one in groups
     ]
     yield prose(
-        "The key that opens the ballot box is divided among the members of the bureau. To open it takes: {needs}. "
-        "Nobody else holds a part of it.",
+        "The key that opens the ballot box is divided among the members of the bureau. Opening it requires: "
+        "{needs}. Nobody else holds a part of it.",
         needs=joined(needs),
     )
     rows = tuple(
@@ -85,12 +85,12 @@ def _course(reading: Reading) -> Iterator[Block]:
     marks = sum(entry.voters for entry in reading.closing.marks)
     yield Table(
         Phrase("Acts of the bureau"),
-        (Column(Phrase("Act"), width=2), Column(Phrase("When or what"), width=3)),
+        (Column(Phrase("Act"), width=2), Column(Phrase("Date or value"), width=3)),
         (
-            (Phrase("Sealed hour of opening"), Moment(hours.opens)),
+            (Phrase("Sealed opening time"), Moment(hours.opens)),
             (Phrase("Vote opened, box and attendance list empty"), Moment(reading.opening.time)),
-            (Phrase("Sealed hour of closing"), Moment(hours.closes)),
-            (Phrase("End for voters who were connected"), Moment(hours.grace_ends)),
+            (Phrase("Sealed closing time"), Moment(hours.closes)),
+            (Phrase("Deadline for connected voters"), Moment(hours.grace_ends)),
             (Phrase("Vote closed, box frozen"), Moment(reading.closing.time)),
             (Phrase("Ballots in the box, all contests"), marks),
             (Phrase("Entries of the public log at the closing"), reading.checkpoint.size),
@@ -101,7 +101,7 @@ def _course(reading: Reading) -> Iterator[Block]:
         (Phrase("Election"), election.id),
         (Phrase("Manifest"), election.seal.manifest),
         (Phrase("Public key"), election.seal.keys),
-        (Phrase("Drill of the key"), election.seal.drill),
+        (Phrase("Key drill"), election.seal.drill),
         (Phrase("Software as sealed"), manifest.software.digest),
         (Phrase("Ballot box at the closing"), reading.checkpoint.root),
     )
@@ -151,14 +151,14 @@ def _log(reading: Reading) -> Iterator[Block]:
 
 def _destroyed(reading: Reading) -> Iterator[Block]:
     if not reading.destroyed:
-        yield prose("No destruction of a key share had been stated when the record was ended.")
+        yield prose("No destruction of a key share had been declared when the record was ended.")
         return
     rows: list[tuple[Cell, ...]] = []
     for one in reading.destroyed:
         _, member = reading.election.manifest.policy.find(one.trustee)
         rows.append((member.name, word(ROLES, member.role), Moment(one.time), word(DESTRUCTIONS, one.method)))
     yield Table(
-        Phrase("Key shares destroyed after the count, as their holders have signed"),
+        Phrase("Key shares destroyed after the count, as attested by their holders"),
         (
             Column(Phrase("Name"), width=3),
             Column(Phrase("Role"), width=2),

@@ -53,7 +53,7 @@ def _render(
         import typst
     except ImportError:
         raise StateError(
-            "PDF and pictures need typst, which is not here; to install it: pip install typst",
+            "PDF and images need typst, which is not installed; to install it: pip install typst",
             check="DOC-3",
         ) from None
     inputs = {"data": json.dumps(document)}

@@ -44,15 +44,15 @@ def proof_chapter(reading: Reading) -> Chapter:
 
 def _proof() -> Iterator[Block]:
     yield prose(
-        "The public record of this election holds every encrypted ballot, with a proof that it is one vote for one "
-        "list or blank. Everybody can multiply the ballots of a counting unit: the product encrypts the sum of the "
-        "votes. The bureau published the one number that opens this product. One equation shows that the sum "
-        "is the right one, and it leaves no other. So no trust in the server, in the software of the bureau or "
-        "in its members is needed to accept the count."
+        "The public record of this election holds every encrypted ballot, with a proof that it is one vote "
+        "for one list or blank. Anyone can multiply the ballots of a counting unit: the product encrypts "
+        "the sum of the votes. The bureau published the one number that opens this product. One equation "
+        "shows that the sum is correct and that no other is possible. So no trust in the server, in the "
+        "bureau's software or in its members is needed to accept the count."
     )
     yield prose(
-        "Every voter was given a reference of their ballot. With it they can find their ballot in the record, "
-        "before and after the count."
+        "Every voter was given a reference for their ballot. With it they can find their ballot in the "
+        "record, before and after the count."
     )
 
 
@@ -73,7 +73,7 @@ def _steps(reading: Reading) -> Iterator[Item]:
     )
     yield Item(install, "evote --version")
     yield Item(Phrase("Verify the record:"), f"evote verify RECORD --election {election.id.hex()}")
-    yield Item(Phrase("Make this document again and compare:"), "evote minutes RECORD --out FOLDER --pdf")
+    yield Item(Phrase("Regenerate this document and compare:"), "evote minutes RECORD --out FOLDER --pdf")
     yield Item(
         Phrase(
             "Or write a verifier of your own: the specification of evote/1 gives every format, equation and check."
@@ -94,22 +94,22 @@ def _found(reading: Reading) -> Iterator[Block]:
         for step in report.steps
     )
     yield Table(
-        Phrase("What was verified before this document was made"),
+        Phrase("What was verified before this document was produced"),
         (
             Column(Phrase("No.")),
             Column(Phrase("Check"), width=4),
             Column(Phrase("Rules"), width=1),
-            Column(Phrase("Looked at"), number=True),
+            Column(Phrase("Examined"), number=True),
             Column(Phrase("Result")),
         ),
         rows,
     )
     if report.verified and reading.ended:
-        yield prose("Everything is right: the record is verified to its end.")
+        yield prose("Everything is correct: the record is fully verified.")
     elif report.verified:
-        yield prose("Everything is right so far; the record is not ended.")
+        yield prose("Everything is correct so far; the record is not final.")
     else:
-        yield prose("The record is NOT verified to its end.")
+        yield prose("The record is NOT fully verified.")
         for finding in report.failures[:20]:
             sentence = finding.phrase or finding.detail
             yield prose(

@@ -124,7 +124,7 @@ def verify_so_far(path: Path, progress: Progress, means: Means) -> Report:
                 verify_entries(state.folder, state.entries, step, whole=True)
         else:
             report.note(
-                "The log could not be ended; the count is beside the record, in {folder}.",
+                "The log could not be ended; the count is next to the record, in {folder}.",
                 folder=layout.OPENED,
             )
         audit_count(report, state)
@@ -157,7 +157,7 @@ def read_record(path: Path, report: Report) -> Reading:
     contests, counted = election.manifest.contests, _counted(folder, election)
     if missing := [one.id for one in contests if not counted.has(layout.minutes_path(one.id))]:
         raise StateError(
-            "There are no minutes of {contest} yet; they are made when the count is finished: evote tally finish",
+            "There are no minutes for {contest} yet; they are produced when the count is finished: evote tally finish",
             contest=missing[0],
             check="DOC-4",
         )
@@ -180,7 +180,7 @@ def _contest(folder: RecordFolder, election: PublicElection, one: Contest) -> Co
     minutes = folder.read(name, Minutes)
     same_lists = [each.list for each in minutes.outcome.lists] == [each.id for each in one.lists]
     if (minutes.election, minutes.contest) != (election.id, one.id) or not same_lists:
-        raise StateError("These minutes are not of this election.", check="DOC-4", subject=name)
+        raise StateError("These minutes are not from this election.", check="DOC-4", subject=name)
     drawing = layout.lots_path(one.id)
     return ContestReading(one, minutes, folder.read(drawing, Drawing) if folder.has(drawing) else None)
 

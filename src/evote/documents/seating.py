@@ -42,8 +42,7 @@ def seat_blocks(one: ContestReading) -> Iterator[Block]:
     """
     outcome = one.outcome
     yield prose(
-        "{seats} to be filled, {method}. The quotient is votes cast by seats: "
-        "{quotient}. It is never rounded.",
+        "{seats} to be filled, {method}. The quotient is votes cast divided by seats: {quotient}. It is never rounded.",
         seats=Phrase("{number} seat", "{number} seats", outcome.seats),
         method=METHOD_NAMES[outcome.method],
         quotient=Ratio(outcome.votes_cast, outcome.seats),
@@ -146,7 +145,7 @@ def _condensed(one: ContestReading) -> Table:
 def _ties(one: ContestReading) -> Iterator[Block]:
     tied = [step for step in one.outcome.steps if step.tied]
     if not tied:
-        yield prose("No seat had two lists with an equal claim.")
+        yield prose("No lists were tied for any seat.")
         return
     rows = tuple(
         (step.seat, _order(one, step.tied), one.name_of(step.winner), word(DECISIONS, step.decided_by))
@@ -154,17 +153,17 @@ def _ties(one: ContestReading) -> Iterator[Block]:
     )
     columns = (
         Column(Phrase("Seat")),
-        Column(Phrase("Equal lists"), width=2),
+        Column(Phrase("Tied lists"), width=2),
         Column(Phrase("Goes to"), width=3),
         Column(Phrase("Decided by"), width=2),
     )
-    yield Table(Phrase("Equal claims, and what decided"), columns, rows)
+    yield Table(Phrase("Ties and how they were broken"), columns, rows)
 
 
 def _lots(one: ContestReading, drawing: Drawing) -> Iterator[Block]:
     if drawing.method == "by-hand":
         yield prose(
-            "Lots were drawn by hand. Order drawn: {order}. Who drew, and who saw it: {people}. {remark}",
+            "Lots were drawn by hand. Order drawn: {order}. Drawn and witnessed by: {people}. {remark}",
             order=_order(one, drawing.order),
             people=", ".join(drawing.witnesses),
             remark=drawing.remark,

@@ -84,7 +84,7 @@ def write_minutes(
     """Write the minutes as one file; see `Office.write_minutes`."""
     form = file.suffix.lower()[1:]
     if form not in ("html", "pdf"):
-        raise ParameterError("Name a file that ends in .html or .pdf.")
+        raise ParameterError("The file name must end in .html or .pdf.")
     reading = read_verified(folder, workers, progress)
     wording = Wording(language or reading.election.manifest.languages[0], own_zone())
     write_durably(file, render(compose(minutes_paper(reading), wording), form, "minutes")[0][1])

@@ -38,7 +38,7 @@ DECISIONS: Final = {
 }
 CHANGES: Final = {
     "reference-key": Phrase("New key for ballot references"),
-    "hours": Phrase("New hours"),
+    "hours": Phrase("New times"),
     "software": Phrase("New software"),
     "suspend": Phrase("Contest suspended"),
     "resume": Phrase("Contest resumed"),
@@ -51,7 +51,7 @@ DESTRUCTIONS: Final = {
 OPERATIONS: Final = {
     "roll-imported": Phrase("Electoral roll imported"),
     "key-dealt": Phrase("Key dealt"),
-    "drill-passed": Phrase("Drill of the key passed"),
+    "drill-passed": Phrase("Key drill passed"),
     "sealed": Phrase("Election sealed"),
     "opened": Phrase("Vote opened"),
     "published": Phrase("Ballots published"),
@@ -60,7 +60,7 @@ OPERATIONS: Final = {
     "tally-finished": Phrase("Count finished"),
     "amended": Phrase("Sealed election amended"),
     "share-destroyed": Phrase("Key share destroyed"),
-    "act-withdrawn": Phrase("Proposed act taken back"),
+    "act-withdrawn": Phrase("Proposed act withdrawn"),
     "settled": Phrase("Interrupted votes settled"),
     "attendance-exported": Phrase("Attendance list exported"),
     "integrity-checked": Phrase("Integrity checked"),

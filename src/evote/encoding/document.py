@@ -35,14 +35,14 @@ _WORDS: Final = {
     "extra_forbidden": Phrase("unknown key"),
     "missing": Phrase("missing"),
     "string_pattern_mismatch": Phrase(
-        "small letters, digits and hyphens only (file names and origins: dots too)"
+        "lower-case letters, digits and hyphens only (file names and origins: dots too)"
     ),
     "too_long": Phrase("more than {max_length} items"),
     "too_short": Phrase("fewer than {min_length} items"),
     "string_too_long": Phrase("more than {max_length} characters"),
     "string_too_short": Phrase("empty"),
     "int_type": Phrase("must be a whole number"),
-    "string_type": Phrase("must be a text"),
+    "string_type": Phrase("must be text"),
     "bool_type": Phrase("must be true or false"),
     "value_error": Phrase("{error}"),
     "literal_error": Phrase("must be {expected}"),
@@ -71,11 +71,11 @@ def _place(steps: Sequence[int | str]) -> Phrase:
         if isinstance(key, int):
             continue
         if not isinstance(following, int):
-            parts.append(Phrase("«{key}»", key=key))
+            parts.append(Phrase("'{key}'", key=key))
         elif key in _ITEMS:
             parts.append(_ITEMS[key].filled(number=following + 1))
         else:
-            parts.append(Phrase("«{key}» {number}", key=key, number=following + 1))
+            parts.append(Phrase("'{key}' {number}", key=key, number=following + 1))
     return Joined(", ", parts)
 
 
@@ -108,7 +108,7 @@ def _unique_keys(pairs: list[tuple[str, object]]) -> dict[str, object]:
     keys = [key for key, _ in pairs]
     for key in keys:
         if keys.count(key) > 1:
-            raise EncodingError("The key «{key}» stands twice.", key=key, check="ENC-5")
+            raise EncodingError("The key '{key}' appears twice.", key=key, check="ENC-5")
     return dict(pairs)
 
 
@@ -223,7 +223,7 @@ class Document(Part):
             raise EncodingError("{kind}: it is empty; get a complete copy.", kind=cls.__name__, check="ENC-5")
         if len(data) > cls.max_bytes:
             raise EncodingError(
-                "{kind}: {length} bytes are more than the {limit} allowed.",
+                "{kind}: {length} bytes exceed the limit of {limit}.",
                 kind=cls.__name__,
                 length=len(data),
                 limit=cls.max_bytes,
@@ -265,7 +265,7 @@ def _verify_version(document: Document) -> None:
     for name, there in _later_fields(document) if document.later else ():
         if there != wanted:
             raise EncodingError(
-                "{kind}: «{key}»: {problem}.",
+                "{kind}: '{key}': {problem}.",
                 kind=type(document).__name__,
                 key=name,
                 problem=_WORDS["missing" if wanted else "extra_forbidden"],

@@ -48,7 +48,7 @@ def text_of(data: bytes, name: str, check: str) -> str:
         return decode_text(data)
     except UnicodeDecodeError as error:
         raise ParameterError(
-            "{path} is not UTF-8 text (line {line}); in the editor, save it with the encoding UTF-8.",
+            "{path} is not UTF-8 text (line {line}); save it as UTF-8 in your editor.",
             path=name,
             line=data.count(b"\n", 0, error.start) + 1,
             check=check,

@@ -49,10 +49,10 @@ def verify_proposed_amendment(election: PublicElection, amendment: Amendment) ->
     """
     if amendment.number <= len(election.amendments):
         raise StateError(
-            "Amendment {amendment} is in the record already.", amendment=amendment.number, check="ACT-7"
+            "Amendment {amendment} is already in the record.", amendment=amendment.number, check="ACT-7"
         )
     if amendment.number > len(election.amendments) + 1:
-        raise StateError("This copy of the record lacks an earlier amendment; get the newest.", check="ACT-7")
+        raise StateError("This copy of the record lacks an earlier amendment; get the latest.", check="ACT-7")
     election.verify_proposed(amendment)
 
 
@@ -79,7 +79,7 @@ def verify_waiting(
     """
     act, record = folder.read_any(name), folder.record
     if folder.is_in_force(name):
-        raise StateError("The act {name} is in force already.", name=name, check="ACT-8", subject=name)
+        raise StateError("The act {name} is already in force.", name=name, check="ACT-8", subject=name)
     folder.verify_not_withdrawn(name)
     if isinstance(act, Opening):
         election = verify_proposed_opening(record.path, act, means=means, progress=progress)
@@ -113,12 +113,12 @@ def _verify_waiting_seal(folder: ActsFolder) -> PublicElection:
         return proposed
     if proposed.seal.supersedes != (folder.record.election().id,):
         raise VerificationError(
-            "The seal that waits does not replace the one that is in force here; get the newest copy.",
+            "The pending seal does not replace the one in force here; get the latest copy.",
             check="ACT-1",
             subject=layout.SEAL,
         )
     if Kind.OPEN in _logged(folder.record):
-        raise StateError("The vote was opened; what is sealed stays sealed.", check="ACT-1")
+        raise StateError("The vote has been opened; the seal can no longer change.", check="ACT-1")
     return proposed
 
 
@@ -129,8 +129,8 @@ def _verify_clock(name: str, time: int, known: int, now: float) -> None:
     """
     if time > max(known, now) + _CLOCKS_DIFFER:
         raise StateError(
-            "The act {name} states {time}, and this machine's clock shows {now}: set the clock that is wrong; if it "
-            "was the office's, the act is taken back there and proposed again: evote withdraw DIR {name}",
+            "The act {name} is dated {time}, but this machine's clock shows {now}. Correct whichever clock is wrong. "
+            "If it was the office's, withdraw the act there and propose it again: evote withdraw DIR {name}",
             name=name,
             time=utc(time),
             now=utc(now),
@@ -146,8 +146,8 @@ def _verify_not_closed(election: PublicElection, act: Amendment, now: float) -> 
     """
     if act.change.what == "hours" and now >= election.timetable.closes:
         raise StateError(
-            "The vote closed {closes}, and this machine's clock shows {now}: the closing is not put off any more; if "
-            "the clock is wrong, set it and sign again.",
+            "The vote closed {closes}, and this machine's clock shows {now}: the closing can no longer be "
+            "postponed. If the clock is wrong, correct it and sign again.",
             now=utc(now),
             closes=utc(election.timetable.closes),
             check="AMD-1",

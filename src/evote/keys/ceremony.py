@@ -71,7 +71,7 @@ def read_keys(directory: Path) -> KeyRecord:
     path = ceremony_folder(directory) / KEYS_FILE
     if not is_file(path):
         raise StateError(
-            "No key was dealt yet; run: evote ceremony {folder}", folder=directory, check="KEY-8"
+            "No key has been dealt yet; run: evote ceremony {folder}", folder=directory, check="KEY-8"
         )
     return read_document(path, KeyRecord)
 
@@ -124,7 +124,7 @@ def verify_code_of(
     verify_new_code(code, (member.id, member.name, member.role), around=around, rehearsed=rehearsed)
     if any(code == other for trustee, other in others.items() if trustee != member.id):
         raise ParameterError(
-            "Another trustee has this code; each needs a code of their own.", check="KEY-9", subject=member.id
+            "Another trustee has this code; each needs their own.", check="KEY-9", subject=member.id
         )
 
 
@@ -145,9 +145,9 @@ def verify_dealable(directory: Path, *, again: bool) -> None:
     Spec: KEY-8
     """
     if exists(ElectionFolder(directory).record.path / layout.OPEN):
-        raise StateError("The vote was opened with its key; another could never count it.", check="KEY-8")
+        raise StateError("The vote was opened with this key; a new one could never count it.", check="KEY-8")
     if exists(ceremony_folder(directory) / KEYS_FILE) and not again:
-        raise StateError("The key is dealt already; to deal anew, add --again.", check="KEY-8")
+        raise StateError("The key is already dealt; to deal a new one, add --again.", check="KEY-8")
 
 
 @contextmanager
@@ -162,7 +162,7 @@ def dealing(directory: Path, *, again: bool) -> Iterator[None]:
     with try_lock(ceremony_folder(directory) / "deal.lock") as alone:
         if not alone:
             raise StateError(
-                "A key is being dealt for this election in another window; go on there.", check="KEY-8"
+                "A key is being dealt for this election in another window; continue there.", check="KEY-8"
             )
         verify_dealable(directory, again=again)
         yield
@@ -289,13 +289,13 @@ def hold_drill(directory: Path, keys: KeyRecord, *, actor: str = SERVICE) -> Dri
     progress = read_drill_progress(directory, keys)
     if progress.without_contribution:
         raise StateError(
-            "The drill lacks the contribution of {names}; each runs: evote ceremony check",
+            "The drill lacks the contribution of {names}; each must run: evote ceremony check",
             names=names_at(keys, progress.without_contribution),
             check="DRL-1",
         )
     if progress.without_shares:
         raise StateError(
-            "The drill lacks the shares of {names}; each runs: evote ceremony check",
+            "The drill lacks the shares of {names}; each must run: evote ceremony check",
             names=names_at(keys, progress.without_shares),
             check="DRL-3",
         )

@@ -54,20 +54,19 @@ def verify_new_code(
     text, least = _plain(code)[:_LONGEST_LOOK], _MIN_REHEARSED_LENGTH if rehearsed else MIN_NEW_CODE_LENGTH
     if len(text) < least:
         raise ParameterError(
-            "This code is too short: take {least} characters or more, best four words that have nothing to do "
-            "with each other.",
+            "This code is too short: use at least {least} characters, ideally four unrelated words.",
             least=least,
             check="KEY-13",
         )
     known = {word for one in (*holder, *around, *_COMMON) for word in re.findall(r"\w{3,}", _plain(one))}
     left = _only_signs(_without_words(text, known))
     if left != _only_signs(text) and _is_weak(left):
-        raise _easy(Phrase("a name, a role or a common word is most of it"))
+        raise _easy(Phrase("it is mostly a name, a role or a common word"))
     left = without_runs(left)
     if _is_weak(left):
-        raise _easy(Phrase("repeated or consecutive characters are most of it"))
+        raise _easy(Phrase("it is mostly repeated or consecutive characters"))
     if left.isdigit() and len(left) < 2 * _MIN_LEFT:
-        raise _easy(Phrase("it is made of digits alone, like a date or a telephone number"))
+        raise _easy(Phrase("it has only digits, like a date or a telephone number"))
     rest = _without_words(_without_accents(code)[:_LONGEST_LOOK], known)
     if not rehearsed and count_beyond_words(rest) < _MIN_COUNTED:
         raise _easy(Phrase("it needs more words or groups of characters, with spaces between them"))
@@ -89,7 +88,7 @@ def random_code() -> str:
 
 def _easy(reason: Phrase) -> ParameterError:
     return ParameterError(
-        "This code is easy to guess: {reason}; take another.", reason=reason, check="KEY-13"
+        "This code is easy to guess: {reason}; choose another.", reason=reason, check="KEY-13"
     )
 
 

@@ -87,7 +87,7 @@ def finish_drill(
     except InvalidProof as error:
         faulty = [place for place in keys.positions if "{}.{}".format(*place) == error.subject]
         raise FaultyTrustee(
-            "A share of the drill by {names} is wrong; {names} runs again: evote ceremony check",
+            "A drill share from {names} is invalid; {names} must rerun: evote ceremony check",
             names=names_at(keys, faulty),
             check=error.check,
             subject=error.subject,
@@ -104,7 +104,7 @@ def finish_drill(
         verify_drill_roots(keys, contexts, table, roots)
     except InvalidProof as error:
         raise ProtocolError(
-            "Every share is proved and the key does not open: destroy the shares and deal anew.",
+            "Every share is valid but the key does not open: destroy the shares and deal again.",
             check=error.check,
             subject=error.subject,
         ) from error

@@ -58,7 +58,7 @@ def not_handed_over(directory: Path) -> dict[Path, KeyShareFile]:
             keys = read_keys(directory).digest()
             found |= {path: file for path, file in share_files(folder) if file.header.keys == keys}
         except EvoteError as error:  # said; a folder of another user must not stop the election
-            notice("Whether share files still lie together could not be checked: {reason}", reason=error)
+            notice("Could not check whether the share files are still in one folder: {reason}", reason=error)
     return found
 
 
@@ -74,7 +74,7 @@ def write_share(file: KeyShareFile, folder: Path) -> Path:
     write_durably(path, data, mode=0o600)
     if not holds(path, data):
         raise CouldNotCheck(
-            "{path} does not read as it was written; take another stick.", path=printable(path), check="KEY-9"
+            "{path} did not read back correctly; use another stick.", path=printable(path), check="KEY-9"
         )
     return path
 
@@ -86,7 +86,9 @@ def hand_over(source: Path, file: KeyShareFile, folder: Path) -> Path:
         ParameterError: That is, or lies in, the folder that it is to leave (KEY-9).
     """
     if any(is_folder(one) and one.samefile(source.parent) for one in (folder, *folder.resolve().parents)):
-        raise ParameterError("This is the common folder; name one on the holder's own stick.", check="KEY-9")
+        raise ParameterError(
+            "This is the common folder; choose one on the holder's own stick.", check="KEY-9"
+        )
     path = write_share(file, folder)
     destroy_share_file(source)
     return path
@@ -114,5 +116,5 @@ def verify_free(draft: Draft, shares: Path) -> None:
     for _, member in draft.policy.members:
         if exists(path := shares / f"{member.id}.share"):
             raise WrongFile(
-                "{path} exists and may be needed; name an empty folder.", path=path, check="KEY-9"
+                "{path} exists and may be needed; choose an empty folder.", path=path, check="KEY-9"
             )

@@ -83,8 +83,8 @@ def verify_can_destroy(path: Path) -> None:
         if error.errno != errno.EROFS and (not isinstance(error, PermissionError) or _is_writable(path)):
             raise _cannot_write(path, error) from None
         raise WrongFile(
-            "{path} cannot be overwritten ({reason}). Put in a medium that can be written, or destroy this one by "
-            "hand before the bureau and state it with --by-hand.",
+            "{path} cannot be overwritten ({reason}). Insert a writable medium, or destroy this one by hand "
+            "in front of the bureau and declare it with --by-hand.",
             reason=reason_of(error),
             path=printable(path),
             check="KEY-12",
@@ -182,7 +182,7 @@ def finish_destruction(path: Path, directory: Path) -> Path:
 
 def _gone(path: Path) -> CouldNotCheck:
     return CouldNotCheck(
-        "The medium of {path} has gone, and nothing is stated; put it back and run the command again.",
+        "The medium holding {path} is gone, so no statement was made; reinsert it and run the command again.",
         path=printable(path),
         check="KEY-12",
     )
@@ -234,7 +234,7 @@ def _overwrite(path: Path) -> None:
 def _cannot_write(path: Path, error: OSError) -> StorageError:
     return storage_error(
         error,
-        "{path} cannot be written ({reason}); put in a medium that can be written, and run the command again.",
+        "{path} cannot be written ({reason}); insert a writable medium and run the command again.",
         path=printable(path),
         check="KEY-11",
     )

@@ -70,8 +70,8 @@ def verify_not_needed(
     if record.has(layout.END) and audit_record(record.path, progress=progress, means=means).verified:
         return
     raise StateError(
-        "This share is still needed: the count is not ended, or the record here is not verified. Destroy it when you "
-        "have signed the minutes, or when the record has its end.",
+        "This share is still needed: the count is not finished, or the record here is not verified. Destroy "
+        "it when you have signed the minutes, or when the record is complete.",
         check="KEY-12",
         subject=share.trustee.id,
     )

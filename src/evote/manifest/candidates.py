@@ -26,7 +26,7 @@ def namesakes(contests: Iterable[Contest]) -> Iterator[Phrase]:
                 words = tuple(sorted(plain_words(candidate.name)))
                 if words in seen:
                     yield Phrase(
-                        "{name} stands twice in {contest}: on list {first} and on list {second}",
+                        "{name} appears twice in {contest}: on list {first} and on list {second}",
                         name=candidate.name,
                         contest=contest.id,
                         first=seen[words],

@@ -40,8 +40,8 @@ def verify_company(manifest: Manifest) -> None:
             raise refuse(
                 "WGT-8",
                 unit.contest,
-                "{contest}: a minimum of {minimum} in «counting» can show how single people vote; write {few} or "
-                'more, or "accept_small": true in the contest.',
+                "{contest}: a minimum of {minimum} in 'counting' can show how individuals vote; set {few} "
+                'or more, or "accept_small": true in the contest.',
                 contest=unit.contest,
                 minimum=minimum,
                 few=FEW,
@@ -62,9 +62,9 @@ def verify_company(manifest: Manifest) -> None:
             raise refuse(
                 "WGT-1",
                 unit.id,
-                "Unit {unit}: {voters} on the roll with weight {weight}, fewer than the minimum of {minimum}: the "
-                "weight would show whose ballot it is. Import a roll in which others have it too, or write "
-                '"accept_small": true at the contest in manifest.json.',
+                "Unit {unit}: {voters} on the roll with weight {weight}, fewer than the minimum of "
+                "{minimum}: the weight would show whose ballot it is. Import a roll in which others have it "
+                'too, or set "accept_small": true for the contest in manifest.json.',
                 unit=unit.id,
                 voters=weights[rare],
                 weight=rare,

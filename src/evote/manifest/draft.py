@@ -80,7 +80,7 @@ def read_draft(directory: Path | str) -> Draft:
     path = directory / DRAFT_FILE
     if not is_file(path):
         raise StateError(
-            "{directory} is not an election folder; make one first.",
+            "{directory} is not an election folder; create one first.",
             directory=printable(directory),
             check="BOX-12",
             subject=DRAFT_FILE,
@@ -105,7 +105,7 @@ def _verify_size(draft: Draft) -> None:
     size = len(draft.to_bytes()) + _BYTES_OF_A_ROLL * len(draft.counting.units)
     if size > Manifest.max_bytes:
         raise EncodingError(
-            "{file} is too long to be sealed: {size} KiB, of {most} allowed.",
+            "{file} is too long to be sealed: {size} KiB, limit {most}.",
             file=DRAFT_FILE,
             size=size >> 10,
             most=Manifest.max_bytes >> 10,

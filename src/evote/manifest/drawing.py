@@ -182,7 +182,7 @@ def drawn_by_hand(
     """
     names = tuple(order)
     if sorted(names) != list(subject.items):
-        raise _refuse("LOT-1", subject, Phrase("its order does not name every list once"))
+        raise _refuse("LOT-1", subject, Phrase("its order does not name every list exactly once"))
     drawing = Drawing.make(
         subject=subject,
         method="by-hand",
@@ -209,37 +209,35 @@ def verify_drawing(drawing: Drawing, subject: DrawingSubject) -> None:
     """
     if not _ascends(subject.items) or drawing.subject != subject:
         raise _refuse(
-            "LOT-1", subject, Phrase("it is of another contest, of other lists or of another election")
+            "LOT-1", subject, Phrase("it belongs to another contest, other lists or another election")
         )
     if sorted(drawing.order) != list(subject.items):
-        raise _refuse("LOT-1", subject, Phrase("its order does not name every list once"))
+        raise _refuse("LOT-1", subject, Phrase("its order does not name every list exactly once"))
     by_hand = drawing.method == "by-hand"
     if by_hand != bool(drawing.witnesses) or len(set(drawing.witnesses)) < len(drawing.witnesses):
-        raise _refuse("LOT-5", subject, Phrase("one by hand names who saw it, each once; no other does"))
+        raise _refuse("LOT-5", subject, Phrase("only drawings by hand have witnesses, each listed once"))
     if not by_hand and not drawing.attempts:
-        raise _refuse("LOT-5", subject, Phrase("one by secrets has no attempt"))
+        raise _refuse("LOT-5", subject, Phrase("a drawing by secrets needs an attempt"))
     void = len(drawing.attempts) if by_hand else len(drawing.attempts) - 1
     for number, attempt in enumerate(drawing.attempts, 1):
         _verify_attempt(subject, number, attempt, void=number <= void)
     if not by_hand:
         last = drawing.attempts[-1].participants
         if subject.drawn_order(len(drawing.attempts), last) != drawing.order:
-            raise _refuse("LOT-4", subject, Phrase("its order is not the one that the secrets give"))
+            raise _refuse("LOT-4", subject, Phrase("its order does not follow from the secrets"))
 
 
 def _verify_attempt(subject: DrawingSubject, number: int, attempt: Attempt, *, void: bool) -> None:
     if not _ascends([one.name for one in attempt.participants]):
         raise _refuse(
-            "LOT-2", subject, Phrase("its participants are not named each once, in ascending order")
+            "LOT-2", subject, Phrase("its participants are not listed once each, in ascending order")
         )
     for one in attempt.participants:
         for secret in one.revealed:
             if subject.commitment(number, one.name, secret) != one.commitment:
-                raise _refuse(
-                    "LOT-3", subject, Phrase("somebody revealed another secret than they had committed to")
-                )
+                raise _refuse("LOT-3", subject, Phrase("a revealed secret does not match its commitment"))
     if void == all(one.revealed for one in attempt.participants):
-        reason = Phrase("it counts when all have revealed their secret, and is void when one has not")
+        reason = Phrase("it is valid only if all have revealed their secret, and void otherwise")
         raise _refuse("LOT-3", subject, reason)
 
 

@@ -144,7 +144,7 @@ class Contest(Part):
         ids = ["blank", *(one.id for one in self.lists)]
         if choice not in ids:
             raise ParameterError(
-                "{choice!r} is not a choice of {contest}; choose one of {ids}.",
+                "{choice!r} is not a choice in {contest}; choose one of {ids}.",
                 choice=choice,
                 contest=self.id,
                 ids=", ".join(ids),

@@ -36,8 +36,8 @@ def verify_policy(policy: KeyPolicy) -> None:
         raise refuse(
             "MAN-9",
             "policy",
-            "Two quorums without a common member exist; raise a threshold above half of its group, "
-            "or accept that explicitly (accept_disjoint_quorums).",
+            "The policy allows two quorums with no member in common; raise a threshold above half of its "
+            "group, or accept that explicitly (accept_disjoint_quorums).",
         )
 
 
@@ -103,7 +103,7 @@ def _verify_shape(policy: KeyPolicy) -> None:
             raise refuse(
                 "MAN-8",
                 "policy",
-                "The key policy breaks the rule «{rule}»: {broken}.",
+                "The key policy breaks the rule '{rule}': {broken}.",
                 rule=rule,
                 broken=sentence,
             )

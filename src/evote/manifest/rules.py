@@ -45,7 +45,7 @@ def _unique(kind: LiteralString, subject: str, values: Iterable[object]) -> None
             raise refuse(
                 "MAN-1",
                 subject,
-                "{place}: the {kind} {value!r} stands twice; each must differ.",
+                "{place}: the {kind} {value!r} appears twice; it must be unique.",
                 place=subject,
                 kind=Phrase(kind),
                 value=value,
@@ -63,7 +63,7 @@ def verify_election(election: Election) -> None:
     Spec: MAN-1 to MAN-11, MAN-13 to MAN-15
     """
     if election.sizes.toy and election.mode != "TEST":
-        raise refuse("MAN-11", election.parameters, "A toy parameter set is refused outside mode TEST.")
+        raise refuse("MAN-11", election.parameters, "A toy parameter set is refused outside TEST mode.")
     _verify_ids(election)
     _verify_hours(election)
     for contest in election.contests:
@@ -75,14 +75,14 @@ def verify_election(election: Election) -> None:
     for unit in election.counting.units:
         if unit.id in _POSTED or unit.id.startswith("sign-"):
             raise _refuse_unit(
-                "MAN-4", unit, "{unit}: what trustees post has this name; call the unit otherwise."
+                "MAN-4", unit, "{unit}: this name is reserved for trustees' files; rename the unit."
             )
         if unit.contest not in known:
             raise _refuse_unit(
                 "MAN-4",
                 unit,
-                "The counting unit {unit} names the unknown contest {contest!r}; "
-                "add that contest, or take the unit out of «counting».",
+                "The counting unit {unit} names the unknown contest {contest!r}; add that contest, or take "
+                "the unit out of 'counting'.",
             )
     verify_policy(election.policy)
     _verify_witnesses(election)
@@ -105,7 +105,7 @@ def verify_manifest(manifest: Manifest) -> None:
             raise refuse(
                 "MAN-12",
                 entry.unit,
-                "Unit {unit}: voters and weights of the roll do not add up; every voter weighs at least 1.",
+                "Unit {unit}: the roll's voters and weights do not add up; every weight must be at least 1.",
                 unit=entry.unit,
             )
     verify_drawn(manifest)
@@ -163,8 +163,8 @@ def check_capacity(election: Election, contest: Contest, weight: int) -> None:
         raise _refuse_contest(
             "MAN-6",
             contest,
-            "{contest}: {options} options for a roll of weight {weight} need {needed} bits and {parameters} "
-            "has {bits}; take a larger parameter set or split it.",
+            "{contest}: {options} options for a roll of weight {weight} need {needed} bits but {parameters} "
+            "has {bits}; use a larger parameter set or split the contest.",
             options=contest.options,
             weight=weight,
             needed=needed,
@@ -184,7 +184,7 @@ def _verify_ids(election: Election) -> None:
         _unique("list", contest.id, (one.id for one in contest.lists))
         if any(one.id == "blank" for one in contest.lists):
             raise _refuse_contest(
-                "MAN-1", contest, "{contest}: «blank» is the blank vote; give the list another id."
+                "MAN-1", contest, "{contest}: 'blank' is the blank vote; give the list another id."
             )
         _unique("section", contest.id, (section.id for section in contest.sections))
         ranks = (candidate.age_rank for one in contest.lists for candidate in one.candidates)
@@ -197,16 +197,14 @@ def _verify_ids(election: Election) -> None:
 def _verify_hours(election: Election) -> None:
     hours = election.timetable
     if not hours.opens < hours.closes <= hours.grace_ends:
-        raise refuse(
-            "MAN-2", "timetable", "The vote must open before it closes, and close before grace ends."
-        )
+        raise refuse("MAN-2", "timetable", "Opening, closing and end of grace must be in that order.")
     if hours.grace_ends - hours.closes > MAX_GRACE:
-        raise refuse("MAN-2", "timetable", "Grace for connected voters lasts 30 minutes at most.")
+        raise refuse("MAN-2", "timetable", "The grace period cannot exceed 30 minutes.")
     times = election.publication.times
     if any(not hours.opens < time < hours.closes for time in times):
         raise refuse("MAN-3", "publication", "Every publication time must lie between opening and closing.")
     if any(earlier >= later for earlier, later in pairwise(times)):
-        raise refuse("MAN-3", "publication", "Publication times must be in order, each once.")
+        raise refuse("MAN-3", "publication", "Publication times must be in order, without repeats.")
 
 
 def _verify_contest(contest: Contest) -> None:
@@ -216,7 +214,7 @@ def _verify_contest(contest: Contest) -> None:
         raise _refuse_contest(
             "MAN-10",
             contest,
-            "{contest}: the last tie rule must decide: «lot», which stands nowhere else, or «oldest-candidate».",
+            "{contest}: the last tie rule must be decisive: 'lot', which can only come last, or 'oldest-candidate'.",
         )
 
 
@@ -225,7 +223,7 @@ def _verify_lists(election: Election, contest: Contest) -> None:
     for one in contest.lists:
         if len(one.unions) == 1 or len({union.name for union in one.unions}) < len(one.unions):
             raise ParameterError(
-                "{contest}, list {list}: a common list names at least two unions, each once; else none.",
+                "{contest}, list {list}: a common list must name two or more distinct unions; other lists, none.",
                 contest=contest.id,
                 list=one.id,
                 check="MAN-15",
@@ -236,8 +234,8 @@ def _verify_lists(election: Election, contest: Contest) -> None:
         order = tuple(one.id for one in contest.lists)
         if order != drawing.order:
             raise ParameterError(
-                "{contest}: its lists are not those that were drawn, in that order: {order}. Put them so, or take "
-                'the drawing out ("drawing": []) and draw again.',
+                "{contest}: its lists do not match the order drawn: {order}. Restore that order, or remove "
+                'the drawing ("drawing": []) and draw again.',
                 contest=contest.id,
                 order=", ".join(drawing.order),
                 check="MAN-14",
@@ -251,7 +249,7 @@ def _verify_fractions(contest: Contest, weight: int) -> None:
     totals = [sum(union.parts for union in one.unions) for one in contest.lists if one.unions]
     if lcm(*totals) * weight >= 1 << 53:
         raise ParameterError(
-            "{contest}: the keys of its common lists have too many different parts; give them in smaller numbers.",
+            "{contest}: the keys of its common lists have too many different parts; use smaller numbers.",
             contest=contest.id,
             check="MAN-15",
             subject=contest.id,
@@ -289,11 +287,11 @@ def _verify_witnesses(election: Election) -> None:
         keys = election.witness_keys
     except EncodingError:
         raise refuse(
-            "MAN-13", "witnesses", "A witness's key must be the text that «evote witness new» prints."
+            "MAN-13", "witnesses", "A witness's key must be the text that 'evote witness new' prints."
         ) from None
     names = {key.name for key in keys}
     if len(names) < len(keys) or len({key.public for key in keys}) < len(keys) or election.origin in names:
-        raise refuse("MAN-13", "witnesses", "Witnesses must have different names and keys, none the origin.")
+        raise refuse("MAN-13", "witnesses", "Each witness needs its own key and name, not the origin.")
     for witness in election.witnesses:
         if witness.url and not _is_web_address(witness.url):
             raise refuse("MAN-13", witness.url, "{url!r} is not an http or https address.", url=witness.url)

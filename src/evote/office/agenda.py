@@ -170,7 +170,7 @@ def _set_up(folder: ElectionFolder) -> Agenda:
 
 def _key_ceremony(directory: Path, draft: Draft) -> Agenda:
     if not is_key_dealt(directory):
-        wait = Wait("key", Phrase("the key, which is not dealt"))
+        wait = Wait("key", Phrase("the key, not yet dealt"))
         return Agenda("deal_keys", Phrase("evote ceremony deal {directory} --out SHARES"), (wait,))
     if change := changed_holders(read_keys(directory), draft):
         wait = Wait("key", Phrase("a new key. {reason}", reason=change))
@@ -186,7 +186,7 @@ def _key_ceremony(directory: Path, draft: Draft) -> Agenda:
         text = Phrase("contributions to the drill: {names}", names=names_at(keys, missing))
         done -= {"contributions"}
     elif missing := progress.without_shares:
-        text = Phrase("shares of the drill: {names}", names=names_at(keys, missing))
+        text = Phrase("drill shares: {names}", names=names_at(keys, missing))
     else:
         return Agenda("drill", Phrase("evote ceremony drill {directory}"), (), done)
     wait = Wait("drill", text, tuple(one.id for one in keys.trustees if position_of(keys, one.id) in missing))
@@ -231,8 +231,8 @@ def _after_the_vote(folder: ElectionFolder, *, ended: bool) -> Agenda:
     found = count_cosignatures(record, election.manifest, layout.CLOSING_CHECKPOINT)
     if not found.complete:
         text = Phrase(
-            "witnesses of the closing: {found} (close again to ask them, or bring their lines with: evote board cosign "
-            "{directory} FILE)",
+            "witnesses of the closing: {found} (close again to ask them, or import cosignatures with: evote "
+            "board cosign {directory} FILE)",
             found=found.phrase,
             directory=folder.path,
         )
@@ -302,7 +302,7 @@ def _with_acts(directory: Path, agenda: Agenda) -> Agenda:
         return agenda
     found = [_waiting_act(folder, name) for name in names]
     if Remarks(directory).is_begun():
-        wait = Wait("remarks", Phrase("observations that were typed, and are not in the minutes yet"))
+        wait = Wait("remarks", Phrase("observations typed but not yet in the minutes"))
         found.insert(0, (wait, agenda.session or agenda.command))
     waits = (*(wait for wait, _ in found), *agenda.waits)
     step = _BEFORE_THAT.get(waits[0].kind) or _INTO_FORCE.get(names[0], "amend")

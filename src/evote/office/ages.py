@@ -36,7 +36,7 @@ class Ages:
             faults.add(
                 month_first[0],
                 BadLine(
-                    "this date has the month first, and that of line {line} the day; write all alike",
+                    "this date has the month first, but line {line} has the day first; use one format",
                     line=day_first[0],
                 ),
             )
@@ -54,7 +54,8 @@ class Ages:
                 faults.add(
                     line,
                     BadLine(
-                        "{age!r} is no age rank (1 is the oldest) and no date of birth like 1964-05-31 or 31/05/1964",
+                        "{age!r} is neither an age rank (1 is the oldest) nor a date of birth like "
+                        "1964-05-31 or 31/05/1964",
                         age=cell,
                     ),
                 )
@@ -72,14 +73,13 @@ class Ages:
         first, seen = min(lines), dict[Age, int]()
         if matters and not any(ages.values()):
             self._faults.add(
-                first,
-                BadLine("the tie rule of {contest} asks for ages, and none is given", contest=contest.id),
+                first, BadLine("the tie rule of {contest} needs ages, but none are given", contest=contest.id)
             )
         for line, age in ages.items():
             if isinstance(age, int) and age > len(ages):
                 fault = BadLine(
-                    "{age} is no age rank among {number} candidates; give ranks (1 is the oldest) or "
-                    "whole dates of birth",
+                    "{age} is not an age rank among {number} candidates; give ranks (1 is the oldest) or "
+                    "full dates of birth",
                     age=str(age),
                     number=len(ages),
                 )
@@ -90,7 +90,7 @@ class Ages:
                     line=first,
                 )
             elif age and seen.setdefault(age, line) != line and (matters or isinstance(age, int)):
-                fault = BadLine("the same age as on line {line}; give age ranks, each once", line=seen[age])
+                fault = BadLine("the same age as on line {line}; give distinct age ranks", line=seen[age])
             else:
                 continue
             self._faults.add(line, fault)

@@ -128,8 +128,8 @@ def _propose(directory: Path, make: Callable[[PublicElection], Change], reason: 
             kept = waiting.change.what != act.change.what or folder.is_signed(name, election.keys)
             if waiting.election == election.id and kept:
                 raise StateError(
-                    "Another amendment waits for the bureau. Apply it, or take it back first: "
-                    "evote withdraw DIR {name}",
+                    "Another amendment is waiting for the bureau. Apply it, or withdraw it first: evote "
+                    "withdraw DIR {name}",
                     name=name,
                     check="ACT-7",
                 )
@@ -148,17 +148,17 @@ def _verify_in_time(folder: ActsFolder, election: PublicElection, change: Change
     """
     record = folder.record
     if record.names_in("results"):
-        raise StateError("The result is published; nothing is amended any more.", check="AMD-4")
+        raise StateError("The result is published; nothing more can be amended.", check="AMD-4")
     if change.what in BEFORE_CLOSING and record.has(layout.CLOSE):
-        raise StateError("The vote is closed; neither hours nor suspensions can change now.", check="AMD-4")
+        raise StateError("The vote is closed; neither times nor suspensions can change now.", check="AMD-4")
     if change.what in BEFORE_CLOSING and folder.has(CLOSE):
         raise StateError(
-            "The closing waits for signatures; to change hours or suspensions, take it back first: "
+            "The closing is waiting for signatures; to change times or suspensions, withdraw it first: "
             "evote withdraw DIR close",
             check="AMD-4",
         )
     if change.what == "hours" and now >= election.timetable.closes:
-        raise StateError("The hour of closing has come; it cannot be put off any more.", check="AMD-1")
+        raise StateError("The closing time has passed; it can no longer be postponed.", check="AMD-1")
 
 
 def _verify_amendable(private: Path) -> None:
@@ -203,7 +203,7 @@ def apply_amendment(directory: Path, *, actor: str, now: float) -> Amendment:
             elif logged and folder.has(amendment_name(logged)):  # logged, and interrupted before the clean-up
                 number = logged
             else:
-                raise StateError("No amendment waits to be put into force; propose one first.", check="ACT-7")
+                raise StateError("No amendment is pending; propose one first.", check="ACT-7")
             act = None
             if number > logged:
                 act = election.amendments[logged] if begun else _signed(folder, election, number)

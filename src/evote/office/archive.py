@@ -129,16 +129,16 @@ def make_archive(directory: Path, out: Path, order: ArchiveOrder, *, places: Pla
     Spec: ARC-1 to ARC-4
     """
     if exists(out):
-        raise WrongFile("{path} is there already; name another one.", path=printable(out), check="ARC-4")
+        raise WrongFile("{path} already exists; choose another name.", path=printable(out), check="ARC-4")
     if not order.locks:
-        raise ParameterError("Say who can open the sealed roll.", check="ARC-2")
+        raise ParameterError("Specify who can open the sealed roll.", check="ARC-2")
     try:
         make_folder(out.parent)
     except OSError as error:
         raise _cannot_write(error) from None
     with Premises.enter(directory, places) as premises:
         if not premises.record.has(layout.SEAL) or premises.phase != Phase.TALLIED:
-            raise StateError("The election has no end yet; finish the tally first.", check="ARC-4")
+            raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
         sealed = _seal_roll(premises, order)
         closed = premises.record.read(layout.CLOSE, Closing).time
         sink = _TarSink(out, out.stem, closed) if out.suffix == ".tar" else _FolderSink(out)
@@ -311,6 +311,4 @@ def _whole_or_nothing(sink: _FolderSink | _TarSink) -> Iterator[None]:
 
 
 def _cannot_write(error: OSError) -> StorageError:
-    return storage_error(
-        error, "The bundle cannot be written ({reason}); nothing is left of it.", check="ARC-4"
-    )
+    return storage_error(error, "The bundle cannot be written ({reason}); nothing was kept.", check="ARC-4")

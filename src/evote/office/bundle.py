@@ -134,7 +134,7 @@ def open_bundle(path: Path) -> Iterator[ArchiveBundle]:
 
 
 def _damaged(path: Path) -> StorageError:
-    return WrongFile("{path} is no archive bundle, or is damaged.", path=printable(path), check="ARC-1")
+    return WrongFile("{path} is not an archive bundle, or is damaged.", path=printable(path), check="ARC-1")
 
 
 def read_bundle_file(bundle: ArchiveBundle, name: str, limit: int) -> bytes:
@@ -146,9 +146,7 @@ def read_bundle_file(bundle: ArchiveBundle, name: str, limit: int) -> bytes:
     with bundle.open(name) as file:
         data = file.read(limit + 1)
     if len(data) > limit:
-        raise WrongFile(
-            "{name} is longer than the {limit} bytes allowed.", name=name, limit=limit, check="ARC-1"
-        )
+        raise WrongFile("{name} exceeds the limit of {limit} bytes.", name=name, limit=limit, check="ARC-1")
     return data
 
 
@@ -211,7 +209,7 @@ def _digest_of(bundle: ArchiveBundle, listed: ArchivedFile) -> bytes:
 def _verify_origin(bundle: ArchiveBundle, archive: Archive) -> None:
     seal = Seal.from_bytes(read_bundle_file(bundle, f"record/{layout.SEAL}", Seal.max_bytes))
     if seal.digest() != archive.election:
-        raise VerificationError("The bundle is of another election than its record.", check="ARC-3")
+        raise VerificationError("The bundle and its record are from different elections.", check="ARC-3")
     if archive.signer == "nobody":
         return
     text = seal.register_key if archive.signer == "register" else seal.log_key
@@ -248,4 +246,4 @@ def _open_lock(roll: SealedRoll, code: str) -> bytes:
             return unseal(lock.sealed.box, code, associated)
         except StateError:
             continue
-    raise StateError("The code opens none of the locks of the roll.", check="KEY-9", subject=ROLL_HEADER)
+    raise StateError("This code does not unlock the roll.", check="KEY-9", subject=ROLL_HEADER)

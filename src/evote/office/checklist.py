@@ -97,13 +97,13 @@ def _items(premises: Premises, draft: Draft) -> Iterator[CheckItem]:
     yield _item(Phrase("Lists and candidates"), lambda: _lists(premises, draft), namesakes(draft.contests))
     yield _item(Phrase("Order of the lists"), lambda: _order(draft))
     yield _item(Phrase("Electoral roll"), lambda: _roll(build_manifest(premises)))
-    yield _item(Phrase("Hours"), lambda: _hours(premises, draft), odd_hours(premises.directory))
+    yield _item(Phrase("Timetable"), lambda: _hours(premises, draft), odd_hours(premises.directory))
     yield _item(Phrase("Key"), ceremony.key)
     yield _item(Phrase("Drill"), ceremony.drill)
     yield _item(Phrase("Counting plan"), lambda: _plan(premises, draft))
     yield _item(Phrase("Software"), lambda: Phrase("digest {digest}", digest=software().digest.hex()[:16]))
     yield _item(Phrase("Box and attendance list"), lambda: _empty(premises))
-    yield _item(Phrase("Register and box apart"), lambda: _apart(premises))
+    yield _item(Phrase("Register and box separate"), lambda: _apart(premises))
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,7 +123,7 @@ class _Ceremony:
         waived = waived_rules(self.draft.policy)
         if not waived:
             return certified
-        return Phrase("{certified}. NOT KEPT: {rules}", certified=certified, rules=Joined("; ", waived))
+        return Phrase("{certified}. RULES NOT MET: {rules}", certified=certified, rules=Joined("; ", waived))
 
     def drill(self) -> Phrase:
         keys = self._keys()
@@ -133,7 +133,7 @@ class _Ceremony:
         if not substitutes:
             return opens
         return Phrase(
-            "{opens}; not with the share files of {names}, to be checked apart: evote ceremony check",
+            "{opens}; not with the share files of {names}, to be checked separately: evote ceremony check",
             opens=opens,
             names=", ".join(substitutes),
         )
@@ -190,7 +190,7 @@ def _plan(premises: Premises, draft: Draft) -> Phrase:
         )
     voters = Counter(slot.contest for voter in premises.register.voters() for slot in voter.slots)
     return Phrase(
-        "{units}. A result of fewer than {least} will be opened all the same: {contests}{few}",
+        "{units}. A result of fewer than {least} will be opened anyway: {contests}{few}",
         units=units,
         few=_few(premises, draft),
         least=least,
@@ -222,17 +222,15 @@ def _few(premises: Premises, draft: Draft) -> Phrase:
     ]
     few = name_few([unit for unit, _ in opened], [people for _, people in opened], 4 * minimum)
     told = (
-        Phrase(
-            ". Counted with others, since few are on their rolls: {units}", units=", ".join(sorted(joined))
-        )
+        Phrase(". Counted with others, as they have few voters: {units}", units=", ".join(sorted(joined)))
         if joined
         else "",
         Phrase(
-            ". PERHAPS NO RESULT, if fewer than {minimum} of these vote: {few}", minimum=minimum, few=unsure
+            ". POSSIBLY NO RESULT if fewer than {minimum} of these vote: {few}", minimum=minimum, few=unsure
         )
         if unsure
         else "",
-        Phrase(". FEW VOTERS, so that the result may tell how they voted: {few}", few=few) if few else "",
+        Phrase(". FEW VOTERS, so the result may reveal how they voted: {few}", few=few) if few else "",
     )
     return Joined("", told)
 

@@ -114,7 +114,7 @@ def export_election(directory: Path, folder: Path) -> Exported:
         _verify_no_damage(directory, folder, names)
         if owners := sorted({file.header.name for _, file in share_files(folder)}):
             notice(
-                "{folder} also holds the share of {names}: hand this stick to nobody else.",
+                "{folder} also holds the share of {names}: do not give this stick to anyone else.",
                 folder=printable(folder),
                 names=", ".join(owners),
             )
@@ -161,7 +161,7 @@ def _verify_target(directory: Path, folder: Path) -> None:
     where, home = folder.resolve(), directory.resolve()
     if where == home or home in where.parents or exists(ElectionFolder(folder).private):
         raise StateError(
-            "{folder} is an office's own folder; name a folder on the medium that is carried.",
+            "{folder} is an office's own folder; choose a folder on the removable medium.",
             folder=printable(folder),
             check="EXC-4",
         )
@@ -176,14 +176,16 @@ def _verify_target(directory: Path, folder: Path) -> None:
             )
     if ElectionFolder(folder).is_sealed and not _is_of(directory, folder):
         raise StateError(
-            "{folder} holds another election; name an empty folder.", folder=printable(folder), check="EXC-4"
+            "{folder} holds another election; choose an empty folder.",
+            folder=printable(folder),
+            check="EXC-4",
         )
     waiting = Collected()
     key = _look_for_key(directory, folder, waiting, new_key=False) if is_folder(folder) else None
     posts = list(_look(directory, folder, waiting)) if is_folder(folder) else []
     if key is not None or posts or any(error.check == "EXC-5" for _, error in waiting.refused):
         raise StateError(
-            "{folder} holds what is not collected yet; first run: evote collect {directory} {folder}",
+            "{folder} holds files not yet collected; first run: evote collect {directory} {folder}",
             folder=printable(folder),
             directory=printable(directory),
             check="EXC-4",
@@ -256,8 +258,7 @@ def _look_for_key(directory: Path, folder: Path, found: Collected, *, new_key: b
         verify_key_record(keys, draft)
         if is_file(here) and not new_key:
             raise StateError(
-                "Another key is here already; if this one was dealt in its place, add --new-key.",
-                check="EXC-5",
+                "Another key is already here; if this one replaces it, add --new-key.", check="EXC-5"
             )
     except REFUSALS as error:
         found.refused.append((DEALT_KEYS, error))
@@ -281,7 +282,7 @@ def _look(directory: Path, folder: Path, found: Collected) -> Iterator[tuple[Pat
             continue
         try:
             if kind is None:
-                raise StateError("Nothing that is posted has this name.", check="EXC-2")
+                raise StateError("Trustees post no file of this name.", check="EXC-2")
             data = read_bounded(folder / shown, kind.max_bytes)
             if holds(path, data):
                 found.kept.append((files.trustees[trustee], name))
@@ -309,14 +310,14 @@ def _posts(files: PostedFiles, folder: Path, found: Collected) -> list[tuple[str
     for trustee in _entries(folder / INBOX):
         shown = f"{INBOX}/{printable(trustee.name)}"
         if trustee.name not in files.trustees or not trustee.is_dir(follow_symlinks=False):
-            found.refused.append((shown, StateError("It is no folder of a trustee.", check="EXC-2")))
+            found.refused.append((shown, StateError("It is not a trustee's folder.", check="EXC-2")))
             continue
         for entry in _entries(Path(trustee.path)):
             if entry.is_file(follow_symlinks=False):
                 posts.append((trustee.name, entry.name))
             else:
                 name = f"{shown}/{printable(entry.name)}"
-                found.refused.append((name, StateError("It is not a plain file.", check="EXC-2")))
+                found.refused.append((name, StateError("It is not a regular file.", check="EXC-2")))
     return sorted(posts, key=lambda one: (one[1] != DRILL_CONTRIBUTION, one))
 
 

@@ -131,7 +131,7 @@ def _enter(lists: dict[str, _Entered], line: int, row: dict[str, str]) -> None:
     for column, before in one.texts.items():
         if row[column].casefold() not in ("", before.casefold()):
             raise BadLine(
-                "the {column} of list {list} is not that of line {line}",
+                "the {column} of list {list} differs from line {line}",
                 column=column,
                 list=list_id,
                 line=one.line,
@@ -139,7 +139,7 @@ def _enter(lists: dict[str, _Entered], line: int, row: dict[str, str]) -> None:
     if holds_a_date(name) or any(
         date_of_birth(row[column]) for column in ("candidate", "affiliation", "unions")
     ):
-        raise BadLine("a name holds a date, which would be published; dates go into the column age")
+        raise BadLine("a name contains a date, which would be published; dates belong in the age column")
     one.people[line] = name
     if row["position"] and whole_number(row["position"]) != len(one.people):
         raise BadLine(
@@ -184,7 +184,7 @@ def _unions(text: str) -> tuple[Partner, ...]:
         if not colon:
             name, digits = digits, "1"
         if not (digits.isascii() and digits.isdigit() and 1 <= int(digits[:9]) <= MAX_PARTS):
-            raise BadLine("{item!r} is not the name of a union, a colon and its parts", item=item.strip())
+            raise BadLine("{item!r} is not in the form union:parts", item=item.strip())
         found.append(Partner.make(name=name.strip(), parts=int(digits)))
     return tuple(found)
 

@@ -32,7 +32,9 @@ def verify_lists_open(directory: Path) -> None:
         StateError: The vote was opened (BOX-3).
     """
     if ElectionFolder(directory).record.has(layout.OPEN):
-        raise StateError("The vote was opened; its lists stay as they are.", check="BOX-3", subject="lists")
+        raise StateError(
+            "The vote has been opened; its lists can no longer change.", check="BOX-3", subject="lists"
+        )
 
 
 def replace_contest(draft: Draft, contest: Contest) -> Draft:
@@ -58,7 +60,7 @@ def lists_to_draw(directory: Path, contests: Sequence[str]) -> list[DrawingSubje
     for contest in chosen:
         if len(contest.lists) < 2:
             raise ParameterError(
-                "{contest} has one list; there is nothing to draw.", contest=contest.id, check="MAN-14"
+                "{contest} has only one list; there is nothing to draw.", contest=contest.id, check="MAN-14"
             )
     chosen = chosen or [one for one in draft.contests if len(one.lists) > 1 and not one.drawing]
     return [contest.list_drawing(draft.origin) for contest in chosen]
@@ -142,11 +144,11 @@ def drawing_tables(directory: Path, contests: Sequence[str], own: Path | None = 
             election.manifest.contest(contest)
             if contest not in calls:
                 raise StateError(
-                    "No tie in {contest} waits for lots; evote tally finish says where one does.",
+                    "No tie in {contest} is waiting for lots; evote tally finish says where one is.",
                     contest=contest,
                     check="LOT-6",
                 )
         subjects = [one for contest, one in calls.items() if contest in (contests or calls)]
     if not subjects:
-        raise StateError("Nothing is to be drawn.", check="LOT-6")
+        raise StateError("There is nothing to draw.", check="LOT-6")
     return [DrawingTable(directory, one, own) for one in subjects]

@@ -301,7 +301,7 @@ class Office:
             verify_new_code(code, (name,), rehearsed=manifest.mode == "TEST")
         if len(keepers) < 2:
             raise ParameterError(
-                "Name at least two people who can open the roll: if one code is lost, the other opens it.",
+                "Name at least two people who can open the roll: if one code is lost, the other still works.",
                 check="ARC-2",
             )
         documents, verified = all_documents(self.folder, self.workers, progress)

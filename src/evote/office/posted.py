@@ -108,7 +108,7 @@ class PostedFiles:
         """
         kind = self.kind(name)
         if kind is None:
-            raise StateError("Nothing that is posted has this name.", check="EXC-2", subject=name)
+            raise StateError("Trustees post no file of this name.", check="EXC-2", subject=name)
         document = kind.from_bytes(data)
         match document:
             case DrillContribution():
@@ -157,7 +157,10 @@ class PostedFiles:
     def _verify_owner(self, trustee: str, named: str) -> None:
         if trustee != named:
             raise VerificationError(
-                "It is filed under {trustee}, and is of {named}.", trustee=trustee, named=named, check="EXC-2"
+                "It is filed under {trustee} but comes from {named}.",
+                trustee=trustee,
+                named=named,
+                check="EXC-2",
             )
 
     def _verify_signature(self, act: str, posted: ActSignature) -> None:
@@ -166,7 +169,7 @@ class PostedFiles:
 
     def _verify_position(self, trustee: str, posted: DrillContribution | DrillShares) -> KeyRecord:
         if self.keys is None:
-            raise StateError("No key was dealt here yet.", check="KEY-8")
+            raise StateError("No key has been dealt here yet.", check="KEY-8")
         position, _ = self.keys.trustee(trustee)
         made_for = (posted.keys, posted.group, posted.member)
         if made_for != (self.keys.digest(), position.group, position.member):

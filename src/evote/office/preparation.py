@@ -108,7 +108,7 @@ def verify_two_roles(premises: Premises) -> None:
     role = premises.register.role()
     if role and role == premises.urn.store.role():
         raise StateError(
-            "Register and box are reached as one database user, {role}: give each a role of its own.",
+            "The register and the box share one database user, {role}: give each its own role.",
             role=role,
             check="BOX-2",
         )
@@ -123,7 +123,7 @@ def verify_untouched(premises: Premises) -> None:
     Spec: ACT-1
     """
     if not premises.register.untouched() or premises.urn.store.count():
-        raise StateError("Box and attendance list are not empty.", check="ACT-1")
+        raise StateError("The box and attendance list are not empty.", check="ACT-1")
 
 
 def verify_hours(premises: Premises, election: Election) -> None:
@@ -135,4 +135,4 @@ def verify_hours(premises: Premises, election: Election) -> None:
     Spec: ACT-1
     """
     if election.mode == "REAL" and election.timetable.closes <= premises.clock():
-        raise StateError("The closing hour is past; set hours to come.", check="ACT-1", subject="timetable")
+        raise StateError("The closing time has passed; set future times.", check="ACT-1", subject="timetable")

@@ -50,7 +50,7 @@ def withdraw_act(
     with locks.exclusive(private):
         detail = withdrawal(name, folder.read_any(name))
         if folder.is_in_force(name):
-            raise StateError("The act {name} is in force; it stays.", name=name, check="ACT-8", subject=name)
+            raise StateError("The act {name} is in force and final.", name=name, check="ACT-8", subject=name)
         signed = not folder.collect(name, folder.election_of(name).keys).need
         if signed and not folder.is_withdrawn(name) and _can_be_put_into_force(directory, name, moment):
             raise StateError(
@@ -79,14 +79,14 @@ def _verify_no_share_destroyed(folder: ActsFolder) -> None:
     destroyed, unread = read_destructions(folder.directory, folder.record.election())
     if unread:
         raise StateError(
-            "A share may have been destroyed, so the minutes stay until this statement is explained: {sentence}",
+            "A share may have been destroyed, so the minutes stand until this statement is explained: {sentence}",
             sentence=unread[0],
             check="ACT-8",
             subject=MINUTES,
         )
     if destroyed:
         raise StateError(
-            "{trustee} has destroyed the share after signing the minutes and could not sign others; they stay.",
+            "{trustee} signed, then destroyed their share and cannot sign again, so the minutes must stand.",
             trustee=destroyed[0].trustee,
             check="ACT-8",
             subject=MINUTES,

@@ -77,14 +77,14 @@ _HERE: Final = (
         ("private",),
     ),
     PurgeItem("operations", Phrase("log of operations"), ("operations",)),
-    PurgeItem("posts", Phrase("what trustees posted and stated"), ("inbox", "acts", "statements")),
+    PurgeItem("posts", Phrase("trustees' files and statements"), ("inbox", "acts", "statements")),
     PurgeItem(
         "set-up",
-        Phrase("what was made before the sealing: professions de foi, drawings of lots, the ceremony"),
+        Phrase("files from before sealing: professions de foi, drawings of lots, the ceremony"),
         ("ceremony", "professions", "election", "draws"),
     ),
     PurgeItem("superseded", Phrase("records that were sealed again"), ("superseded",)),
-    PurgeItem(_CERTIFICATES, Phrase("certificates of verifications by this user, with digests of ballots")),
+    PurgeItem(_CERTIFICATES, Phrase("this user's verification certificates, with ballot digests")),
 )
 _OPERATOR: Final = Phrase("whoever runs the servers")
 _BUREAU: Final = Phrase("the bureau")
@@ -105,13 +105,13 @@ _BY_HAND: Final = (
         who=_OPERATOR,
     ),
     PurgeItem("web", Phrase("the record on other web servers and mirrors"), who=_OPERATOR),
-    PurgeItem("backups", Phrase("backups of server and folder, and logs of web servers"), who=_OPERATOR),
-    PurgeItem("roll-files", Phrase("files of the roll, exported attendance lists, mail merges"), who=_BUREAU),
+    PurgeItem("backups", Phrase("server and folder backups, and web server logs"), who=_OPERATOR),
+    PurgeItem("roll-files", Phrase("roll files, exported attendance lists, mail merges"), who=_BUREAU),
     PurgeItem(
         "copies",
         Phrase(
-            "other copies of record and bundle: archive media, sticks of evote export, and state folders of "
-            "others who verified"
+            "other copies of the record and bundle: archive media, evote export sticks, and state folders "
+            "of other verifiers"
         ),
         who=_BUREAU,
     ),
@@ -151,7 +151,7 @@ def read_purge(folder: Path) -> Purge:
         record = ElectionFolder(folder).record
         if not record.has(layout.CLOSE):
             raise StateError(
-                "{folder} is no archive bundle, and no election whose vote is closed.",
+                "{folder} is neither an archive bundle nor an election whose vote is closed.",
                 folder=printable(folder),
                 check="ARC-5",
             )
@@ -195,7 +195,7 @@ def note_destroyed(folder: Path, item: str, *, by: str, now: float, remark: str 
     purge = _changeable(folder)
     if item not in ITEMS:
         raise ParameterError(
-            "There is no item {item}; an item is {items}.", item=item, items=", ".join(ITEMS), check="ARC-5"
+            "There is no item {item}; choose from {items}.", item=item, items=", ".join(ITEMS), check="ARC-5"
         )
     if any(True for _ in _files(folder, ITEMS[item], purge)):
         raise StateError(
@@ -226,7 +226,7 @@ def verify_due(folder: Path, now: float) -> Purge:
     """
     purge = _changeable(folder)
     if purge.hold:
-        raise StateError("Nothing is destroyed while it waits: {reason}", reason=purge.hold, check="ARC-5")
+        raise StateError("Nothing can be destroyed during a hold: {reason}", reason=purge.hold, check="ARC-5")
     if now < purge.due:
         day = datetime.fromtimestamp(purge.due, UTC).date()
         raise StateError("Nothing is due before {day}.", day=day, check="ARC-5")

@@ -42,7 +42,7 @@ def create_from_rehearsal(directory: Path, rehearsal: Path) -> Draft:
     tried = read_draft(rehearsal)
     if tried.mode != "TEST":
         raise StateError(
-            "{folder} is not a rehearsal, but a real election; a new folder is made with: evote new",
+            "{folder} is a real election, not a rehearsal; create a new folder with: evote new",
             folder=printable(rehearsal),
             check="BOX-19",
         )

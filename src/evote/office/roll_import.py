@@ -79,7 +79,7 @@ def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Ro
             voter = _read_row(row, election)
             first = lines.setdefault(voter.id if verbatim else voter.id.casefold(), line)
             if first != line:
-                raise BadLine("voter {voter} stands on line {first} already", voter=voter.id, first=first)
+                raise BadLine("voter {voter} is already on line {first}", voter=voter.id, first=first)
             voters.append(voter)
         except BadLine as fault:
             faults.add(line, fault)
@@ -98,7 +98,7 @@ def _read_row(row: Mapping[str, str], election: Election) -> RegisteredVoter:
     for item in filter(str.strip, _BETWEEN_ITEMS.split(row["contests"] or election.contests[0].id)):
         slot = _read_item(item, row, election)
         if slot.contest in slots:
-            raise BadLine("contest {contest} stands twice", contest=slot.contest)
+            raise BadLine("contest {contest} appears twice", contest=slot.contest)
         slots[slot.contest] = slot
     if not slots:
         raise BadLine("{column} has no value", column="contests")
@@ -111,11 +111,11 @@ def _read_item(item: str, row: Mapping[str, str], election: Election) -> Slot:
     name, section, weight = [*item.split(":"), "", ""][:3]
     contest = find_contest(election, name)
     if weight.strip() and row["weight"] and whole_number(weight.strip()) != whole_number(row["weight"]):
-        raise BadLine("{item!r} has another weight than the column weight", item=item)
+        raise BadLine("{item!r} disagrees with the weight column", item=item)
     if len(contest.sections) > 1:
         section = section.strip() or row["section"]
         if not section:
-            raise BadLine("{contest} has several sections; name one", contest=contest.id)
+            raise BadLine("{contest} has several sections; specify one", contest=contest.id)
     section = id_from(section) if section.strip() else contest.sections[0].id
     try:
         unit = election.unit_of(contest.id, section)

@@ -118,7 +118,7 @@ def verify_not_opened(premises: Premises) -> None:
     """
     opened = log_phase(premises.private) not in (LogPhase.EMPTY, LogPhase.SEALED)
     if opened or premises.record.has(layout.OPEN):
-        raise StateError("The vote was opened; what is sealed stays sealed.", check="ACT-1")
+        raise StateError("The vote has been opened; the seal can no longer change.", check="ACT-1")
 
 
 def _prepare(premises: Premises) -> Prepared:
@@ -185,7 +185,7 @@ def _resealing(present: PublicElection, folder: ActsFolder, reason: str) -> Rese
             reason = waiting.reason
     if not reason:
         raise StateError(
-            'Sealed before as {id} and something changed since; to seal again, add --reason "why".',
+            'Already sealed as {id}, but something has changed since; to seal again, add --reason "why".',
             id=present.id.hex()[:8],
             check="ACT-1",
         )

@@ -59,7 +59,7 @@ def create_election_folder(
     directory = Path(directory)
     if exists(directory / DRAFT_FILE):
         raise StateError(
-            "{directory} holds an election already.",
+            "{directory} already holds an election.",
             directory=printable(directory),
             check="BOX-12",
             subject=DRAFT_FILE,
@@ -96,7 +96,7 @@ def configure_stores(directory: Path | str, register: str, box: str, spare: str)
     read_draft(directory)
     private = ElectionFolder(directory).private
     if log_phase(private) != LogPhase.EMPTY:
-        raise StateError("The election is sealed; its stores stay where they are.", check="ACT-1")
+        raise StateError("The election is sealed; its stores cannot be moved.", check="ACT-1")
     places = Places(register, box, spare)
     with Premises.enter(directory, places) as premises:
         verify_two_roles(premises)

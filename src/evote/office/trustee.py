@@ -125,7 +125,7 @@ class Trustee:
     def drill(self) -> tuple[bool, bool]:
         """Do what is due in the drill, and say for each of its two rounds whether it was done now."""
         if read_keys(self.folder) != self._keys:
-            raise StateError("Another key was dealt meanwhile; this share is void.", check="KEY-8")
+            raise StateError("Another key was dealt in the meantime; this share is void.", check="KEY-8")
         progress = read_drill_progress(self.folder, self._keys, self.out)
         return take_part_in_drill(self.folder, self._keys, self._share, progress, self.out)
 
@@ -164,7 +164,7 @@ class Trustee:
             announced, closing = closing, read_verified_closing(self.folder, workers, progress)
             if closing.root != announced:
                 raise StateError(
-                    "This record has another closing root than the one announced; nothing was decrypted.",
+                    "This record's closing root is not the one announced; nothing was decrypted.",
                     check="SHR-5",
                 )
         memory = ServedElections.of_share_file(self.file, self.person.id, closing.election.keys.digest())
@@ -209,14 +209,14 @@ def duties_of(directory: Path, keys: KeyRecord, trustee: str) -> Iterator[Duty]:
         if place in progress.without_contribution:
             yield Duty("drill", Phrase("the contribution to the drill"))
         elif not progress.without_contribution and place in progress.without_shares:
-            yield Duty("drill", Phrase("the shares of the drill"))
+            yield Duty("drill", Phrase("the drill shares"))
     for name in acts.proposed():
         if acts.election_of(name).keys == keys and is_due(name):  # else proposed with an earlier key
             yield Duty("sign", Phrase("to sign the act {name}", name=name), name)
     if record.has(layout.CLOSING_CHECKPOINT) and not is_folder(record.path / "shares"):
         yield Duty("decrypt", Phrase("to decrypt your part of the counts"))
     if record.has(layout.END) or (acts.has(MINUTES) and not is_due(MINUTES)):
-        yield Duty("destroy", Phrase("to destroy your share, which nothing needs any more"))
+        yield Duty("destroy", Phrase("to destroy your share, which is no longer needed"))
 
 
 def keys_of_share(directory: Path, file: KeyShareFile) -> KeyRecord:
@@ -237,7 +237,7 @@ def keys_of_share(directory: Path, file: KeyShareFile) -> KeyRecord:
         if keys.digest() == file.header.keys:
             return keys
     raise StateError(
-        "This share file is of another key than this election's; use the newest one.",
+        "This share file is not for this election's key; use the latest one.",
         check="KEY-8",
         subject=file.header.trustee,
     )

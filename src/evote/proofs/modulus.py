@@ -110,7 +110,9 @@ def verify_modulus(key: PublicKey, certificate: ModulusCertificate) -> None:
     n = key.n
     # MOD-1. Exact length, odd.
     if n.bit_length() != key.parameters.modulus_bits or n % 2 == 0:
-        raise InvalidProof("The modulus is even or has another length than its parameter set.", check="MOD-1")
+        raise InvalidProof(
+            "The modulus is even or has the wrong length for its parameter set.", check="MOD-1"
+        )
     # MOD-3, MOD-2, MOD-4. Not a power, which MOD-2 needs; not prime; no small factor.
     if is_power(n):
         raise InvalidProof("The modulus is a perfect power.", check="MOD-3")
@@ -120,15 +122,15 @@ def verify_modulus(key: PublicKey, certificate: ModulusCertificate) -> None:
         raise InvalidProof("The modulus has a small prime factor.", check="MOD-4")
     # MOD-5. The number of rounds is the verifier's, never the prover's.
     if len(certificate.roots) != MOD_ROOTS or len(certificate.square_roots) != MOD_SQUARES:
-        raise InvalidProof("The modulus certificate has another number of rounds.", check="MOD-5")
+        raise InvalidProof("The modulus certificate has the wrong number of rounds.", check="MOD-5")
     # MOD-6. Every value a unit in its one form: 0 would satisfy some equations.
     if not all(is_unit(value, n) for value in (*certificate.roots, *certificate.square_roots)):
         raise InvalidProof("The modulus certificate holds a value that is not a unit.", check="MOD-6")
     # MOD-7. n-th powers permute the units: gcd(n, phi(n)) = 1.
     for root, y in zip(certificate.roots, _root_challenges(key), strict=True):
         if power(root, n, n) != y:
-            raise InvalidProof("The modulus certificate has a wrong n-th root.", check="MOD-7")
+            raise InvalidProof("The modulus certificate has an invalid n-th root.", check="MOD-7")
     # MOD-8. Half of the classes of Jacobi symbol 1 are squares up to sign: two prime factors, 3 modulo 4.
     for root, y in zip(certificate.square_roots, _square_challenges(key), strict=True):
         if root * root % n not in (y, n - y):
-            raise InvalidProof("The modulus certificate has a wrong square root.", check="MOD-8")
+            raise InvalidProof("The modulus certificate has an invalid square root.", check="MOD-8")

@@ -93,5 +93,5 @@ def verify_opening(statement: OpeningStatement, value: mpz, root: mpz) -> tuple[
         raise InvalidProof("The nonce of the sum is not a unit.", check="OPN-1")
     counts = decode_counts(statement, value)
     if key.message_power(value) * power(root, key.n, key.square) % key.square != statement.ciphertext:
-        raise InvalidProof("The opening is not that of the sum.", check="OPN-2")
+        raise InvalidProof("The opening does not match the sum.", check="OPN-2")
     return counts

@@ -177,7 +177,7 @@ def check_selection_ranges(statement: SelectionStatement, proof: SelectionProof)
     key, sizes = statement.key, statement.key.parameters
     # SEL-1. One of each move for every option.
     if {len(proof.commitments), len(proof.challenges), len(proof.responses)} != {statement.options}:
-        raise InvalidProof("The proof has another number of options than the contest.", check="SEL-1")
+        raise InvalidProof("The proof has the wrong number of options for the contest.", check="SEL-1")
     # SEL-2. Ranges. An unchecked partial challenge makes the proof forgeable (e = n k).
     if not all(0 < value < key.square for value in (statement.ciphertext, *proof.commitments)):
         raise InvalidProof("A ciphertext or commitment is out of range.", check="SEL-2")

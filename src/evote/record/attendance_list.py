@@ -51,14 +51,13 @@ def read_attendance_list(data: bytes) -> tuple[AttendanceLine, ...]:
     """
     if len(data) > MAX_LIST_BYTES:
         raise _refuse(
-            "This is no attendance list: the file is longer than the {limit} MiB allowed.",
-            limit=MAX_LIST_BYTES >> 20,
+            "Not an attendance list: the file exceeds the limit of {limit} MiB.", limit=MAX_LIST_BYTES >> 20
         )
     try:
         text = data.decode("utf-8-sig")
     except UnicodeDecodeError as error:
         line = data.count(b"\n", 0, error.start) + 1
-        raise _refuse("This is no attendance list: line {line}: not UTF-8.", line=line) from None
+        raise _refuse("Not an attendance list: line {line}: not UTF-8.", line=line) from None
     reader = csv.reader(io.StringIO(text, newline=""), strict=True)
     try:
         if next(reader, []) != _COLUMNS:
@@ -66,7 +65,7 @@ def read_attendance_list(data: bytes) -> tuple[AttendanceLine, ...]:
         return tuple(_read_row(row) for row in reader)
     except (ValueError, csv.Error) as error:
         raise _refuse(
-            "This is no attendance list: line {line}: {error}.", line=max(reader.line_num, 1), error=error
+            "Not an attendance list: line {line}: {error}.", line=max(reader.line_num, 1), error=error
         ) from None
 
 
@@ -92,9 +91,9 @@ def _read_minute(text: str) -> int:
     try:
         moment = datetime.strptime(text, _MINUTE).replace(tzinfo=UTC)
     except ValueError:
-        raise ParameterError("the minute is not as in 2024-06-11T09:34Z") from None
+        raise ParameterError("the minute is not in the form 2024-06-11T09:34Z") from None
     if moment.strftime(_MINUTE) != text or moment.timestamp() <= 0:
-        raise ParameterError("the minute is not as in 2024-06-11T09:34Z")
+        raise ParameterError("the minute is not in the form 2024-06-11T09:34Z")
     return int(moment.timestamp())
 
 

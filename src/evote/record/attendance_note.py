@@ -69,4 +69,4 @@ class AttendanceNote(Part):
             note = cls.make(contest=known, voter=voter, minute=int(minute))
             if note.to_text(election) == text:
                 return note
-        raise VerificationError("This is no note of attendance in this election.", check="ATT-12")
+        raise VerificationError("This is not an attendance note for this election.", check="ATT-12")

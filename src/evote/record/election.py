@@ -59,7 +59,7 @@ class PublicElection:
     def _after(self, before: InForce, number: int, act: Amendment) -> InForce:
         """Check an amendment, except for its signatures, and return the terms in force after it."""
         if (act.election, act.number) != (self.id, number):
-            raise VerificationError("The amendment is of another election or number.", check="ACT-7")
+            raise VerificationError("The amendment has the wrong election or number.", check="ACT-7")
         return before.after(act, self.seal, self.manifest)
 
     def course(self) -> Iterator[InForce]:

@@ -90,7 +90,7 @@ class ChainEnd:
         """
         if (event.number, event.previous) != (self.number + 1, self.digest) or event.time < self.time:
             raise VerificationError(
-                "Event {event} does not follow event {number}: another number, digest or time.",
+                "Event {event} does not follow event {number}: wrong number, digest or time.",
                 event=event.number,
                 number=self.number,
                 check="EVT-1",

@@ -112,7 +112,7 @@ class InForce:
         others += [one.key for one in self.reference_keys]
         if key.public in {other.public for other in others} or key.id in {other.id for other in others}:
             raise VerificationError(
-                "The new reference key, or its id, is that of another key of this election.", check="ACT-7"
+                "The new reference key, or its id, is already used in this election.", check="ACT-7"
             )
         *withdrawn, used = self.reference_keys
         keys = (*withdrawn, ReferenceKey(used.key, change.cause), ReferenceKey(key, ""))
@@ -121,14 +121,14 @@ class InForce:
     def _with_hours(self, change: HoursChange, time: int) -> InForce:
         now = self.timetable
         if time >= now.closes:
-            raise VerificationError("The hours were changed after the vote had closed.", check="AMD-1")
+            raise VerificationError("The times were changed after the vote had closed.", check="AMD-1")
         if change.closes <= now.closes:
-            raise VerificationError("The vote can close later than now, and not earlier.", check="AMD-1")
+            raise VerificationError("The closing can be postponed, but not brought forward.", check="AMD-1")
         if change.grace_ends < now.grace_ends:
-            raise VerificationError("Grace can end later than now, and not earlier.", check="AMD-1")
+            raise VerificationError("The end of the grace period can only be postponed.", check="AMD-1")
         if not 0 <= change.grace_ends - change.closes <= MAX_GRACE:
             raise VerificationError(
-                "Grace begins when the vote closes and lasts 30 minutes at most.", check="AMD-1"
+                "The grace period starts at closing and lasts 30 minutes at most.", check="AMD-1"
             )
         hours = now.replace(closes=change.closes, grace_ends=change.grace_ends)
         times = tuple(dict.fromkeys((*self.publication_times, hours.grace_ends)))
@@ -136,14 +136,14 @@ class InForce:
 
     def _with_software(self, change: SoftwareChange) -> InForce:
         if change.software == self.software:
-            raise VerificationError("This software is in force already.", check="AMD-2")
+            raise VerificationError("This software is already in force.", check="AMD-2")
         return replace(self, software=change.software)
 
     def _with_suspension(self, change: SuspendChange, manifest: Manifest) -> InForce:
         going_on = [one.id for one in manifest.contests if one.id not in self.suspended]
         if not going_on:
-            raise VerificationError("Every contest is suspended already.", check="AMD-3")
-        chosen = _chosen(change.contests, going_on, manifest, Phrase("is suspended already"))
+            raise VerificationError("Every contest is already suspended.", check="AMD-3")
+        chosen = _chosen(change.contests, going_on, manifest, Phrase("is already suspended"))
         return replace(self, suspended=self.suspended | chosen)
 
     def _without_suspension(self, change: ResumeChange, manifest: Manifest) -> InForce:
@@ -167,5 +167,7 @@ def _chosen(
         if contest not in possible:
             raise VerificationError("{contest} {state}.", contest=contest, state=otherwise, check="AMD-3")
     if list(named) != [one for one in order if one in named]:
-        raise VerificationError("Contests are named once each, in the order of the manifest.", check="AMD-3")
+        raise VerificationError(
+            "Contests must be listed once each, in the order of the manifest.", check="AMD-3"
+        )
     return frozenset(named or possible)

@@ -81,7 +81,7 @@ class KeyRecord(Document):
         sizes = parameter_set(self.parameters)
         n = mpz(int.from_bytes(self.modulus, "big"))
         if len(self.modulus) != sizes.number_bytes or n.bit_length() != sizes.modulus_bits or n % 2 == 0:
-            raise ParameterError("The modulus is even or has another length than its set.", check="MOD-1")
+            raise ParameterError("The modulus is even or has the wrong length for its set.", check="MOD-1")
         return PublicKey(sizes, n)
 
     @cached_property

@@ -106,8 +106,8 @@ def describe_replacements(
     group = keys.groups[position.group - 1]
     names = _candidates(group, given, {trustee, *absent}, position.member)
     if names is None:
-        return Phrase("Nobody else of {group} is left.", group=group_name(group))
-    return Phrase("In this place can act: {names}.", names=names)
+        return Phrase("Nobody else among {group} is left.", group=group_name(group))
+    return Phrase("Can act instead: {names}.", names=names)
 
 
 def is_wanted(keys: KeyRecord, trustee: TrusteeRecord, given: Collection[str]) -> bool:

@@ -246,7 +246,7 @@ def parse_code(text: str) -> str:
     symbols = written.upper().translate(_READ_AS)
     digits = [_ALPHABET.find(symbol) for symbol in symbols]
     if len(digits) != 12 or min(digits) < 0 or _check_symbol(digits[:11]) != digits[11]:
-        raise ParameterError("This is not a ballot code; look for a mistyped character.", check="REF-5")
+        raise ParameterError("This is not a ballot code; check for a typo.", check="REF-5")
     return "-".join(symbols[start : start + 4] for start in range(0, 12, 4))
 
 

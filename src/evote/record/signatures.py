@@ -73,7 +73,7 @@ class ActSignature(Document):
         """
         if self.act != act.signed_bytes():
             raise VerificationError(
-                "The signature is of another act, or of an earlier proposal; sign again.",
+                "The signature is for another act or an earlier proposal; sign again.",
                 check="ACT-8",
                 subject=self.trustee,
             )
@@ -99,7 +99,10 @@ def verify_trustee_signature(keys: KeyRecord, message: bytes, one: TrusteeSignat
         _, trustee = keys.trustee(one.trustee)
     except ParameterError:
         raise VerificationError(
-            "{trustee} is nobody in the bureau.", trustee=one.trustee, check="ACT-8", subject=one.trustee
+            "{trustee} is not a member of the bureau.",
+            trustee=one.trustee,
+            check="ACT-8",
+            subject=one.trustee,
         ) from None
     verify_signature(trustee.key, message, one.signature, check="ACT-8", subject=one.trustee)
 
@@ -124,7 +127,7 @@ def verify_signed_act(keys: KeyRecord, act: SignedAct, mode: Mode) -> None:
         verify_trustee_signature(keys, message, one)
     if list(act.signers) != sorted(set(act.signers)):  # else the same signatures would make several seals
         raise VerificationError(
-            "The signatures of the act are not in the order of the trustees' ids, each once.", check="ACT-8"
+            "The signatures of the act must be sorted by trustee id, without repeats.", check="ACT-8"
         )
     if need := describe_need(keys, act.signers):
         raise VerificationError(

@@ -76,13 +76,13 @@ def verify_statement(keys: KeyRecord, election: bytes, statement: ShareStatement
     """
     if statement.election != election:
         raise VerificationError(
-            "The statement is of another election.", check=check, subject=statement.trustee
+            "The statement is from another election.", check=check, subject=statement.trustee
         )
     try:
         _, trustee = keys.trustee(statement.trustee)
     except ParameterError:
         raise VerificationError(
-            "The statement is of nobody in the bureau.", check=check, subject=statement.trustee
+            "The statement is not from a member of the bureau.", check=check, subject=statement.trustee
         ) from None
     verify_signature(
         trustee.key, statement.signed_bytes(), statement.signature, check=check, subject=trustee.id

@@ -194,14 +194,14 @@ def _break_tie(
     tied = ",".join(entry.id for entry in leaders)
     if "lot" not in tie_rule:
         raise ParameterError(
-            "The tie rule leaves {tied} equal; end it with one that decides.",
+            "The tie rule cannot separate {tied}; end it with a decisive one.",
             tied=tied,
             check="SEA-5",
             subject=tied,
         )
     if any(entry.id not in lots for entry in leaders):
         raise StateError(
-            "Lists {tied} are equal: draw lots and record the order.", tied=tied, check="SEA-6", subject=tied
+            "Lists {tied} are tied: draw lots and record the order.", tied=tied, check="SEA-6", subject=tied
         )
     return min(leaders, key=lambda entry: lots.index(entry.id)).id, "lot"
 
@@ -230,7 +230,7 @@ def _check_lists(seats: int, lists: Sequence[ListTally], tie_rule: Sequence[str]
             or ranks & (seen | {0})
         ):
             raise ParameterError(
-                "List {list}: give whole numbers, and each candidate an age rank of its own from 1.",
+                "List {list}: give whole numbers, and each candidate a distinct age rank from 1 up.",
                 list=entry.id,
                 check="SEA-1",
                 subject=entry.id,
@@ -244,12 +244,12 @@ def _check_rules(
     """Refuse unknown or repeated rule names and lots of foreign lists (SEA-5 to SEA-7)."""
     if not _are_distinct(tie_rule, TIE_RULES) or "lot" in tie_rule[:-1]:
         raise ParameterError(
-            "A tie rule names {names} at most once each, the lot last.",
+            "A tie rule may list {names} at most once each, with the lot last.",
             names=", ".join(TIE_RULES),
             check="SEA-5",
         )
     if not _are_distinct(lots, [entry.id for entry in lists]):
-        raise ParameterError("The lots name lists of this contest, each once.", check="SEA-6")
+        raise ParameterError("The lots must name lists of this contest, once each.", check="SEA-6")
     if incomplete not in INCOMPLETE_RULES:
         raise ParameterError(
             "Incomplete lists follow {names}.", names=", ".join(INCOMPLETE_RULES), check="SEA-7"

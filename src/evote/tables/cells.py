@@ -42,7 +42,7 @@ def tidy_cell(cell: str) -> str:
     if not is_visible(text):
         raise BadLine("a field holds a control or invisible character")
     if _ERROR.fullmatch(text):
-        raise BadLine("{cell} is the spreadsheet's sign of an error, not a value", cell=text[:60])
+        raise BadLine("{cell} is a spreadsheet error, not a value", cell=text[:60])
     if found := _AS_TEXT.fullmatch(text):
         return Verbatim((found[1] or found[2] or "").strip())
     return "" if _NOTHING.fullmatch(text) else text
@@ -52,7 +52,7 @@ def verify_not_shortened(text: str, column: str) -> None:
     """Raise `BadLine` for digits that a spreadsheet has rounded, as in 3,36E+10."""
     if _SHORTENED.fullmatch(text):
         raise BadLine(
-            "{column} {cell} is a number that the spreadsheet shortened; make that column text and enter it again",
+            "{column} {cell} is a number that the spreadsheet shortened; format that column as text and enter it again",
             column=column,
             cell=text,
         )

@@ -52,7 +52,9 @@ class UnknownName(BadLine):
         kind, name = self._kind, self._name
         near = get_close_matches(name, self._known, 1, 0.75)
         if near:
-            return Phrase("there is no {kind} {name!r}; is it {near!r}?", kind=kind, name=name, near=near[0])
+            return Phrase(
+                "there is no {kind} {name!r}; did you mean {near!r}?", kind=kind, name=name, near=near[0]
+            )
         return Phrase("there is no {kind} {name!r}", kind=kind, name=name)
 
 

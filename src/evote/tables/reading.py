@@ -42,7 +42,7 @@ def read_rows(
         ParameterError: It is too long, cannot be read, or lacks a column.
     """
     if len(data) > limit:
-        raise faults.error(Phrase("the file is longer than the {size} MiB allowed", size=limit >> 20))
+        raise faults.error(Phrase("the file exceeds the limit of {size} MiB", size=limit >> 20))
     if data.startswith(_OTHER_FORMATS):
         raise faults.error(UNREADABLE)
     if data.startswith(b"PK\x03\x04"):
@@ -79,7 +79,7 @@ def _verify_header(header: Header, faults: Faults) -> None:
         faults.add(header.line, BadLine("the header has the column {columns} twice", columns=twice))
     faults.refuse_if_any()
     if header.unread:
-        notice("These columns were not read: {columns}.", columns=printable(", ".join(header.unread)))
+        notice("These columns were ignored: {columns}.", columns=printable(", ".join(header.unread)))
 
 
 def _in_workbook(
@@ -107,12 +107,12 @@ def _text(data: bytes, faults: Faults) -> str:
     except UnicodeDecodeError as error:
         line = data.count(b"\n", 0, error.start) + 1
         raise faults.error(
-            Phrase("line {line}: not UTF-8; in the spreadsheet, save it as «CSV UTF-8»", line=line)
+            Phrase("line {line}: not UTF-8; in the spreadsheet, save it as 'CSV UTF-8'", line=line)
         ) from None
     if not (encoding := encoding_of(data)).startswith("utf"):
         notice(
             "The file was read as {encoding}, with these accents: {signs}. If they are wrong, save it as "
-            "«CSV UTF-8» and load it again.",
+            "'CSV UTF-8' and load it again.",
             encoding=encoding,
             signs=" ".join(sorted(one for one in set(text) if one.isprintable() and not one.isascii())),
         )

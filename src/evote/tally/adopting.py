@@ -58,8 +58,8 @@ def adopt_minutes(
     elif waiting.replace(time=act.time, signatures=()) != act:
         if folder.is_signed(MINUTES, election.keys):
             raise StateError(
-                "Somebody has signed the minutes with other remarks or figures. To change them, take them back "
-                "first: evote withdraw {directory} minutes",
+                "Somebody has signed the minutes with different observations or figures. To change them, "
+                "withdraw them first: evote withdraw {directory} minutes",
                 directory=directory,
                 check="ACT-8",
             )

@@ -135,7 +135,7 @@ class DrawingFiles:
             make_folder(self._folder)
         except OSError as error:
             raise storage_error(
-                error, "{folder} cannot be made: {reason}.", folder=printable(self._folder)
+                error, "{folder} cannot be created: {reason}.", folder=printable(self._folder)
             ) from None
         with hold_lock(self._folder / "lock"):
             yield
@@ -168,7 +168,7 @@ class DrawingFiles:
         )
         if kept and shown not in (None, kept):
             raise StateError(
-                "Another announcement was made before for this drawing: reveal nothing more, and tell everybody.",
+                "Another announcement was already made for this drawing: reveal nothing more, and tell everybody.",
                 check="LOT-7",
             )
         return kept or shown
@@ -223,7 +223,7 @@ class DrawingFiles:
     def _keep(self, path: Path, document: Document) -> None:
         if self.own is None and not self.at_office:
             raise StateError(
-                "This is a copy of the election folder; name a folder of your own for the secret with --secret.",
+                "This is a copy of the election folder; choose your own folder for the secret with --secret.",
                 check="LOT-6",
             )
         write_durably(path, document.to_bytes(), mode=0o600)
@@ -274,7 +274,7 @@ def parse_step(data: bytes) -> Commitment | Announcement | Revelation:
         except EncodingError:
             continue
     raise ParameterError(
-        "This is not a file of a drawing: no commitment, announcement or revelation.", check="LOT-6"
+        "This is not a drawing file (commitment, announcement or revealed secret).", check="LOT-6"
     )
 
 

@@ -145,7 +145,7 @@ class DrawingTable:
             kept = self._kept_salt(number, name)
             if kept is None:
                 raise StateError(
-                    "The salt of {name} for attempt {number} is not here; if it is in a folder of their own, name it.",
+                    "The salt of {name} for attempt {number} is not here; if it is in their own folder, specify it.",
                     name=name,
                     number=number,
                     check="LOT-6",
@@ -179,7 +179,7 @@ class DrawingTable:
         with self._files.alone():
             number = self._files.attempt()
             if (step.subject, step.attempt) != (self.subject, number):
-                raise ParameterError("This file is of another drawing, or of another attempt.", check="LOT-6")
+                raise ParameterError("This file is from another drawing or attempt.", check="LOT-6")
             if isinstance(step, Announcement):
                 self._accept_announcement(step)
             elif isinstance(step, Revelation):
@@ -187,7 +187,7 @@ class DrawingTable:
                 self._files.put(step)
             elif step.name != tidy_name(step.name):
                 raise ParameterError(
-                    "The name in this file has spaces or accents in another form.", check="LOT-6"
+                    "The name in this file has non-standard spaces or accents.", check="LOT-6"
                 )
             elif step not in self._files.commitments(number):
                 self._verify_open(number, step.name)
@@ -210,7 +210,7 @@ class DrawingTable:
             if missing := _missing(attempt):
                 names = ", ".join(missing)
                 raise StateError(
-                    "Not revealed yet: {names}. Whoever never will makes the attempt void; declare it void.",
+                    "Not revealed yet: {names}. If anyone will not reveal, declare the attempt void.",
                     names=names,
                     check="LOT-6",
                     subject=names,
@@ -240,7 +240,7 @@ class DrawingTable:
             attempt = self._revealed(number)
             missing = _missing(attempt)
             if not missing:
-                raise StateError("Everybody has revealed; the drawing counts. Finish it.", check="LOT-6")
+                raise StateError("Everybody has revealed; the drawing is valid. Finish it.", check="LOT-6")
             void = Announcement.make(subject=self.subject, attempt=number, participants=attempt.participants)
             self._files.declare_void(void)
             return missing
@@ -306,7 +306,7 @@ class DrawingTable:
         here = self._files.commitments(step.attempt)
         if known not in (None, step) or any(announced.get(one.name) != one.commitment for one in here):
             raise StateError(
-                "Another commitment was announced than the one made here; do not reveal, and tell the bureau.",
+                "The commitment announced is not the one made here; do not reveal, and tell the bureau.",
                 check="LOT-6",
             )
         self._files.announce(step)
@@ -329,24 +329,24 @@ class DrawingTable:
         if number > MAX_ATTEMPTS:
             raise StateError("There were too many void attempts; draw by hand.", check="LOT-6")
         if self._files.announcement(number):
-            raise StateError("The commitments are announced; nobody can join any more.", check="LOT-6")
+            raise StateError("The commitments are announced; nobody else can join.", check="LOT-6")
         committed = [one.name for one in self._files.commitments(number)]
         if name in committed:
             raise StateError(
-                "{name} has committed; a commitment is not changed.", name=name, check="LOT-6", subject=name
+                "{name} has already committed, and that is final.", name=name, check="LOT-6", subject=name
             )
         if len(committed) >= MAX_PARTICIPANTS:
-            raise StateError("There are as many participants as a drawing can have.", check="LOT-6")
+            raise StateError("The drawing cannot take any more participants.", check="LOT-6")
 
     def _verify_not_drawn(self) -> None:
         if (drawn := self.drawn()) and drawn.method == "by-hand":
             raise StateError(
-                'The lots of {contest} are drawn. To correct their entry, add --correct "why" to: evote draw by-hand',
+                'Lots for {contest} are already drawn. To correct them, add --correct "why" to: evote draw by-hand',
                 contest=self.subject.contest,
                 check="LOT-6",
             )
         if drawn:
-            raise StateError("The lots of {contest} are drawn.", contest=self.subject.contest, check="LOT-6")
+            raise StateError("{contest} is already drawn.", contest=self.subject.contest, check="LOT-6")
 
     def _keep_salt(self, number: int, name: str) -> bytes:
         """Return the salt that an interrupted run kept, or keep a fresh one."""

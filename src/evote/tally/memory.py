@@ -67,15 +67,15 @@ class ServedElections:
             known = _recall(place)
             if known is not None and known != wanted:
                 raise StateError(
-                    "This key share has served another box (see {place}); it opens one box only. Compare the closing "
-                    "root aloud with the bureau.",
+                    "This key share was used for another box (see {place}); it opens one box only. Compare "
+                    "the closing root aloud with the bureau.",
                     place=place,
                     check="SHR-5",
                 )
         self._verify_remembered()
         if not [place for place in self._places if _remember(place, wanted.to_bytes())]:
             raise CouldNotCheck(
-                "Neither the state folder nor the share's folder can be written, so the share cannot be bound; "
+                "Neither the state folder nor the share's folder is writable, so the share cannot be bound; "
                 "nothing was computed. Make one of them writable.",
                 check="SHR-5",
             )
@@ -85,8 +85,8 @@ class ServedElections:
         there = [place for place in self._places if exists(place)]
         if there and not any(map(_recall, there)):
             raise StateError(
-                "What this share has served before cannot be read: {place} is damaged. Compare the closing root aloud "
-                "with the bureau; if it is the same, remove that file and run the command again.",
+                "This share's usage history cannot be read: {place} is damaged. Compare the closing root "
+                "aloud with the bureau; if it is the same, remove that file and run the command again.",
                 place=there[0],
                 check="SHR-5",
             )

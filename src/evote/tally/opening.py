@@ -60,7 +60,7 @@ def open_sum(election: PublicElection, total: Sum, shares: Sequence[DecryptionSh
         return _result(election, total, open_with_root(statement, root), root)
     except InvalidProof as error:
         raise ProtocolError(
-            "Every share of {unit} is right and the sum does not open: keep the record and the shares.",
+            "Every share of {unit} is valid but the sum does not open: keep the record and the shares.",
             unit=total.unit,
             check=error.check,
             subject=total.unit,

@@ -43,11 +43,11 @@ def publishable(text: str) -> str:
     tidy, faulty = tidy_remarks(text)
     if faulty:
         raise EncodingError(
-            "Line {line} of the remarks holds a control character.", line=faulty[0], check="ENC-5"
+            "Line {line} of the observations holds a control character.", line=faulty[0], check="ENC-5"
         )
     if len(tidy) > MOST_CHARACTERS:
         raise EncodingError(
-            "The remarks have {number} characters, of {most} allowed; put the longest into an annex on paper.",
+            "The observations have {number} characters (limit {most}); put the longest in a paper annex.",
             number=len(tidy),
             most=MOST_CHARACTERS,
             check="ENC-5",
@@ -113,7 +113,7 @@ class Remarks:
         """Raise `StateError` if the bureau has typed remarks that are not yet in the minutes (MIN-2)."""
         if self.is_begun():
             raise StateError(
-                "Observations were typed that are not in the minutes yet; first: evote tally {directory}",
+                "Some observations are not in the minutes yet; first run: evote tally {directory}",
                 directory=self._acts.directory,
                 check="MIN-2",
             )

@@ -171,8 +171,8 @@ def start_tally(
     closing = _verify_closing(directory, progress, means)
     if unlogged is not None:
         raise StateError(
-            "The sums cannot be published: {reason} The count does without: let trustees run «evote tally decrypt», "
-            "then run «evote tally finish».",
+            "The sums cannot be published: {reason} The count can do without: have trustees run 'evote "
+            "tally decrypt', then run 'evote tally finish'.",
             reason=unlogged,
             check=unlogged.check,
         )
@@ -329,9 +329,7 @@ def _verify_closing(directory: Path, progress: Progress, means: Means | None) ->
         return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
     except VerificationError as error:
         if error.subject.startswith(("tile/", "ballots/", "events/")):
-            notice(
-                "The office may be able to write that file again: evote integrity {folder}", folder=directory
-            )
+            notice("The office may be able to rewrite that file: evote integrity {folder}", folder=directory)
         raise
 
 

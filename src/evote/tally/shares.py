@@ -49,8 +49,8 @@ def decrypt_sums(
     verify_own_share(election.keys, share)
     if election.manifest.mode == "REAL" and now < election.timetable.closes:
         raise StateError(
-            "By this machine's clock it is {now}, and the vote closes {closes}; nothing is opened before. If the "
-            "clock is wrong, set it and run the command again.",
+            "By this machine's clock it is {now}, and the vote closes {closes}; nothing can be opened "
+            "before then. If the clock is wrong, correct it and run the command again.",
             now=utc(now),
             closes=utc(election.timetable.closes),
             check="SHR-5",
@@ -89,8 +89,8 @@ def machine_in_use(directory: Path, mode: str, *, common: bool) -> Machine:
     at_office = ElectionFolder(directory).is_office
     if at_office and mode == "REAL" and not common:
         raise StateError(
-            "This is the office's machine. Each trustee decrypts on a machine of their own, with what evote export "
-            "wrote; if the bureau decides that all use this one, add --common-machine: the minutes will name it.",
+            "This is the office's machine. Each trustee decrypts on their own machine, with what evote export wrote; "
+            "if the bureau decides that everyone uses this one, add --common-machine: the minutes will record this.",
             check="SHR-7",
         )
     return "common" if common or at_office else "own"

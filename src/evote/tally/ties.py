@@ -77,7 +77,7 @@ def _waiting(directory: Path, ties: Sequence[DrawingTable]) -> StateError:
         for one in ties
     ]
     return StateError(
-        "Lists are equal, and lots must be drawn between them: {needs}. Next: {command}",
+        "Lists are tied, and lots must be drawn between them: {needs}. Next: {command}",
         needs=Joined("; ", needs),
         command=next_step(directory, ties[0]),
         check="SEA-6",

@@ -167,7 +167,7 @@ class Bench:
             StateError: A ballot is wrong, so that nothing was measured.
         """
         if find_invalid_selections([self.read(data) for data in ballots]):
-            raise StateError("A ballot of the benchmark does not verify.")
+            raise StateError("A benchmark ballot does not verify.")
 
     def add_up(self, ciphertexts: Sequence[mpz]) -> UnitTally:
         """Add up ballots as an auditor does."""

@@ -44,9 +44,9 @@ def verify_seal(election: PublicElection, *, signed: bool = True) -> None:
     if [key.name for key in keys] != [origin, f"{origin}/reference", f"{origin}/register"]:
         raise VerificationError("The seal's keys are not named after the origin.", check="ACT-1")
     if len({key.public for key in keys}) != len(keys):
-        raise VerificationError("Log, reference and register must have different keys.", check="ACT-1")
+        raise VerificationError("The log, reference and register keys must all differ.", check="ACT-1")
     if bool(seal.supersedes) != bool(seal.reason):
-        raise VerificationError("A seal that replaces another names it and the reason.", check="ACT-1")
+        raise VerificationError("A seal that replaces another must name it and give a reason.", check="ACT-1")
     if signed:
         verify_bureau(election, seal)
 
@@ -71,9 +71,9 @@ def _verify_register_act(
     key = NoteKey.from_text(election.seal.register_key)
     verify_signature(key.public, act.register_bytes(), act.register_signature, check=check)
     if act.early != (act.time < hour):
-        raise VerificationError("The act states its hour wrongly.", check=check)
+        raise VerificationError("The act misstates its time.", check=check)
     if act.early and election.manifest.mode != "TEST":
-        raise VerificationError("The act was done before the sealed hour.", check=check)
+        raise VerificationError("The act is dated before the sealed time.", check=check)
     if signed:
         verify_bureau(election, act)
 
@@ -112,7 +112,7 @@ def verify_closing_form(election: PublicElection, act: Closing, *, signed: bool 
     """
     manifest = election.manifest
     if act.version != manifest.version:
-        raise VerificationError("The closing is of another version than the manifest.", check="ACT-3")
+        raise VerificationError("The closing and the manifest have different versions.", check="ACT-3")
     _verify_register_act(election, act, election.timetable.closes, "ACT-3", signed=signed)
     if [entry.unit for entry in act.marks] != [unit.id for unit in manifest.counting.units]:
         raise VerificationError("The marks must name each counting unit once, in order.", check="ACT-3")
@@ -177,13 +177,13 @@ def verify_closing_act(
             )
         if marks.weights is not None and marks.voters_by_weight != tally.weights:
             raise TallyMismatch(
-                "{unit}: ballots and attendance marks of single weights differ in number.",
+                "{unit}: ballots and attendance marks differ in number for some weight.",
                 unit=marks.unit,
                 check="WGT-3",
                 subject=marks.unit,
             )
     if act.ballots != ballots:
-        raise BoardInconsistency("The log has other ballots than those that were closed.", check="ACT-10")
+        raise BoardInconsistency("The ballots in the log do not match the closing.", check="ACT-10")
 
 
 def audit_bureau(election: PublicElection, acts: Mapping[str, SignedAct | None], step: Step) -> None:
@@ -215,10 +215,10 @@ def verify_amendment_in_time(act: Amendment, logged: Container[Kind]) -> None:
     """
     if act.change.what in BEFORE_CLOSING and Kind.CLOSE in logged:
         raise VerificationError(
-            "Hours and suspensions cannot be changed once the vote is closed.", check="AMD-4"
+            "Times and suspensions cannot be changed once the vote is closed.", check="AMD-4"
         )
     if Kind.RESULT in logged or Kind.END in logged:
-        raise VerificationError("Nothing is amended once the result is published.", check="AMD-4")
+        raise VerificationError("Nothing can be amended once the result is published.", check="AMD-4")
 
 
 def audit_amendments(
@@ -266,4 +266,4 @@ def verify_amendment_order(election: PublicElection, logged: Sequence[bytes]) ->
     Spec: ACT-7
     """
     if list(logged) != [one.digest() for one in election.amendments]:
-        raise BoardInconsistency("The log names other amendments than these, in order.", check="ACT-7")
+        raise BoardInconsistency("The amendments, or their order, do not match the log.", check="ACT-7")

@@ -119,9 +119,7 @@ def audit_record(
     if election:
         with report.step("The election is the one expected", "ACT-1") as step, step.finding(layout.SEAL):
             if report.election != election.hex():
-                raise VerificationError(
-                    "The record is of another election than the one expected.", check="ACT-1"
-                )
+                raise VerificationError("The record is not from the expected election.", check="ACT-1")
     return report
 
 
@@ -182,7 +180,7 @@ def examine(
     except EvoteError:
         raise
     except OSError as error:  # of the temporary folder, for one
-        raise CouldNotCheck("The system refuses: {reason}.", reason=reason_of(error), check="ANS-1") from None
+        raise CouldNotCheck("System error: {reason}.", reason=reason_of(error), check="ANS-1") from None
     if report.failures:
         verify_at_rest(folder, head, report)
         stop_at_an_empty_file(folder, report)
@@ -235,14 +233,14 @@ def _read_election(folder: RecordFolder, step: Step) -> PublicElection | None:
 
 
 def _audit_manifest(report: Report, election: PublicElection) -> bool:
-    with report.step("The manifest keeps its rules", "MAN") as step, step.finding(layout.MANIFEST):
+    with report.step("The manifest follows the rules", "MAN") as step, step.finding(layout.MANIFEST):
         verify_manifest(election.manifest)
     return not step.failures
 
 
 def _audit_keys(report: Report, state: AuditState) -> bool:
     election = state.election
-    with report.step("The key is fit and dealt by the policy", "KEY MOD") as step, step.finding(layout.KEYS):
+    with report.step("The key is sound and follows the policy", "KEY MOD") as step, step.finding(layout.KEYS):
         if state.certificate is None:  # else: the same keys, by the election id
             verify_key_record(election.keys, election.manifest)
     if step.failures:
@@ -264,7 +262,7 @@ def _audit_log(report: Report, state: AuditState, progress: Progress) -> bool:
     """Read the log once; return whether it is whole."""
     means, election = state.means, state.election
     with (
-        report.step("The log is whole and signed", "BRD") as log_step,
+        report.step("The log is complete and signed", "BRD") as log_step,
         report.step("Every ballot is canonical, known, proved and unique", "BAL SEL") as ballot_step,
     ):
         reader = _open_log(state, log_step)
@@ -296,7 +294,7 @@ def _audit_log(report: Report, state: AuditState, progress: Progress) -> bool:
 
 def _audit_growth(report: Report, reader: LogReader, earlier: Checkpoint) -> None:
     """Compare the very log that was verified with an older copy's checkpoint."""
-    with report.step("The log only grew since the older copy", "BRD-15") as step:
+    with report.step("The log has only grown since the older copy", "BRD-15") as step:
         step.count = reader.checkpoint.size - 1
         with step.finding("checkpoint"):
             reader.verify_extends(earlier)
@@ -352,13 +350,13 @@ def audit_count(report: Report, state: AuditState) -> None:
         return
     folder, election = state.folder, state.election
     sums: dict[str, Sum] = {}
-    with report.step("The sums are those of the ballots and the sealed plan", "SUM") as step:
+    with report.step("The sums match the ballots and the sealed plan", "SUM") as step:
         with step.finding("sums", "SUM-1"):
             sums = expected_sums(election, state.point, state.tallies)
         audit_sums(folder, sums, step)
-    with report.step("Every decryption share is right", "SHR DEC") as step:
+    with report.step("Every decryption share is valid", "SHR DEC") as step:
         holders = audit_shares(folder, election, sums, step)
-    with report.step("Every opening is right and gives its counts", "RES OPN") as step:
+    with report.step("Every opening is valid and gives its counts", "RES OPN") as step:
         counts = audit_results(folder, election, sums, step)
     with report.step("Seats and minutes follow from the counts", "SEA MIN") as step:
         course = Course(state.opening, state.closing, state.point, holders)
@@ -385,11 +383,11 @@ def _audit_stage(report: Report) -> None:
     """Say that a record is under way, where more was asked for."""
     if STAGES.index(report.stage) < STAGES.index(report.until) and not report.failures:
         with (
-            report.step("The record has reached the stage asked for", "END-1") as step,
+            report.step("The record has reached the requested stage", "END-1") as step,
             step.finding("record"),
         ):
             raise VerificationError(
-                "The record is under way and has reached «{stage}»; to verify it so far, use --until {stage}.",
+                "The record is under way and has reached '{stage}'; to verify it so far, use --until {stage}.",
                 stage=report.stage,
                 check="END-1",
             )

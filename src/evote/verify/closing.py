@@ -26,7 +26,7 @@ def audit_closing_checkpoint(
     with step.finding(layout.CLOSING_CHECKPOINT, "ACT-5"):
         saved = folder.closing_checkpoint(election)
         if (saved.size, saved.root) != (point.size, point.root):
-            raise VerificationError("The closing checkpoint is not that of the log.", check="ACT-5")
+            raise VerificationError("The closing checkpoint does not match the log.", check="ACT-5")
     with step.finding(layout.CLOSING_CHECKPOINT, "ACT-6"):
         # Counting refuses a wrong cosignature at any stage.
         found = count_cosignatures(folder, election.manifest, layout.CLOSING_CHECKPOINT)

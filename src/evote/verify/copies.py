@@ -35,7 +35,7 @@ def verify_at_rest(folder: RecordFolder, head: bytes, report: Report) -> None:
     """
     if folder.head() != head:
         raise CouldNotCheck(
-            "The record changed, or its medium went away, while it was read; verify a copy that lies still.",
+            "The record changed, or its medium was removed, during reading; verify a stable copy.",
             check="ANS-1",
         )
     causes = [one for one in report.failures if (one.check, one.subject) != ("EVT-1", layout.EVENTS)]
@@ -58,7 +58,7 @@ def stop_at_an_empty_file(folder: RecordFolder, report: Report) -> None:
     for step in report.steps:
         if empty := {one.subject for one in step.failures if holds(folder.path / one.subject, b"")}:
             said = Phrase(
-                "The file is empty, as a medium or a cloud folder can leave it; get a complete copy."
+                "The file is empty, as can happen on a stick or in a cloud folder; get a complete copy."
             )
             step.failures = [
                 replace(one, detail=str(said), phrase=said)

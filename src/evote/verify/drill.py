@@ -41,7 +41,7 @@ def drill_seed(keys: KeyRecord, contributions: Sequence[DrillContribution]) -> b
     positions = [(contribution.group, contribution.member) for contribution in contributions]
     if positions != sorted(keys.positions) or any(one.keys != digest for one in contributions):
         raise VerificationError(
-            "The drill needs one contribution of every position, in order.", check="DRL-1"
+            "The drill needs one contribution from every position, in order.", check="DRL-1"
         )
     return framed_digest("evote/v1/drill-values", (digest, *(one.value for one in contributions)))
 
@@ -120,7 +120,7 @@ def verify_drill(keys: KeyRecord, drill: Drill) -> None:
     Spec: DRL-1 to DRL-5
     """
     if drill.keys != keys.digest():
-        raise VerificationError("The drill was made with another key.", check="DRL-1")
+        raise VerificationError("The drill was run with another key.", check="DRL-1")
     seed = drill_seed(keys, drill.contributions)
     contexts = drill_contexts(keys, seed)
     if [(shares.group, shares.member) for shares in drill.shares] != sorted(keys.positions):

@@ -38,7 +38,7 @@ def audit_events(report: Report, state: AuditState) -> None:
                 withdrawn.append(event.detail if event.operation == "act-withdrawn" else "")
                 found.append(hashlib.sha256(data).digest())
             if found != state.digests(Kind.EVENT):
-                raise BoardInconsistency("The log names other events than these, in order.", check="EVT-1")
+                raise BoardInconsistency("The events, or their order, do not match the log.", check="EVT-1")
         state.withdrawn = tuple(withdrawn)
         for kind, name, act in _acts(state):
             events = state.kinds_before(kind, act.digest()).count(Kind.EVENT)
@@ -76,5 +76,5 @@ def verify_not_withdrawn(name: str, act: SignedAct, withdrawn: Container[str]) -
     """
     if withdrawal(name, act) in withdrawn:
         raise VerificationError(
-            "The act {name} was taken back before it came into force.", name=name, check="ACT-11"
+            "The act {name} was withdrawn before it came into force.", name=name, check="ACT-11"
         )

@@ -50,7 +50,7 @@ def verify_known_files(folder: RecordFolder, election: PublicElection, step: Ste
         if not possible or not entry.is_file(follow_symlinks=False):
             with step.finding(name):
                 raise VerificationError(
-                    "This file does not belong into a record; if a copy or a crash left it here, remove it.",
+                    "This file does not belong in a record; if a copy or a crash left it here, remove it.",
                     check="REC-1",
                 )
 
@@ -112,9 +112,7 @@ def verify_entries(
         if named:
             with step.finding(kind.value):
                 raise BoardInconsistency(
-                    "An entry «{kind}» of the log names a file that is not there.",
-                    kind=kind.value,
-                    check="REC-3",
+                    "A log entry '{kind}' names a missing file.", kind=kind.value, check="REC-3"
                 )
 
 

@@ -50,7 +50,7 @@ def audit_since(
     Spec: REC-8, BRD-15
     """
     if means.certificates is None:
-        raise StateError("What was verified before is known from certificates; give some.", check="REC-8")
+        raise StateError("Certificates are needed to know what was verified before.", check="REC-8")
     means = replace(means, trusting=True, earlier=_checkpoint(RecordFolder(older), RecordFolder(path)))
     return audit_record(path, until=until, election=election, progress=progress, means=means)
 
@@ -71,7 +71,7 @@ def _checkpoint(older: RecordFolder, newer: RecordFolder) -> Checkpoint:
         ) from None
     if is_stale:
         raise CouldNotCheck(
-            "The copy that was named as older continues the other one: swap them, or get the newest record.",
+            "The copy given as older extends the other one: swap them, or get the latest record.",
             check="REC-8",
         )
     return log.checkpoint

@@ -36,11 +36,11 @@ def verify_key_record(keys: KeyRecord, plan: Election) -> None:
     n = key.n
     # KEY-7. Counts, ranges, units; one signing key for each trustee.
     if keys.ceremony != "dealer" or keys.share_bits != key.parameters.modulus_bits:
-        raise VerificationError("The bound of key shares is not that of the ceremony.", check="KEY-7")
+        raise VerificationError("The bound on key shares does not match the ceremony.", check="KEY-7")
     for g, group in enumerate(keys.groups, 1):
         if len(group.commitments) != group.threshold:
             raise VerificationError(
-                "Group {group} has a wrong number of commitments.", group=group.id, check="KEY-7"
+                "Group {group} has the wrong number of commitments.", group=group.id, check="KEY-7"
             )
         if not all(is_unit(commitment, n) for commitment in keys.commitments(g)):
             raise VerificationError(
@@ -55,7 +55,7 @@ def verify_key_record(keys: KeyRecord, plan: Election) -> None:
     for trustee in keys.trustees:
         if not is_public_key(trustee.key):
             raise VerificationError(
-                "The signing key of {trustee} is none: anybody could sign under it.",
+                "The signing key of {trustee} is unsafe: anybody could sign with it.",
                 trustee=trustee.id,
                 check="KEY-7",
                 subject=trustee.id,
@@ -71,7 +71,7 @@ def verify_made_for(keys: KeyRecord, plan: Election) -> None:
     """Check mode, parameter set, groups, thresholds and trustees."""
     if keys.mode != plan.mode:
         raise VerificationError(
-            "The key was dealt in mode {dealt}, and this election is {mode}; deal a new key here.",
+            "The key was dealt in mode {dealt}, but this election is {mode}; deal a new key here.",
             dealt=keys.mode,
             mode=plan.mode,
             check="KEY-14",
@@ -85,4 +85,4 @@ def verify_made_for(keys: KeyRecord, plan: Election) -> None:
         for group in plan.policy.groups
     ]
     if keys.parameters != plan.parameters or dealt != planned:
-        raise VerificationError("The keys were dealt for another policy than the manifest's.", check="KEY-8")
+        raise VerificationError("The keys were dealt for a policy other than the manifest's.", check="KEY-8")

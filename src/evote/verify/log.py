@@ -113,12 +113,12 @@ class LogAudit:
             report.note("It could not be checked against what you verified before: {error}", error=error)
         if self.resumed:
             report.note(
-                "{parts} parts were verified by a run that was interrupted; their bytes were compared again.",
+                "{parts} parts were verified by an interrupted run; their bytes were compared again.",
                 parts=self.resumed,
             )
         if self.redone:
             report.note(
-                "{parts} parts were verified here: workers were lost, cannot read, or have other software.",
+                "{parts} parts were verified here: workers were lost, cannot read them, or run other software.",
                 parts=self.redone,
             )
 
@@ -178,7 +178,7 @@ class LogAudit:
         if part.known and self.journal is not None:
             kept = self.journal.find(self.election.id, part.first, part.end, root)
             if kept is None:
-                raise CouldNotCheck("A verified part was removed while it was used; verify again.")
+                raise CouldNotCheck("A verified part was removed while in use; verify again.")
             self.resumed += 1
             tallies, squares = tallies_of(kept.sums), kept.squares
         elif self.journal is not None and not result.error and not result.findings:

@@ -42,8 +42,8 @@ def _tell(drawing: Drawing) -> Iterator[Phrase]:
         names = ", ".join(one.name for one in attempt.participants)
         if silent := ", ".join(one.name for one in attempt.participants if not one.revealed):
             yield Phrase(
-                "A drawing for {what} from the secrets of {names} is void, as these did not reveal: {silent}. "
-                "Read aloud before: {digest}",
+                "A drawing for {what} from the secrets of {names} is void, as {silent} did not reveal. Read "
+                "aloud earlier: {digest}",
                 what=what,
                 names=names,
                 silent=silent,
@@ -51,7 +51,7 @@ def _tell(drawing: Drawing) -> Iterator[Phrase]:
             )
         else:
             yield Phrase(
-                "Lots for {what} were drawn from the secrets of {names}: {order}. Read aloud before: {digest}",
+                "Lots for {what} were drawn from the secrets of {names}: {order}. Read aloud earlier: {digest}",
                 what=what,
                 names=names,
                 order=order,
@@ -59,13 +59,13 @@ def _tell(drawing: Drawing) -> Iterator[Phrase]:
             )
     if drawing.method == "by-hand":
         yield Phrase(
-            "Lots for {what} were drawn by hand: {order}. Who drew, and who saw it: {names}.",
+            "Lots for {what} were drawn by hand: {order}. Drawn and witnessed by: {names}.",
             what=what,
             order=order,
             names=", ".join(drawing.witnesses),
         )
         if drawing.remark:
-            yield Phrase("The bureau says of it: {remark}", remark=drawing.remark)
+            yield Phrase("The bureau adds: {remark}", remark=drawing.remark)
 
 
 def _spoken(digest: bytes) -> str:

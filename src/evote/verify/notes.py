@@ -21,9 +21,7 @@ from evote.verify.state import AuditState
 
 _INCIDENTS: Final = {
     "resealed": Phrase("The seal replaces an earlier one. Reason: {reason}"),
-    "reference-key": Phrase(
-        "Amendment {amendment}: the key of ballot references was {cause}. Reason: {reason}"
-    ),
+    "reference-key": Phrase("Amendment {amendment}: the ballot reference key was {cause}. Reason: {reason}"),
     "hours": Phrase(
         "Amendment {amendment}: the vote closes at {after} instead of {before}. Reason: {reason}"
     ),
@@ -51,14 +49,14 @@ def add_notes(report: Report, state: AuditState) -> None:
     if manifest.sizes.toy:
         report.note("{parameters} protects nothing: for tests only.", parameters=manifest.parameters)
     if any(act is not None and act.early for act in (opening, closing)):
-        report.note("The vote was opened or closed before the sealed hour (mode TEST).")
+        report.note("The vote was opened or closed before the sealed time (mode TEST).")
     acts = (election.seal, opening, closing, state.minutes)
     if any(act is not None and not act.signatures for act in acts):
         report.note("Acts of this test election are not signed by the bureau (mode TEST).")
     if closing is not None and closing.time > election.timetable.grace_ends:
-        report.note("The vote was closed after the end of grace; no ballot was taken after that hour.")
+        report.note("The vote was closed after the grace period; no ballot was accepted after it ended.")
     if state.destroyed:
-        report.note("Stated as destroyed: the key shares of {names}.", names=", ".join(state.destroyed))
+        report.note("Declared destroyed: the key shares of {names}.", names=", ".join(state.destroyed))
     report.remarks += map(_describe_incident, incidents(election))
     _note_clocks(report, state)
     if state.point is not None:
@@ -76,17 +74,17 @@ def _note_company(report: Report, manifest: Manifest) -> None:
     if manifest.counting.minimum < FEW:
         report.note(
             Phrase(
-                "A result of {number} ballot may be opened: it can tell how people voted.",
-                "A result of {number} ballots may be opened: it can tell how people voted.",
+                "A result of {number} ballot may be opened: it can reveal how people voted.",
+                "A result of {number} ballots may be opened: it can reveal how people voted.",
                 manifest.counting.minimum,
             )
         )
     if few := name_few(manifest.counting.units, manifest.roll):
-        report.note("Whether they voted can be seen, and the result may tell how: {few}.", few=few)
+        report.note("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
     if not manifest.seals_weights and any(one.weight > one.voters for one in manifest.roll):
         report.note(
-            "Some or all voters weigh more than 1, and the seal does not say how many have which weight: whoever ran "
-            "the service could tell votes apart by weights of their own."
+            "Some or all voters have a weight above 1, and the seal does not say how many have which "
+            "weight: whoever ran the service could tell votes apart by assigning unique weights."
         )
 
 
@@ -98,8 +96,8 @@ def _note_clocks(report: Report, state: AuditState) -> None:
     for stated, following in pairwise(times):
         if stated > following:
             report.note(
-                "An act of {stated} stands in the log before one of {following}: a clock was wrong, or a closing "
-                "waited for its signatures.",
+                "An act dated {stated} is logged before one dated {following}: a clock was wrong, or a "
+                "closing waited for its signatures.",
                 stated=utc(stated),
                 following=utc(following),
             )

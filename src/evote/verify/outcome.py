@@ -67,7 +67,7 @@ def verify_tie_drawing(
     tied = tied_lists(contest, counts)
     if tied and drawing is None:
         raise StateError(
-            "{contest}: the lists {tied} are equal; draw lots between them.",
+            "{contest}: the lists {tied} are tied; draw lots between them.",
             contest=contest.id,
             tied=", ".join(tied),
             check="SEA-6",
@@ -76,7 +76,7 @@ def verify_tie_drawing(
     if drawing is None:
         return
     if not tied:
-        raise TallyMismatch("Lots were drawn that no tie needed.", check="SEA-8", subject=contest.id)
+        raise TallyMismatch("Lots were drawn although no tie required it.", check="SEA-8", subject=contest.id)
     verify_drawing(drawing, tie_subject(election, contest, tied))
 
 

@@ -37,7 +37,7 @@ def audit_sums(folder: RecordFolder, sums: Mapping[str, Sum], step: Step) -> Non
             if name not in expected:
                 raise TallyMismatch("The sealed plan has no such sum.", check="SUM-3")
             if folder.read(name, Sum) != expected[name]:
-                raise TallyMismatch("The sum is not that of the ballots.", check="SUM-3")
+                raise TallyMismatch("The sum does not match the ballots.", check="SUM-3")
 
 
 def audit_shares(
@@ -89,7 +89,7 @@ def audit_results(
                 counts[total.contest] = [a + b for a, b in zip(have, result.counts, strict=True)]
     for name in set(folder.names_in("results")) - {layout.result_path(unit) for unit in sums}:
         with step.finding(name):
-            raise TallyMismatch("The result is of a sum that is not opened.", check="RES-1")
+            raise TallyMismatch("The result is for a sum that is not to be opened.", check="RES-1")
     return {contest: None if value is None else tuple(value) for contest, value in counts.items()}
 
 
@@ -113,11 +113,11 @@ def audit_outcomes(
             seats = derive_seats(election, contest, counts[contest.id], drawing)
             ties += [drawing] if drawing else []
             if folder.read(layout.seats_path(contest.id), SeatsRecord) != seats:
-                raise TallyMismatch("The seats are not those of the counts.", check="SEA-9")
+                raise TallyMismatch("The seats do not match the counts.", check="SEA-9")
         with step.finding(layout.minutes_path(contest.id)):
             minutes = folder.read(layout.minutes_path(contest.id), Minutes)
             if seats is not None and minutes != derive_minutes(election, contest, course, seats):
-                raise TallyMismatch("The minutes are not those of the record.", check="MIN-1")
+                raise TallyMismatch("The minutes do not match the record.", check="MIN-1")
     return tuple(ties)
 
 
@@ -153,10 +153,11 @@ def verify_minutes_act(
     """
     if act.election != election.id or act.time < closing.time:
         raise VerificationError(
-            "The act of the minutes is of another election, or older than the closing.", check="MIN-2"
+            "The act adopting the minutes is from another election, or is older than the closing.",
+            check="MIN-2",
         )
     if act.minutes != expected_minutes(folder, election):
-        raise TallyMismatch("The act adopts other minutes than those of the record.", check="MIN-2")
+        raise TallyMismatch("The minutes that the act adopts differ from those in the record.", check="MIN-2")
     if signed:
         verify_bureau(election, act)
 
@@ -182,11 +183,11 @@ def audit_end(folder: RecordFolder, election: PublicElection, step: Step) -> Non
     with step.finding(layout.END):
         end = folder.read(layout.END, End)
         if end.election != election.id:
-            raise VerificationError("The end belongs to another election.", check="END-2")
+            raise VerificationError("The record's end belongs to another election.", check="END-2")
         if end.files != (found := committed_files(folder)):
             strange = {one.path for one in found} - {one.path for one in end.files}
             raise VerificationError(
-                "The end names other files than the record has.",
+                "The files listed at the record's end do not match its contents.",
                 check="END-2",
                 subject=min(strange, default=""),
             )

@@ -169,7 +169,7 @@ def raise_first(report: Report) -> None:
         )
     if not report.verified:
         raise VerificationError(
-            "The record has reached «{stage}» and not «{until}».",
+            "The record has reached '{stage}', not '{until}'.",
             stage=report.stage,
             until=report.until,
             check="END-1",

@@ -56,7 +56,7 @@ def rule_text(rule: str) -> str:
             said += [f"docs/spec/{name}\n\n{part}" for part in _parts(body, rule)]
             catalogued += [f"Catalogue of checks\n\n{row}" for row in _rows(catalogue, rule)]
     if not said:
-        raise ParameterError("The specification has no rule {rule}; rules are called as SEL-4 is.", rule=rule)
+        raise ParameterError("The specification has no rule {rule}; rule names look like SEL-4.", rule=rule)
     return _LINK.sub(r"\1", "\n\n".join(said + catalogued))
 
 

@@ -107,7 +107,7 @@ def share_item(election: PublicElection, total: Sum, posted: DecryptionShare) ->
         position, trustee = election.keys.trustee(posted.trustee)
     except ParameterError:
         raise VerificationError(
-            "The share is of nobody in the bureau.", check="SHR-2", subject=posted.trustee
+            "The share is not from a member of the bureau.", check="SHR-2", subject=posted.trustee
         ) from None
     verify_signature(
         trustee.key, posted.signed_bytes(), posted.signature, check="SHR-3", subject=posted.trustee
@@ -132,7 +132,7 @@ def find_invalid_shares(
         name = (share.unit, share.trustee)
         try:
             if share.unit not in sums or not needs_opening(sums[share.unit]):
-                raise VerificationError("The share is of a sum that is not opened.", check="SHR-1")
+                raise VerificationError("The share is for a sum that is not to be opened.", check="SHR-1")
             items.append(share_item(election, sums[share.unit], share))
             names.append(name)
         except VerificationError as error:
@@ -184,11 +184,11 @@ def verify_result(election: PublicElection, total: Sum, result: Result) -> None:
     Spec: RES-1, RES-2, OPN
     """
     if (result.election, result.contest, result.unit) != (election.id, total.contest, total.unit):
-        raise TallyMismatch("The result is of another sum.", check="RES-1", subject=total.unit)
+        raise TallyMismatch("The result is for another sum.", check="RES-1", subject=total.unit)
     key = election.key
     with concerning(total.unit, InvalidProof):
         counts = verify_opening(
             opening_statement(election, total), key.read_number(result.value), key.read_number(result.nonce)
         )
     if counts != result.counts:
-        raise TallyMismatch("The counts are not those of the opening.", check="RES-2", subject=total.unit)
+        raise TallyMismatch("The counts do not match the opening.", check="RES-2", subject=total.unit)

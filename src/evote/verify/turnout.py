@@ -34,7 +34,7 @@ def verify_turnout(manifest: Manifest, act: Closing) -> None:
         marked = sum(voters[unit.id] for unit in manifest.units_of(one.contest))
         if sum(cell.voters for cell in one.cells) != marked:
             raise VerificationError(
-                "Turnout by hour is not of as many voters as there are attendance marks.",
+                "Turnout by hour does not add up to the number of attendance marks.",
                 check="ACT-9",
                 subject=one.contest,
             )
@@ -44,15 +44,15 @@ def _verify_cells(turnout: ContestTurnout, minimum: int) -> None:
     cells = turnout.cells
     if any(cell.start >= cell.end for cell in cells):
         raise VerificationError(
-            "Turnout by hour: a part ends before it begins.", check="ACT-9", subject=turnout.contest
+            "Turnout by hour: a period ends before it begins.", check="ACT-9", subject=turnout.contest
         )
     if any(before.end != after.start for before, after in pairwise(cells)):
         raise VerificationError(
-            "Turnout by hour: its parts do not follow each other.", check="ACT-9", subject=turnout.contest
+            "Turnout by hour: its periods are not consecutive.", check="ACT-9", subject=turnout.contest
         )
     if len(cells) > 1 and any(cell.voters < minimum for cell in cells):
         raise VerificationError(
-            "Turnout by hour: a part tells of fewer voters than the sealed minimum.",
+            "Turnout by hour: a period has fewer voters than the sealed minimum.",
             check="ACT-9",
             subject=turnout.contest,
         )
@@ -74,7 +74,7 @@ def verify_turnout_span(hours: Timetable, opening: Opening, act: Closing) -> Non
     for one in act.turnout:
         if (one.cells[0].start, one.cells[-1].end) != span:
             raise VerificationError(
-                "Turnout by hour is not from the hour of the opening to that of the closing.",
+                "Turnout by hour does not run from the opening to the closing.",
                 check="ACT-9",
                 subject=one.contest,
             )

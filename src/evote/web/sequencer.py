@@ -63,6 +63,6 @@ async def _publish(box: BallotBox, every: float) -> None:
         if trouble and trouble != said:
             log.error("Nothing could be published: %s. It is tried again every %g s.", trouble, every)
         elif said and not trouble:
-            log.warning("Publication works again.")
+            log.warning("Publication is working again.")
         said = trouble
         await anyio.sleep(every)

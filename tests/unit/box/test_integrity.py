@@ -237,7 +237,7 @@ def test_a_copy_is_told_when_it_is_cast(world: World) -> None:
 def test_the_command_says_what_is_wrong(world_of: Callable[[Path], World], sealed: Path) -> None:
     world = world_of(sealed)
     run = CliRunner().invoke(main, ["integrity", str(world.directory), "--reason", "before the opening"])
-    assert (run.exit_code, run.output) == (0, "Nothing is wrong.\n")
+    assert (run.exit_code, run.output) == (0, "No problems found.\n")
     path = world.record / "README.txt"
     path.write_bytes(b"Another text.\n")
     run = CliRunner().invoke(main, ["integrity", str(world.directory), "--json"])

@@ -82,7 +82,7 @@ def test_a_proposal_that_changes_loses_its_signatures(
     with pytest.raises(StateError) as caught:
         _seal(world)
     assert (caught.value.check, caught.value.subject) == ("ACT-8", "seal")
-    assert str(caught.value).count("is of another act") == 3  # each is told to sign again
+    assert str(caught.value).count("is for another act") == 3  # each is told to sign again
     after = ActsFolder(world.directory).read("seal", Seal)
     assert after.manifest != before.manifest
     assert after.signers == ()

@@ -93,7 +93,7 @@ def test_minutes_tell_what_they_must(reading) -> None:
     for words in (
         "23,456", "7,812/23,456\u00a0≈\u00a033.30%", "7,289/5\u00a0=\u00a01,457.80", "3,608/3\u00a0≈\u00a01,202.67",
         "2,290/2\u00a0=\u00a01,145.00", "3,608/7,289", "7,289 + 523 = 7,812", "drawing of lots", "most votes",
-        "Order drawn: list 3, list 2", "1 seat stays vacant.", "New hours", "Sealed again", "Paul Garnier",
+        "Order drawn: list 3, list 2", "1 seat remains vacant.", "New times", "Sealed again", "Paul Garnier",
         "Fédération santé 2", "3,608/5", "1,804 | ", "by the largest remainder", "9:00 – 10:00", "24 November",
         "Anne Lefèvre, présidente, a tiré", "medium destroyed by hand", "the bureau's common machine",
     ):  # fmt: skip
@@ -238,7 +238,7 @@ def test_minutes_say_what_was_too_few(reading) -> None:
         outcome = first.outcome.replace(withheld=True)
         one = replace(first, minutes=first.minutes.replace(voters=voters, outcome=outcome))
         chapter = contest_chapter(reading, one)
-        assert "Nothing of this contest was opened." in str(chapter.lead[0].text)
+        assert "Nothing in this contest was opened." in str(chapter.lead[0].text)
         (_, sentence) = chapter.sections[0].blocks
         assert str(sentence.text).startswith(said)
 
@@ -247,9 +247,7 @@ def test_minutes_tell_voters_from_votes(reading) -> None:
     first = reading.contests[0]
     one = replace(first, minutes=first.minutes.replace(voters=first.minutes.voters - 1))
     (_, sentence) = contest_chapter(reading, one).sections[0].blocks
-    assert str(sentence.text).startswith(
-        "Votes cast and blank votes are as many as the votes that the marked voters"
-    )
+    assert str(sentence.text).startswith("Votes cast and blank votes add up to the weight of those who voted")
 
 
 def test_without_typst_there_is_a_sentence(reading, monkeypatch) -> None:

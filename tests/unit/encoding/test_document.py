@@ -102,7 +102,7 @@ def test_random_bytes_raise_nothing_else(data: bytes) -> None:
 def test_messages_name_the_place_and_hold_no_value() -> None:
     with pytest.raises(EncodingError) as caught:
         Sample.from_bytes(GOOD.to_bytes().replace(b'["ZGRk', b'["secretZGRk'))
-    assert "«digests» 1" in str(caught.value)
+    assert "'digests' 1" in str(caught.value)
     assert "secret" not in str(caught.value)
 
 
@@ -156,7 +156,7 @@ def test_a32_unused_bits_are_zero() -> None:
 def test_a_mistyped_key_is_named_before_what_it_leaves_missing() -> None:
     with pytest.raises(EncodingError) as caught:
         Sample.from_edited_text(GOOD.to_bytes().replace(b'"name"', b'"nam"'))
-    assert str(caught.value) == "«nam»: unknown key; «name»: missing."
+    assert str(caught.value) == "'nam': unknown key; 'name': missing."
 
 
 def test_a_place_in_a_manifest_is_named_as_people_name_it() -> None:
@@ -165,7 +165,7 @@ def test_a_place_in_a_manifest_is_named_as_people_name_it() -> None:
     with pytest.raises(EncodingError) as caught:
         Draft.from_edited_text(text)
     said = str(caught.value)
-    assert said.startswith("contest 1, list 2, «id»: small letters")
+    assert said.startswith("contest 1, list 2, 'id': lower-case letters")
     assert ";" not in said
     assert "Draft" not in said
 

@@ -87,13 +87,13 @@ def test_the_language_stands_before_or_after_the_command() -> None:
     ("arguments", "sentence"),
     [
         (("seal",), "Erreur : Argument manquant 'DOSSIER'."),
-        (("seal", "x", "--foo"), "Erreur : Il n’y a pas d’option '--foo'."),
-        (("seel", "x"), "Erreur : Il n’y a pas de commande 'seel'."),
+        (("seal", "x", "--foo"), "Erreur : Option inconnue : '--foo'."),
+        (("seel", "x"), "Erreur : Commande inconnue : 'seel'."),
         (("seal", "x", "y"), "Erreur : Argument en trop (y)"),
-        (("verify", "x", "--until", "later"), "n’est pas parmi"),
+        (("verify", "x", "--until", "later"), "ne figure pas parmi"),
         (("verify", "x", "--election", "00"), "Un identifiant d’élection compte 64 chiffres hexadécimaux."),
         (("publish", "x", "--watch", "--now"), "Utilisez --watch ou --now, pas les deux."),
-        (("amend", "hours", "x", "--closes", "now", "--reason", "y"), "Écrivez le jour et l’heure"),
+        (("amend", "hours", "x", "--closes", "now", "--reason", "y"), "Écrivez la date et l’heure"),
     ],
 )
 def test_wrong_usage_is_told_in_french(arguments: tuple[str, ...], sentence: str) -> None:

@@ -35,8 +35,8 @@ def test_everything_is_right_and_nothing_is_changed(world_of: Callable[[Path], W
     before = {path: path.read_bytes() for path in world.directory.rglob("*.json")}
     items = check_set_up(world.directory)
     assert [str(item.name) for item in items] == [
-        "Lists and candidates", "Order of the lists", "Electoral roll", "Hours", "Key", "Drill", "Counting plan", "Software",
-        "Box and attendance list", "Register and box apart",
+        "Lists and candidates", "Order of the lists", "Electoral roll", "Timetable", "Key", "Drill", "Counting plan", "Software",
+        "Box and attendance list", "Register and box separate",
     ]  # fmt: skip
     assert all(item.right and item.found for item in items)
     assert {path: path.read_bytes() for path in world.directory.rglob("*.json")} == before
@@ -58,8 +58,8 @@ def test_every_contest_that_accepts_a_small_result_is_named(
         )
 
     said = plan(council.replace(accept_small=False), board)
-    assert "fewer than 10 ballots will be opened all the same" in said
-    assert f"all the same: {board.title}, 2 on the roll" in said
+    assert "fewer than 10 ballots will be opened anyway" in said
+    assert f"anyway: {board.title}, 2 on the roll" in said
     assert council.title not in said
     never = plan(council.replace(accept_small=False), board.replace(accept_small=False))
     assert never.startswith("3 units, results of at least 10 ballots.")
@@ -76,10 +76,10 @@ def test_what_few_voters_lead_to_is_told_before_the_sealing(tmp_path: Path) -> N
         write_draft(folder, draft.replace(contests=contests, counting=draft.counting.replace(minimum=10)))
         said += [str(one.found) for one in check_set_up(folder) if str(one.name) == "Counting plan"]
     assert said[0].endswith(
-        "PERHAPS NO RESULT, if fewer than 10 of these vote: one (1 voter), two, weight 1 (30 voters), "
+        "POSSIBLY NO RESULT if fewer than 10 of these vote: one (1 voter), two, weight 1 (30 voters), "
         "two, weight 2 (30 voters)"
     )
-    assert said[1].endswith("FEW VOTERS, so that the result may tell how they voted: one-all (1 voter)")
+    assert said[1].endswith("FEW VOTERS, so the result may reveal how they voted: one-all (1 voter)")
 
 
 def test_all_that_is_wrong_is_reported_at_once(world_of: Callable[[Path], World], drafted: Path) -> None:

@@ -73,10 +73,13 @@ STUMBLES = {
     "another separator": (b"voter_id name contests\nada Ada board\n", "line 1: the header has no column"),
     "a voter twice": (
         f"{HEAD}ada,Ada,board\nbea,Bea,board\n ada ,Ada,board\n".encode(),
-        "line 4: .*on line 2 already",
+        "line 4: .*already on line 2",
     ),
-    "a contest misspelt": (f"{HEAD}ada,Ada,bord\n".encode(), "line 2: .*'bord'; is it 'board'"),
-    "a section misspelt": (f"{HEAD}ada,Ada,council:norht\n".encode(), "line 2: .*'norht'; is it 'north'"),
+    "a contest misspelt": (f"{HEAD}ada,Ada,bord\n".encode(), "line 2: .*'bord'; did you mean 'board'"),
+    "a section misspelt": (
+        f"{HEAD}ada,Ada,council:norht\n".encode(),
+        "line 2: .*'norht'; did you mean 'north'",
+    ),
     "nothing near": (f"{HEAD}ada,Ada,xyz\n".encode(), "line 2: there is no contest 'xyz'[.]$"),
     "a number shortened": (f"{HEAD}1.00006E+09,Ada,board\n".encode(), "line 2: .*shortened"),
     "a comma in a name": (f"{HEAD}ada,Lovelace, Ada,board\n".encode(), "line 2: .*quotation marks"),

@@ -51,11 +51,11 @@ def test_who_cannot_come_is_not_proposed() -> None:
 
 def test_replacements_name_the_substitute_first() -> None:
     assert str(describe_replacements(keys(), "moreau", ["garnier", "roux"])) == (
-        "In this place can act: Jean Noël, Claire Petit, Lucie Fontaine."
+        "Can act instead: Jean Noël, Claire Petit, Lucie Fontaine."
     )
     assert str(describe_replacements(keys(), "moreau", ["garnier", "roux"], ["petit", "noel"])) == (
-        "In this place can act: Lucie Fontaine."
+        "Can act instead: Lucie Fontaine."
     )
     assert str(describe_replacements(keys(), "lefevre", ["garnier"])) == (
-        "Nobody else of the president and the secretary is left."
+        "Nobody else among the president and the secretary is left."
     )

@@ -102,7 +102,7 @@ def test_hours_of_the_acts(tmp_path, opened, closed, checks) -> None:
     world.close(time=closed)
     report = audit_record(world.record.path, until="closed")
     assert [one.check for one in report.failures] == checks
-    assert any("before the sealed hour" in note for note in report.notes) == (
+    assert any("before the sealed time" in note for note in report.notes) == (
         opened < OPENS or closed < CLOSES
     )
 

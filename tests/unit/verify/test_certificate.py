@@ -297,9 +297,7 @@ def test_a_killed_run_goes_on_from_where_it_was(long, own, tmp_path, parts: int)
     assert subprocess.run(run, check=False).returncode == -signal.SIGKILL
     report = audit_record(long.record.path, until="open", means=Means(certificates=own))
     assert report.verified
-    assert any(
-        note.startswith(f"{parts} parts were verified by a run that was interrupted") for note in report.notes
-    )
+    assert any(note.startswith(f"{parts} parts were verified by an interrupted run") for note in report.notes)
     certificate = own.latest(long.election.id, long.reader())
     assert certificate is not None
     assert [[(two.weight, two.voters) for two in one.weights] for one in certificate.sums] == [[(1, MANY)]]

@@ -98,7 +98,7 @@ def test_a_late_closing_is_noted(world) -> None:
     world.close(time=CLOSES + 1201)
     report = audit_record(world.record.path, until="closed")
     assert report.verified
-    assert any("closed after the end of grace" in note for note in report.notes)
+    assert any("closed after the grace period" in note for note in report.notes)
 
 
 def test_hostile_keys_cannot_write_to_the_terminal(world) -> None:

@@ -124,15 +124,15 @@ class Database:
             if inspect(connection).has_table(_KIND.name):
                 found = [tuple(row) for row in connection.execute(select(_KIND)).all()]
                 if [kind for kind, _ in found] != [self._kind]:
-                    raise self._refuse("{name}: is another store than the one expected here.")
+                    raise self._refuse("{name}: is not the store expected here.")
                 if found != [(self._kind, self._owner)]:
                     raise self._refuse(
-                        "{name}: belongs to another election's folder; give each election databases of its own."
+                        "{name}: belongs to another election's folder; give each election its own databases."
                     )
                 return
             if not create:
                 raise self._refuse(
-                    "{name}: is empty, but the election is sealed and has a store: bring it back."
+                    "{name}: is empty, but the election is sealed and needs its store: restore it."
                 )
             _KIND.create(connection)
             connection.execute(insert(_KIND).values(kind=self._kind, owner=self._owner))
@@ -140,7 +140,7 @@ class Database:
 
     def _make_file(self, path: Path, *, create: bool) -> None:
         if not create and not is_file(path):
-            raise self._refuse("{name}: is missing; the election is sealed and has one: bring it back.")
+            raise self._refuse("{name}: is missing, but the election is sealed and needs it: restore it.")
         try:
             make_folder(path.parent, mode=0o700)
             sqlite.private_file(path)
@@ -174,15 +174,15 @@ class Database:
             return self._unanswered("{name}: {reason}.", reason=str(cause))
         if isinstance(error, PoolTimeout):
             return self._unanswered(
-                "{name}: all connections of this process are busy. A commit that waits for its standby keeps one; "
-                "{setting} is how many there are.",
+                "{name}: all connections of this process are busy. A commit waiting for its standby ties up "
+                "one; {setting} sets their number.",
                 setting=postgresql.SETTING,
             )
         if cause is not None and getattr(error, "statement", None) is None:  # while connecting
             if postgresql.is_full(str(cause)):
                 return self._unanswered(
-                    "{name}: the server takes no more connections. Lower {setting}, which counts for each process and "
-                    "database, or raise the server's max_connections.",
+                    "{name}: the server accepts no more connections. Lower {setting}, which applies per "
+                    "process and database, or raise the server's max_connections.",
                     setting=postgresql.SETTING,
                 )
             return self._unanswered(
@@ -237,8 +237,7 @@ class Database:
             connection.commit()
         elif not postgresql.commit(connection, self.name):
             raise self._unanswered(
-                "{name}: it is not known whether the standby has what was written: somebody cancelled the wait for "
-                "it; try again."
+                "{name}: the wait for the standby was cancelled, so it may not have the data; try again."
             )
 
     def _write_lock(self) -> AbstractContextManager[None]:

@@ -43,7 +43,7 @@ def read_url(url: str) -> URL:
     driver = f"{backend}+{_DRIVERS.get(backend, '')}"
     if backend not in _DRIVERS or name not in (backend, driver) or not found.database:
         raise ParameterError(
-            "Give a database as sqlite:///path or postgresql+psycopg://role@host/database.", check="BOX-2"
+            "Specify a database as sqlite:///path or postgresql+psycopg://role@host/database.", check="BOX-2"
         )
     return found.set(drivername=driver)
 

@@ -109,14 +109,14 @@ class HighWater:
 def verify_not_fewer(most: int, now: int) -> None:
     """Raise `StateError` if there are fewer ballots than there once were (BOX-4)."""
     if now < most:
-        raise restored(Phrase("there were {most} ballots, and there are {now}", most=most, now=now))
+        raise restored(Phrase("there were {most} ballots, but now there are {now}", most=most, now=now))
 
 
 def restored(reason: Phrase) -> StateError:
     """Return the refusal to go on over a restored backup."""
     return StateError(
-        "The service refuses to go on: {reason}. Was a backup restored? Bring back the newest register, "
-        "box and election folder.",
+        "The service refuses to continue: {reason}. Was a backup restored? Restore the latest register, box "
+        "and election folder.",
         reason=reason,
         check="BOX-4",
         subject=_FILE,

@@ -58,7 +58,7 @@ def read_places(private: Path, given: Places) -> Places:
         box=given.box or connect(sqlite_url(private / "box.db")),
     )
     if (place := _database_of(given.register)) is not None and place == _database_of(given.box):
-        raise ParameterError("Register and box must be two databases.", check="BOX-2")
+        raise ParameterError("The register and the box must be two databases.", check="BOX-2")
     return given
 
 
@@ -76,7 +76,7 @@ def _engine(where: str | Engine) -> Engine:
     if not isinstance(where, Engine):
         return connect(read_url(where))
     if where.echo:
-        raise ParameterError("An engine that echoes its statements would log who votes what.", check="BOX-2")
+        raise ParameterError("An engine that echoes its statements would log who voted how.", check="BOX-2")
     where.dispose()  # connections that were made before have other settings
     return where
 

@@ -71,7 +71,7 @@ def private_folder(directory: Path) -> Path:
     private = ElectionFolder(directory).private
     if not is_folder(private):
         raise StateError(
-            "{directory} is not an election folder of an office: it has no private/. Nothing was written.",
+            "{directory} is not the office's election folder: it has no private/. Nothing was written.",
             directory=printable(directory),
             check="BOX-12",
         )
@@ -86,10 +86,7 @@ def owner_mark(private: Path, *, create: bool) -> str:
     if not exists(path):
         if not create:
             raise StateError(
-                "private/{file} is missing; bring it back.",
-                file=_PLACE_FILE,
-                check="BOX-2",
-                subject=_PLACE_FILE,
+                "private/{file} is missing; restore it.", file=_PLACE_FILE, check="BOX-2", subject=_PLACE_FILE
             )
         write_durably(path, secrets.token_hex(16).encode(), mode=0o600)
     if not re.fullmatch(rb"[0-9a-f]{32}", mark := read_bounded(path, 64)):

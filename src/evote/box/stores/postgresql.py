@@ -63,7 +63,7 @@ def most_connections() -> int:
     given = os.environ.get(SETTING) or str(_CONNECTIONS)
     if not (given.isascii() and given.isdigit() and _FEWEST <= int(given) <= 1000):
         raise ParameterError(
-            "{setting} is how many connections a process keeps to each database: {fewest} or more.",
+            "{setting} sets the connections per process and database: {fewest} or more.",
             setting=SETTING,
             fewest=_FEWEST,
             check="BOX-2",

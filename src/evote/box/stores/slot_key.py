@@ -200,8 +200,8 @@ def altered_ballot(name: bytes) -> StateError:
 
 def _missing() -> StateError:
     return StateError(
-        "The slot key that belongs to the box is missing: bring back private/slot.key, or its spare copy. If "
-        "register or box were restored from a backup, bring back the newest ones.",
+        "The box's slot key is missing: restore private/slot.key or its spare copy. If the register or box "
+        "was restored from a backup, restore the latest version.",
         check="BOX-15",
     )
 
@@ -213,7 +213,9 @@ def mark_spare(folder: Path) -> None:
         StorageError: It does not exist, or cannot be written (BOX-15).
     """
     if not is_folder(folder):
-        raise WrongFile("{folder} is no folder; make it first.", folder=printable(folder), check="BOX-15")
+        raise WrongFile(
+            "{folder} is not a folder; create it first.", folder=printable(folder), check="BOX-15"
+        )
     write_durably(folder / SPARE_MARK, b"Spare copies of the slot key; in no backup.\n", mode=0o600)
 
 

@@ -112,7 +112,7 @@ class SqlRegister(Database):
     def import_roll(self, voters: Iterable[RegisteredVoter], salt: bytes) -> None:
         with self.transaction() as connection:
             if connection.execute(_ANY_TOUCHED).first():
-                raise StateError("Voters have connected; the roll stays as it is.", check="BOX-3")
+                raise StateError("Voters have connected; the roll can no longer change.", check="BOX-3")
             for table in _TABLES.sorted_tables:
                 connection.execute(delete(table))
             everybody = sorted(voters, key=lambda voter: voter.id)

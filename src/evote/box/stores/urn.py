@@ -310,6 +310,6 @@ def sharing_python() -> Iterator[None]:
 
 def _written_by_another() -> StateError:
     return StateError(
-        "Register and box were written by another machine meanwhile: one machine alone serves an election.",
+        "Another machine has written to the register and the box: only one machine may serve an election.",
         check="BOX-4",
     )

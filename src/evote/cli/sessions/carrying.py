@@ -32,10 +32,10 @@ def carry(directory: Path, trustees_command: Phrase) -> None:
     """
     ways = (
         Phrase("Write the files for the trustees to a stick"),
-        Phrase("Bring back what they posted"),
+        Phrase("Collect what they posted"),
         BACK,
     )
-    chosen = choose("What is to be done?", ways)
+    chosen = choose("What do you want to do?", ways)
     if ways[chosen] is BACK:
         raise Back
     office = Office(directory, SERVICE)
@@ -45,49 +45,47 @@ def carry(directory: Path, trustees_command: Phrase) -> None:
     folder = ask_folder("Folder on the stick:")
     if owners := sorted({file.header.name for _, file in share_files(folder)}):
         tell(
-            "{folder} also holds the share of {names}: hand this stick to nobody else.",
+            "{folder} also holds the share of {names}: do not give this stick to anyone else.",
             folder=folder,
             names=", ".join(owners),
         )
-        if not confirm("Write the files to it all the same?"):
+        if not confirm("Write the files to it anyway?"):
             raise Back
     try:
         done = office.export(folder)
     except StateError as error:
         if error.subject != INBOX:
             raise
-        if not confirm(
-            "This stick holds what trustees posted, and that is not here yet. Bring it back first?"
-        ):
+        if not confirm("This stick holds trustees' files that have not been collected. Collect them first?"):
             raise Back from None
         say_collected(office.collect(folder))
         done = office.export(folder)
     tell(
-        "{folder} holds {number} files of the election. Nothing secret is among them.",
+        "{folder} holds {number} files of the election. None of them is secret.",
         folder=folder,
         number=done.files,
     )
-    tell("Each trustee types on their own machine, with this stick and their own share:")
+    tell("Each trustee runs this on their own machine, with this stick and their own share:")
     show_command(trustees_command)
-    tell("Then the stick comes back here.")
+    tell("Then bring the stick back here.")
 
 
 def say_collected(found: Collected) -> None:
     """Say what was brought from a medium, what was here already, and what was refused."""
     for name, file in found.brought:
         if name:
-            tell("Brought: {file} of {name}.", file=file, name=name)
+            tell("Collected: {file} from {name}.", file=file, name=name)
         else:
-            tell("Brought: {file}.", file=file)
+            tell("Collected: {file}.", file=file)
     if found.kept:
         tell(
             Phrase(
-                "{number} file was here already, the same or as good.",
-                "{number} files were here already, the same or as good.",
+                "{number} file was already here, identical or equivalent.",
+                "{number} files were here already, identical or equivalent.",
                 len(found.kept),
             )
         )
     for file, error in found.refused:
         tell("Refused: {file}: {reason}", file=file, reason=sentence_of(error))
     if not found.brought:
-        tell("Nothing new was brought.")
+        tell("Nothing new to collect.")

@@ -126,16 +126,18 @@ class CeremonySession:
         def look() -> None:
             describe_draft(draft)
             tell_doubts([*odd_hours(self.office.folder), *namesakes(draft.contests)])
-            if not confirm("Is all of this right?"):
-                tell("Correct {path} with a text editor, then go on.", path=self.office.folder / DRAFT_FILE)
+            if not confirm("Is all of this correct?"):
+                tell(
+                    "Correct {path} with a text editor, then continue.", path=self.office.folder / DRAFT_FILE
+                )
                 raise Leave
             self.looked_at = True
 
         return GuidedStep(
             title=Phrase("The election as it is set up"),
             does=Phrase(
-                "Everybody reads what will be sealed: contests, lists, hours, bureau and quorum. What is wrong here is "
-                "corrected now; later it costs a new ceremony."
+                "Everybody reads what will be sealed: contests, lists, times, bureau and quorum. Correct "
+                "any mistake now; later it will take a new ceremony."
             ),
             done=done,
             perform=look,
@@ -151,7 +153,7 @@ class CeremonySession:
         ]
 
     def _import_roll(self) -> None:
-        path = ask_path("File of the electoral roll (CSV or .xlsx):")
+        path = ask_path("Electoral roll file (CSV or .xlsx):")
         counted = self.office.import_roll(path)
         tell("On the roll: {voters}, {ballots} to cast.",
              voters=Phrase("{number} voter", "{number} voters", counted.voters),
@@ -161,14 +163,14 @@ class CeremonySession:
         return GuidedStep(
             title=Phrase("The electoral roll"),
             does=Phrase(
-                "The roll is read from a spreadsheet with the columns voter_id, name, contests. If a line is wrong "
-                "it is named, and nothing is taken."
+                "The roll is read from a spreadsheet with the columns voter_id, name, contests. If a line "
+                "is invalid, it is reported and nothing is imported."
             ),
             done=done,
             perform=self._import_roll,
             help=Phrase(
-                "Is the file there, and its name right? Lines that are named are corrected in the file. A roll begins "
-                "like this, with the contests in which each person votes:\n"
+                "Check the file's name and location, and correct any lines reported. A roll begins like "
+                "this, with the contests in which each person votes:\n"
                 "    voter_id,name,contests\n"
                 "    1001,Ada Martin,{contests}",
                 contests=_entries_like(draft),
@@ -184,15 +186,13 @@ class CeremonySession:
         return GuidedStep(
             title=Phrase("The order of the lists is drawn by lot"),
             does=Phrase(
-                "On every ballot the lists stand in an order that is drawn by lot, before everybody. Each participant "
+                "On every ballot the lists appear in an order drawn by lot in front of everyone. Each participant "
                 "types secret words; the order follows from all of them together, and anybody can check it later."
             ),
             missing=", ".join(one.title for one in waiting),
             done=done,
             perform=draw,
-            help=Phrase(
-                "A drawing that was interrupted goes on where it was. It can also be made from a hat."
-            ),
+            help=Phrase("An interrupted drawing resumes where it stopped. It can also be made from a hat."),
         )
 
     def _deal(self, draft: Draft, keys: KeyRecord | None, *, done: bool) -> GuidedStep:
@@ -201,21 +201,21 @@ class CeremonySession:
                 deal_guided(self.office.folder, draft, self.visitors, self.office.actor, None)
                 return
             tell("{change} Every holder needs a share of a new key.", change=changed_holders(keys, draft))
-            restored = Phrase("That was a mistake, and manifest.json is restored: look again")
+            restored = Phrase("That was a mistake, and manifest.json is restored: check again")
             anew = partial(self._deal_anew, draft, keys)
             offer("What now?", [(Phrase("Deal a new key"), anew), (restored, lambda: None), (LATER, leave)])
 
         return GuidedStep(
-            title=Phrase("The key is made and handed out"),
+            title=Phrase("The key is created and handed out"),
             does=Phrase(
-                "This machine makes the key of the election, splits it among the holders, and forgets it. It has no "
-                "network. Each holder chooses an activation code and leaves with a share file of their own. To open "
-                "the box will take: {quorum}.",
+                "This machine creates the election key, splits it among the holders, and forgets it. It has "
+                "no network. Each holder chooses an activation code and leaves with their own share file. "
+                "Opening the box will require: {quorum}.",
                 quorum=quorum_in_words(draft.policy),
             ),
             done=done,
             perform=deal,
-            help=Phrase("A deal that was interrupted is void; the next one makes a new key and new shares."),
+            help=Phrase("An interrupted deal is void; the next one creates a new key and new shares."),
         )
 
     def _hand_over(self, draft: Draft) -> GuidedStep:
@@ -226,13 +226,13 @@ class CeremonySession:
         return GuidedStep(
             title=Phrase("Each holder takes their share"),
             does=Phrase(
-                "The share files lie in one folder, where one person could copy or lose them all. Each goes to a USB "
-                "stick of its holder, and is then overwritten in that folder."
+                "The share files are all in one folder, where one person could copy or lose them all. Each "
+                "is copied to its holder's USB stick, then overwritten in that folder."
             ),
             missing=", ".join(file.header.name for file in left.values()),
             done=not (left and self.handing_over),
             perform=hand_over,
-            help=Phrase("Take another stick, or name another folder that can be written."),
+            help=Phrase("Use another stick, or choose a writable folder."),
         )
 
     def _contribute(
@@ -241,9 +241,8 @@ class CeremonySession:
         return GuidedStep(
             title=Phrase("Each share is checked: first round"),
             does=Phrase(
-                "Each holder opens their share once. It is compared with the key, and gives a random number for the "
-                "drill, in which the key is shown to open before anybody votes. A share that is missing or faulty is "
-                "found now."
+                "Each holder opens their share once. It is compared with the key and provides a random number for the "
+                "drill, which tests the key before anybody votes. Any missing or faulty share shows up now."
             ),
             missing=names,
             done=done,
@@ -256,8 +255,8 @@ class CeremonySession:
         return GuidedStep(
             title=Phrase("Each share is checked: second round, and the drill"),
             does=Phrase(
-                "Each holder opens their share once more, for the drill: with every quorum that may be needed, the key "
-                "opens numbers that nobody chose. After this it is known that the box will open."
+                "Each holder opens their share once more, for the drill: with every quorum that may be "
+                "needed, the key opens numbers that nobody chose. This proves that the box will open."
             ),
             missing=names,
             done=done,
@@ -281,7 +280,7 @@ class CeremonySession:
         try:
             offer("Who is next?", ways)
         except Overtaken:
-            tell("Another window has dealt a key meanwhile; the session goes on with that one.")
+            tell("A key has been dealt in another window; the session continues with that one.")
             self.visitors.places.clear()
 
     def _take_part(self, keys: KeyRecord, trustee: TrusteeRecord) -> None:
@@ -311,11 +310,11 @@ class CeremonySession:
         ways: list[Way] = [(Phrase("Deal a new key"), partial(self._deal_anew, draft, keys))]
         if isinstance(error, FaultyTrustee):
             forget = partial(forget_drill_shares, self.office.folder, keys, error.subject)
-            ways.append((Phrase("The holder named makes the shares of the drill again"), forget))
+            ways.append((Phrase("The holder named redoes their drill shares"), forget))
         offer("What now?", [*ways, (LATER, leave)])
 
     def _deal_anew(self, draft: Draft, keys: KeyRecord) -> None:
-        if confirm("Deal a new key? All share files of the old one become useless."):
+        if confirm("Deal a new key? All share files for the old one will become useless."):
             self.looked_at = True
             deal_guided(self.office.folder, draft, self.visitors, self.office.actor, keys)
 
@@ -323,12 +322,12 @@ class CeremonySession:
 _TO_CHECK = Phrase("{who}, at this machine: only to check the share")
 _NEW_KEY = Phrase("A share or a code is lost or faulty: deal a new key")
 _ABSENT = Phrase(
-    "Every share must take part in the drill. The substitute can act for an absent holder, or a USB stick can bring "
-    "the files to them. Else replace the holder in manifest.json: this session then offers a new key."
+    "Every share must take part in the drill. The substitute can act for an absent holder, or you can take them the "
+    "files on a USB stick. Otherwise, replace the holder in manifest.json: this session then offers a new key."
 )
 _HELP_SHARES = Phrase(
-    "Is the USB stick plugged in, and is it this trustee's own? A code is typed exactly as it was chosen: look at Caps "
-    "Lock and at the keyboard's layout. A share or code that stays lost is no harm now: deal a new key."
+    "Is the USB stick plugged in, and is it this trustee's own? Type the code exactly as it was chosen: check Caps "
+    "Lock and the keyboard layout. If a share or code is lost, no harm is done yet: deal a new key."
 )
 
 

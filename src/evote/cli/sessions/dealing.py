@@ -34,7 +34,9 @@ from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, KeyShareFile
 
 _NO_KEY: Final = Phrase("There is no key yet: every holder will choose a code again.")
-_OLD_KEY: Final = Phrase("No new key was made: the key from before stays, with its share files and codes.")
+_OLD_KEY: Final = Phrase(
+    "No new key was created: the previous key remains valid, with its share files and codes."
+)
 
 
 def deal_guided(
@@ -54,7 +56,7 @@ def deal_guided(
     try:
         with dealing(directory, again=True):
             if key_here(directory) != before:
-                tell("Another window has dealt a key meanwhile; the session goes on with that one.")
+                tell("A key has been dealt in another window; the session continues with that one.")
                 return
             _deal(directory, draft, visitors, actor)
     except (KeyboardInterrupt, EOFError):
@@ -71,7 +73,7 @@ def key_here(directory: Path) -> KeyRecord | None:
 
 def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None:
     """Ask for the codes, make the key, hand out the shares, and keep the deal once everybody has theirs."""
-    separate = Phrase("To a USB stick or folder of each holder, one after the other (recommended)")
+    separate = Phrase("To each holder's USB stick or folder in turn (recommended)")
     together = Phrase("All into one folder, to be handed out afterwards")
     common = None
     if choose("Where do the share files go?", (separate, together)) == 1:
@@ -79,8 +81,8 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
         make_folder(common)  # before anybody types a code
         note_common_folder(directory, common)
     codes = _ask_codes(draft)
-    title = Phrase("Searching two safe primes of {bits} bits", bits=draft.sizes.modulus_bits // 2)
-    tell("The key is being made. This can take a minute or two.")
+    title = Phrase("Searching for two safe primes of {bits} bits", bits=draft.sizes.modulus_bits // 2)
+    tell("Creating the key. This can take a minute or two.")
     with waiting(title):
         dealt = deal_sealed(draft, codes)
     try:
@@ -91,7 +93,7 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
         if key_here(directory) != dealt.record:
             _remove_shares(dealt, visitors)
             tell(
-                "This deal is void. Its share files are useless, and are removed where their sticks are still here."
+                "This deal is void. Its share files are useless and are removed from any stick still plugged in."
             )
 
 
@@ -106,12 +108,12 @@ def _remove_shares(void: SealedDeal, visitors: Visitors) -> None:
 
 def _ask_codes(draft: Draft) -> dict[str, str]:
     tell(
-        "Each holder now chooses an activation code. The others look away; nobody else ever learns it. Without it "
-        "the share is worthless, so it is kept in a sealed envelope."
+        "Each holder now chooses an activation code. The others look away: nobody else must learn it. "
+        "Without it the share is worthless, so keep it in a sealed envelope."
     )
     chosen: dict[str, str] = {}
     for _, member in draft.policy.members:
-        tell("The turn of {who}.", who=named(member))
+        tell("Your turn, {who}.", who=named(member))
         chosen[member.id] = ask_new_code(
             member.name, partial(verify_code_of, member, others=chosen, draft=draft)
         )
@@ -129,8 +131,8 @@ def _hand_out(dealt: SealedDeal, member: Member, common: Path | None, visitors: 
 
     attempt(
         write,
-        help_text=Phrase("Take another stick, or name another folder that can be written."),
-        later=Phrase("Leave now: this deal is void"),
+        help_text=Phrase("Use another stick, or choose a writable folder."),
+        later=Phrase("Quit now and cancel this deal"),
     )
 
 
@@ -142,7 +144,7 @@ def _ask_folder_of(member: Member) -> Path:
         others = {file.header.name for _, file in share_files(folder) if file.header.trustee != member.id}
         if not others or confirm(
             Phrase(
-                "{folder} holds the share of {others}. Write the share of {name} beside it all the same?",
+                "{folder} holds the share of {others}. Write the share of {name} there anyway?",
                 folder=printable(folder),
                 others=", ".join(sorted(others)),
                 name=member.name,
@@ -157,7 +159,7 @@ def hand_over_guided(directory: Path, draft: Draft, visitors: Visitors) -> bool:
         (draft.policy.find(file.header.trustee)[1], path, file)
         for path, file in not_handed_over(directory).items()
     ]
-    not_now = Phrase("Not now: go on, and be reminded of it")
+    not_now = Phrase("Not now: continue and remind me later")
     ways = [*(Phrase("{who} takes their share", who=named(one)) for one, _, _ in left), not_now, LATER]
     chosen = choose("Who is next?", ways)
     if ways[chosen] is LATER:
@@ -180,8 +182,8 @@ def remind_of_handover(left: Mapping[Path, KeyShareFile]) -> None:
     """Say whose share files still lie together."""
     if left:
         tell(
-            "Still due: the share files of {names} lie together in {folder}. Each holder takes their "
-            "own; then destroy the files there.",
+            "Still to do: the share files of {names} are all in {folder}. Each holder takes their own; then "
+            "destroy the files there.",
             names=", ".join(file.header.name for file in left.values()),
             folder=printable(next(iter(left)).parent),
         )

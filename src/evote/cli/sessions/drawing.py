@@ -46,7 +46,7 @@ def hold_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
     for table in tables:
         if table.drawn():
             tell(
-                "Lots were drawn before between these very lists of {contest}; that order stands.",
+                "Lots were already drawn between these same lists of {contest}; that order stands.",
                 contest=table.subject.contest,
             )
     while left := [table for table in tables if table.drawn() is None]:
@@ -74,7 +74,7 @@ def _go_on(directory: Path, tables: Sequence[DrawingTable]) -> None:
     if state.committed:
         tell("Committed so far: {names}.", names=", ".join(state.committed))
     another = Phrase("Somebody commits to secret words")
-    announce = Phrase("All have committed: read the commitments aloud")
+    announce = Phrase("Everyone has committed: read the commitments aloud")
     by_hand = Phrase("Lots were drawn by hand, from a hat: enter what was drawn")
     ways: list[Way] = [(another, partial(_commit, tables))]
     if len(state.committed) > 1:
@@ -83,11 +83,11 @@ def _go_on(directory: Path, tables: Sequence[DrawingTable]) -> None:
 
 
 def _commit(tables: Sequence[DrawingTable]) -> None:
-    name = tidy_name(ask("Name of who takes part:"))
+    name = tidy_name(ask("Participant's name:"))
     for table in tables:
         table.verify_open(name)
     words = ask_new_secret(
-        Phrase("Words of {name}, of any kind, to be typed again later (not shown; may be empty):", name=name),
+        Phrase("Any words chosen by {name}, to be typed again later (hidden; may be empty):", name=name)
     )
     for table in tables:
         table.commit(name, tidy_name(words))
@@ -99,7 +99,7 @@ def _announce(tables: Sequence[DrawingTable]) -> None:
     read_aloud(
         "All commitments together",
         announcements_digest(announced),
-        "Everybody notes it. From now on nobody can change their secret, and nobody knows the outcome.",
+        "Everybody writes it down. From now on nobody can change their secret, and nobody knows the outcome.",
     )
 
 
@@ -110,27 +110,27 @@ def _reveal(tables: Sequence[DrawingTable], missing: Sequence[str]) -> None:
         return
     never = Phrase("Somebody will not reveal: this attempt is void, and a new one begins")
     ways = [(Phrase("{name} reveals", name=name), partial(_reveal_one, tables, name)) for name in missing]
-    offer("Who reveals?", [*ways, (never, partial(_void, tables, ", ".join(missing))), (LATER, leave)])
+    offer("Who reveals next?", [*ways, (never, partial(_void, tables, ", ".join(missing))), (LATER, leave)])
 
 
 def _reveal_one(tables: Sequence[DrawingTable], name: str) -> None:
-    words = ask_hidden(Phrase("Words of {name} (not shown):", name=name))
+    words = ask_hidden(Phrase("Secret words of {name} (hidden):", name=name))
     for table in tables:
         table.reveal(name, tidy_name(words))
-    tell("{name} has revealed.", name=name)
+    tell("{name} has revealed their secret.", name=name)
 
 
 def _void(tables: Sequence[DrawingTable], names: str) -> None:
     if confirm(Phrase("The record will say that {names} did not reveal. Void this attempt?", names=names)):
         for table in tables:
             table.declare_void()
-        tell("Void: {names} did not reveal. This stays recorded.", names=names)
+        tell("Void: {names} did not reveal. This stays on record.", names=names)
 
 
 def _enter(directory: Path, tables: Sequence[DrawingTable]) -> None:
     names: list[str] = []
     while not names:
-        typed = ask("Who drew and who saw it (names, separated by commas):")
+        typed = ask("Who drew and who watched (names, separated by commas):")
         names = list(dict.fromkeys(filter(None, map(tidy_name, re.split("[,;]", typed)))))
     remark = ask("How it was done (published):")
     for table in tables:
@@ -156,7 +156,7 @@ def _ask_order(directory: Path, subject: DrawingSubject) -> list[str]:
         while len(order) < len(lists) - 1:
             item = subject.items[choose(Phrase("Drawn in place {place}:", place=len(order) + 1), lists)]
             if item in order:
-                tell("This list was entered already; begin again.")
+                tell("This list was already entered; start again.")
             order = [] if item in order else [*order, item]
         order += [item for item in subject.items if item not in order]
         if confirm_order(directory, subject, order):
@@ -168,7 +168,7 @@ def confirm_order(directory: Path, subject: DrawingSubject, order: Sequence[str]
     tell("This order was entered for {contest}:", contest=subject.contest)
     tell_each(f"({place}) {name}" for place, name in enumerate(_named(directory, subject, order), 1))
     if subject.purpose == "tie":
-        tell("Where lists are equal, the seat goes to the one that was drawn first.")
+        tell("Where lists are tied, the seat goes to the one drawn first.")
     return confirm("Is this what came out of the hat?")
 
 
@@ -183,7 +183,7 @@ def corrections(directory: Path, subjects: Iterable[DrawingSubject], actor: str)
         ]
         if (chosen := choose("Which one?", [*entered, BACK])) < len(by_hand):
             subject = by_hand[chosen].subject
-            reason = ask("Why it is corrected (published, with the order entered before):")
+            reason = ask("Reason for the correction (published, with the previous order):")
             order = _ask_order(directory, subject)
             correct_drawing(directory, subject, order, reason, actor=actor, language=language_in_use())
 

@@ -22,8 +22,8 @@ from evote.office.agenda import Agenda
 from evote.office.office import Office
 from evote.phrases import Phrase
 
-_KEPT: Final = Phrase("Nothing is lost: what was done is kept.")
-LATER: Final = Phrase("Later: everything that was done is kept, leave now")
+_KEPT: Final = Phrase("Nothing is lost: your progress is saved.")
+LATER: Final = Phrase("Later: quit now, keeping everything done so far")
 
 
 class Leave(KeyboardInterrupt):
@@ -99,7 +99,7 @@ def _read(plan: Callable[[], SessionPlan]) -> SessionPlan:
     found: list[SessionPlan] = []
     attempt(
         lambda: found.append(plan()),
-        help_text=Phrase("The folder cannot be read as it is: mend what is named, then try again."),
+        help_text=Phrase("The folder cannot be read as it is: fix the problem reported, then try again."),
     )
     return found[-1]
 
@@ -120,7 +120,7 @@ def leaving_cleanly(command: Phrase) -> Iterator[None]:
         except (KeyboardInterrupt, EOFError) as left:
             with suppress(OSError):  # the terminal may be gone
                 say()
-                tell("{left} To go on, type:", left=left.left if isinstance(left, Leave) else _KEPT)
+                tell("{left} To continue, type:", left=left.left if isinstance(left, Leave) else _KEPT)
                 show_command(command)
             raise SystemExit(1) from None
 
@@ -142,7 +142,7 @@ def require_terminal(*commands: Phrase) -> None:
     if not sys.stdin.isatty():
         lines = " " + "; ".join(spoken_text(one) for one in commands)
         raise Refusal(
-            spoken_text("A guided session needs a terminal. Unattended, use:{commands}", commands=lines)
+            spoken_text("A guided session needs a terminal. In a script, use:{commands}", commands=lines)
         )
 
 

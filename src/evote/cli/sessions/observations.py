@@ -22,25 +22,25 @@ from evote.tally.remarks import Remarks, publishable, tidy_remarks
 def write_observations(remarks: Remarks) -> str:
     """Let the bureau write until it says that all is there, and return that."""
     if remarks.is_begun():
-        tell("These observations were kept from before; they are not in the minutes yet.")
+        tell("These observations were saved earlier; they are not in the minutes yet.")
     elif not remarks.proposed():
         _type(remarks)
     while True:
         lines = _lines(remarks)
         tell("The observations, as they will be published:" if lines else "There are no observations.")
         tell_each(f"({number}) {line}" for number, line in enumerate(lines, 1))
-        complete: Way = (Phrase("They are complete and right"), partial(publishable, "\n".join(lines)))
+        complete: Way = (Phrase("They are complete and correct"), partial(publishable, "\n".join(lines)))
         ways: list[Way] = [
             complete,
             (Phrase("Type or paste more"), partial(_type, remarks)),
-            (Phrase("Add those of a text file"), partial(_add_file, remarks)),
+            (Phrase("Add them from a text file"), partial(_add_file, remarks)),
             (Phrase("Remove one"), partial(_remove, remarks)),
             (Phrase("Correct them in an editor"), partial(_edit, remarks)),
             (LATER, leave),
         ]
         way = ways[choose("What now?", [words for words, _ in ways])]
         done = attempt(
-            way[1], help_text=Phrase("What was written is kept in {file}.", file=remarks.file), other=BACK
+            way[1], help_text=Phrase("Your text is saved in {file}.", file=remarks.file), other=BACK
         )
         if done and way is complete and _lines(remarks) == lines:
             return "\n".join(lines)
@@ -49,14 +49,14 @@ def write_observations(remarks: Remarks) -> str:
 def _lines(remarks: Remarks) -> list[str]:
     text, faulty = tidy_remarks("\n".join(filter(str.strip, remarks.take_up().splitlines())))
     for line in faulty:
-        tell("Line {line} held a character that cannot be published; a space stands in its place.", line=line)
+        tell("Line {line} held a character that cannot be published; it was replaced by a space.", line=line)
     remarks.keep(text)
     return list(filter(str.strip, text.splitlines()))
 
 
 def _type(remarks: Remarks) -> None:
     lines = _lines(remarks)
-    tell("Type or paste them; an empty line ends them. A file or an editor is offered afterwards.")
+    tell("Type or paste them; finish with an empty line. You can then use a file or an editor.")
     with keyboard() as keys:
         if keys is not None:
             keys.text("> ", lambda typed: remarks.keep("\n".join([*lines, typed])))
@@ -72,7 +72,7 @@ def _remove(remarks: Remarks) -> None:
     chosen = choose(
         "Which one?", [*(Phrase("{text}", text=shorten(one, 70, placeholder="…")) for one in lines), BACK]
     )
-    if chosen < len(lines) and confirm(Phrase("Remove «{line}»?", line=lines[chosen])):
+    if chosen < len(lines) and confirm(Phrase("Remove '{line}'?", line=lines[chosen])):
         remarks.keep("\n".join([*lines[:chosen], *lines[chosen + 1 :]]))
 
 

@@ -33,9 +33,7 @@ from evote.tally.remarks import Remarks
 from evote.tally.session import Outcome
 from evote.tally.ties import open_ties, ties_called
 
-_HELP_DESTROY: Final = Phrase(
-    "A stick that cannot be written is destroyed by hand: evote share destroy --help"
-)
+_HELP_DESTROY: Final = Phrase("A read-only stick must be destroyed by hand: evote share destroy --help")
 
 
 @dataclass(slots=True)
@@ -97,7 +95,7 @@ class Counted:
         return GuidedStep(
             title=Phrase("The box is opened: the result"),
             does=Phrase(
-                "The parts of a quorum are put together, each count is opened, and the seats are computed. The "
+                "A quorum's parts are combined, each count is opened, and the seats are computed. The "
                 "president reads the result aloud."
             ),
             done=self.shown is not None
@@ -124,8 +122,8 @@ class Counted:
             self.asked = True
             if Remarks(self.office.folder).are_final():
                 return
-            tell("Whoever objects says so now: once a quorum has signed, the minutes are final.")
-            again = Phrase("Add or correct observations; who has signed already signs again")
+            tell("Raise any objection now: once a quorum has signed, the minutes are final.")
+            again = Phrase("Add or correct observations; anyone who has signed must sign again")
             ties = ties_called(self.office.folder, self.election).values()
             changes = [
                 (again, self._enter_remarks),
@@ -176,7 +174,7 @@ class Counted:
             left = [
                 one for one in trustees if not is_file(inbox_folder(self.office.folder, one.id) / DESTROYED)
             ]
-            enough = Phrase("No other share is destroyed now; later ones are entered in the archive")
+            enough = Phrase("Destroy no more shares now; later ones are entered in the archive")
             ways: list[Way] = [
                 *turns(HERE, left, self._destroy_here, _HELP_DESTROY),
                 by_stick(
@@ -185,13 +183,13 @@ class Counted:
                 (enough, partial(self._agree_to_end, left)),
                 (LATER, leave),
             ]
-            offer("Whose share is destroyed?", ways)
+            offer("Whose share is to be destroyed?", ways)
 
         return GuidedStep(
             title=Phrase("The key shares are destroyed"),
             does=Phrase(
-                "The result can be verified without the key. Each holder destroys their share before the bureau and "
-                "says so, signed; the record keeps it. What is not destroyed is kept under seal by its holder."
+                "The result can be verified without the key. Each holder destroys their share in front of the bureau "
+                "and signs a statement for the record. Any share not destroyed is kept under seal by its holder."
             ),
             done=ended or self.destroyed,
             perform=destroy,
@@ -204,25 +202,25 @@ class Counted:
 
     def _agree_to_end(self, left: Sequence[TrusteeRecord]) -> None:
         if left:
-            tell("These have not destroyed their share: {who}.", who=all_named(left))
-        self.destroyed = not left or confirm("The public log is ended now, for good. Is that right?")
+            tell("Shares not yet destroyed: {who}.", who=all_named(left))
+        self.destroyed = not left or confirm("The public log will now be ended for good. Continue?")
 
     def _end(self, *, ended: bool) -> GuidedStep:
         def end() -> None:
             outcome = self._finish()
             if not outcome.ended and outcome.unsigned is None:
                 raise StateError(
-                    "The log's key is not here: the result stands, the log is not ended.", check="END-1"
+                    "The log's key is not here: the result stands, but the log is not ended.", check="END-1"
                 )
 
         return GuidedStep(
             title=Phrase("The log is ended"),
             does=Phrase(
-                "The signed minutes enter the record, and its last entry is written. Nothing can follow it."
+                "The signed minutes are added to the record, and its last entry is written. Nothing can follow it."
             ),
             done=ended,
             perform=end,
-            help=Phrase("It goes on where it was interrupted: try again."),
+            help=Phrase("The step resumes where it was interrupted: try again."),
         )
 
     def _verify(self) -> GuidedStep:
@@ -239,11 +237,11 @@ class Counted:
         return GuidedStep(
             title=Phrase("Everything is verified once more"),
             does=Phrase(
-                "The record is verified from its files alone, as anybody in the world can. It must say VERIFIED."
+                "The record is verified from its files alone, as anyone can do. The result must be VERIFIED."
             ),
             done=self.verified,
             perform=verify,
-            help=Phrase("The report names what does not check."),
+            help=Phrase("The report lists the failed checks."),
         )
 
     def say_end(self) -> None:
@@ -252,7 +250,7 @@ class Counted:
         self._say_late_remarks()
         tell("Next, print the minutes, and sign them by hand:")
         show_command("evote minutes {directory} --out minutes", directory=self.office.folder)
-        tell("Publish the folder of the record, and let others verify it:")
+        tell("Publish the record folder so that others can verify it:")
         show_command("evote verify {record}", record=self.office.record)
-        tell("Make the bundle that is kept for two years:")
+        tell("Create the bundle to be kept for two years:")
         show_command("evote archive {directory} --out FILE", directory=self.office.folder)

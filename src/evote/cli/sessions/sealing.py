@@ -65,22 +65,22 @@ class Sealing:
             items = self.office.check_list()
             say_check_list(items)
             if not all(item.right for item in items):
-                tell("Not everything is right yet; it is not sealed.")
-            elif confirm("Does the bureau agree that this is sealed?"):
+                tell("Some checks failed; the election is not sealed.")
+            elif confirm("Does the bureau agree to seal this?"):
                 self.listed = True
                 return
-            again = Phrase("Something was corrected in manifest.json: look again")
+            again = Phrase("Something was corrected in manifest.json: check again")
             offer("What now?", [(again, lambda: None), *self.changes(draft), (LATER, leave)])
 
         return GuidedStep(
-            title=Phrase("The check list of the sealing"),
+            title=Phrase("The sealing checklist"),
             does=Phrase(
-                "The president reads every item aloud: lists, roll, hours, key, drill, counting plan, software, empty "
-                "box. Nothing is sealed as long as one of them is wrong."
+                "The president reads every item aloud: lists, roll, times, key, drill, counting plan, "
+                "software, empty box. Nothing is sealed until they are all correct."
             ),
             done=done,
             perform=read_out,
-            help=Phrase("Mend what is named as wrong, then look at the list again."),
+            help=Phrase("Fix the items marked as wrong, then check the list again."),
         )
 
     def _seal(self, draft: Draft, *, again: bool, done: bool) -> GuidedStep:
@@ -88,10 +88,9 @@ class Sealing:
             reason, folder = "", ActsFolder(self.office.folder)
             if again and SEAL not in folder.proposed():
                 tell(
-                    "Manifest, roll, key or software have changed since the sealing. A new seal gives a "
-                    "new election id."
+                    "The manifest, roll, key or software has changed since sealing. A new seal gives a new election id."
                 )
-                reason = ask("Why it is sealed again (published):")
+                reason = ask("Reason for sealing again (published):")
             with_signatures(
                 self.office.folder, self.visitors, partial(self._seal_signed, reason), self.changes(draft)
             )
@@ -99,14 +98,13 @@ class Sealing:
         return GuidedStep(
             title=Phrase("The sealing"),
             does=Phrase(
-                "Lists, roll, hours, key and counting plan get one fingerprint, the election id. The bureau signs it: "
-                "as many as it takes to open the box. From now on none of them can change without everybody seeing it."
+                "The lists, roll, times, key and counting plan get one fingerprint, the election id. It is "
+                "signed by as many members as it takes to open the box. From now on none of them can change "
+                "without everybody seeing it."
             ),
             done=done,
             perform=seal,
-            help=Phrase(
-                "Nothing was sealed yet, or the sealing goes on where it was interrupted: try again."
-            ),
+            help=Phrase("Either nothing is sealed yet, or sealing will resume where it stopped: try again."),
         )
 
     def _seal_signed(self, reason: str) -> None:
@@ -114,7 +112,7 @@ class Sealing:
 
     def _open_signed(self) -> None:
         act = self.office.open_vote()
-        tell("The vote is open since {time}: 0 ballots, 0 attendance marks.", time=moment(act.time))
+        tell("The vote has been open since {time}: 0 ballots, 0 attendance marks.", time=moment(act.time))
 
     def _open(self, draft: Draft, *, done: bool) -> GuidedStep:
         def open_vote() -> None:
@@ -127,13 +125,13 @@ class Sealing:
         return GuidedStep(
             title=Phrase("The opening of the vote"),
             does=Phrase(
-                "The box and the attendance list are empty; the bureau signs that. From then on voters can vote until "
-                "{time}.",
+                "The box and the attendance list are empty; the bureau signs to confirm it. Voters can then "
+                "vote until {time}.",
                 time=moment(draft.timetable.closes),
             ),
             done=done,
             perform=open_vote,
-            help=Phrase("In a real election the vote opens at the sealed hour, not before."),
+            help=Phrase("In a real election the vote opens at the sealed time, not before."),
         )
 
 
@@ -142,8 +140,8 @@ def say_election_id(election: PublicElection) -> None:
     read_aloud(
         "Election id",
         election.id,
-        "Everybody writes it down. Each voter's acknowledgement and every copy of the record carry it: whoever sees "
-        "another one is in another election.",
+        "Everybody writes it down. Each voter's receipt and every copy of the record carry it: a different "
+        "id means a different election.",
     )
 
 
@@ -151,12 +149,12 @@ def say_end_of_ceremony(office: Office) -> None:
     """Say what was achieved, and what is to be done next and by when."""
     directory, election, phase = office.folder, office.election, office.agenda().phase
     if phase == Phase.TALLIED:
-        tell("This election is counted. Next, print the minutes and let others verify the record:")
+        tell("This election has been counted. Next, print the minutes and let others verify the record:")
         show_command("evote minutes {directory} --out minutes", directory=directory)
         show_command("evote verify {record}", record=office.record)
         return
     if phase in (Phase.CLOSING, Phase.CLOSED):
-        tell("The vote is over. Next, the bureau goes on with the count:")
+        tell("The vote is over. Next, the bureau moves on to the count:")
         show_command("evote tally {directory}", directory=directory)
         return
     if phase == Phase.SEALED:
@@ -164,12 +162,12 @@ def say_end_of_ceremony(office: Office) -> None:
         say_election_id(election)
         tell("Next, on {time}, the bureau opens the vote:", time=moment(election.timetable.opens))
         show_command("evote ceremony {directory}", directory=directory)
-        tell("If something must change before that, correct it and type the same command: it seals again.")
+        tell("If something must change before that, correct it and run the same command to seal again.")
         return
-    tell("Done: the vote was opened.")
+    tell("Done: the vote has been opened.")
     tell("Next, on {time}, the bureau closes the vote and counts:", time=moment(election.timetable.closes))
     show_command("evote tally {directory}", directory=directory)
     tell("Each holder can show at any time that their share opens:")
     show_command("evote share check {directory} --share FILE", directory=directory)
-    tell("Where the election is, at any time:")
+    tell("To see the status at any time:")
     show_command("evote status {directory}", directory=directory)

@@ -23,8 +23,8 @@ from evote.record.quorum import is_wanted
 from evote.tally.remarks import Remarks
 
 HELP_SHARES = Phrase(
-    "Is the USB stick plugged in, and is it this trustee's own? A code is typed exactly as it was chosen: look at Caps "
-    "Lock and at the keyboard's layout. If a share or code stays lost, another holder acts, or the substitute."
+    "Is the USB stick plugged in, and is it this trustee's own? Type the code exactly as it was chosen: check Caps "
+    "Lock and the keyboard layout. If a share or code is lost, another holder or the substitute can step in."
 )
 OTHER = Phrase("Another trustee first")
 HERE = Phrase("{who}, at this machine")
@@ -80,7 +80,7 @@ def sign_in_turn(directory: Path, name: str, visitors: Visitors, changes: Sequen
         return _Signing(ActsFolder(directory), proposal, proposal.election.keys, visitors).collect(changes)
     except Overtaken:
         tell(
-            "Another window has changed this act since it was read out. Nobody signs what they have not heard."
+            "This act was changed in another window after it was read out. Nobody signs what they have not heard."
         )
         return False
 

@@ -69,7 +69,7 @@ def hold_tally(directory: Path, actor: str) -> None:
     election = ElectionFolder(directory).election()
     if log_phase(ElectionFolder(directory).private) in (LogPhase.EMPTY, LogPhase.SEALED):
         raise StateError(
-            "The vote was not opened yet; first: evote ceremony {directory}",
+            "The vote has not been opened; first run: evote ceremony {directory}",
             directory=directory,
             check="ACT-3",
         )
@@ -118,20 +118,20 @@ class TallySession:
     def _close(self, *, done: bool) -> GuidedStep:
         def close() -> None:
             early = self.election.manifest.mode == "TEST" and time.time() < self.election.timetable.closes
-            if early and not confirm("The sealed hour has not come (mode TEST). Close the vote for good?"):
+            if early and not confirm("It is not yet closing time (mode TEST). Close the vote for good?"):
                 raise Leave
             with_signatures(self.office.folder, self.visitors, self._close_vote)
 
         return GuidedStep(
             title=Phrase("The closing of the vote"),
             does=Phrase(
-                "The box takes no more ballots. Every ballot is published, and in every counting unit there must be as "
-                "many ballots as attendance marks. The sealed hour is {time}.",
+                "The box accepts no more ballots. Every ballot is published, and in every counting unit "
+                "there must be as many ballots as attendance marks. The sealed time is {time}.",
                 time=moment(self.election.timetable.closes),
             ),
             done=done,
             perform=close,
-            help=Phrase("In a real election the vote is closed at the sealed hour, not before."),
+            help=Phrase("In a real election the vote is closed at the sealed time, not before."),
         )
 
     def _close_vote(self) -> None:
@@ -145,11 +145,11 @@ class TallySession:
     def _ask_witnesses(self, *, done: bool) -> GuidedStep:
         def say_how() -> None:
             show_command("evote board cosign {directory} FILE", directory=self.office.folder)
-            tell("Type this in another terminal, then choose here to ask again.")
+            tell("Type this in another terminal, then come back and ask again.")
 
         ways: list[Way] = [
             (Phrase("Ask them again now"), self._close_vote),
-            (Phrase("Their lines come by file: say how"), say_how),
+            (Phrase("Show how to import cosignatures from a file"), say_how),
             (LATER, leave),
         ]
         found = count_cosignatures(
@@ -158,19 +158,19 @@ class TallySession:
         return GuidedStep(
             title=Phrase("The witnesses of the closing"),
             does=Phrase(
-                "Independent witnesses sign that the whole log was shown to them. The trustees' tools wait for them."
+                "Independent witnesses certify that they have seen the whole log. The trustees' tools wait for them."
             ),
             missing="" if found.complete else found.phrase,
             done=done,
             perform=partial(offer, "What now?", ways),
-            help=Phrase("Is the network there, and do the witnesses run? Their lines can also come by file."),
+            help=Phrase("Is the network up, and are the witnesses running? They can also cosign by file."),
         )
 
     def _start(self, *, done: bool) -> GuidedStep:
         def start() -> None:
             with progress_bar("Verifying the record") as progress:
                 self.closing = self.office.start_count(progress=progress)
-            tell("The record is right up to the closing, {time}.", time=moment(self.closing.closing.time))
+            tell("The record is valid up to the closing, {time}.", time=moment(self.closing.closing.time))
             read_aloud(
                 "Closing root",
                 self.closing.root,
@@ -180,12 +180,12 @@ class TallySession:
         return GuidedStep(
             title=Phrase("The record is verified, and the ballots are added up"),
             does=Phrase(
-                "Everything that was published is verified once more, ballot after ballot. Then the encrypted ballots "
-                "of each counting unit are multiplied: the product is the encrypted count. No ballot is ever opened."
+                "Everything that was published is verified once more, ballot by ballot. Then the encrypted ballots of "
+                "each counting unit are multiplied: the product is the encrypted count. No ballot is ever opened."
             ),
             done=done,
             perform=start,
-            help=Phrase("What does not verify is named; nothing can be counted before it is cleared up."),
+            help=Phrase("The failed checks are listed; nothing can be counted until they are resolved."),
         )
 
     def _decrypt(self, *, counted: bool) -> GuidedStep:
@@ -200,8 +200,8 @@ class TallySession:
         return GuidedStep(
             title=Phrase("The trustees decrypt the counts"),
             does=Phrase(
-                "Each trustee verifies the record, adds up the ballots, and decrypts their part of each count, on a "
-                "machine of their own. Nobody can open anything alone."
+                "Each trustee verifies the record, adds up the ballots, and decrypts their part of each "
+                "count, on their own machine. Nobody can open anything alone."
             ),
             missing=need,
             done=counted or (self.closing is not None and not need),
@@ -213,7 +213,7 @@ class TallySession:
         keys = self.election.keys
         left = [one for one in keys.trustees if one.id not in given]
         due = sorted(left, key=lambda one: not is_wanted(keys, one, given)) if self.common else []
-        here = Phrase("Trustees work at this machine: a common machine, which the minutes will name")
+        here = Phrase("Trustees work at this machine: a common machine, which the minutes will record")
         lost = Phrase("A share or a code is lost or faulty: who can act instead?")
         ways: list[Way] = [
             *((HERE.filled(who=named(one)), partial(self._visit, one, given)) for one in due),
@@ -226,7 +226,7 @@ class TallySession:
 
     def _choose_this_machine(self) -> None:
         self.common = confirm(
-            "A common machine could keep what is typed into it. Does the bureau choose this machine for all?"
+            "A common machine could record what is typed into it. Does the bureau want everyone to use this one?"
         )
 
     def _visit(self, trustee: TrusteeRecord, given: Sequence[str]) -> None:
@@ -244,8 +244,8 @@ class TallySession:
         if keys.still_needed({*given, *(one.id for one in keys.trustees if one.id not in self.lost)}):
             tell(
                 "No lawful quorum is left: as it stands, nobody can open the box. Do not end anything now. Look for "
-                "every copy of every share and code first; a share that is found again can still be used here. What "
-                "else to do is in the manual that comes with the sources, in docs/how-to/lost-quorum.md."
+                "every copy of every share and code first; a share that is found can still be used here. Further "
+                "steps are in the manual that comes with the sources, in docs/how-to/lost-shares.md."
             )
 
     def _decrypt_here(self, trustee: TrusteeRecord) -> None:

@@ -57,8 +57,8 @@ def hold_trustee_session(directory: Path, command: Phrase) -> None:
     with leaving_cleanly(command):
         heading(Phrase("A trustee's session"), mode)
         tell(
-            "On this machine you do what is due from you, alone with your share and your code. Everything is verified "
-            "before the code is asked for."
+            "On this machine you carry out your own tasks, alone with your share and your code. Everything "
+            "is verified before the code is asked for."
         )
         known: Path | None = None
 
@@ -70,7 +70,7 @@ def hold_trustee_session(directory: Path, command: Phrase) -> None:
             _serve(directory, path, file)
 
         attempt(serve, help_text=HELP_SHARES)
-        tell("Take this folder back to the bureau, and your share file with you.")
+        tell("Take this folder back to the bureau, and keep your share file with you.")
 
 
 def _serve(directory: Path, path: Path, file: KeyShareFile) -> None:
@@ -78,9 +78,9 @@ def _serve(directory: Path, path: Path, file: KeyShareFile) -> None:
     _, trustee = keys.trustee(file.header.trustee)
     duties = list(duties_of(directory, keys, trustee.id))
     if not duties:
-        tell("Nothing is due from {who} now.", who=named(trustee))
+        tell("Nothing for {who} to do now.", who=named(trustee))
         return
-    tell("This is due from {who}:", who=named(trustee))
+    tell("Tasks for {who}:", who=named(trustee))
     tell_each(one.text for one in duties)
     work = [_prepare(directory, keys, trustee, one) for one in duties]
     if not confirm("Do you agree?"):
@@ -100,7 +100,8 @@ def _ask_share_file(directory: Path, known: Path | None) -> Path:
             right.append(one)
     if is_folder(path) and len(right) != 1:
         raise StateError(
-            "{folder} holds {number} share files of this election; is it your own stick? Or name the file itself.",
+            "{folder} holds {number} share files of this election; is it your own stick? If not, specify "
+            "the file itself.",
             folder=printable(path),
             number=len(right),
             check="KEY-8",
@@ -122,7 +123,7 @@ def _prepare(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, duty: Dut
         closing = read_verified_closing(directory, None, progress)
     read_aloud("Closing root", closing.root, "It must be the one that the bureau has read aloud.")
     if trustee.id in posted_trustees(directory, closing):
-        tell("Your part was posted already; it is made again.")
+        tell("Your part was already posted; it will be redone.")
     return partial(_decrypt, closing)
 
 

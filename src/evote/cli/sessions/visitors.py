@@ -26,13 +26,13 @@ def open_with_code(directory: Path, path: Path, keys: KeyRecord, trustee: Truste
         ParameterError: The file belongs to another key (KEY-8).
         FaultyTrustee: The share is not the committed one (KEY-5).
     """
-    while code := ask_hidden(Phrase("Activation code of {name} (it is not shown):", name=trustee.name)):
-        tell("Opening the share: this takes some seconds.")
+    while code := ask_hidden(Phrase("Activation code for {name} (hidden):", name=trustee.name)):
+        tell("Opening the share: this takes a few seconds.")
         try:
             return Trustee.open(directory, path, code, keys=keys)
         except StateError as error:
             say_failure(error)
-            tell("Type the code again. To go back, press Enter alone.")
+            tell("Type the code again. To go back, just press Enter.")
     raise Back
 
 
@@ -108,5 +108,5 @@ class Visitors:
         holder = open_with_code(self.directory, path, keys, trustee)
         verify()
         self.folder, self.places[trustee.id] = path.parent, path
-        tell("The share of {who} is right.", who=named(trustee))
+        tell("The share of {who} is valid.", who=named(trustee))
         return holder

@@ -67,7 +67,7 @@ def describe_act(act: SignedAct, election: PublicElection, record: RecordFolder)
         tell("Act: amendment {amendment}, {time}.", amendment=act.number, time=moment(act.time))
         _describe_change(election.in_force, election.verify_proposed(act), act.change)
         tell("Reason: {reason}", reason=act.reason)
-    tell("What is signed, for comparison aloud:")
+    tell("What is signed, to compare aloud:")
     say_digest(act.signed_bytes())
 
 
@@ -117,10 +117,10 @@ def _describe_seal(act: Seal, election: PublicElection) -> None:
     tell_doubts(namesakes(manifest.contests))
     tell_minimum(manifest)
     _tell_lots(manifest.drawings)
-    tell("Fingerprint of the public key, for comparison aloud:")
+    tell("Fingerprint of the public key, to compare aloud:")
     say_digest(act.keys)
     if software() != manifest.software:
-        tell("The software that would be sealed is not the one that runs here; ask why before you sign.")
+        tell("The software to be sealed is not the one running here; ask why before you sign.")
 
 
 def tell_hours(manifest: Manifest) -> None:
@@ -146,11 +146,11 @@ def tell_minimum(manifest: Manifest) -> None:
     tell("Minimum for a result to be opened: {least}.", least=least)
     if small := [one.id for one in manifest.contests if one.accept_small]:
         tell(
-            "No minimum (accept_small), so that the result may tell how people voted: {contests}.",
+            "No minimum (accept_small), so the result may reveal how people voted: {contests}.",
             contests=", ".join(small),
         )
     if few := name_few(manifest.counting.units, manifest.roll):
-        tell("Whether they voted can be seen, and the result may tell how: {few}.", few=few)
+        tell("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
 
 
 def by_lists(contests: Iterable[Contest]) -> Iterator[tuple[list[Contest], list[Phrase]]]:
@@ -175,7 +175,7 @@ def by_lists(contests: Iterable[Contest]) -> Iterator[tuple[list[Contest], list[
 
 def _describe_closing(act: Closing) -> None:
     tell("Act: the vote is closed, {time}.", time=moment(act.time))
-    tell("In every unit as many ballots as attendance marks:")
+    tell("Every unit has as many ballots as attendance marks:")
     for marks in act.marks:
         tell("  {unit}: {voters}", unit=marks.unit, voters=marks.voters)
 
@@ -207,11 +207,11 @@ def _describe_minutes(act: MinutesAct, record: RecordFolder) -> None:
     ties = [name for one in act.minutes if record.has(name := layout.lots_path(one.contest))]
     _tell_lots([record.read(name, Drawing) for name in ties])
     if act.remarks:
-        tell("Remarks of the bureau:")
+        tell("The bureau's observations:")
         for line in act.remarks.split("\n"):
             tell("  {line}", line=line)
     else:
-        tell("Remarks of the bureau: none.")
+        tell("The bureau's observations: none.")
 
 
 def _tell_lots(drawings: Sequence[Drawing]) -> None:
@@ -224,26 +224,27 @@ def _describe_change(before: InForce, after: InForce, change: Change) -> None:
     match change:
         case ReferenceKeyChange():
             cause = Phrase("stolen") if change.cause == "stolen" else Phrase("lost")
-            tell("The key of ballot references is withdrawn as {cause}.", cause=cause)
+            tell("The ballot reference key is withdrawn as {cause}.", cause=cause)
             tell("New key: {key}", key=change.key)
             if change.cause == "stolen":
                 tell(
-                    "References by the old key whose ballots are not in the published log are no evidence any more."
+                    "References signed by the old key are no longer evidence unless their ballots are in "
+                    "the published log."
                 )
         case HoursChange():
             tell("The vote closes later:   {hour}", hour=hour_everywhere(change.closes))
             tell("              instead of {hour}", hour=hour_everywhere(before.timetable.closes))
-            tell("Who is connected then may finish until {hour}", hour=hour_everywhere(change.grace_ends))
+            tell("Connected voters may finish until {hour}", hour=hour_everywhere(change.grace_ends))
         case SoftwareChange():
-            tell("The service runs other software: release {release}", release=change.software.release)
+            tell("The service runs different software: release {release}", release=change.software.release)
             say_digest(change.software.digest)
             tell("instead of: release {release}", release=before.software.release)
             say_digest(before.software.digest)
         case SuspendChange():
-            tell("No ballot is taken until the bureau resumes it:")
+            tell("Voting is suspended until the bureau resumes it:")
             name_contests(after.suspended - before.suspended)
         case ResumeChange():
-            tell("Ballots are taken again:")
+            tell("Voting resumes:")
             name_contests(before.suspended - after.suspended)
 
 
@@ -261,7 +262,7 @@ def describe_draft(draft: Draft) -> None:
     _describe_contests(draft)
     tell("Holders of the key:")
     tell_each(named(member) for _, member in draft.policy.members)
-    tell("To open the box it takes: {quorum}.", quorum=quorum_in_words(draft.policy))
+    tell("Opening the box requires: {quorum}.", quorum=quorum_in_words(draft.policy))
 
 
 def _describe_contests(draft: Draft) -> None:

@@ -51,7 +51,7 @@ def say_failure(error: EvoteError | OSError) -> None:
         reason: Phrase | str = sentence_of(error)
     else:
         reason = Phrase("{path}: {reason}.", path=str(error.filename or ""), reason=reason_of(error))
-    tell("It did not work: {reason}", reason=reason)
+    tell("That did not work: {reason}", reason=reason)
 
 
 def heading(title: LiteralString | Phrase, mode: Mode) -> None:
@@ -125,10 +125,10 @@ def ask(question: LiteralString | Phrase, default: str = "") -> str:
     while True:
         found = " ".join(without_marks(ask_line(_with_default(question, default))).split()) or default
         if not found:
-            tell("Type an answer, then press Enter; Ctrl-C leaves.")
+            tell("Type an answer, then press Enter; Ctrl-C quits.")
         elif not is_visible(found) or len(found) > _LONGEST:
             tell(
-                "This holds an invisible character or more than {most} characters; type it again.",
+                "This contains an invisible character or more than {most} characters; type it again.",
                 most=_LONGEST,
             )
         else:
@@ -223,7 +223,8 @@ def ask_folder(question: LiteralString | Phrase) -> Path:
     while True:
         folder = ask_path(question)
         missing = Phrase(
-            "There is no folder {folder}. If the stick is not plugged in, it would be made on this computer. Make it?",
+            "There is no folder {folder}. If the stick is not plugged in, the folder will be created on "
+            "this computer. Create it?",
             folder=printable(folder),
         )
         if exists(folder) or confirm(missing):
@@ -267,8 +268,8 @@ def ask_hidden(question: LiteralString | Phrase) -> str:
 
 def ask_new_secret(question: LiteralString | Phrase) -> str:
     """Ask for a new secret twice, without showing it, until both are the same."""
-    while (first := ask_hidden(question)) != ask_hidden("The same once more:"):
-        tell("The two are not the same; type both again.")
+    while (first := ask_hidden(question)) != ask_hidden("Type it again:"):
+        tell("The entries do not match; type both again.")
     return first
 
 

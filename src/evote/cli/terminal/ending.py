@@ -24,7 +24,7 @@ from evote.interrupts import interrupts
 from evote.notices import Notices, gathered
 from evote.phrases import Phrase
 
-_INTERRUPTED: Final = Phrase("Interrupted; run the command again, it goes on from where it was.")
+_INTERRUPTED: Final = Phrase("Interrupted; run the command again to resume.")
 WANTS_JSON: Final = "evote.json"
 _MOST_NAMED: Final = 1000
 
@@ -77,9 +77,7 @@ def answering(context: click.Context) -> Iterator[None]:
 def _tell(noticed: Notices) -> None:
     lines = [spoken_text("Note: {note}", note=one) for one in noticed.sentences.values()]
     if names := sorted(noticed.left_alone):
-        lines.append(
-            spoken_text("Left alone and not checked, as leftovers of a system or an editor, or copies:")
-        )
+        lines.append(spoken_text("Ignored and not checked (system or editor leftovers, or copies):"))
         lines += [f"  {name}" for name in names[:_MOST_NAMED]]
     if len(names) > _MOST_NAMED:
         lines.append(spoken_text("and {number} more", number=len(names) - _MOST_NAMED))

@@ -27,7 +27,7 @@ def print_report(report: Report) -> None:
     table.add_column(justify="right")
     table.add_column(spoken_text("Check"))
     table.add_column(spoken_text("Rules"))
-    table.add_column(spoken_text("Looked at"), justify="right")
+    table.add_column(spoken_text("Examined"), justify="right")
     table.add_column(spoken_text("Seconds"), justify="right")
     table.add_column(justify="right")
     for step in report.steps:

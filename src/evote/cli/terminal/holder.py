@@ -31,7 +31,7 @@ def read_out_act(
     directory: Path, name: str, workers: int | None, introduction: Phrase | None = None
 ) -> Proposal:
     """Verify an act that waits, and show it."""
-    with progress_bar("Verifying what is signed") as progress:
+    with progress_bar("Verifying the acts to sign") as progress:
         proposal = Proposal.read(directory, name, workers=workers, progress=progress)
     if introduction:
         tell(introduction)
@@ -41,12 +41,12 @@ def read_out_act(
 
 def take_part(holder: Trustee) -> None:
     """Do what is due in the drill."""
-    with waiting("Working with the share"):
+    with waiting("Processing the share"):
         contributed, posted = holder.drill()
     if contributed:
         tell("{who} has contributed to the drill.", who=named(holder.person))
     if posted:
-        tell("{who} has posted the shares of the drill.", who=named(holder.person))
+        tell("{who} has posted the drill shares.", who=named(holder.person))
 
 
 def check_share(holder: Trustee) -> None:
@@ -58,7 +58,7 @@ def check_share(holder: Trustee) -> None:
         role=role_name(holder.person.role),
         time=moment(int(time.time())),
     )
-    say("The statement is in {path}; from a machine of your own, evote collect brings it.", path=path)
+    say("The statement is in {path}; evote collect brings it over from a trustee's machine.", path=path)
 
 
 def destroy_share(holder: Trustee, workers: int | None = None, *, by_hand: bool = False) -> None:
@@ -66,11 +66,11 @@ def destroy_share(holder: Trustee, workers: int | None = None, *, by_hand: bool 
     with progress_bar("Verifying the record first") as progress:
         path = holder.destroy(by_hand=by_hand, workers=workers, progress=progress)
     if by_hand:
-        tell("Destroy the medium now, before the bureau: the statement says that it is destroyed.")
+        tell("Destroy the medium now, in front of the bureau: the statement says that it is destroyed.")
     else:
-        tell("The share of {name} is overwritten and removed.", name=holder.person.name)
-    tell("The statement is in {path}; from a machine of your own, evote collect brings it.", path=path)
+        tell("The share of {name} has been overwritten and removed.", name=holder.person.name)
+    tell("The statement is in {path}; evote collect brings it over from a trustee's machine.", path=path)
     tell(
-        "USB sticks and solid-state disks may keep old copies of what is overwritten, which the activation code still "
-        "seals: destroy the stick itself, and its envelope with the code. Destroy other copies of the file too."
+        "USB sticks and solid-state disks may keep old copies of overwritten data, still protected by the activation "
+        "code: destroy the stick itself, and the envelope with the code. Destroy other copies of the file too."
     )

@@ -28,7 +28,7 @@ class Hour(click.ParamType[int]):
         except ValueError:
             found = None
         if found is None or ":" not in str(value):
-            self.fail(spoken_text("Write day and hour as in 2024-06-18 18:00."), param, ctx)
+            self.fail(spoken_text("Write the date and time as in 2024-06-18 18:00."), param, ctx)
         if found.tzinfo is not None:
             if 1 < found.year < 9999 and (doubt := odd_offset(found)):
                 notice("{doubt}.", doubt=doubt)
@@ -36,9 +36,7 @@ class Hour(click.ParamType[int]):
         found = found.replace(tzinfo=own_zone())
         if len({found.replace(fold=fold).timestamp() for fold in (0, 1)}) > 1:
             self.fail(
-                spoken_text(
-                    "Clocks change in that hour; write its offset too, as in 2024-10-27T02:30+01:00."
-                ),
+                spoken_text("The clocks change at that time; add the offset, as in 2024-10-27T02:30+01:00."),
                 param,
                 ctx,
             )

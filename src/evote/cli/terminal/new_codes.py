@@ -30,14 +30,14 @@ def ask_new_code(
     """
     can_hide = console.is_terminal and not console.is_dumb_terminal
     if can_hide:
-        tell("Best is a random code: press Enter alone, and one is shown to be written down.")
+        tell("A random code is best: just press Enter to get one, and write it down.")
     else:
-        tell("Best is a random code, as this command prints them: evote ceremony codes")
+        tell("A random code is best; this command prints some: evote ceremony codes")
     while True:
-        code = ask(Phrase("New activation code of {name} (it is not shown):", name=name))
+        code = ask(Phrase("New activation code for {name} (hidden):", name=name))
         if can_hide and not code:
             if not confirm(
-                Phrase("Is the projector off, and can nobody but {name} see the screen?", name=name)
+                Phrase("Is the projector off, and is {name} the only one who can see the screen?", name=name)
             ):
                 continue
             code = random_code()
@@ -47,9 +47,9 @@ def ask_new_code(
         except REFUSALS as error:
             tell(error.phrase)
             continue
-        if ask(Phrase("The same once more:")) == code:
+        if ask(Phrase("Type it again:")) == code:
             return code
-        tell("The two are not the same; type both again.")
+        tell("The entries do not match; type both again.")
 
 
 def _show_once(name: str | Phrase, code: str) -> None:
@@ -59,10 +59,10 @@ def _show_once(name: str | Phrase, code: str) -> None:
         console.screen(hide_cursor=False),
     ):  # Ctrl-Z would leave it there
         try:
-            tell("The code of {name}:", name=name)
+            tell("Code for {name}:", name=name)
             tell("    {code}", code=code)
             press_enter(
-                Phrase("Write it down, with its spaces. Then press Enter: it is shown to nobody again.")
+                Phrase("Write it down, with its spaces. Then press Enter: it will never be shown again.")
             )
         finally:
             console.clear()

@@ -57,7 +57,7 @@ code_file_option = click.option(
 signed_option = click.option(
     "--signed",
     is_flag=True,
-    help="Ask for the bureau's signatures in mode TEST too; in mode REAL they are always needed.",
+    help="Ask for the bureau's signatures in TEST mode too; in REAL mode they are always needed.",
 )
 
 
@@ -73,7 +73,7 @@ actor_option = click.option(
     "--actor",
     default=_user,
     metavar="NAME",
-    help="Who does this, for the log of operations, which is published; by default this machine's user.",
+    help="Name to enter in the published log of operations; by default this machine's user.",
 )
 
 
@@ -90,7 +90,7 @@ workers_option = click.option(
     type=click.IntRange(1, 1024),
     default=None,
     metavar="N",
-    help="Processes that verify ballots; by default one for each free core.",
+    help="Processes that verify ballots; by default one per free core.",
 )
 
 

@@ -33,5 +33,5 @@ def quorum_in_words(policy: KeyPolicy) -> Joined:
 
 def _group_in_words(group: Group) -> Phrase:
     return Phrase(
-        "{threshold} of {size} of «{group}»", threshold=group.threshold, size=group.size, group=group.name
+        "{threshold} of {size} in '{group}'", threshold=group.threshold, size=group.size, group=group.name
     )

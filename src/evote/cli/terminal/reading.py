@@ -24,7 +24,7 @@ def ask_code(name: str | Phrase, code_file: Path | None) -> str:
     """Return an activation code: the only line of a file, or typed without echo."""
     if code_file is not None:
         return read_text(code_file).strip("\r\n")
-    return _ask(Phrase("Activation code of {name}:", name=name), "--code-file", twice=False)
+    return _ask(Phrase("Activation code for {name}:", name=name), "--code-file", twice=False)
 
 
 def ask_unseen(question: Phrase, option: str) -> str:
@@ -41,11 +41,11 @@ def _ask(question: Phrase, option: str, *, twice: bool, empty: bool = False) -> 
     while True:
         answer = _ask_once(spoken_text(question), option)
         if not answer and not empty:
-            click.echo(spoken_text("Type an answer, then press Enter; Ctrl-C leaves."), err=True)
-        elif not twice or _ask_once(spoken_text("The same once more:"), option) == answer:
+            click.echo(spoken_text("Type an answer, then press Enter; Ctrl-C quits."), err=True)
+        elif not twice or _ask_once(spoken_text("Type it again:"), option) == answer:
             return answer
         else:
-            click.echo(spoken_text("The two are not the same; type both again."), err=True)
+            click.echo(spoken_text("The entries do not match; type both again."), err=True)
 
 
 def _ask_once(question: str, option: str) -> str:
@@ -60,7 +60,7 @@ def _ask_once(question: str, option: str) -> str:
             )
     except GetPassWarning:
         raise Refusal(
-            "There is no terminal to type a code on without echo; use {option}.", option=option
+            "There is no terminal for entering a hidden code; use {option}.", option=option
         ) from None
 
 
@@ -69,7 +69,7 @@ def ask_phrase(name: str, phrase_file: Path | None, *, twice: bool) -> str:
     if phrase_file is not None:
         return read_text(phrase_file)
     question = Phrase(
-        "Words of {name} for the drawing (not shown now, published later; may be empty):", name=name
+        "Words of {name} for the drawing (hidden now, published later; may be empty):", name=name
     )
     return _ask(question, "--phrase-file", twice=twice, empty=True)
 
@@ -86,7 +86,7 @@ def read_codes(path: Path) -> dict[str, str]:
         if line.strip():
             if not tab:
                 raise ParameterError(
-                    "{path}, line {number}: write trustee, TAB, code.",
+                    "{path}, line {number}: expected trustee, TAB, code.",
                     path=path,
                     number=number,
                     check="KEY-9",

@@ -28,7 +28,7 @@ def say_result(contest: Contest, seats: SeatsRecord) -> None:
     say()
     tell("{title}, {college}", title=contest.title, college=contest.college)
     if seats.withheld:
-        tell("  Too few ballots to open, in all or of one weight, as sealed.")
+        tell("  Too few ballots to open, overall or of one weight, under the sealed plan.")
         return
     tell("  Votes cast: {cast}. Blank: {blank}.", cast=seats.votes_cast, blank=seats.blank)
     for party, one in zip(contest.lists, seats.lists, strict=True):

@@ -38,7 +38,7 @@ def _lang_option() -> click.Option:
         expose_value=False,
         is_eager=True,
         callback=_chosen,
-        help="Language of what is printed; by default that of the locale.",
+        help="Output language; by default that of the locale.",
     )
 
 

@@ -60,7 +60,7 @@ def explain(rule: str, record: Path | None, until: Stage, workers: int | None, *
         for one in wrong:
             tell_finding(one)
         if not wrong:
-            say("Nothing was found against {rule}.", rule=rule)
+            say("No violation of {rule} was found.", rule=rule)
         if others := {one.check for one in report.failures if one not in wrong}:
             say("The record fails other checks: {checks}.", checks=", ".join(sorted(others)))
     return int(record is not None and not report.verified)

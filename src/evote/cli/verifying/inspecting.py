@@ -33,7 +33,7 @@ from evote.phrases import Phrase
 
 _KINDS: Final = {
     "evote/seal": Phrase("The seal: what was fixed before the vote. Its SHA-256 is the election id (ACT-1)."),
-    "evote/manifest": Phrase("The manifest: contests, lists, hours, bureau and counting plan (MAN)."),
+    "evote/manifest": Phrase("The manifest: contests, lists, times, bureau and counting plan (MAN)."),
     "evote/keys": Phrase("The public key, and how it is shared among the bureau (KEY)."),
     "evote/drill": Phrase("The drill: the key was opened with every required quorum before the seal (DRL)."),
     "evote/open": Phrase("The act that opened the vote (ACT-2)."),
@@ -48,7 +48,7 @@ _KINDS: Final = {
     "evote/seats": Phrase("The seats of a contest, with every step of their allocation (SEA)."),
     "evote/minutes": Phrase("The minutes of a contest, as data (MIN-1)."),
     "evote/minutes-act": Phrase("The act by which the bureau adopted the minutes (MIN-2)."),
-    "evote/drawing": Phrase("A drawing of lots, with what everybody needs to do it again (LOT)."),
+    "evote/drawing": Phrase("A drawing of lots, with what everybody needs to repeat it (LOT)."),
     "evote/share-destruction": Phrase("A trustee's statement that a key share was destroyed (KEY-12)."),
     "evote/event": Phrase("An operation on the system: who, when, why (EVT)."),
     "evote/end": Phrase("The end of the record: every file with its SHA-256 (END)."),
@@ -61,9 +61,9 @@ _INDENT: Final = "  "
 
 @click.command()
 @click.argument("file", type=A_FILE)
-@click.option("--all", "everything", is_flag=True, help="Show long lists to their end.")
+@click.option("--all", "everything", is_flag=True, help="Show long lists in full.")
 def inspect(file: Path, *, everything: bool) -> None:
-    """Show any file of a record in plain words. Nothing is verified: that does evote verify.
+    """Show any file of a record in plain words. Nothing is verified: use evote verify for that.
 
     Example: evote inspect election/record/results/cspm-2-france.json
     """
@@ -195,11 +195,11 @@ def _json(file: Path, data: bytes) -> object:
     try:
         return json.loads(data)
     except (ValueError, RecursionError):
-        raise EncodingError("{file} is no JSON.", file=file, check="ENC-1") from None
+        raise EncodingError("{file} is not JSON.", file=file, check="ENC-1") from None
 
 
 def _text(_file: Path, data: bytes, _most: int) -> Iterator[str]:
     try:
         yield from map(visible, data.decode().splitlines())
     except UnicodeDecodeError:
-        raise ParameterError("This is no text.") from None
+        raise ParameterError("This is not text.") from None

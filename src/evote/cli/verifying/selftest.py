@@ -90,7 +90,9 @@ def unpack(folder: Path, source: Path = ARCHIVE) -> list[Specimen]:
     try:
         data = lzma.decompress(read_bounded(source, _MAX_ARCHIVE_BYTES), lzma.FORMAT_XZ)
     except lzma.LZMAError:
-        raise CouldNotCheck("The records of this installation are damaged; install evote again.") from None
+        raise CouldNotCheck(
+            "The records shipped with this installation are damaged; reinstall evote."
+        ) from None
     with tarfile.open(fileobj=io.BytesIO(data), mode="r:") as archive:
         for member in archive:
             path, content = folder / member.name, archive.extractfile(member)
@@ -150,7 +152,7 @@ def _place(out: Path | None) -> Iterator[Path]:
     try:
         out.mkdir(parents=True)
     except FileExistsError:
-        raise Refusal("{folder} exists already; name a new folder.", folder=printable(out)) from None
+        raise Refusal("{folder} already exists; choose a new folder.", folder=printable(out)) from None
     yield out
 
 
@@ -158,15 +160,15 @@ def _place(out: Path | None) -> Iterator[Path]:
 @click.option("--out", type=click.Path(path_type=Path), metavar="FOLDER",
               help="Unpack the records into this new folder, and keep them.")  # fmt: skip
 @click.option("--verifier", metavar="COMMAND",
-              help="Test this verifier instead. It is called like evote verify: options, then the record's folder; its "
-              "exit status must be 0 for a right record and 1 for a false one.")  # fmt: skip
+              help="Test this verifier instead. It is called like evote verify: options, then the record's "
+"folder; its exit status must be 0 for a valid record and 1 for an invalid one.")  # fmt: skip
 @json_option
 def selftest(out: Path | None, verifier: str | None, *, as_json: bool) -> None:
-    """Test whether this installation tells right election records from false ones.
+    """Test whether this installation tells valid election records from forged ones.
 
-    It comes with small records of elections. Some are right, and must be verified. In each of the others somebody lied
-    once and covered it up as well as they could; it must be refused, and for the right reason. Exit status 0 only if
-    every record is judged rightly.
+    It comes with small election records. Some are valid and must be verified. In each of the others somebody lied once
+    and covered it up as well as they could; it must be refused, and for the right reason. Exit status 0 only if every
+    record is judged correctly.
 
     Example: evote selftest --verifier "python3 tools/verify_record.py"
     """
@@ -216,7 +218,7 @@ def _say_verdict(records: int, wrong: int) -> None:
         say("FAILED: {wrong} of {records} records were judged wrongly. Do not rely on this verifier.",
             wrong=wrong, records=records)  # fmt: skip
     else:
-        say("PASSED: all {records} records were judged rightly.", records=records)
+        say("PASSED: all {records} records were judged correctly.", records=records)
 
 
 def _as_dict(one: Specimen, answer: Judgement, *, rightly: bool) -> dict[str, object]:

@@ -29,7 +29,7 @@ def _misuse(sentence: LiteralString) -> click.UsageError:
 @click.command()
 @click.argument("record", required=False, type=click.Path(path_type=Path))
 @click.option("--until", type=click.Choice(STAGES[1:]), default="end", show_default=True,
-              help="Verify a record that is under way, up to this stage.")  # fmt: skip
+              help="Verify an unfinished record up to this stage.")  # fmt: skip
 @click.option(
     "--election", "expected", default=None, metavar="HEX", help="Election id that the record must have."
 )
@@ -54,8 +54,8 @@ def _misuse(sentence: LiteralString) -> click.UsageError:
     "--explain",
     "rule",
     metavar="CHECK",
-    help="Print what the specification says of a check, as SEL-4, or of a family, as SEL; and what the check "
-    "compares in RECORD.",
+    help="Print what the specification says about a check (e.g. SEL-4) or a family (e.g. SEL), and what the "
+    "check compares in RECORD.",
 )
 @json_option
 def verify(
@@ -70,28 +70,28 @@ def verify(
     *,
     as_json: bool,
 ) -> None:
-    """Verify a record from its files alone. Exit status 0: right; 1: wrong; 3: could not be checked.
+    """Verify a record from its files alone. Exit status 0: valid; 1: invalid; 3: could not be checked.
 
-    A run that was interrupted goes on from where it was. Only --since relies on earlier verifications, and only
-    on your own: an older record that you have not verified on this machine is verified first.
+    An interrupted run resumes where it stopped. Only --since relies on earlier verifications, and only on your own: an
+    older record that you have not verified on this machine is verified first.
 
     Example: evote verify election/record
     """
     if rule is not None:
         if expected is not None or cluster or since is not None:
-            raise _misuse("--explain goes with --until, --workers and --json alone.")
+            raise _misuse("--explain only works with --until, --workers and --json.")
         raise SystemExit(explain(rule, record, until, workers, as_json=as_json))
     if record is None:
-        raise _misuse("Name the folder of the record.")
+        raise _misuse("Specify the record folder.")
     if str(record).startswith(("http:", "https:")):
         raise _misuse(
-            "RECORD is a folder. tools/verify_record.py of the sources verifies one behind an address."
+            "RECORD must be a folder. To verify a URL, use tools/verify_record.py from the sources."
         )
     election = _election_id(expected)
     if cluster and since is not None:
-        raise _misuse("--since goes by what this machine has verified itself: give it without --dask.")
+        raise _misuse("--since relies on what this machine has verified itself: use it without --dask.")
     if source and not cluster:
-        raise _misuse("--bundles-from is for the workers of a cluster: give --dask too.")
+        raise _misuse("--bundles-from is for cluster workers: add --dask.")
     chosen = cluster_engine(cluster, source or str(record.resolve())) if cluster else local_engine(workers)
     certificates = None if cluster else Certificates.of_user()  # a cluster's results are not kept
     audit = partial(audit_record, record) if since is None else partial(audit_since, record, since)

@@ -33,8 +33,8 @@ from evote.record.election import PublicElection
 from evote.verify.acts import verify_closing_form, verify_seal
 
 _REFUSALS: Final = {
-    "ATT-5": Phrase("Voter, section, weight and salt are not at this place of the sealed roll."),
-    "ATT-6": Phrase("The closing does not say this of the voter."),
+    "ATT-5": Phrase("The voter, section, weight and salt are not at this place in the sealed roll."),
+    "ATT-6": Phrase("The closing does not confirm this voter's status."),
 }
 
 
@@ -61,13 +61,13 @@ def read_closing(folder: RecordFolder, election: PublicElection) -> Closing:
     verify_closing_form(election, act)
     saved, log = folder.closing_checkpoint(election), folder.log(election)
     if not 0 < saved.size <= log.checkpoint.size or log.root_at(saved.size) != saved.root:
-        raise VerificationError("The closing checkpoint is not that of the log.", check="ACT-5")
+        raise VerificationError("The closing checkpoint does not match the log.", check="ACT-5")
     index, leaf = saved.size - 1, leaf_hash(Entry.of(Kind.CLOSE, act.to_bytes()).to_bytes())
     try:
         verify_inclusion(index, log.checkpoint.size, leaf, log.inclusion_proof(index), log.checkpoint.root)
     except BoardInconsistency:
         raise BoardInconsistency(
-            "The log holds another closing than close.json.", check="REC-3", subject=layout.CLOSE
+            "The closing in the log differs from close.json.", check="REC-3", subject=layout.CLOSE
         ) from None
     return act
 
@@ -117,9 +117,7 @@ def _of_unit(commitments: Iterable[UnitCommitment], unit: str, check: str) -> Un
     for one in commitments:
         if one.unit == unit:
             return one
-    raise VerificationError(
-        "Nothing is committed to of the unit {unit}.", unit=unit, check=check, subject=unit
-    )
+    raise VerificationError("There is no commitment for unit {unit}.", unit=unit, check=check, subject=unit)
 
 
 def verify_roll(manifest: Manifest, lines: Iterable[AttendanceLine]) -> None:
@@ -172,9 +170,7 @@ def verify_attendance_list(
         _verify_weights(marks, marked)
         if marks.root != trees.attendance_root(election.id):
             raise VerificationError(
-                "Those whom the list has as having voted are not those of the closing.",
-                check="ATT-9",
-                subject=unit,
+                "The voters marked in the list do not match the closing.", check="ATT-9", subject=unit
             )
 
 
@@ -185,7 +181,7 @@ def _verify_weights(commitment: UnitCommitment, weights: Counter[int]) -> None:
     """
     if commitment.weights is not None and commitment.voters_by_weight != weights:
         raise VerificationError(
-            "The list has other weights than were published: not as many voters have each.",
+            "The number of voters per weight in the list differs from what was published.",
             check="WGT-5",
             subject=commitment.unit,
         )
@@ -200,7 +196,7 @@ def _sealed_trees(manifest: Manifest, lines: tuple[AttendanceLine, ...]) -> dict
     for line in lines:
         if (line.contest, line.voter) in seen:
             raise VerificationError(
-                "The voter stands twice on the roll of {contest}.",
+                "The voter appears twice on the roll of {contest}.",
                 contest=line.contest,
                 check="ATT-8",
                 subject=line.voter,
@@ -224,7 +220,7 @@ def _sealed_trees(manifest: Manifest, lines: tuple[AttendanceLine, ...]) -> dict
         _verify_weights(roll, weights)
         if roll.root != trees.roll_root:
             raise VerificationError(
-                "Voters, sections, weights or salts of the list are not those of the sealed roll.",
+                "The list's voters, sections, weights or salts do not match the sealed roll.",
                 check="ATT-8",
                 subject=roll.unit,
             )

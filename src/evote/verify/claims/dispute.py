@@ -25,13 +25,13 @@ Ruling = Literal["unfounded", "early", "altered", "forged", "undecided"]
 SENTENCES: Final[dict[Ruling, Phrase]] = {
     "unfounded": Phrase("The complaint is unfounded: the ballot is in the box, unaltered."),
     "early": Phrase(
-        "The complaint is too early: the ballot was accepted and is not due to be published yet."
+        "The complaint is premature: the ballot was accepted and is not due to be published yet."
     ),
     "altered": Phrase(
-        "THE BOX IS ALTERED. The election accepted what this record does not have: keep both files."
+        "THE BOX WAS ALTERED. The election accepted something this record lacks: keep both files."
     ),
     "forged": Phrase("The complaint proves nothing: this election did not issue what is in it."),
-    "undecided": Phrase("Nobody can say: the key that signed was stolen, and the ballot is not in the box."),
+    "undecided": Phrase("Inconclusive: the signing key was stolen, and the ballot is not in the box."),
 }
 
 
@@ -68,18 +68,18 @@ def settle_dispute(
     Spec: REF-9
     """
     if dispute.election != election.id:
-        raise VerificationError("The complaint is of another election than this record.", check="REF-9")
+        raise VerificationError("The complaint and this record are from different elections.", check="REF-9")
     verdict = check_reference_in(folder, election, dispute.reference, now)
     if not verdict.signature:
         return Settlement("forged", (verdict.signature_phrase,), verdict)
     entry = Entry.of(Kind.BALLOT, dispute.ballot.to_bytes())
     if leaf_hash(entry.to_bytes()) != Reference.parse(dispute.reference).leaf_hash:
-        reason = Phrase("The reference is of another ballot than the one in the complaint.")
+        reason = Phrase("The reference does not match the ballot in the complaint.")
         return Settlement("forged", (verdict.signature_phrase, reason), verdict)
     reasons = [verdict.signature_phrase, _judge_ballot(election, dispute)]
     for note in dispute.checkpoints:
         if not _continues(folder, election, note):
-            reasons.append(Phrase("The log's key has signed another history than this record's."))
+            reasons.append(Phrase("The log's key has signed a history other than this record's."))
             return Settlement("altered", tuple(reasons), verdict)
     if verdict.overdue:
         raise CouldNotCheck(verdict.presence_phrase, check="REF-9")
@@ -92,8 +92,8 @@ def _judge_ballot(election: PublicElection, dispute: Dispute) -> Phrase:
     try:
         verify_selection(*election.selection_item(dispute.ballot))
     except REFUSALS as error:
-        return Phrase("The ballot is none that the box may take, and it was accepted: {error}", error=error)
-    return Phrase("The ballot is a right one: there was no reason to leave it out.")
+        return Phrase("The box accepted a ballot that it should have refused: {error}", error=error)
+    return Phrase("The ballot is valid: there was no reason to leave it out.")
 
 
 def _continues(folder: RecordFolder, election: PublicElection, note: bytes) -> bool:
@@ -105,7 +105,7 @@ def _continues(folder: RecordFolder, election: PublicElection, note: bytes) -> b
     log = folder.log(election)
     if seen.size > log.checkpoint.size:
         raise CouldNotCheck(
-            "The complaint has seen {seen} entries of the log, and this copy has {size}: get the newest record.",
+            "The complaint refers to {seen} log entries, but this copy has {size}: get the latest record.",
             seen=seen.size,
             size=log.checkpoint.size,
             check="REF-9",

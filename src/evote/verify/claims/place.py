@@ -33,7 +33,7 @@ def verify_place(election: PublicElection, slot: Slot) -> None:
     roll = next((one for one in election.manifest.roll if one.unit == slot.unit), None)
     if roll is None or not slot.voter:
         raise VerificationError(
-            "The voting service does not show that this unit and weight are the voter's; nothing was encrypted.",
+            "The voting service does not prove that this unit and weight are the voter's; nothing was encrypted.",
             check="WGT-4",
             subject=slot.contest,
         )

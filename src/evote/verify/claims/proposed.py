@@ -42,8 +42,8 @@ def verify_proposed_seal(election: PublicElection, drill: Drill) -> None:
     verify_seal(election, signed=False)
     if not election.manifest.seals_weights:
         raise VerificationError(
-            "This seal does not fix the voters' weights (manifest of version 1), so the service could tell votes "
-            "apart. The office proposes it again, with this release: evote seal DIR",
+            "This seal does not fix the voters' weights (version 1 manifest), so the service could tell "
+            "votes apart. The office must propose it again with this release: evote seal DIR",
             check="ACT-1",
         )
     verify_manifest(election.manifest)
@@ -60,7 +60,7 @@ def _established(
     report, state = examine(path, until, means or Means(), progress)
     raise_first(report)
     if state is None or missing in state.kinds():
-        raise StateError("The act is in force already; there is nothing to sign.", check="ACT-8")
+        raise StateError("The act is already in force; there is nothing to sign.", check="ACT-8")
     state.verify_one_history()
     return report, state
 

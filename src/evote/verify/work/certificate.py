@@ -206,14 +206,14 @@ class Certificates:
             other = self.fork(election, reader)
         except CouldNotCheck as error:
             raise CouldNotCheck(
-                "{error} If {folder} is another user's, name one of your own in EVOTE_STATE_HOME.",
+                "{error} If {folder} is another user's, set your own in EVOTE_STATE_HOME.",
                 error=error,
                 folder=self._folder.parent,
             ) from None
         if other is not None:
             raise BoardInconsistency(
-                "This is another history of the log than the one you verified before ({size} entries, root {root}): "
-                "keep both copies, and ask the bureau. Only if that is explained: remove {folder}, and go on.",
+                "This log's history differs from the one you verified before ({size} entries, root {root}): keep both "
+                "copies, and ask the bureau. Only once that is explained, remove {folder} and continue.",
                 size=other.size,
                 root=other.root.hex()[:16],
                 folder=self.home(election),
@@ -281,12 +281,12 @@ class Certificates:
                 with suppress(FileExistsError):  # another process was quicker
                     path.hardlink_to(fresh)
             except OSError as error:
-                raise storage_error(error, "{path} cannot be made ({reason}).", path=path) from None
+                raise storage_error(error, "{path} cannot be created ({reason}).", path=path) from None
             finally:
                 fresh.unlink(missing_ok=True)
         key = read_bounded(path, _KEY_BYTES)
         if len(key) != _KEY_BYTES:
-            raise WrongFile("{path} is no key; remove it.", path=path)
+            raise WrongFile("{path} is not a key; remove it.", path=path)
         return key
 
     def _own(self, path: Path) -> bytes:

@@ -147,7 +147,7 @@ def read_election(source: str, election_id: bytes) -> PublicElection:
         _document(source, layout.KEYS, KeyRecord),
     )
     if election.id != election_id:
-        raise VerificationError("The record is of another election.", check="ACT-1", subject=layout.SEAL)
+        raise VerificationError("The record is from another election.", check="ACT-1", subject=layout.SEAL)
     return election
 
 
