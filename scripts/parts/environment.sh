@@ -8,4 +8,4 @@ VENV=${VENV:-.venv}
     exit 2
 }
 [ -x "$VENV/bin/python" ] || "$PYTHON" -m venv "$VENV"
-"$VENV/bin/python" -m pip install --quiet --disable-pip-version-check -e "$EXTRAS"
+"$VENV/bin/python" -m pip install --quiet --no-compile --disable-pip-version-check -e "$EXTRAS"
