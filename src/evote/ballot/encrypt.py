@@ -48,8 +48,8 @@ class EncryptedBallot:
     """A ballot ready to be cast. It keeps neither the choice nor the nonce.
 
     Attributes:
-        election: The election it is made for.
-        ballot: What is sent.
+        election: The ballot's election.
+        ballot: The document to send.
     """
 
     election: PublicElection = field(repr=False)
@@ -107,7 +107,7 @@ class EncryptedBallot:
 
 
 def _has_several_places(election: PublicElection, contest: str) -> bool:
-    """Tell whether voters of a contest have several units or sealed weights: a service could tell them apart."""
+    """Tell whether a contest's voters differ in unit or sealed weight, which could let a service tell them apart."""
     units = {one.id for one in election.manifest.counting.units if one.contest == contest}
     return sum(len(one.weights or ()) for one in election.manifest.roll if one.unit in units) > 1
 
@@ -119,20 +119,20 @@ def encrypt_ballot(
 
     Args:
         election: Manifest and keys, checked against the election id that the voter knows.
-        slot: The voter's contest, unit and weight, with their proof, as returned by `BallotBox.slot`.
-            A slot built by hand has no such proof; it is accepted only in a version 1 election, or if all
-            voters of the contest have the same unit and weight.
+        slot: The voter's contest, unit and weight, with their proof, as returned by `BallotBox.slot`. A slot built by
+            hand has no such proof; it is accepted only in a version 1 election, or if all voters of the contest have
+            the same unit and weight.
         choice: Secret.
-        powers: Powers of H; by default a chain of squares, right for one ballot. A process that encrypts many
-            gives `base_table(election.key)`, which is built once and kept: 60 MB at 3072 bits.
+        powers: Powers of H; the default chain of squares suits a single ballot. For many ballots, pass
+            `base_table(election.key)`, which is built once and cached (60 MB at 3072 bits).
 
     Returns:
-        The ballot; about 16 kB at 3072 bits and 11 options. Choice and nonce are forgotten.
+        The ballot, about 16 kB at 3072 bits and 11 options. The choice and nonce are discarded.
 
     Raises:
-        ParameterError: The choice is not on the list, or is not a `Choice` (MAN-1).
-        VerificationError: A contest, unit or weight that the election does not have (BAL-3), or that is not the
-            voter's on the sealed roll (WGT-4).
+        ParameterError: The choice is unknown or is not a `Choice` (MAN-1).
+        VerificationError: The contest, unit or weight is unknown (BAL-3), or is not the voter's on the sealed roll
+            (WGT-4).
 
     Spec: BAL, SEL-P1 to SEL-P4, WGT-4
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The QR code of a ballot reference; the extra `evote[qr]` draws it.
+"""QR codes of ballot references. Drawing one raises `StateError` without the `evote[qr]` extra.
 
 Spec: REF-8
 """
@@ -24,14 +24,9 @@ _QUIET_ZONE: Final = 4
 
 
 def verify_host(host: str) -> None:
-    """Check that a text is a host name, with or without a port, or the address of a site that has no path.
+    """Raise `ParameterError` unless `host` is a lower-case ASCII host name with an optional port and no path.
 
-    Args:
-        host: Small letters, digits, hyphens and dots; names in other scripts in their ASCII form. It may begin with
-            `https://`, or for a trial without TLS `http://`.
-
-    Raises:
-        ParameterError: It is not (REF-8).
+    It may start with `https://` or, for a trial without TLS, `http://`.
 
     Spec: REF-8
     """
@@ -39,7 +34,7 @@ def verify_host(host: str) -> None:
 
 
 def _origin(host: str) -> str:
-    """Return the scheme and the host that a code names."""
+    """Return the scheme and host for a QR code's URL."""
     found = _HOST.fullmatch(host)
     if found is None or len(found[2]) > _LONGEST_HOST:
         raise ParameterError(
@@ -49,16 +44,11 @@ def _origin(host: str) -> str:
 
 
 def reference_url(reference: Reference, host: str) -> str:
-    """Return the address that a QR code holds: `https://<host>/r#<compact form>`, or `http://…` if `host` says so.
-
-    Browsers do not send the part after the # to the server.
+    """Return a QR code's URL, `https://<host>/r#<compact form>`. Browsers do not send the fragment to the server.
 
     Args:
         reference: From a checked receipt.
-        host: Host of the page that checks references.
-
-    Raises:
-        ParameterError: `host` is not a host name (REF-8).
+        host: The site that checks references; see `verify_host`.
 
     Spec: REF-8
     """
@@ -66,15 +56,7 @@ def reference_url(reference: Reference, host: str) -> str:
 
 
 def qr_svg(reference: Reference, host: str) -> bytes:
-    """Return the QR code as an SVG document that scales to fit.
-
-    Args:
-        reference: From a checked receipt.
-        host: Host of the page that checks references.
-
-    Raises:
-        ParameterError: `host` is not a host name (REF-8).
-        StateError: The extra `evote[qr]` is not installed (REF-8).
+    """Return the QR code of `reference_url` as an SVG document that scales to fit.
 
     Spec: REF-8
     """
@@ -84,16 +66,7 @@ def qr_svg(reference: Reference, host: str) -> bytes:
 
 
 def qr_png(reference: Reference, host: str, *, scale: int = 8) -> bytes:
-    """Return the QR code as a PNG image in black and white.
-
-    Args:
-        reference: From a checked receipt.
-        host: Host of the page that checks references.
-        scale: Pixels of a module's side, 1 to 40.
-
-    Raises:
-        ParameterError: `host` is not a host name, or `scale` is out of its range (REF-8).
-        StateError: The extra `evote[qr]` is not installed (REF-8).
+    """Return the QR code of `reference_url` as a black and white PNG, with modules `scale` pixels wide (1 to 40).
 
     Spec: REF-8
     """
@@ -105,11 +78,7 @@ def qr_png(reference: Reference, host: str, *, scale: int = 8) -> bytes:
 
 
 def verify_drawable(name: str, host: str) -> None:
-    """Check, before a ballot is cast, that its QR code can be drawn into a file of this name.
-
-    Raises:
-        ParameterError: The name ends in neither .svg nor .png, or `host` is not a host name (REF-8).
-        StateError: The extra `evote[qr]` is not installed (REF-8).
+    """Check the file name (.svg or .png), the host and the `evote[qr]` extra before a ballot is cast.
 
     Spec: REF-8
     """
@@ -120,7 +89,7 @@ def verify_drawable(name: str, host: str) -> None:
 
 
 def draw_qr(name: str, reference: Reference, host: str) -> bytes:
-    """Return the QR code in the format that the name of its file says; see `verify_drawable`.
+    """Return the QR code as SVG or PNG, according to the file name.
 
     Spec: REF-8
     """

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command line: commands, above the guided `sessions` and the `terminal` that both speak through.
+"""The command line. Commands build on the guided `sessions`, and both use `terminal` for input and output.
 
-A command's module is loaded when the command is run, so that each loads only what it needs.
+A command's module is imported only when the command runs.
 """
 
 from __future__ import annotations
@@ -74,7 +74,7 @@ _HOMES: Final = {name: home for section in _SECTIONS.values() for name, (home, _
 
 
 class LateCommands(click.Group):
-    """Commands whose modules are loaded when they are asked for, in the order of an election."""
+    """Lazily loaded commands, listed in the order an election uses them."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:  # noqa: ARG002 - click passes it
         """Return the names of all commands."""
@@ -109,7 +109,7 @@ class LateCommands(click.Group):
         """Run the command line in the reader's language."""
         arguments = sys.argv[1:] if args is None else list(args)
         for stream in (sys.stdout, sys.stderr):
-            if isinstance(stream, io.TextIOWrapper):  # a terminal without some character shows another
+            if isinstance(stream, io.TextIOWrapper):  # replace characters that the terminal cannot show
                 stream.reconfigure(errors="replace")
         with speaking(arguments):
             return click.Group.main(localised(self), arguments, *rest, **options)

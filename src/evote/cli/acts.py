@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands of signed acts: a trustee signs, the office takes a proposal back."""
+"""Commands for signing and withdrawing acts."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ def sign(
 
 
 def _sign(holder: Trustee, proposal: Proposal) -> None:
-    """Sign an act, and say what it still needs."""
+    """Sign an act and report the signatures still needed."""
     path, trustee, keys = holder.sign(proposal), holder.person, proposal.election.keys
     say("Signed by {name} ({role}): {path}", name=trustee.name, role=role_name(trustee.role), path=path)
     need = describe_need(keys, {*ActsFolder(holder.folder).look(proposal.name, keys).act.signers, trustee.id})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands of amendments: reference-key, hours, software, apply; suspend, resume. Trustees sign with `evote sign`."""
+"""Commands for amending, suspending and resuming an election. Trustees sign with `evote sign`."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands for what is kept after an election: archive (make, verify, open-roll), purge."""
+"""Commands for archiving and purging an election."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ bundle_argument = click.argument("bundle", metavar="BUNDLE", type=click.Path(pat
 
 
 class ArchiveCommands(SessionCommands):
-    """A group in which a first word that is no command is the folder to archive."""
+    """A group that treats an unknown command name as the folder to archive."""
 
     SESSION = "make"
 
@@ -276,7 +276,7 @@ def _say_list(folder: Path, found: Purge) -> None:
 
 
 def _say_seen(places: tuple[Path, ...], seen: list[tuple[Path, bool]]) -> None:
-    """Say what was found elsewhere; what could not be read is not said to be free of ballots."""
+    """Report the search results, never declaring an unread file free of ballots."""
     for path, has_ballots in seen:
         if has_ballots:
             say("  Ballots of this election are in {path}", path=printable(path))

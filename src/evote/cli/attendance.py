@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands around who has voted: a voter's own proof, the bureau's list."""
+"""Attendance commands: a voter's proof and the bureau's list."""
 
 from __future__ import annotations
 
@@ -193,7 +193,7 @@ def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
 
 
 def _compare_with_file(lines: Sequence[AttendanceLine], data: bytes, manifest: Manifest) -> None:
-    """A list is that of a file letter by letter, or as the import tidies it."""
+    """Check that the list matches a roll file, either verbatim or as tidied on import."""
     try:
         verify_roll_file(lines, parse_roll(data, manifest, verbatim=True))
     except REFUSALS:

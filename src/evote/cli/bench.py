@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote bench`: what this machine takes, beside the naive way measured in the same run."""
+"""`evote bench`: timings on this machine, compared with the naive method."""
 
 from __future__ import annotations
 
@@ -36,15 +36,7 @@ _TITLES: Final = {
 
 @dataclass(frozen=True, slots=True)
 class _Results:
-    """What `evote bench` found.
-
-    Attributes:
-        figures: Name -> figure.
-        naive: Seconds of the naive way, `prove` and `verify`.
-        table_bytes: Memory of the table.
-        table_seconds: What it took to build.
-        ballot_bytes: Length of a ballot.
-    """
+    """The measurements of `evote bench`; `naive` holds the seconds for `prove` and `verify`."""
 
     figures: dict[str, Figure]
     naive: dict[str, float]
@@ -161,7 +153,7 @@ def _print(results: _Results, parameters: str, lists: int) -> None:
 
 
 def _number(value: float) -> str:
-    """Write three digits."""
+    """Format a number with at least three significant digits."""
     return f"{value:,.0f}" if value >= 100 else f"{value:#.3g}".rstrip(".")
 
 

@@ -22,7 +22,7 @@ from evote.record import layout
 
 
 class Unseen(Refusal):
-    """What keeps a monitor from comparing; exit status 2, as nothing was found against the log."""
+    """The monitor could not compare checkpoints; exit status 2, since the log was not shown to be faulty."""
 
     exit_code = 2
 

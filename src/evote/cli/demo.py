@@ -116,7 +116,7 @@ def demo(
 def _run(
     folder: Path, draft: Draft, plan: Plan, engine: Engine, show: Callable[[Draft, Outcome], bool | None]
 ) -> bool:
-    """Hold the election; return whether everything in it is right."""
+    """Run the election and return whether all its checks pass."""
     start = time.monotonic()
     with _chapter("Key ceremony: (president or secretary) and two of four delegates"):
         office = Office.create(folder, draft)
@@ -163,7 +163,7 @@ def _run(
 
 
 def _own_command() -> str:
-    """Return what runs this program from here: «evote» where the shell finds it, else the same with its path."""
+    """Return `evote` if it is on the PATH, or else a full command that runs this program."""
     if which("evote"):
         return "evote"
     program = Path(sys.argv[0]).absolute()
@@ -185,7 +185,7 @@ def hold_ceremony(folder: Path, draft: Draft) -> None:
 
 
 def _close(folder: Path, references: Sequence[str]) -> None:
-    """Close the vote, and look up the first and the last of some references."""
+    """Close the vote, and look up the first and last references."""
     with BallotBox.open(folder) as box:
         act = box.close_vote()
         say("   Closed {time}: as many ballots as attendance marks in every unit.", time=moment(act.time))
@@ -208,7 +208,7 @@ def hold_tally(folder: Path, engine: Engine) -> Outcome:
 
 
 def _verify_counts(draft: Draft, plan: Plan, outcome: Outcome) -> None:
-    """Check what only a demonstration can know: that the counts are what the voters chose."""
+    """Check that the counts match the voters' choices, which only a demonstration can know."""
     for contest in draft.contests:
         if outcome.results[contest.id].counts != plan.counts(contest):
             raise TallyMismatch(
@@ -220,7 +220,7 @@ def _verify_counts(draft: Draft, plan: Plan, outcome: Outcome) -> None:
 
 
 def print_replay(draft: Draft, outcome: Outcome) -> bool:
-    """Print the CSPM in full and every other contest in a line; tell whether the seats are those proclaimed."""
+    """Print the CSPM in full and other contests on one line each; return whether the seats match those of 2024."""
     for contest, seats in outcome.seats.items():
         if not contest.startswith("cspm"):
             say(_in_a_line(seats))
@@ -242,7 +242,7 @@ def _in_a_line(seats: SeatsRecord) -> Phrase:
 
 
 def _compare(college: College, outcome: Outcome) -> bool:
-    """Say whether a college's seats are those that were proclaimed."""
+    """Print and return whether a college's seats match those proclaimed."""
     lists = outcome.seats[college.contest].lists
     same = tuple(one.seats for one in lists) == college.proclaimed
     proclaimed = ", ".join(f"{one.list} {n}" for one, n in zip(lists, college.proclaimed, strict=True) if n)

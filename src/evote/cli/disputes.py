@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote check --complain` and `--dispute`: a missing ballot's evidence, made and settled."""
+"""`evote check --complain` and `--dispute`: raising and settling a dispute over a missing ballot."""
 
 from __future__ import annotations
 
@@ -24,12 +24,7 @@ from evote.verify.claims.dispute import SENTENCES, settle_dispute
 def complain(
     folder: RecordFolder, election: PublicElection, text: str, ballot_file: Path | None, out: Path
 ) -> None:
-    """Write a dispute file for a reference.
-
-    Args:
-        folder: The copy of the record in which the ballot was looked for.
-        ballot_file: What `evote vote --ballot` kept.
-        out: Where it is written.
+    """Write a dispute file from a reference, the ballot saved by `evote vote --ballot` and the record's checkpoints.
 
     Spec: REF-9
     """
@@ -51,12 +46,9 @@ def complain(
 
 
 def settle(folder: RecordFolder, election: PublicElection, path: Path, *, as_json: bool) -> int:
-    """Print what a dispute file comes to; return 0 if the ballot is in the box, or not due yet.
+    """Print the finding on an untrusted dispute file; return 0 if the ballot is in the box or not yet due.
 
-    Args:
-        folder: A copy of the record, as new as can be had.
-        path: The dispute file; untrusted.
-        as_json: For programs.
+    `folder` should be the latest available copy of the record.
 
     Spec: REF-9
     """

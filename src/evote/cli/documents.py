@@ -40,7 +40,7 @@ _contest_option = click.option(
 
 
 def _form_options(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the options for how a document looks."""
+    """Add the output format and time zone options."""
     for option in (
         click.option("--zone", default=DEFAULT_ZONE, show_default=True, envvar="EVOTE_ZONE",
                      help="Time zone for displayed times."),
@@ -58,7 +58,7 @@ def _read(folder: Path, workers: int | None) -> Reading:
 
 
 def _leave(reading: Reading) -> None:
-    """End with status 1 if the record is not verified, and say so."""
+    """Warn and exit with status 1 if the record is not verified."""
     if not reading.report.verified:
         click.echo(spoken_text("The record is NOT fully verified; run: evote verify"), err=True)
         raise SystemExit(1)
@@ -108,7 +108,7 @@ def _write(
     out.mkdir(parents=True, exist_ok=True)
     chosen = language_chosen()
     documents = {one: compose(paper, Wording(one, hours)) for one in ((chosen,) if chosen else languages)}
-    for form in sorted(forms or ("html", "pdf")):  # HTML first: it needs nothing that can be missing
+    for form in sorted(forms or ("html", "pdf")):  # HTML first: it needs no optional dependency
         for language, document in documents.items():
             for file, data in render(document, form, f"{name}-{language}"):
                 write_durably(out / file, data)

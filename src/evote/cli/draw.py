@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands of the drawing of lots: commit, announce, reveal, finish, void, accept, by-hand."""
+"""Commands for drawing lots."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def draw() -> None:
 
 
 def _begun(directory: Path, contests: tuple[str, ...], own: Path | None = None) -> list[DrawingTable]:
-    """Return the same; if no contests are named, only those in which somebody has committed, if there are any."""
+    """Return the drawings for `contests`; by default those with commitments, or all if none has any."""
     tables = drawing_tables(directory, contests, own)
     return [table for table in tables if contests or table.state().committed] or tables
 
@@ -109,7 +109,7 @@ def announce(directory: Path, contests: tuple[str, ...]) -> None:
 
 
 def _say_all_announced(announced: list[Announcement]) -> bytes:
-    """Show what is announced, and return the digest that is read aloud for all of it."""
+    """Show the announcements and return their combined digest."""
     for one in announced:
         _say_announced(one)
     digest = announcements_digest([one.announced_digest() for one in announced])
@@ -173,11 +173,7 @@ def reveal(
 
 
 def _verify_heard(announced: list[Announcement], heard: str | None) -> None:
-    """Check that what is announced here is what was read aloud, as a participant says.
-
-    Raises:
-        StateError: It is not (LOT-7).
-    """
+    """Raise `StateError` unless the participant confirms that this announcement was read aloud (LOT-7)."""
     digest = _say_all_announced(announced)
     if heard is not None:
         same = "".join(heard.split()).lower() == digest.hex()
@@ -232,7 +228,7 @@ def finish(directory: Path, contests: tuple[str, ...]) -> None:
     Example: evote draw finish election
     """
     tables = _begun(directory, contests)
-    drawings = [table.finish() for table in tables]  # all or none: whoever is missing is named first
+    drawings = [table.finish() for table in tables]  # finish all before applying any
     for drawing in drawings:
         _record(directory, drawing)
     _say_what_follows(directory, drawings[0])
@@ -301,7 +297,7 @@ def by_hand(
 
 
 def _record(directory: Path, drawing: Drawing) -> None:
-    """Say the order, and put the lists of a draft into it."""
+    """Apply a drawing and print its order."""
     apply_drawing(directory, drawing)
     say("The order drawn for {contest}:", contest=drawing.subject.contest)
     for place, name in enumerate(drawing.order, 1):

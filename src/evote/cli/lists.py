@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands of the lists of candidates: import, profession, print."""
+"""Commands for candidate lists."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands of the electoral roll: import, show."""
+"""Commands for the electoral roll."""
 
 from __future__ import annotations
 

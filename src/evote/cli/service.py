@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands of those who run the service: publish, integrity."""
+"""Commands for service operators: publish, integrity."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def publish(directory: Path, *, watch: bool, forced: bool) -> None:
 
 
 def say_cosigned(box: BallotBox) -> bool:
-    """Say who has cosigned what was published, and why others have not; return whether the quorum is reached."""
+    """Report the witnesses' cosignatures and failures; return whether the quorum is reached."""
     asked = box.cosigned
     if asked is None or not asked.cosigned.quorum:
         return True
@@ -57,7 +57,7 @@ def say_cosigned(box: BallotBox) -> bool:
 
 
 def _open_box(directory: Path, *, patient: bool) -> BallotBox:
-    """Open the box; while it cannot be reached, whoever is patient tries again."""
+    """Open the box; with `patient`, retry until it is reachable."""
     while True:
         try:
             return BallotBox.open(directory)
@@ -69,10 +69,10 @@ def _open_box(directory: Path, *, patient: bool) -> BallotBox:
 
 
 def _publish_again(box: BallotBox, *, failed: bool) -> bool:
-    """Publish what is due, and return whether it worked; a database that is away for a while stops nothing."""
+    """Publish the ballots that are due; return False on a storage failure so that the caller can retry."""
     try:
         count = box.publish()
-    except StorageError as error:  # said, and tried again
+    except StorageError as error:  # reported, then retried
         _say_unpublished(error)
         return False
     if failed:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands of a holder for their share file: show, check, recode, destroy; and the state of all shares."""
+"""Commands for key shares."""
 
 from __future__ import annotations
 
@@ -135,7 +135,7 @@ def destroy(
     if is_half_destroyed(share_file):
         destroy_share_file(share_file)
         if is_file(kept_statement(share_file)):
-            # The only statement is not posted into a mistyped folder.
+            # Avoid posting the only copy of the statement to a mistyped folder.
             ElectionFolder(directory).election()
             finish_destruction(share_file, out or directory)
         say("{file}: the interrupted destruction is now complete.", file=share_file)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote status`: where the election is, in words, what waits, and exactly what to type next."""
+"""`evote status`: the election's state, what it is waiting for, and the next command."""
 
 from __future__ import annotations
 
@@ -61,11 +61,11 @@ _NAMES = {
     "shares": Phrase("key shares"),
     "suspended": Phrase("suspended"),
 }
-"""Facts that `evote status` says, as JSON names them -> for people."""
+"""JSON key -> display label."""
 
 
 def _set_up_state(directory: Path, agenda: Agenda) -> dict[str, Any]:
-    """Say how much of the set-up is done."""
+    """Return the progress of the set-up."""
     draft = read_draft(directory)
     return {
         "phase": Phase.DRAFT.value,
@@ -78,7 +78,7 @@ def _set_up_state(directory: Path, agenda: Agenda) -> dict[str, Any]:
 
 
 def _public_state(record: RecordFolder, phase: Phase) -> dict[str, Any]:
-    """Say what the record alone shows."""
+    """Return the state visible from the record alone."""
     public = record.election()
     return {
         "phase": phase.value,
@@ -91,7 +91,7 @@ def _public_state(record: RecordFolder, phase: Phase) -> dict[str, Any]:
 
 
 def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
-    """Say what the office knows of a sealed election."""
+    """Return a sealed election's state as the office sees it."""
     public, phase, record = box.public, box.phase, ElectionFolder(directory).record
     manifest = public.manifest
     state = _public_state(record, phase) | {"turnout": box.turnout()}
@@ -113,7 +113,7 @@ def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
 
 
 def _shares_in_words(shares: Availability) -> Phrase:
-    """Say whether the count is still possible, by what the trustees have signed of their shares."""
+    """Describe whether the count is still possible, according to the trustees' signed statements."""
     if not shares.possible:
         return Phrase("no lawful quorum is left: the count is no longer possible")
     shown = [one for one in shares.checked if one not in shares.destroyed]
@@ -166,12 +166,12 @@ def _state(folder: ElectionFolder, agenda: Agenda) -> dict[str, Any]:
     if is_without_service(folder):
         return _public_state(folder.record, agenda.phase)
     with BallotBox.open(folder.path) as box:
-        box.publish()  # what is due
+        box.publish()  # any ballots that are due
         return _sealed_state(box, folder.path)
 
 
 def _settle(folder: ElectionFolder) -> None:
-    """Let the log remove what a crash left behind: the record is copied and verified next."""
+    """Clean up the log after any crash, since the record may be copied and verified next."""
     if folder.is_office and is_file(private_folder(folder.path) / STATE_FILE):
         with suppress(*REFUSALS), locks.sequencing(folder.private), open_log(folder.path) as log:
             publish_events(folder.record, Journal(folder.private), log)

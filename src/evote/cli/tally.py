@@ -131,7 +131,7 @@ def decrypt(
 
     Example: evote tally decrypt election --share moreau.share
     """
-    read_share_file(share_file)  # a mistyped name is refused before anything takes time
+    read_share_file(share_file)  # catch a mistyped name before the slow verification
     verify_is_no_record(directory)
     if ElectionFolder(directory).record.has(layout.END):
         raise StateError(
@@ -140,7 +140,7 @@ def decrypt(
             check="END-1",
         )
     mode = ElectionFolder(directory).election().manifest.mode
-    machine_in_use(directory, mode, common=common)  # before anything takes time
+    machine_in_use(directory, mode, common=common)  # fail before the slow verification
     with progress_bar("Verifying the record first") as progress:
         closing = read_verified_closing(directory, workers, progress)
     _describe(closing)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands of voters: vote, check."""
+"""Commands for voters: vote, check."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ from evote.verify.claims.place import verify_place
 
 _MAX_RECEIPT_BYTES = 1 << 20
 _OF_A_REFERENCE = re.compile(r"[\w-]{20}|^[ \t]*r[eé]f", re.IGNORECASE | re.MULTILINE)
-"""What no code has, and a reference has even if it was cut: a long word, or its label."""
+"""Distinguishes a reference, even a truncated one, from a code: a long word or its label."""
 
 
 @click.command()
@@ -88,7 +88,7 @@ def vote(
     if qr_file is not None:
         verify_drawable(qr_file.name, host)  # before anything is marked
     with BallotBox.open(directory) as box:
-        box.publish()  # what is due
+        box.publish()  # any ballots that are due
         if ballot_file and exists(ballot_file) and (cast := _receipt_again(box, ballot_file, contest)):
             ballot, receipt = cast
         else:
@@ -141,9 +141,9 @@ def _cast(
 
 
 def _show_place(election: PublicElection, slot: Slot, voter: str) -> None:
-    """Say as whom and with which weight one votes, and warn of a weight that few have.
+    """Show the voter's id and weight, and warn if few voters have that weight.
 
-    The voter is named on a terminal alone: never in a file beside the reference, which is kept.
+    The id goes only to a terminal, so that it is never saved in a file with the reference.
 
     Spec: WGT-4
     """
@@ -163,7 +163,7 @@ def _show_place(election: PublicElection, slot: Slot, voter: str) -> None:
 
 
 def _ask_choice(contest: Contest) -> str:
-    """Ask for a choice that nobody sees, until it is one."""
+    """Ask for a choice without echo until it is valid."""
     for one in contest.lists:
         say("  {id}: {name}", id=one.id, name=one.name)
     say("  blank")
@@ -172,14 +172,14 @@ def _ask_choice(contest: Contest) -> str:
         typed = next(
             (one.id for one in contest.lists if one.name.casefold() == typed.casefold()), typed.lower()
         )
-        with suppress(ParameterError):  # which repeats what was typed
+        with suppress(ParameterError):  # its message would reveal the input
             contest.option(typed)
             return typed
         say("That is not one of the choices; type one exactly as shown above.")
 
 
 def _keep(ballot_file: Path | None, ballot: EncryptedBallot) -> None:
-    """Write a ballot into its file; one that lay there may be evidence, and is kept beside it."""
+    """Save a ballot, keeping any earlier one under another name because it may be evidence."""
     if ballot_file is None:
         return
     if exists(ballot_file):
@@ -191,7 +191,7 @@ def _keep(ballot_file: Path | None, ballot: EncryptedBallot) -> None:
 
 
 def _receipt_again(box: BallotBox, ballot_file: Path, contest: str) -> tuple[EncryptedBallot, Receipt] | None:
-    """Return the receipt of a kept ballot that is in the box; a kept ballot is never cast: its choice is unseen."""
+    """Return a saved ballot and its receipt if it is in the box. Never cast it: its choice cannot be checked."""
     ballot = EncryptedBallot(box.public, read_document(ballot_file, Ballot))
     if ballot.ballot.contest != contest:
         raise StateError(

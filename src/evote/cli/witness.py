@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands of a witness: new, serve, cosign."""
+"""Commands for witnesses: new, serve, cosign."""
 
 from __future__ import annotations
 
@@ -87,7 +87,7 @@ def _verify_made(folder: Path) -> None:
 
 
 def _log_key(text: str) -> NoteKey:
-    """Return a log's key: as text, or as a record's seal names it."""
+    """Return a log's key, given as text or as the path of a record."""
     if not is_folder(Path(text)):
         try:
             return NoteKey.from_text(text)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A trustee signs an act of the bureau, with the signing key in the share file, after verifying what it is.
+"""Verifying an act of the bureau and signing it with the key in a trustee's share file.
 
 Spec: ACT-7, ACT-8, ACT-12
 """
@@ -35,15 +35,11 @@ _CLOCKS_DIFFER: Final = 300  # seconds
 
 
 def verify_proposed_amendment(election: PublicElection, amendment: Amendment) -> None:
-    """Check an amendment before it is shown to a trustee and signed: the next one of this election, and in order.
-
-    Args:
-        election: From the trustee's own copy of the record.
-        amendment: Untrusted; its signatures are not looked at.
+    """Check an untrusted amendment, apart from its signatures, against the trustee's copy of the record.
 
     Raises:
-        StateError: The election is amended already, or the copy of the record is too old (ACT-7).
-        VerificationError: It is not an amendment that this election can have (ACT-7).
+        StateError: It is already recorded, or the copy is out of date.
+        VerificationError: It is invalid for this election.
 
     Spec: ACT-7
     """
@@ -59,21 +55,15 @@ def verify_proposed_amendment(election: PublicElection, amendment: Amendment) ->
 def verify_waiting(
     folder: ActsFolder, name: str, now: float, *, means: Means | None = None, progress: Progress = silent
 ) -> tuple[SignedAct, PublicElection]:
-    """Verify a pending act against the trustee's own copy of the record, before it is shown and signed.
+    """Verify a pending act against the trustee's untrusted copy of the record, before it is shown and signed.
 
-    Args:
-        folder: Of the trustee's copy; untrusted.
-        now: This machine's clock, POSIX seconds.
-        progress: Called as ballots are processed.
-
-    Returns:
-        The act and its election: for a seal, the one that it would seal.
+    Return the act and its election (for a seal, the proposed one). `now` comes from this machine's clock.
 
     Raises:
-        StateError: No such act waits, or it is in force already (ACT-8); it was taken back (ACT-11); its time has not
-            come (ACT-12), or the hour until which it could be done is past (ACT-1, AMD-1).
-        VerificationError: It is wrong, or the record is.
-        ParameterError: The manifest that is to be sealed breaks a rule (MAN).
+        StateError: The act is not pending (ACT-8), was withdrawn (ACT-11), is dated in the future (ACT-12), or comes
+            too late (ACT-1, AMD-1).
+        VerificationError: The act or the record is invalid.
+        ParameterError: The proposed manifest breaks a rule (MAN).
 
     Spec: ACT-8, ACT-12, ACT-11
     """
@@ -155,14 +145,10 @@ def _verify_not_closed(election: PublicElection, act: Amendment, now: float) -> 
 
 
 def sign_act(keys: KeyRecord, act: SignedAct, share: KeyShare) -> ActSignature:
-    """Return a trustee's signature of an act.
-
-    Args:
-        act: Verified by `verify_waiting`, and shown to the trustee.
-        share: Secret; its signing key signs.
+    """Sign an act that `verify_waiting` has verified and the trustee has seen.
 
     Raises:
-        StateError: The share belongs to another election (KEY-8).
+        StateError: The secret share belongs to another election (KEY-8).
 
     Spec: ACT-8
     """

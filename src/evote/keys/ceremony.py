@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The ceremony in an election folder: the key that was dealt, and what the trustees have posted in the drill.
+"""The ceremony in an election folder: dealing the key and holding the drill.
 
 Spec: KEY, DRL
 """
@@ -62,12 +62,7 @@ def ceremony_folder(directory: Path | str) -> Path:
 
 
 def read_keys(directory: Path) -> KeyRecord:
-    """Read the key record of an election that is not sealed yet.
-
-    Raises:
-        StateError: No key was dealt (KEY-8).
-        EncodingError: The file is damaged.
-    """
+    """Read the ceremony's key record; raise `StateError` if no key was dealt (KEY-8)."""
     path = ceremony_folder(directory) / KEYS_FILE
     if not is_file(path):
         raise StateError(
@@ -82,17 +77,12 @@ def is_key_dealt(directory: Path) -> bool:
 
 
 def is_dealt_anew(directory: Path, sealed: KeyRecord) -> bool:
-    """Tell whether the folder holds another key record than the sealed one."""
+    """Tell whether the folder's key record differs from the sealed one."""
     return is_key_dealt(directory) and read_keys(directory) != sealed
 
 
 def read_verified_keys(directory: Path, draft: Draft) -> KeyRecord:
-    """Read the key record and check that it is certified and of this draft's policy.
-
-    Raises:
-        StateError: No key was dealt (KEY-8).
-        VerificationError: It is not fit for this draft (KEY, MOD).
-    """
+    """Read the dealt key record (KEY-8) and verify its certificate and its match with the draft (KEY, MOD)."""
     keys = read_keys(directory)
     verify_same_holders(directory, keys, draft)
     verify_key_record(keys, draft)
@@ -107,16 +97,12 @@ def verify_code_of(
     *,
     rehearsed: bool = False,
 ) -> None:
-    """Check the activation code that a holder has chosen.
+    """Raise `ParameterError` if a holder's new secret code is weak or already taken.
 
     Args:
-        code: Secret.
-        others: Trustee id -> code of those who have chosen before; secret.
-        draft: The election; no name of its bureau and title is a part of a good code.
-        rehearsed: Whether a script gives the code in mode TEST (KEY-13).
-
-    Raises:
-        ParameterError: It is weak (KEY-13), or somebody else's (KEY-9).
+        others: The codes chosen so far, by trustee id; secret.
+        draft: Its title and the bureau's names do not count towards a code's strength.
+        rehearsed: Whether a script supplies the code in TEST mode.
 
     Spec: KEY-9, KEY-13
     """
@@ -134,13 +120,7 @@ def _names_of(draft: Draft) -> Iterator[str]:
 
 
 def verify_dealable(directory: Path, *, again: bool) -> None:
-    """Check that a key may be dealt now.
-
-    Args:
-        again: Whether a key that was dealt before is given up.
-
-    Raises:
-        StateError: The vote was opened, or there is a key (KEY-8).
+    """Raise `StateError` if the vote was opened, or if a key exists and `again` is not set.
 
     Spec: KEY-8
     """
@@ -152,11 +132,7 @@ def verify_dealable(directory: Path, *, again: bool) -> None:
 
 @contextmanager
 def dealing(directory: Path, *, again: bool) -> Iterator[None]:
-    """Lock the folder so that only one key is dealt at a time.
-
-    Raises:
-        StateError: Somebody else is at it, or no key may be dealt now (KEY-8).
-    """
+    """Lock the folder for a deal; raise `StateError` if one is under way or none is allowed (KEY-8)."""
     verify_dealable(directory, again=again)  # before anything is written
     make_folder(ceremony_folder(directory))
     with try_lock(ceremony_folder(directory) / "deal.lock") as alone:
@@ -170,12 +146,7 @@ def dealing(directory: Path, *, again: bool) -> Iterator[None]:
 
 @dataclass(frozen=True, slots=True)
 class SealedDeal:
-    """A deal whose shares are sealed, each under its holder's code.
-
-    Attributes:
-        record: The public key record.
-        files: Trustee id -> share file.
-    """
+    """A public key record and its share files by trustee id, each sealed under its holder's code."""
 
     record: KeyRecord
     files: dict[str, KeyShareFile]
@@ -184,15 +155,9 @@ class SealedDeal:
 def deal_sealed(
     draft: Draft, codes: Mapping[str, str], progress: Callable[[], None] | None = None
 ) -> SealedDeal:
-    """Make the election key, split it, and seal every share under its holder's code.
+    """Generate and split the key for a checked draft, and seal each share under its holder's code.
 
-    Args:
-        draft: Checked; gives parameter set and policy.
-        codes: Trustee id -> activation code, one for every member; secret.
-        progress: Called now and then while primes are searched.
-
-    Raises:
-        StateError: The fresh key failed its self-test; deal again (KEY-6).
+    `codes` holds every member's secret activation code, by trustee id. See `deal_keys` for `progress` and errors.
 
     Spec: KEY-1 to KEY-6, KEY-9
     """
@@ -211,14 +176,10 @@ def keep_deal(
     *,
     actor: str = SERVICE,
 ) -> None:
-    """Replace the previous deal, once every holder has their share of the new one.
-
-    Args:
-        record: The new key record.
+    """Replace the previous deal once every holder has their new share. Safe to repeat after a failed write.
 
     Raises:
         StateError: The log of operations is damaged or full (EVT-1, EVT-2).
-        StorageError: It cannot be written; run it again.
 
     Spec: KEY-P7, EVT-2
     """
@@ -229,11 +190,11 @@ def keep_deal(
         write_durably(folder / SUPERSEDED, "\n".join(sorted(known)).encode())
     write_durably(folder / KEYS_FILE, record.to_bytes())
     remove_file(folder / DRILL_FILE)
-    remove_tree(directory / INBOX)  # what is posted there is of the earlier key
+    remove_tree(directory / INBOX)  # its files belong to the earlier key
 
 
 def superseded_keys(directory: Path) -> frozenset[str]:
-    """Return the digests, in hexadecimal, of keys that were here and that another one has replaced."""
+    """Return the hexadecimal digests of this folder's replaced keys."""
     path = ceremony_folder(directory) / SUPERSEDED
     return frozenset(read_bounded(path, _MAX_SUPERSEDED).decode().split()) if is_file(path) else frozenset()
 
@@ -245,17 +206,16 @@ def take_part_in_drill(
     progress: DrillProgress,
     out: Path | None = None,
 ) -> tuple[bool, bool]:
-    """Do a trustee's next step in the drill: the contribution, then the shares once everyone has contributed.
+    """Post a trustee's drill contribution, then their shares once everyone has contributed.
 
     Args:
-        directory: The election folder, or the trustee's copy of it.
-        keys: The key record, verified.
+        keys: Already verified.
         share: Opened and checked; secret.
-        progress: Of this key, read just before.
-        out: Where to post instead, if the copy is read-only.
+        progress: Freshly read for this key.
+        out: Where to post if `directory` is a read-only copy.
 
     Returns:
-        Whether a contribution, and whether shares were posted now.
+        Whether this call posted the contribution, and whether it posted the shares.
 
     Spec: DRL-P1, DRL-P2
     """
@@ -273,16 +233,12 @@ def take_part_in_drill(
 
 
 def hold_drill(directory: Path, keys: KeyRecord, *, actor: str = SERVICE) -> Drill:
-    """Open the drill's values with every required quorum, and keep the transcript.
-
-    Args:
-        keys: The key record, verified.
+    """Open the drill's values with every required quorum of a verified key, and save the transcript.
 
     Raises:
-        StateError: A position has not posted (DRL-1, DRL-3); the log of operations is damaged or full (EVT-1,
-            EVT-2).
-        FaultyTrustee: A share does not prove (DEC); `subject` is its position «group.member».
-        ProtocolError: Every share proves and the key opens nothing (DRL-4, DRL-5).
+        StateError: A position has not posted (DRL-1, DRL-3), or the log of operations is damaged or full (EVT-1).
+        FaultyTrustee: A share's proof fails (DEC); `subject` is its position, "group.member".
+        ProtocolError: Every share is valid but decryption fails (DRL-4, DRL-5).
 
     Spec: DRL-P3, EVT-2
     """
@@ -306,7 +262,7 @@ def hold_drill(directory: Path, keys: KeyRecord, *, actor: str = SERVICE) -> Dri
 
 
 def _note(directory: Path, operation: Operation, keys: KeyRecord, actor: str) -> None:
-    """Note what was done with a key, once, where the office's journal is; a copy on another machine has none.
+    """Record a key operation once in the office's journal; do nothing in a copy of the folder.
 
     Spec: EVT-2
     """
@@ -317,10 +273,7 @@ def _note(directory: Path, operation: Operation, keys: KeyRecord, actor: str) ->
 
 
 def forget_drill_shares(directory: Path, keys: KeyRecord, position: str) -> None:
-    """Take away the drill shares of a position, so that its holder makes them again.
-
-    Args:
-        position: «group.member», as a faulty share is named.
+    """Remove the drill shares of a position ("group.member") so that its holder posts them again.
 
     Spec: DRL-P2
     """
@@ -331,7 +284,7 @@ def forget_drill_shares(directory: Path, keys: KeyRecord, position: str) -> None
 
 
 def is_drilled(directory: Path, keys: KeyRecord) -> bool:
-    """Tell whether the folder holds the transcript of a drill of this key that verifies."""
+    """Tell whether the folder holds a valid drill transcript for this key."""
     path = ceremony_folder(directory) / DRILL_FILE
     if not is_file(path):
         return False

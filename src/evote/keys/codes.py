@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How strong an activation code must be when it is chosen, and random ones to print for sealed envelopes.
+"""Checking the strength of new activation codes, and generating random ones for sealed envelopes.
 
 Spec: KEY-13
 """
@@ -35,19 +35,16 @@ _GROUP_LENGTH: Final = 4
 def verify_new_code(
     code: str, holder: Iterable[str], *, around: Iterable[str] = (), rehearsed: bool = False
 ) -> None:
-    """Check that a code which a holder has just chosen is hard to guess.
+    """Raise `ParameterError` if a new code is too short or easy to guess.
 
-    Parts that anybody would try (names and roles, common words, repeated and consecutive characters, rows of the
-    keyboard) do not count towards its length, and a run of letters counts as four characters at most.
+    Names, roles, common words, repeated or consecutive characters and keyboard rows do not count towards its length,
+    and a run of letters counts as four characters at most.
 
     Args:
-        code: As typed; secret. It never appears in a message.
-        holder: Texts that describe the holder: identifier, name, role.
-        around: Texts that describe the rest of the bureau, and the election.
-        rehearsed: For codes of a script in mode TEST: 12 characters are enough, and words count whole.
-
-    Raises:
-        ParameterError: Too short, or too easy to guess; the sentence says why (KEY-13).
+        code: Secret; it never appears in a message.
+        holder: The holder's id, name and role.
+        around: Texts describing the rest of the bureau and the election.
+        rehearsed: For scripted codes in TEST mode: 12 characters are enough, and words count in full.
 
     Spec: KEY-13
     """
@@ -73,15 +70,14 @@ def verify_new_code(
 
 
 def random_code() -> str:
-    """Return a random code of 66 bits, easy to type: no letter that looks like another, or lies elsewhere on a
-    French keyboard than on an English one.
+    """Return a random 66-bit code, avoiding letters that look alike or move between French and English keyboards.
 
     Spec: KEY-13
     """
     while True:
         groups = ("".join(secrets.choice(_ALPHABET) for _ in range(_GROUP_LENGTH)) for _ in range(_GROUPS))
         code = " ".join(groups)
-        with suppress(ParameterError):  # one in a thousand looks as if somebody had chosen it
+        with suppress(ParameterError):  # one in a thousand fails the strength check
             verify_new_code(code, ())
             return code
 

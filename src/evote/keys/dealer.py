@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The dealer: makes the key, proves it, splits it by the policy's groups, and forgets.
+"""The dealer generates the key, certifies it, splits it among the policy's groups and forgets it.
 
 Spec: KEY-1 to KEY-4
 """
@@ -28,7 +28,7 @@ class Deal:
 
     Attributes:
         record: The public key record.
-        secrets: Trustee id -> what goes into their share file; secret.
+        secrets: Trustee id -> the content of their share file; secret.
     """
 
     record: KeyRecord
@@ -36,19 +36,19 @@ class Deal:
 
 
 def deal_keys(plan: Election, progress: Callable[[], None] | None = None) -> Deal:
-    """Make an election key and split it.
+    """Generate an election key and split it.
 
-    The factors and the secret exponent exist in this call only.
+    The factors and the secret exponent exist only during this call.
 
     Args:
-        plan: The manifest or its draft, checked before: parameter set, key policy, and the mode that the key is for.
-        progress: Called about twice a second while primes are searched.
+        plan: A checked manifest or draft, which gives the parameter set, key policy and mode.
+        progress: Called about twice a second during the search for primes.
 
     Returns:
         The public record, already verified, and a secret for each trustee.
 
     Raises:
-        StateError: The fresh key failed its self-test; deal again (KEY-6).
+        StateError: The new key failed its self-test; deal again (KEY-6).
 
     Spec: KEY-1 to KEY-4, KEY-6
     """
@@ -127,7 +127,7 @@ def _public_group(
 
 
 def _self_test(key: PublicKey, p: mpz, q: mpz) -> None:
-    """Let an independent implementation decrypt what ballots will look like."""
+    """Check that an independent implementation decrypts a ballot-like ciphertext."""
     message = random_bits(key.parameters.capacity_bits)
     blinding = secret_power(key.base, random_bits(key.parameters.nonce_bits), key.square)
     if decrypt_integer(key, p, q, key.message_power(message) * blinding % key.square) != message:

@@ -63,20 +63,13 @@ def make_drill_shares(
 def finish_drill(
     keys: KeyRecord, contributions: Sequence[DrillContribution], posted: Sequence[DrillShares]
 ) -> Drill:
-    """Open the drill's values with every required quorum.
+    """Open the drill's values with every required quorum of a verified key, and return the transcript.
 
-    Args:
-        keys: The key record, verified.
-        contributions: One from every position, in order.
-        posted: The shares of every position, in order; untrusted.
-
-    Returns:
-        The transcript, which `verify_drill` accepts.
+    `contributions` and the untrusted `posted` each hold one item per position, in order.
 
     Raises:
-        FaultyTrustee: A share does not prove; `subject` is its position "group.member" (DEC-1 to DEC-4).
-        ProtocolError: Every share proves and the key opens nothing: the dealer cheated, deal again
-            (DRL-4, DRL-5).
+        FaultyTrustee: A share's proof fails; `subject` is its position, "group.member" (DEC-1 to DEC-4).
+        ProtocolError: Every share is valid but decryption fails, so the dealer cheated; deal again (DRL-4, DRL-5).
 
     Spec: DRL-1 to DRL-5
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How far the drill of a key has come, by what the trustees have posted.
+"""Reading the progress of a drill from the trustees' posted files.
 
 Spec: DRL-P1, DRL-P2
 """
@@ -25,12 +25,9 @@ Posted = TypeVar("Posted", DrillContribution, DrillShares)
 
 @dataclass(frozen=True, slots=True)
 class DrillProgress:
-    """How far the drill of a key has come.
+    """The contributions and shares posted for a drill, in order of position.
 
-    Attributes:
-        keys: The key record.
-        contributions: By position, in order; files that are damaged or of another key are not among them.
-        shares: Likewise, those of the values that the contributions give.
+    Damaged files, files for another key and shares for another seed are left out.
     """
 
     keys: KeyRecord
@@ -54,12 +51,7 @@ class DrillProgress:
 
 
 def read_drill_progress(directory: Path, keys: KeyRecord, out: Path | None = None) -> DrillProgress:
-    """Read what the trustees have posted in the drill of a key.
-
-    Args:
-        directory: The election folder, or a trustee's copy.
-        keys: The key record, verified.
-        out: Where else this trustee posts, if the copy is read-only.
+    """Read the drill files posted for a verified key, including those in `out` if the copy is read-only.
 
     Spec: DRL-P1, DRL-P2
     """
@@ -74,7 +66,7 @@ def read_drill_progress(directory: Path, keys: KeyRecord, out: Path | None = Non
     shares = {}
     for place, posted in _posted(folders, keys, DRILL_SHARES, DrillShares).items():
         found = [one for one in posted if one.seed == seed]
-        if len(found) > 1:  # a delegate's and their substitute's: one that is right
+        if len(found) > 1:  # both delegate and substitute posted: prefer a valid one
             found = [one for one in found if is_right(keys, one)] or found
         if found:
             shares[place] = found[-1]
@@ -82,7 +74,7 @@ def read_drill_progress(directory: Path, keys: KeyRecord, out: Path | None = Non
 
 
 def is_right(keys: KeyRecord, shares: DrillShares) -> bool:
-    """Tell whether shares of the drill are proved."""
+    """Tell whether the proofs of these drill shares verify."""
     try:
         verify_drill_shares(keys, shares.seed, drill_contexts(keys, shares.seed), [shares])
     except REFUSALS:
@@ -93,7 +85,7 @@ def is_right(keys: KeyRecord, shares: DrillShares) -> bool:
 def _posted(
     folders: Sequence[Path], keys: KeyRecord, name: str, kind: type[Posted]
 ) -> dict[Place, list[Posted]]:
-    """Return what is posted, by position; what stands in a later folder comes last."""
+    """Return the posted documents by position, in the order of `folders`."""
     found: dict[Place, list[Posted]] = {}
     for folder, trustee in product(folders, keys.trustees):
         position, _ = keys.trustee(trustee.id)
@@ -104,7 +96,7 @@ def _posted(
         try:
             posted = read_document(path, kind)
         except (EncodingError, WrongFile):
-            continue  # damaged on its way: its trustee posts it again
+            continue  # damaged in transit; the trustee posts it again
         if (posted.keys, (posted.group, posted.member)) == (keys.digest(), place):
             found.setdefault(place, []).append(posted)
     return dict(sorted(found.items()))

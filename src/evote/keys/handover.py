@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Share files that were written into one folder, until each has gone to its holder."""
+"""Tracking share files written to a common folder until each is handed to its holder."""
 
 from __future__ import annotations
 
@@ -57,17 +57,13 @@ def not_handed_over(directory: Path) -> dict[Path, KeyShareFile]:
         try:
             keys = read_keys(directory).digest()
             found |= {path: file for path, file in share_files(folder) if file.header.keys == keys}
-        except EvoteError as error:  # said; a folder of another user must not stop the election
+        except EvoteError as error:  # another user's folder must not stop the election
             notice("Could not check whether the share files are still in one folder: {reason}", reason=error)
     return found
 
 
 def write_share(file: KeyShareFile, folder: Path) -> Path:
-    """Write a share file into a folder, and read it back; one of another deal is left where it is.
-
-    Raises:
-        StorageError: It cannot be written (KEY-9).
-    """
+    """Write a share file and read it back (KEY-9), without overwriting one from another deal."""
     data, path = file.to_bytes(), folder / f"{file.header.trustee}.share"
     if exists(path) and not holds(path, data):
         path = folder / f"{file.header.trustee}-{file.header.keys.hex()[:8]}.share"
@@ -83,7 +79,7 @@ def hand_over(source: Path, file: KeyShareFile, folder: Path) -> Path:
     """Move a share file to its holder's folder, and overwrite the one that is left behind.
 
     Raises:
-        ParameterError: That is, or lies in, the folder that it is to leave (KEY-9).
+        ParameterError: The destination is the source folder or is inside it (KEY-9).
     """
     if any(is_folder(one) and one.samefile(source.parent) for one in (folder, *folder.resolve().parents)):
         raise ParameterError(

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a key that was dealt is still that of the bureau in the manifest.
+"""Checking that a dealt key still matches the bureau in the manifest.
 
 Spec: KEY-8
 """
@@ -16,7 +16,7 @@ from evote.verify.keys import verify_made_for
 
 
 def changed_holders(keys: KeyRecord, plan: Election) -> Phrase | None:
-    """Say why a key does not serve this election any more; None if it does."""
+    """Return why a key no longer fits this election, or None if it still does."""
     before = {(one.id, one.name, one.role) for one in keys.trustees}
     now = {(one.id, one.name, one.role) for _, one in plan.policy.members}
     if before != now:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Key shares at rest: one file a trustee, sealed under an activation code.
+"""Key shares at rest: one file per trustee, sealed under an activation code.
 
 Spec: KEY-5, KEY-9
 """
@@ -27,16 +27,7 @@ from evote.record.keys import (
 def seal_key_share(
     keys: KeyRecord, trustee_id: str, secret: KeyShareSecret, code: str, cost: SealingCost
 ) -> KeyShareFile:
-    """Seal a trustee's secret under their activation code.
-
-    Args:
-        trustee_id: Whose it is.
-        secret: Secret.
-        code: The activation code, at least 8 characters; secret.
-        cost: How slow a guess is made.
-
-    Raises:
-        ParameterError: The code is too short (KEY-9).
+    """Seal a trustee's share under their secret code; raise `ParameterError` if it has fewer than 8 characters.
 
     Spec: KEY-9
     """
@@ -55,17 +46,14 @@ def seal_key_share(
 
 
 def open_key_share(keys: KeyRecord, file: KeyShareFile, code: str) -> KeyShare:
-    """Open a share file and check it against the commitments.
+    """Open an untrusted share file with its secret code, and check it against the commitments.
 
-    Args:
-        keys: The key record, verified or to be verified by the caller.
-        file: Untrusted.
-        code: The activation code; secret.
+    The caller is responsible for verifying `keys`.
 
     Raises:
-        ParameterError: The file belongs to another key or to nobody of this policy (KEY-8).
-        StateError: Wrong code, or the file was altered (KEY-9).
-        FaultyTrustee: The share is not the committed one: the dealer or the file is wrong (KEY-5).
+        ParameterError: The file belongs to another key or an unknown trustee (KEY-8).
+        StateError: The code is wrong, or the file was altered (KEY-9).
+        FaultyTrustee: The share does not match its commitment; the dealer or the file is at fault (KEY-5).
 
     Spec: KEY-5, KEY-9
     """
@@ -92,10 +80,7 @@ def open_key_share(keys: KeyRecord, file: KeyShareFile, code: str) -> KeyShare:
 
 
 def verify_key_share(keys: KeyRecord, share: KeyShare) -> None:
-    """Check that a key share is the committed one and its signing key the published one.
-
-    Raises:
-        FaultyTrustee: It is not (KEY-5).
+    """Raise `FaultyTrustee` unless a share matches its commitment and its published signing key.
 
     Spec: KEY-5
     """
@@ -111,11 +96,7 @@ def verify_key_share(keys: KeyRecord, share: KeyShare) -> None:
 
 
 def read_share_file(path: Path) -> KeyShareFile:
-    """Read a trustee's share file.
-
-    Raises:
-        ParameterError: It is not a share file, or is damaged (KEY-9).
-    """
+    """Read a share file; raise `ParameterError` if it is malformed (KEY-9)."""
     try:
         return read_document(path, KeyShareFile)
     except EncodingError:

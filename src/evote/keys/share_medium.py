@@ -36,18 +36,11 @@ _OVERWRITES: Final = 2
 
 
 def recode_share_file(path: Path, file: KeyShareFile, old: str, new: str) -> None:
-    """Seal a share file under another code; the old file is there until the new one has been opened.
-
-    Args:
-        path: The file; its medium is written.
-        file: What it holds.
-        old: The code that opens it; secret.
-        new: The code that is to open it; secret.
+    """Reseal a share file under a new secret code, keeping the old file until the new one has been opened.
 
     Raises:
         StateError: The old code is wrong, or the file was altered (KEY-9).
-        ParameterError: The new code cannot be used (KEY-9).
-        StorageError: The medium cannot be written; the old file is still there (KEY-11).
+        ParameterError: The new code is unusable (KEY-9).
 
     Spec: KEY-11
     """
@@ -69,11 +62,7 @@ def recode_share_file(path: Path, file: KeyShareFile, old: str, new: str) -> Non
 
 
 def verify_can_destroy(path: Path) -> None:
-    """Check that a file can be overwritten where it is.
-
-    Raises:
-        StorageError: It cannot (KEY-12).
-    """
+    """Raise `StorageError` unless the file can be overwritten in place (KEY-12)."""
     try:
         with path.open("r+b"):
             pass
@@ -96,18 +85,9 @@ def _is_writable(path: Path) -> bool:
 
 
 def destroy_share_file(path: Path) -> int:
-    """Overwrite and remove a share file and its companion files. Safe to repeat after an interruption.
+    """Overwrite and remove a share file and its companion files; return how many were destroyed.
 
     Each file is first renamed, so that a crash leaves nothing that looks like a share and the next run can finish.
-
-    Args:
-        path: The share file; may be gone already.
-
-    Returns:
-        How many files were destroyed.
-
-    Raises:
-        StorageError: A file cannot be overwritten or removed (KEY-12).
 
     Spec: KEY-12
     """
@@ -133,32 +113,32 @@ def destroy_share_file(path: Path) -> int:
 
 
 def begin_destruction(path: Path, statement: ShareDestruction, directory: Path) -> None:
-    """Put a signed statement beside a share file that is there; `finish_destruction` does the rest.
+    """Save the signed statement next to the share file, ready for `finish_destruction`.
 
     Raises:
-        CouldNotCheck: The medium has gone, or cannot be written.
+        CouldNotCheck: The medium is missing or unwritable.
 
     Spec: KEY-12
     """
-    if not is_file(path):  # the folder of a medium that was pulled out may still be there
+    if not is_file(path):  # the mount point may outlive an unplugged medium
         raise _gone(path)
     verify_can_destroy(path)
     trial = inbox_folder(directory, statement.trustee) / f".{DESTROYED}{_TEMPORARY}"
-    write_durably(trial, b"")  # nothing is destroyed that could not be stated
+    write_durably(trial, b"")  # destroy nothing unless the statement can be posted
     remove_file(trial)
     write_durably(_pending(path), statement.to_bytes())
 
 
 def _pending(path: Path) -> Path:
-    """Return where the statement lies as long as the share is whole."""
+    """Return the statement's path while the share is still intact."""
     return path.with_name(f".{path.name}.pending")
 
 
 def finish_destruction(path: Path, directory: Path) -> Path:
-    """Destroy a share file, and only then post the statement that lies beside it; return where that is.
+    """Destroy a share file, and only then post its saved statement; return the posted path.
 
     Raises:
-        CouldNotCheck: The medium has gone, or cannot be written.
+        CouldNotCheck: The medium is missing or unwritable.
 
     Spec: KEY-12
     """
@@ -193,7 +173,7 @@ def _nameless(path: Path) -> Path:
 
 
 def _copies_of(path: Path) -> Sequence[Path]:
-    """Return the share file, its memory, and what interrupted commands left beside it."""
+    """Return the share file, its usage history, and any leftovers of interrupted commands."""
     beside = paths_in(path.parent, leftovers=True)
     return [
         one
@@ -209,7 +189,7 @@ def _copies_of(path: Path) -> Sequence[Path]:
 
 
 def kept_statement(path: Path) -> Path:
-    """Return where a statement of destruction is kept until it is true: on the share's own medium."""
+    """Return the statement's path on the share's medium while destruction is under way."""
     return path.with_name(f".{path.name}.statement")
 
 

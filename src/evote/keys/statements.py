@@ -26,14 +26,7 @@ from evote.verify.state import Means
 
 
 def state_share_opens(election: PublicElection, share: KeyShare, now: float) -> ShareCheck:
-    """Return a trustee's statement that their share opens.
-
-    Args:
-        election: Sealed.
-        share: Opened and checked just before; its signing key signs.
-
-    Raises:
-        StateError: The share belongs to another election (KEY-8).
+    """Sign a statement that a share, just opened and checked, works. It must belong to this election (KEY-8).
 
     Spec: KEY-10
     """
@@ -49,17 +42,10 @@ def verify_not_needed(
     progress: Progress,
     means: Means | None = None,
 ) -> None:
-    """Check that a share is not needed any more: its trustee or a lawful quorum has adopted the minutes, or the record
-    is ended and verified.
+    """Raise `StateError` if a share may still be needed, or belongs to another election (KEY-8).
 
-    Args:
-        directory: The trustee's copy of the election folder; untrusted.
-        election: As read from it.
-        share: Opened; the trustee's.
-        progress: Called as ballots are processed.
-
-    Raises:
-        StateError: It may still be needed (KEY-12), or belongs to another election (KEY-8).
+    It is needed until its trustee or a lawful quorum has signed the minutes, or the record has ended and verifies.
+    `directory` is the trustee's untrusted copy.
 
     Spec: KEY-12
     """
@@ -105,7 +91,7 @@ def _signers(folder: ActsFolder, election: PublicElection, act: MinutesAct) -> I
 
 
 def _minutes_acts(folder: ActsFolder) -> Iterator[MinutesAct]:
-    """Yield the act that adopts the minutes as it is in the record, and as it waits."""
+    """Yield the recorded and the pending act adopting the minutes, where readable."""
     with suppress(*REFUSALS):
         if folder.record.has(layout.MINUTES):
             yield folder.record.read(layout.MINUTES, MinutesAct)
@@ -117,12 +103,7 @@ def _minutes_acts(folder: ActsFolder) -> Iterator[MinutesAct]:
 def state_destruction(
     election: PublicElection, share: KeyShare, now: float, method: Literal["overwritten", "by-hand"]
 ) -> ShareDestruction:
-    """Return a trustee's statement that their share is destroyed; signed before it is.
-
-    Args:
-        election: Whose count is over, as `verify_not_needed` has checked.
-        share: Its signing key signs for the last time.
-        method: How.
+    """Sign the statement of destruction, after `verify_not_needed` and before the share is destroyed.
 
     Spec: KEY-12
     """

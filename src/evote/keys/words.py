@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How much of a code is more than words, years and rows of the keyboard.
+"""Measuring a code's length after discounting words, years and keyboard rows.
 
-No list of words is needed: every run of letters is taken for one word, whatever it reads like.
+No dictionary is needed: every run of letters is treated as one word.
 
 Spec: KEY-13
 """
@@ -26,13 +26,10 @@ _SUBSTITUTED: Final = re.compile(  # within a word, and not between two
 
 
 def count_beyond_words(text: str) -> int:
-    """Return how many characters of a code count.
+    """Return the effective length of a code whose accents have been removed.
 
-    A run of letters counts as four at most, also with digits instead of letters; so does a number. A capital after
-    two small letters begins another run. A year, white space and what was there before count nothing.
-
-    Args:
-        text: Without accents.
+    A number or a run of letters (even with digits replacing some) counts as four at most. A capital after two
+    lower-case letters starts a new run. Years, white space and repeated parts do not count.
 
     Spec: KEY-13
     """
@@ -43,7 +40,7 @@ def count_beyond_words(text: str) -> int:
 
 
 def without_runs(text: str) -> str:
-    """Shorten to one character whatever is repeated, consecutive or a row of the keyboard, either way round."""
+    """Collapse repetitions, and reduce sequences and keyboard rows in either direction to one character."""
     text = re.sub(r"(.+?)\1+", r"\1", text)
     kept = ""
     while text:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From the ages in a table of candidates to age ranks; no date of birth goes any further.
+"""Converting candidates' ages to age ranks; dates of birth never leave this module.
 
 Spec: MAN-16
 """
@@ -19,12 +19,7 @@ Age = int | date | None
 
 
 class Ages:
-    """The column of ages of one file, whose dates are all read the same way.
-
-    Args:
-        cells: Number of a line -> its cell.
-        faults: Takes the bad lines.
-    """
+    """The age column of one file, by line number. All its dates are read in the same format."""
 
     def __init__(self, cells: Mapping[int, str], faults: Faults) -> None:
         self._faults = faults
@@ -64,7 +59,7 @@ class Ages:
         """Return the age rank of each candidate of a contest, by line.
 
         Raises:
-            ParameterError: The ages are of two kinds, are no ranks, or cannot decide a tie that they must.
+            ParameterError: Ranks and dates are mixed, a rank is invalid, or the ages cannot break a tie as required.
         """
         ages, matters = (
             {line: self._ages[line] for line in sorted(lines)},
@@ -99,6 +94,6 @@ class Ages:
 
 
 def _ranked(ages: Mapping[int, Age]) -> dict[int, int]:
-    """Number lines from the oldest on; equal ones keep the order of the file."""
+    """Rank lines from oldest to youngest; equal ages keep their order in the file."""
     days = {line: age.toordinal() if isinstance(age, date) else age or 0 for line, age in ages.items()}
     return {line: rank for rank, line in enumerate(sorted(days, key=days.__getitem__), 1)}

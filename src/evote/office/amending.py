@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Amending a sealed election: proposed here, signed by the bureau, put into force here.
-
-Every step can be interrupted anywhere and done again.
+"""Proposing and applying amendments. Every step is safe to repeat after an interruption.
 
 Spec: BOX-14, ACT-7, AMD
 """
@@ -49,21 +47,13 @@ _AMENDABLE: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
 
 
 def propose_reference_key(directory: Path, *, cause: Cause, reason: str, now: float) -> Amendment:
-    """Make a new reference key and write the act that puts it into use, for the bureau to sign.
+    """Create a reference key and propose the act that brings it into use; `reason` is published.
 
-    Done again, it takes the key that was made before; an act that is the same keeps its signatures.
-
-    Args:
-        cause: Why the key in use is withdrawn.
-        reason: What happened, in words; published.
-
-    Returns:
-        The act, as it waits.
+    A repeated call reuses the key, and an unchanged act keeps its signatures.
 
     Raises:
-        StateError: Not sealed, or ended (ACT-7); another that is signed waits (ACT-7).
-        VerificationError: The election's amendments are not right (ACT-7).
-        StorageError: Something cannot be written.
+        StateError: The election is unsealed or has ended, or another amendment is pending (ACT-7).
+        VerificationError: An earlier amendment is invalid (ACT-7).
 
     Spec: BOX-14
     """
@@ -75,21 +65,13 @@ def propose_reference_key(directory: Path, *, cause: Cause, reason: str, now: fl
 
 
 def propose_change(directory: Path, change: Change, *, reason: str, now: float) -> Amendment:
-    """Write an act that changes hours, software or suspension, for the bureau to sign.
+    """Propose a change of times, software or suspension. An unchanged act keeps its signatures.
 
-    Done again, an act that is the same keeps its signatures.
-
-    Args:
-        change: What is to change.
-        reason: Why, in words; published, and told to voters of a contest that is suspended.
-
-    Returns:
-        The act, as it waits.
+    `reason` is published, and shown to the voters of a suspended contest.
 
     Raises:
-        StateError: Not sealed, closed or ended (ACT-7, AMD-1, AMD-4); another that is signed waits (ACT-7).
-        VerificationError: The change cannot follow what holds now (AMD-1 to AMD-3).
-        StorageError: Something cannot be written.
+        StateError: It is too early or too late (ACT-7, AMD-1, AMD-4), or another amendment is pending (ACT-7).
+        VerificationError: The change conflicts with the terms in force (AMD-1 to AMD-3).
 
     Spec: BOX-14, AMD
     """
@@ -138,11 +120,7 @@ def _propose(directory: Path, make: Callable[[PublicElection], Change], reason: 
 
 
 def _verify_in_time(folder: ActsFolder, election: PublicElection, change: Change, now: float) -> None:
-    """Check that what is to change can still be changed.
-
-    Raises:
-        StateError: The result is published (AMD-4), the vote is closed or its closing waits for signatures (AMD-4),
-            or its hour of closing has come (AMD-1).
+    """Raise `StateError` if it is too late for this change.
 
     Spec: AMD-1, AMD-4
     """
@@ -169,7 +147,7 @@ def _verify_amendable(private: Path) -> None:
 
 
 def _new_key(private: Path, election: PublicElection) -> str:
-    """Return the text of the key that waits for its act; made if there is none."""
+    """Return the pending reference key's public text, generating the key if needed."""
     path = private / NEW_KEY_FILE
     if not exists(path):
         NoteSigner.generate(f"{election.manifest.origin}/reference").save(path)
@@ -177,16 +155,12 @@ def _new_key(private: Path, election: PublicElection) -> str:
 
 
 def apply_amendment(directory: Path, *, actor: str, now: float) -> Amendment:
-    """Put the amendment that waits into force: record, log, and then the key if it is a new one.
-
-    Returns:
-        The act as it stands in the record.
+    """Put the pending amendment into force: write the record, then the log, then install any new key.
 
     Raises:
-        StateError: None waits, or it is too late for it (ACT-7, AMD-1, AMD-4); the new key is not here (ACT-7); no
-            lawful quorum has signed it yet (ACT-8).
-        VerificationError: The act is not right (ACT-7, AMD-1 to AMD-3).
-        StorageError: Something cannot be written.
+        StateError: No amendment is pending, it is too late (ACT-7, AMD-1, AMD-4), the new key is missing (ACT-7), or no
+            lawful quorum has signed (ACT-8).
+        VerificationError: The act is invalid (ACT-7, AMD-1 to AMD-3).
 
     Spec: BOX-14, ACT-7, ACT-8, AMD
     """
@@ -195,7 +169,7 @@ def apply_amendment(directory: Path, *, actor: str, now: float) -> Amendment:
         _verify_amendable(private)
         election, record = folder.record.election(), folder.record
         with open_log(directory) as log:
-            publish_events(record, Journal(private), log)  # a damaged journal refuses here
+            publish_events(record, Journal(private), log)  # raises if the journal is damaged
             logged = sum(entry.kind == Kind.AMEND for entry in log.acts())
             begun = len(election.amendments) > logged  # in the record, and interrupted before the log
             if begun or folder.has(amendment_name(logged + 1)):
@@ -209,7 +183,7 @@ def apply_amendment(directory: Path, *, actor: str, now: float) -> Amendment:
                 act = election.amendments[logged] if begun else _signed(folder, election, number)
                 before = replace(election, amendments=election.amendments[:logged])
                 _verify_appliable(private, before, act)
-                if not begun:  # what a crash has left is finished at any hour
+                if not begun:  # an interrupted amendment may be finished at any time
                     _verify_in_time(folder, before, act.change, now)
             with locks.alone(private):  # a cast sees all of it, or nothing
                 if act is not None:
@@ -223,7 +197,7 @@ def apply_amendment(directory: Path, *, actor: str, now: float) -> Amendment:
 
 
 def _signed(folder: ActsFolder, election: PublicElection, number: int) -> Amendment:
-    """Return the amendment that waits, if those have signed it who must: in mode TEST nobody, or a quorum."""
+    """Return the pending amendment if a quorum has signed it or, in TEST mode, if nobody has."""
     name = amendment_name(number)
     folder.verify_not_withdrawn(name)
     if election.manifest.mode == "REAL" or folder.is_signed(name, election.keys):
@@ -232,12 +206,7 @@ def _signed(folder: ActsFolder, election: PublicElection, number: int) -> Amendm
 
 
 def _verify_appliable(private: Path, before: PublicElection, act: Amendment) -> None:
-    """Check an act that is to be put into force, signatures and all.
-
-    Raises:
-        StateError: The new key is not here (ACT-7).
-        VerificationError: It is not right (ACT-7, AMD-1 to AMD-3, ACT-8).
-    """
+    """Verify an amendment (ACT-7, AMD-1 to AMD-3), its signatures (ACT-8) and the presence of any new key."""
     amended = replace(before, amendments=(*before.amendments, act))
     _ = amended.in_force
     if act.change.what == "reference-key":
@@ -245,13 +214,7 @@ def _verify_appliable(private: Path, before: PublicElection, act: Amendment) -> 
 
 
 def is_appliable(directory: Path, name: str, now: float) -> bool:
-    """Tell whether an amendment that waits can still be put into force once it is signed; the caller is alone.
-
-    Args:
-        name: Under which it waits, as `amend-2`.
-
-    Raises:
-        StorageError: The record cannot be read.
+    """Tell whether a signed, pending amendment can still be put into force. The caller holds the lock.
 
     Spec: BOX-14
     """
@@ -273,7 +236,7 @@ def _note(journal: Journal, act: Amendment, actor: str, now: float) -> None:
 
 
 def _detail(change: Change) -> str:
-    """Say what changes, for the log of operations."""
+    """Describe a change for the log of operations."""
     match change:
         case ReferenceKeyChange():
             return f"reference key {change.cause}"
@@ -294,7 +257,7 @@ def _utc(hour: int) -> str:
 
 
 def _verify_key_is_here(private: Path, amended: PublicElection) -> None:
-    """Check that the service can sign with the key that the amendments lead to."""
+    """Check that the service holds the reference key of the amended election."""
     wanted = current_reference_key(amended)
     for name in (NEW_KEY_FILE, REFERENCE_KEY):
         if exists(private / name) and NoteSigner.load(private / name).note_key == wanted:
@@ -305,14 +268,7 @@ def _verify_key_is_here(private: Path, amended: PublicElection) -> None:
 
 
 def place_reference_key(private: Path, election: PublicElection) -> None:
-    """Put the key that waits into the place of the one that was withdrawn, if the election's amendments say so.
-
-    Args:
-        election: As in the record, with its amendments.
-
-    Raises:
-        VerificationError: An amendment is not right (ACT-7).
-        StorageError: The key cannot be read or moved.
+    """Replace the withdrawn reference key with the pending one, if a valid amendment names it (ACT-7).
 
     Spec: BOX-14
     """

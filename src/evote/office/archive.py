@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Making the bundle that is kept after an election: everything public in clear, roll and attendance sealed apart.
+"""Creating the archive bundle: public files in the clear, the roll and attendance sealed separately.
 
 Spec: ARC-1 to ARC-4
 """
@@ -75,12 +75,7 @@ compare chaque fichier \u00e0 la liste sign\u00e9e ; evote purge dit ce qui doit
 
 @dataclass(frozen=True, slots=True)
 class Lock:
-    """Who can open the sealed roll, and with what.
-
-    Attributes:
-        holder: Name.
-        code: Secret.
-    """
+    """A person who can open the sealed roll, and their secret code."""
 
     holder: str
     code: str
@@ -91,15 +86,13 @@ class Lock:
 
 @dataclass(frozen=True, slots=True)
 class ArchiveOrder:
-    """Who makes a bundle, why, when, and what goes into it beside the folder.
+    """The settings for creating a bundle.
 
     Attributes:
-        actor: For the log of operations.
-        reason: Likewise: roll and attendance are exported.
-        now: POSIX seconds.
-        locks: Who can open the sealed roll; any one of them.
-        cost: What one guess of a code costs.
-        documents: Name -> bytes of documents for people.
+        reason: Why the roll and attendance are exported, for the log of operations.
+        locks: Any one of these opens the sealed roll.
+        cost: The cost of one guess at a code.
+        documents: Human-readable documents to include, by file name.
     """
 
     actor: str
@@ -111,20 +104,13 @@ class ArchiveOrder:
 
 
 def make_archive(directory: Path, out: Path, order: ArchiveOrder, *, places: Places | None = None) -> Archive:
-    """Make the bundle of an election that has ended.
+    """Create the bundle of an ended election and return its contents list.
 
-    Args:
-        directory: The election folder; it is not changed, but for an event in its log of operations.
-        out: A folder or, if the name ends in .tar, a tar file, that is not there yet.
-        order: By whom, for whom, when.
-
-    Returns:
-        The contents list.
+    `out` is a new folder or `.tar` file. The only change to the election is an event in its log of operations.
 
     Raises:
-        StateError: The record has no end (ARC-4).
-        ParameterError: No code for the roll, or it is too short (KEY-9).
-        StorageError: The target is there already, or cannot be written.
+        StateError: The election has not ended (ARC-4).
+        ParameterError: A code for the roll is missing or too short (KEY-9).
 
     Spec: ARC-1 to ARC-4
     """
@@ -146,15 +132,9 @@ def make_archive(directory: Path, out: Path, order: ArchiveOrder, *, places: Pla
 
 
 def pack_record(directory: Path, out: Path) -> None:
-    """Pack the public record into a tar file for everybody, in the place of an earlier one.
+    """Pack the public record of a closed vote into a tar file, replacing any earlier one.
 
-    It tells nothing of the machine: no user, and no hour but that of the closing.
-
-    Args:
-        directory: The election folder; the vote is closed.
-
-    Raises:
-        StorageError: The record cannot be read, or the file not written.
+    The file reveals nothing about the machine: it names no user, and every timestamp is the closing time.
 
     Spec: ARC-4
     """
@@ -172,7 +152,7 @@ def pack_record(directory: Path, out: Path) -> None:
 
 
 def _plain_files(top: Path) -> Iterator[tuple[str, Path]]:
-    """Yield path below a folder, and path, of its plain files; what interrupted writes left is none."""
+    """Yield the relative name and path of each regular file, skipping leftovers of interrupted writes."""
     for entry in walk_files(top):
         if not entry.name.startswith(".") and entry.is_file(follow_symlinks=False):
             yield name_below(top, entry), Path(entry.path)
@@ -192,7 +172,7 @@ def _seal_roll(premises: Premises, order: ArchiveOrder) -> dict[str, bytes]:
 
 
 def _clear_files(premises: Premises, order: ArchiveOrder) -> dict[str, Path | bytes]:
-    """Return everything that is kept in clear: path in the bundle -> file, or its bytes."""
+    """Return the unencrypted files, as source paths or bytes, by their path in the bundle."""
     directory, found = premises.directory, dict[str, Path | bytes]()
     tops = {"record": "record", "private/events": "operations"}
     tops |= {path.name: f"superseded/{path.name}" for path in paths_in(directory, "record-????????")}
@@ -220,12 +200,12 @@ def _signer(premises: Premises) -> tuple[str, NoteSigner | None]:
         try:
             return name, load_service_key(premises.private, file, origin)
         except REFUSALS:
-            continue  # lost with the server; the list is as good without
+            continue  # lost with the server; the list is still usable unsigned
     return "nobody", None
 
 
 class _FolderSink:
-    """Writes a bundle as a folder, which has its name once it is whole."""
+    """Writes a bundle as a folder, renamed into place once complete."""
 
     def __init__(self, out: Path) -> None:
         self._out, self._part = out, out.with_name(f".{out.name}.part")
@@ -243,7 +223,7 @@ class _FolderSink:
 
 
 class _TarSink:
-    """Writes a bundle as a tar file, the same bytes for the same files, which has its name once it is whole."""
+    """Writes a bundle as a reproducible tar file, renamed into place once complete."""
 
     def __init__(self, out: Path, top: str, time: int) -> None:
         self._out, self._part = out, out.with_name(f".{out.name}.part")
@@ -299,7 +279,7 @@ def _fill(
 
 @contextmanager
 def _whole_or_nothing(sink: _FolderSink | _TarSink) -> Iterator[None]:
-    """Leave nothing of what was not written to its end."""
+    """Remove the partial output if writing fails."""
     try:
         yield
     except OSError as error:

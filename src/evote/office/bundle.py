@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reading an archive bundle, a folder or a tar file: every file against the contents list, and the sealed roll.
+"""Reading an archive bundle: checking its files against the contents list, and opening the sealed roll.
 
 Spec: ARC-1 to ARC-3
 """
@@ -33,22 +33,14 @@ _LONGEST: Final = 8**11
 
 
 class ArchiveBundle(Protocol):
-    """A bundle, wherever it is; what it holds is untrusted."""
+    """A bundle in a folder or tar file; its contents are untrusted."""
 
     def names(self) -> set[str]:
-        """Return the paths of all files.
-
-        Raises:
-            VerificationError: Something is no plain file, or appears twice (ARC-1).
-        """
+        """Return the paths of all files; raise `VerificationError` for a duplicate or non-regular file (ARC-1)."""
         ...
 
     def open(self, name: str) -> IO[bytes]:
-        """Open a file.
-
-        Raises:
-            StorageError: It is not there or cannot be read.
-        """
+        """Open a file, or raise `StorageError`."""
         ...
 
 
@@ -71,7 +63,7 @@ class _FolderBundle:
 
 
 class _Member(tarfile.TarInfo):
-    """A member as ustar has them, which bundles are made of; extensions of the format can take any memory."""
+    """A plain ustar member. Extensions are refused because parsing them can use unbounded memory."""
 
     def _proc_member(self, tar: tarfile.TarFile) -> tarfile.TarInfo:
         if self.type not in _USTAR_TYPES or not 0 <= self.size < _LONGEST:
@@ -106,14 +98,11 @@ def _wrong(sentence: LiteralString, name: str) -> VerificationError:
 
 @contextmanager
 def open_bundle(path: Path) -> Iterator[ArchiveBundle]:
-    """Open a bundle for reading.
-
-    Args:
-        path: A folder, or a tar file that is not compressed; untrusted.
+    """Open an untrusted folder or uncompressed tar file for reading.
 
     Raises:
-        StorageError: It is not there, or is no tar file.
-        VerificationError: A tar file holds what is no plain file, or one twice (ARC-1).
+        StorageError: The path is missing or is not a bundle.
+        VerificationError: A tar member is a duplicate or not a regular file (ARC-1).
     """
     if is_folder(path):
         yield _FolderBundle(path)
@@ -138,11 +127,7 @@ def _damaged(path: Path) -> StorageError:
 
 
 def read_bundle_file(bundle: ArchiveBundle, name: str, limit: int) -> bytes:
-    """Read a file of a bundle, of at most `limit` bytes.
-
-    Raises:
-        StorageError: It is not there, too long, or cannot be read.
-    """
+    """Read a file from a bundle; raise `StorageError` if it exceeds `limit` bytes."""
     with bundle.open(name) as file:
         data = file.read(limit + 1)
     if len(data) > limit:
@@ -151,27 +136,14 @@ def read_bundle_file(bundle: ArchiveBundle, name: str, limit: int) -> bytes:
 
 
 def read_contents(bundle: ArchiveBundle) -> Archive:
-    """Read the contents list.
-
-    Raises:
-        StorageError: There is none.
-        EncodingError: It is damaged.
-    """
+    """Read the contents list."""
     return Archive.from_bytes(read_bundle_file(bundle, CONTENTS, Archive.max_bytes))
 
 
 def audit_bundle(bundle: ArchiveBundle) -> tuple[Archive, list[EvoteError]]:
-    """Compare every file with the contents list, and the list with the sealed election.
+    """Compare every file of an untrusted bundle with its contents list, and the list with the sealed election.
 
-    Args:
-        bundle: Untrusted. The record in it is not verified here: unpack it and verify it.
-
-    Returns:
-        The contents list, and what is wrong: nothing for a bundle as it was made.
-
-    Raises:
-        StorageError: There is no contents list, or the bundle cannot be read.
-        EncodingError: The contents list is damaged.
+    Return the list and the problems found, or raise if the list is unreadable. The record itself is not verified.
 
     Spec: ARC-1, ARC-3
     """
@@ -197,7 +169,7 @@ def audit_bundle(bundle: ArchiveBundle) -> tuple[Archive, list[EvoteError]]:
 
 
 def _digest_of(bundle: ArchiveBundle, listed: ArchivedFile) -> bytes:
-    """Return the digest of a file of the listed size; b"" for another size."""
+    """Return a file's digest, or b"" if its size is not as listed."""
     digest, size = hashlib.sha256(), 0
     with bundle.open(listed.path) as file:
         while size <= listed.size and (data := file.read(_CHUNK)):
@@ -218,15 +190,11 @@ def _verify_origin(bundle: ArchiveBundle, archive: Archive) -> None:
 
 
 def open_sealed_roll(bundle: ArchiveBundle, code: str) -> bytes:
-    """Open the sealed roll with the attendance marks: the bureau's list of ATT-7.
-
-    Args:
-        bundle: Untrusted.
-        code: Of one of those who can open it; secret.
+    """Decrypt the attendance list (ATT-7) in an untrusted bundle with a holder's secret code.
 
     Raises:
-        StateError: The code opens none of its locks (KEY-9), or the list was altered (ARC-2).
-        StorageError: There is no sealed roll here: it was never archived, or was destroyed.
+        StateError: The code is wrong (KEY-9), or the list was altered (ARC-2).
+        StorageError: The roll was never archived, or was destroyed.
 
     Spec: ARC-2
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The check list of the sealing: every item at once, each with what was found, instead of the first that is wrong.
+"""The check list for sealing, which reports every item instead of stopping at the first failure.
 
 Spec: BOX-17
 """
@@ -46,10 +46,10 @@ class CheckItem:
     """One line of the check list.
 
     Attributes:
-        name: What is looked at.
-        found: What was found, in a few words; None if it is wrong.
-        failure: What is wrong; None if it is right.
-        doubts: What is allowed, and may be a mistake.
+        name: The item checked.
+        found: A short summary, or None if the check failed.
+        failure: The error, or None if the check passed.
+        doubts: Warnings about settings that are allowed but may be mistakes.
     """
 
     name: Phrase
@@ -59,19 +59,15 @@ class CheckItem:
 
     @property
     def right(self) -> bool:
-        """Whether nothing is wrong."""
+        """Whether the check passed."""
         return self.failure is None
 
 
 def check_set_up(directory: Path, places: Places | None = None) -> tuple[CheckItem, ...]:
-    """Look at everything that is sealed, and change nothing.
-
-    Returns:
-        All items, in the order in which the bureau reads them out.
+    """Check the set-up without changing it, and return the items in the order the bureau reads them out.
 
     Raises:
-        StateError: There is no election folder here (BOX-12).
-        StorageError: A store cannot be opened.
+        StateError: This is not an election folder (BOX-12).
 
     Spec: BOX-17
     """
@@ -180,7 +176,7 @@ def _hours(premises: Premises, draft: Draft) -> Phrase:
 
 
 def _plan(premises: Premises, draft: Draft) -> Phrase:
-    """Say the minimum, and every contest whose result is opened even if it has fewer ballots."""
+    """Describe the minimum number of ballots, and the contests that are opened even below it."""
     units = Phrase("{number} unit", "{number} units", len(draft.counting.units))
     least = Phrase("{number} ballot", "{number} ballots", draft.counting.minimum)
     small = [one for one in draft.contests if one.accept_small and draft.counting.minimum > 1]
@@ -205,7 +201,7 @@ def _plan(premises: Premises, draft: Draft) -> Phrase:
 
 
 def _few(premises: Premises, draft: Draft) -> Phrase:
-    """Say which units are joined before the sealing, and what comes of few voters all the same.
+    """Describe the units that sealing will merge, and the risks that remain for small ones.
 
     Spec: WGT
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A draw from a hat that was entered wrongly is corrected, and says so.
+"""Publicly correcting a drawing by hand that was entered wrongly.
 
 Spec: LOT-6
 """
@@ -32,13 +32,9 @@ def correct_drawing(
     actor: str,
     language: Language,
 ) -> Drawing:
-    """Replace the order of a drawing by hand. Minutes that wait are taken back; the lists of a draft are reordered.
+    """Correct the order of a drawing by hand, withdrawing pending minutes or reordering the draft's lists.
 
-    Args:
-        subject: What was drawn.
-        order: What really came out of the hat.
-        reason: Published, with the order that was entered before.
-        language: Of the sentence that is published.
+    A note in `language` publishes `reason` and the previous order.
 
     Raises:
         StateError: Nothing was drawn by hand (LOT-6), the vote was opened (BOX-3), or the minutes are signed (ACT-8).

@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Between the office and the trustees' own machines by a medium that is carried: out goes what is public, back
-comes what trustees post.
+"""Exporting public files to trustees on a removable medium, and collecting the files they post.
 
-The medium is hostile: nothing of it is believed, followed or run, and what is good here is never lost to it.
+The medium is hostile: nothing on it is trusted, followed or run, and it never causes the loss of valid data.
 
 Spec: EXC
 """
@@ -44,12 +43,12 @@ _MOST_NAMES: Final = 10_000
 
 @dataclass(slots=True)
 class Collected:
-    """What was found on a medium.
+    """The result of collecting files from a medium.
 
     Attributes:
-        brought: Trustee's name, file: taken in.
-        kept: Trustee's name, file: what was here stays, since it is the same or as good.
-        refused: File, what is wrong with it.
+        brought: (trustee's name, file) for each imported file.
+        kept: The same for each file whose local copy is identical or equally good.
+        refused: (file, error) for each rejected file.
     """
 
     brought: list[tuple[str, str]] = field(default_factory=list)
@@ -59,25 +58,22 @@ class Collected:
 
 @dataclass(frozen=True, slots=True)
 class Exported:
-    """What a medium holds after an export: how many files, and how many of them were new or different."""
+    """The number of files exported, and how many of them were new or changed."""
 
     files: int
     written: int
 
 
 def collect_posts(directory: Path, folder: Path, *, new_key: bool = False, actor: str = SERVICE) -> Collected:
-    """Bring what trustees posted, and a key that was dealt, from a medium into the election folder.
+    """Import trustees' posted files, and any dealt key, from a medium.
 
     Args:
-        folder: A folder that `export_election` wrote, or that commands wrote with `--out`; untrusted.
-        new_key: Take a key from there in the place of the one that is here.
-
-    Returns:
-        What was brought, kept and refused.
+        folder: Written by `export_election` or by commands with `--out`; untrusted.
+        new_key: Let the medium's key replace the current one.
 
     Raises:
-        StateError: No election folder (BOX-12), or the vote was opened with the key that is here (KEY-8).
-        StorageError: The medium holds nothing of an election, or cannot be read, or the folder not written.
+        StateError: This is not an election folder (BOX-12), or the vote was opened with the current key (KEY-8).
+        StorageError: The medium holds no election files.
 
     Spec: EXC-2, EXC-3, EXC-5
     """
@@ -95,15 +91,11 @@ def collect_posts(directory: Path, folder: Path, *, new_key: bool = False, actor
 
 
 def export_election(directory: Path, folder: Path) -> Exported:
-    """Copy what trustees need to work on machines of their own; done again, it copies only what changed.
-
-    Args:
-        directory: The election folder; nothing of its `private/` is read.
-        folder: On the medium; made if it is not there.
+    """Copy the files that trustees need to `folder`, skipping unchanged ones. Nothing in `private/` is read.
 
     Raises:
-        StateError: It is an office's own folder, holds another election, or what is not collected yet (EXC-4).
-        StorageError: It cannot be written, or holds a symbolic link.
+        StateError: The target is an office's own folder, or holds another election or uncollected files (EXC-4).
+        StorageError: The target is unwritable or holds a symbolic link.
 
     Spec: EXC-4
     """
@@ -124,7 +116,7 @@ def export_election(directory: Path, folder: Path) -> Exported:
             for name in _names_below(folder, top):
                 if name not in wanted:
                     remove_file(folder / name)
-        for name in _names_below(folder, INBOX):  # of an earlier key
+        for name in _names_below(folder, INBOX):  # drill files for an earlier key
             if name not in wanted and name.endswith((f"/{DRILL_CONTRIBUTION}", f"/{DRILL_SHARES}")):
                 remove_file(folder / name)
     return Exported(len(names), written)
@@ -136,7 +128,7 @@ def _names_below(folder: Path, top: str) -> list[str]:
 
 def _verify_is_election(directory: Path) -> None:
     if not is_file(directory / DRAFT_FILE) and not ElectionFolder(directory).is_sealed:
-        read_draft(directory)  # says that this is no election folder
+        read_draft(directory)  # raises: this is not an election folder
 
 
 def _exported_names(directory: Path) -> Iterator[str]:
@@ -157,7 +149,7 @@ def _exported_names(directory: Path) -> Iterator[str]:
 
 
 def _verify_target(directory: Path, folder: Path) -> None:
-    """Refuse a folder in which an export would destroy something, or be led elsewhere."""
+    """Refuse a folder where an export would destroy data or follow a symbolic link."""
     where, home = folder.resolve(), directory.resolve()
     if where == home or home in where.parents or exists(ElectionFolder(folder).private):
         raise StateError(
@@ -194,7 +186,7 @@ def _verify_target(directory: Path, folder: Path) -> None:
 
 
 def _verify_no_damage(directory: Path, folder: Path, names: list[str]) -> None:
-    """Copy no damaged record over what may be its last good copy.
+    """Refuse to copy a damaged record over what may be its last good copy.
 
     Spec: ANS-4
     """
@@ -205,7 +197,7 @@ def _verify_no_damage(directory: Path, folder: Path, names: list[str]) -> None:
         there = read_bounded(folder / name, MAX_FILE_BYTES) if is_file(folder / name) else data
         is_cut = (
             data != there and there.startswith(data) and "checkpoint" not in name
-        )  # which gains cosignatures
+        )  # checkpoints may gain cosignatures
         if is_cut or not data:
             raise damaged(directory / name)
     record = ElectionFolder(directory).record
@@ -216,7 +208,7 @@ def _is_of(directory: Path, folder: Path) -> bool:
     """Tell whether a medium holds this election, or one that it superseded."""
     try:
         there = ElectionFolder(folder).record.read(layout.SEAL, Seal).digest()
-    except REFUSALS:  # half of a copy: not to be told from another election
+    except REFUSALS:  # a partial copy is indistinguishable from another election
         return False
     record = ElectionFolder(directory).record
     here = record.has(layout.SEAL) and record.read(layout.SEAL, Seal).digest() == there
@@ -224,7 +216,7 @@ def _is_of(directory: Path, folder: Path) -> bool:
 
 
 def _copy(source: Path, target: Path) -> bool:
-    """Copy a file durably; tell whether the target was another one or none."""
+    """Copy a file durably unless the target is identical; return whether it was written."""
     data = read_bounded(source, MAX_FILE_BYTES)
     if holds(target, data):
         return False
@@ -242,7 +234,7 @@ def _verify_holds_something(folder: Path) -> None:
 
 
 def _look_for_key(directory: Path, folder: Path, found: Collected, *, new_key: bool) -> KeyRecord | None:
-    """Return a key to be taken in; note one that is not."""
+    """Return the key to import, if any; record a refused key in `found`."""
     source, here = folder / DEALT_KEYS, directory / DEALT_KEYS
     if not is_file(source) and not is_link(source):
         return None
@@ -267,7 +259,7 @@ def _look_for_key(directory: Path, folder: Path, found: Collected, *, new_key: b
 
 
 def _look(directory: Path, folder: Path, found: Collected) -> Iterator[tuple[Path, Document]]:
-    """Yield where each file that is to be taken in goes, with what it holds; note every other one."""
+    """Yield the destination and content of each file to import; record every file's outcome in `found`."""
     files = PostedFiles.of(directory)
     contributions: dict[str, DrillContribution] = {}
     for trustee in files.trustees:
@@ -302,9 +294,9 @@ def _look(directory: Path, folder: Path, found: Collected) -> Iterator[tuple[Pat
 
 
 def _posts(files: PostedFiles, folder: Path, found: Collected) -> list[tuple[str, str]]:
-    """Return (trustee, name) of all plain files of trustees on a medium, contributions to the drill first.
+    """Return (trustee, name) for each regular file posted on a medium, drill contributions first.
 
-    Names that begin with a dot are left by operating systems and by interrupted writes; they are not looked at.
+    Dot files, left by operating systems and interrupted writes, are ignored.
     """
     posts = []
     for trustee in _entries(folder / INBOX):
@@ -322,6 +314,6 @@ def _posts(files: PostedFiles, folder: Path, found: Collected) -> list[tuple[str
 
 
 def _entries(folder: Path) -> list[DirEntry[str]]:
-    """Return what a folder of the medium holds, within reason."""
+    """List a folder on the medium, up to a limit on the number of entries."""
     found = [] if is_link(folder) else entries_of(folder, most=_MOST_NAMES)
     return [one for one in found if not one.name.startswith(".")]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lists of candidates from a spreadsheet: all of them or none, every bad line named.
+"""Importing candidate lists from a spreadsheet. Bad lines are reported and prevent the whole import.
 
 Spec: MAN-16
 """
@@ -44,7 +44,7 @@ _MOST_NAMED: Final = 10
 
 @dataclass(slots=True)
 class _Entered:
-    """A list as it was entered, from its first line on; its people by their lines."""
+    """A list as entered: its first line number, its fields, and its candidates by line number."""
 
     line: int
     texts: dict[str, str]
@@ -53,11 +53,11 @@ class _Entered:
 
 @dataclass(frozen=True, slots=True)
 class ImportedLists:
-    """What was imported.
+    """The result of importing lists.
 
     Attributes:
-        contests: Contest id -> its lists, in the order in which they stand now.
-        to_draw: Contests whose order of lists has to be drawn (again).
+        contests: Contest id -> its lists, in their current order.
+        to_draw: Contests whose list order must be drawn or redrawn.
     """
 
     contests: Mapping[str, tuple[CandidateList, ...]]
@@ -67,19 +67,17 @@ class ImportedLists:
 def import_lists(
     directory: Path | str, data: bytes, *, two_people: Callable[[Phrase], bool] = lambda _: False
 ) -> ImportedLists:
-    """Put the lists of a file in the place of those of the contests that it names.
+    """Replace the lists of the contests that a file names.
 
-    A list that had a profession de foi keeps it. Where the lists are the same as before, by id, they stay in the order
-    that was drawn.
+    Lists keep their professions de foi and, if the list ids are unchanged, their drawn order.
 
     Args:
-        directory: The election folder.
         data: CSV or `.xlsx` with the columns of `COLUMNS`, at most 16 MiB; untrusted.
-        two_people: Told of a name that stands twice in a contest; says whether these are two people.
+        two_people: Called for a name that appears twice in a contest; returns whether these are different people.
 
     Raises:
-        ParameterError: One sentence that names up to ten bad lines (MAN-16), or the draft breaks a rule with these
-            lists (MAN); nothing was imported.
+        ParameterError: There are bad lines, of which up to ten are named (MAN-16), or the resulting draft is invalid
+            (MAN); nothing is imported.
         StateError: The vote was opened (BOX-3).
 
     Spec: MAN-16
@@ -108,7 +106,7 @@ def import_lists(
 
 
 def _read(data: bytes, draft: Draft, faults: Faults) -> tuple[dict[str, dict[str, _Entered]], Ages]:
-    """Return contest id -> list id -> what was entered, in the order of the file; and everybody's age."""
+    """Return the lists by contest id and list id, in file order, and the candidates' ages."""
     found: dict[str, dict[str, _Entered]] = {}
     cells = {}
     for line, row in read_rows(data, COLUMNS, faults, MAX_LISTS_BYTES):
@@ -190,7 +188,7 @@ def _unions(text: str) -> tuple[Partner, ...]:
 
 
 def _replaced(contest: Contest, lists: Sequence[CandidateList]) -> Contest:
-    """Return the contest with these lists: in the order drawn before, if they are the same ones."""
+    """Return the contest with these lists, keeping the drawn order if their ids are unchanged."""
     changed = contest.replace(lists=tuple(lists), drawing=())
     for drawing in contest.drawing:
         if sorted(one.id for one in lists) == list(drawing.subject.items):

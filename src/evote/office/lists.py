@@ -26,11 +26,7 @@ _SUFFIX: Final = re.compile(r"\.[a-z0-9]{1,8}", re.ASCII)
 
 
 def verify_lists_open(directory: Path) -> None:
-    """Check that lists can still be changed.
-
-    Raises:
-        StateError: The vote was opened (BOX-3).
-    """
+    """Raise `StateError` if the vote was opened, which freezes the lists (BOX-3)."""
     if ElectionFolder(directory).record.has(layout.OPEN):
         raise StateError(
             "The vote has been opened; its lists can no longer change.", check="BOX-3", subject="lists"
@@ -38,19 +34,16 @@ def verify_lists_open(directory: Path) -> None:
 
 
 def replace_contest(draft: Draft, contest: Contest) -> Draft:
-    """Return the draft with another contest of the same id."""
+    """Return the draft with `contest` replacing the one that has the same id."""
     return draft.replace(contests=tuple(contest if one.id == contest.id else one for one in draft.contests))
 
 
 def lists_to_draw(directory: Path, contests: Sequence[str]) -> list[DrawingSubject]:
-    """Return what the drawings of the order of lists are about.
-
-    Args:
-        contests: Ids of contests; empty for all of two lists or more whose order is not drawn.
+    """Return the subjects of the list order drawings for `contests` or, if empty, for all that still need one.
 
     Raises:
         StateError: The vote was opened (BOX-3).
-        ParameterError: There is no such contest, or it has one list only (MAN-1, MAN-14).
+        ParameterError: A contest is unknown or has only one list (MAN-1, MAN-14).
 
     Spec: MAN-14
     """
@@ -67,14 +60,11 @@ def lists_to_draw(directory: Path, contests: Sequence[str]) -> list[DrawingSubje
 
 
 def put_in_drawn_order(directory: Path, drawing: Drawing) -> Contest:
-    """Put the lists of a contest into the order that was drawn, and the drawing into the draft.
-
-    Args:
-        drawing: Of the order of a contest's lists, finished.
+    """Save a finished drawing in the draft and reorder its contest's lists.
 
     Raises:
         StateError: The vote was opened (BOX-3).
-        ParameterError: The draft breaks a rule now (MAN).
+        ParameterError: The resulting draft is invalid (MAN).
 
     Spec: MAN-14
     """
@@ -94,21 +84,17 @@ def apply_drawing(directory: Path, drawing: Drawing) -> None:
 
 
 def in_drawn_order(contest: Contest, drawing: Drawing) -> Contest:
-    """Return a contest with its lists, which are those of the drawing, in the drawn order."""
+    """Return the contest with its lists in drawn order; the drawing must cover exactly these lists."""
     by_id = {one.id: one for one in contest.lists}
     return contest.replace(lists=tuple(by_id[name] for name in drawing.order), drawing=(drawing,))
 
 
 def bind_profession(directory: Path | str, contest_id: str, list_id: str, file: Path | str) -> Profession:
-    """Copy a list's profession de foi into the election folder, and name its digest in the draft.
-
-    Args:
-        file: The profession de foi, at most 64 MiB; untrusted.
+    """Copy a list's profession de foi (untrusted, at most 64 MiB) into the folder and add its digest to the draft.
 
     Raises:
         StateError: The vote was opened (BOX-3).
-        ParameterError: There is no such contest or list (MAN-1).
-        StorageError: The file cannot be read.
+        ParameterError: The contest or list is unknown (MAN-1).
 
     Spec: REC-4
     """
@@ -133,7 +119,7 @@ def bind_profession(directory: Path | str, contest_id: str, list_id: str, file: 
 
 
 def drawing_tables(directory: Path, contests: Sequence[str], own: Path | None = None) -> list[DrawingTable]:
-    """Return what is to be drawn now: orders of lists before the vote, ties after it."""
+    """Return the drawings that are due: list orders before the vote, ties after it."""
     record = ElectionFolder(directory).record
     if not record.has(layout.CLOSE):
         subjects = lists_to_draw(directory, contests)

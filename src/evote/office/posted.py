@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a posted file is worth: whose it is, of which key and election, and whether it is right.
+"""Validating the files that trustees post: their author, key, election and content.
 
 Spec: EXC-2, EXC-3
 """
@@ -47,13 +47,12 @@ _FIXED: Final[Mapping[str, type[Document]]] = {
 
 @dataclass(frozen=True)
 class PostedFiles:
-    """What the files that trustees post are checked against.
+    """The election state against which posted files are checked.
 
     Attributes:
-        keys: The dealt key, until it is sealed; None before it is dealt.
+        keys: The dealt key, or None before the deal.
         election: The sealed election, or None.
-        sums: The office's own sums, by name; none before they are made.
-        acts: The acts that wait for signatures.
+        sums: The office's own sums by unit; empty until they are computed.
     """
 
     keys: KeyRecord | None
@@ -63,11 +62,7 @@ class PostedFiles:
 
     @classmethod
     def of(cls, directory: Path) -> PostedFiles:
-        """Read what an election folder has come to.
-
-        Raises:
-            EvoteError: A file of it is damaged.
-        """
+        """Read the current state of an election folder."""
         path, record = directory / DEALT_KEYS, ElectionFolder(directory).record
         keys = read_document(path, KeyRecord) if is_file(path) else None
         election = record.election() if record.has(layout.SEAL) else None
@@ -84,25 +79,14 @@ class PostedFiles:
         return {one.id: one.name for keys in records if keys for one in keys.trustees}
 
     def kind(self, name: str) -> type[Document] | None:
-        """Return what a posted file of this name holds; None for a name that nothing has."""
+        """Return the document type for a posted file's name, or None if the name is unknown."""
         units = self.election.manifest.counting.units if self.election else ()
         if any(name == share_name(unit.id) for unit in units):
             return DecryptionShare
         return ActSignature if act_of_signature(name) else _FIXED.get(name)
 
     def judge(self, trustee: str, name: str, data: bytes) -> Document:
-        """Check a posted file.
-
-        Args:
-            trustee: In whose folder it is.
-            name: Its name, which `kind` knows.
-            data: What it holds; untrusted.
-
-        Returns:
-            What it holds.
-
-        Raises:
-            EvoteError: It is not right; the check is that of what is wrong.
+        """Parse and verify an untrusted file from a trustee's inbox folder; raise `EvoteError` if it is invalid.
 
         Spec: EXC-2
         """
@@ -130,12 +114,12 @@ class PostedFiles:
         return document
 
     def is_settled(self, name: str) -> bool:
-        """Tell whether a file of this name is the signature of an act that does not wait for any."""
+        """Tell whether this file name denotes a signature for an act that is not pending."""
         act = act_of_signature(name)
         return bool(act) and not self.acts.has(act)
 
     def posted(self, directory: Path, trustee: str, name: str) -> Document | None:
-        """Return what a trustee has posted in an election folder; None if nothing, or nothing that is right."""
+        """Return a trustee's posted document, or None if it is missing or invalid."""
         kind, path = self.kind(name), inbox_folder(directory, trustee) / name
         if kind is None or not is_file(path):
             return None
@@ -145,11 +129,7 @@ class PostedFiles:
             return None
 
     def sealed(self) -> PublicElection:
-        """Return the sealed election.
-
-        Raises:
-            StateError: Nothing is sealed here (ACT-1).
-        """
+        """Return the sealed election, or raise `StateError` (ACT-1)."""
         if self.election is None:
             raise StateError("The election is not sealed here.", check="ACT-1")
         return self.election
@@ -190,12 +170,7 @@ class PostedFiles:
                 raise failure
 
     def prefers(self, new: Document, old: Document, contributions: Mapping[str, DrillContribution]) -> bool:
-        """Tell whether a right file takes the place of another right one of its name.
-
-        Args:
-            new: What comes in.
-            old: What is posted.
-            contributions: The drill's contributions that are posted, by trustee.
+        """Tell whether a valid incoming file should replace the valid one already posted under its name.
 
         Spec: EXC-3
         """
@@ -212,16 +187,10 @@ class PostedFiles:
 
 
 def read_statements(directory: Path) -> tuple[PublicElection, Availability]:
-    """Read what trustees stated of their shares; a statement that is not right does not count.
-
-    Args:
-        directory: The election folder, or a copy of it.
-
-    Returns:
-        The election, and what is known of its shares.
+    """Return the election and the availability of its shares, according to the trustees' valid statements.
 
     Raises:
-        StateError: Nothing is sealed (ACT-1).
+        StateError: The election is not sealed (ACT-1).
 
     Spec: KEY-10, KEY-12
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is prepared for the sealing: each part read and checked by a function of its own.
+"""Reading and checking each part of the set-up before sealing.
 
 Spec: BOX-12, ACT-1
 """
@@ -41,10 +41,7 @@ def build_manifest(premises: Premises) -> Manifest:
 
 
 def plan_with_roll(premises: Premises) -> tuple[Draft, tuple[RollCommitment, ...]]:
-    """Return the draft with the counting plan that is sealed, and what the roll commits to.
-
-    Raises:
-        StateError: There is no roll yet (BOX-1).
+    """Return the draft with its final counting plan, and the roll's commitments. Requires a roll (BOX-1).
 
     Spec: ATT-2, WGT-7
     """
@@ -58,11 +55,7 @@ def plan_with_roll(premises: Premises) -> tuple[Draft, tuple[RollCommitment, ...
 
 
 def read_ceremony(directory: Path, name: str, kind: type[AnyDocument]) -> AnyDocument:
-    """Read a document that the ceremony left.
-
-    Raises:
-        StateError: It is not there (ACT-1).
-        EncodingError: It is damaged.
+    """Read a ceremony document; raise `StateError` if it is missing.
 
     Spec: ACT-1
     """
@@ -98,10 +91,7 @@ def read_professions(directory: Path, manifest: Election) -> dict[str, bytes]:
 
 
 def verify_two_roles(premises: Premises) -> None:
-    """Check that no database user can read both register and box.
-
-    Raises:
-        StateError: One can (BOX-2).
+    """Raise `StateError` if the register and the box share a database user.
 
     Spec: BOX-2
     """
@@ -115,10 +105,7 @@ def verify_two_roles(premises: Premises) -> None:
 
 
 def verify_untouched(premises: Premises) -> None:
-    """Check that nobody has voted.
-
-    Raises:
-        StateError: Box or attendance list is not empty (ACT-1).
+    """Raise `StateError` unless the box and the attendance list are empty.
 
     Spec: ACT-1
     """
@@ -127,10 +114,7 @@ def verify_untouched(premises: Premises) -> None:
 
 
 def verify_hours(premises: Premises, election: Election) -> None:
-    """Check that a real election is not over before it is sealed.
-
-    Raises:
-        StateError: The closing hour is past (ACT-1).
+    """Raise `StateError` if a real election's closing time has already passed.
 
     Spec: ACT-1
     """

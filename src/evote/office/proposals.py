@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Proposals of acts in an election folder: what puts them into force, and taking one back.
+"""Withdrawing pending acts, and naming the commands that put them into force.
 
 Spec: ACT-8
 """
@@ -30,18 +30,12 @@ _COMMANDS: Final = {SEAL: "seal", OPEN: "open", CLOSE: "close", MINUTES: "tally 
 def withdraw_act(
     directory: Path, name: str, *, actor: str = SERVICE, reason: str = "", now: float | None = None
 ) -> None:
-    """Take back an act that waits for signatures, with the signatures that it has.
-
-    Args:
-        actor: Who takes it back, for the log of operations; published.
-        reason: Why; published.
-        now: POSIX seconds; by default the machine's clock.
+    """Withdraw a pending act and its signatures; `reason` is published.
 
     Raises:
-        StateError: No such act waits, it is in force, or a lawful quorum has signed it and it can still be put into
-            force (ACT-8); a share with which the minutes were signed is destroyed, so that its holder could not sign
-            others (ACT-8).
-        ParameterError: No act has this name (ACT-8).
+        StateError: The act is not pending, or a lawful quorum has signed it and it can still be put into force; or a
+            signer of the minutes has destroyed their share and could not sign again (ACT-8).
+        ParameterError: The name is unknown (ACT-8).
 
     Spec: ACT-8, ACT-11
     """
@@ -94,7 +88,7 @@ def _verify_no_share_destroyed(folder: ActsFolder) -> None:
 
 
 def _can_be_put_into_force(directory: Path, name: str, now: float) -> bool:
-    """Tell whether an act that is signed can still enter the record; else nothing but taking it back leads on."""
+    """Tell whether a signed act can still enter the record; if not, it must be withdrawn."""
     if amendment_number(name):
         return is_appliable(directory, name, now)
     if name != CLOSE:

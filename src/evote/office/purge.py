@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What must be destroyed when, what was, and destroying it: two years after the closing, unless it is contested.
+"""Tracking and destroying election data, due two years after the closing unless the election is contested.
 
-Lists of candidates, minutes and seats are kept; everything else goes.
+Only candidate lists, minutes and seats are kept.
 
 Spec: ARC-5
 """
@@ -51,10 +51,9 @@ class PurgeItem:
     """Something that must be destroyed.
 
     Attributes:
-        id: How commands name it.
-        what: In words.
-        folders: What of it lies in the folder.
-        who: Who destroys it, if it lies elsewhere.
+        id: Its name on the command line.
+        folders: The local subfolders that hold it.
+        who: Who destroys it, if it is stored elsewhere.
     """
 
     id: str
@@ -120,7 +119,7 @@ ITEMS: Final = {one.id: one for one in (*_HERE, *_BY_HAND)}
 
 
 def two_years_after(moment: int) -> int:
-    """Return the same day and hour two years later; of 29 February, 1 March."""
+    """Return the same date and time two years later; 29 February becomes 1 March."""
     then = datetime.fromtimestamp(moment, UTC)
     try:
         return int(then.replace(year=then.year + YEARS).timestamp())
@@ -129,14 +128,7 @@ def two_years_after(moment: int) -> int:
 
 
 def read_purge(folder: Path) -> Purge:
-    """Read what must be destroyed when, and what was.
-
-    Args:
-        folder: An election folder whose vote is closed, or a bundle.
-
-    Raises:
-        StateError: Neither, or the vote is not closed (ARC-5).
-        StorageError: It cannot be read.
+    """Read the purge schedule and history; raise `StateError` unless `folder` is a bundle or a closed election.
 
     Spec: ARC-5
     """
@@ -160,10 +152,7 @@ def read_purge(folder: Path) -> Purge:
 
 
 def items_left(folder: Path, purge: Purge) -> tuple[PurgeItem, ...]:
-    """Return what is still to be destroyed: what lies here, and what only people can destroy.
-
-    Args:
-        folder: An election folder, or a bundle.
+    """Return the items still to be destroyed, both in this folder and by hand.
 
     Spec: ARC-5
     """
@@ -173,7 +162,7 @@ def items_left(folder: Path, purge: Purge) -> tuple[PurgeItem, ...]:
 
 
 def unknown_files(folder: Path, purge: Purge) -> list[str]:
-    """Return the names of files in the folder that are neither kept nor of any item: somebody else put them there.
+    """Return the names of stray files, which are neither kept nor part of a purge item.
 
     Spec: ARC-5
     """
@@ -184,11 +173,11 @@ def unknown_files(folder: Path, purge: Purge) -> list[str]:
 
 
 def note_destroyed(folder: Path, item: str, *, by: str, now: float, remark: str = "") -> Purge:
-    """Note that people destroyed something.
+    """Record that an item was destroyed by hand.
 
     Raises:
-        ParameterError: There is no such item (ARC-5).
-        StateError: It is still here: delete it (ARC-5); or the list is that of a tar file.
+        ParameterError: The item is unknown.
+        StateError: The item is still in the folder, or `folder` is a tar file.
 
     Spec: ARC-5
     """
@@ -209,7 +198,7 @@ def note_destroyed(folder: Path, item: str, *, by: str, now: float, remark: str 
 
 
 def hold_purge(folder: Path, reason: str) -> Purge:
-    """Let everything wait, as long as the election is contested; "" for not any more.
+    """Put the purge on hold while the election is contested; an empty `reason` lifts the hold.
 
     Spec: ARC-5
     """
@@ -217,10 +206,7 @@ def hold_purge(folder: Path, reason: str) -> Purge:
 
 
 def verify_due(folder: Path, now: float) -> Purge:
-    """Check that what lies here may be deleted now, and return its list.
-
-    Raises:
-        StateError: It is not due yet, waits, or is a tar file (ARC-5).
+    """Return the purge record; raise `StateError` if it is not yet due, is on hold, or `folder` is a tar file.
 
     Spec: ARC-5
     """
@@ -234,19 +220,11 @@ def verify_due(folder: Path, now: float) -> Purge:
 
 
 def delete_due(folder: Path, *, by: str, now: float) -> Purge:
-    """Delete what lies here and is due, and note it; done again after a crash, it goes on.
-
-    Args:
-        folder: An election folder, or a bundle in a folder.
-        by: Who does it.
-
-    Raises:
-        StateError: It is not due yet, waits, or is a tar file (ARC-5).
-        StorageError: A file cannot be removed.
+    """Delete the local items, if `verify_due` allows, and record each deletion. Safe to repeat after a crash.
 
     Spec: ARC-5
     """
-    purge = _save(folder, verify_due(folder, now))  # its dates outlast the closing
+    purge = _save(folder, verify_due(folder, now))  # save the dates before the closing is deleted
     for item in _HERE:
         if not any(True for _ in _files(folder, item, purge)):
             continue
@@ -270,7 +248,7 @@ def _save(folder: Path, purge: Purge) -> Purge:
 
 
 def _tops(folder: Path, item: PurgeItem, purge: Purge) -> list[Path]:
-    """Return the folders of an item that are there."""
+    """Return an item's existing folders."""
     tops = [folder / top for top in item.folders]
     if item.id == "superseded":
         tops += paths_in(folder, "record-????????")
@@ -280,7 +258,7 @@ def _tops(folder: Path, item: PurgeItem, purge: Purge) -> list[Path]:
 
 
 def _files(folder: Path, item: PurgeItem, purge: Purge) -> Iterator[Path]:
-    """Yield the files of an item that are there and not kept."""
+    """Yield an item's remaining files, except those that must be kept."""
     for top in _tops(folder, item, purge):
         for entry in walk_files(top, leftovers=True):
             path = Path(entry.path)
@@ -289,7 +267,7 @@ def _files(folder: Path, item: PurgeItem, purge: Purge) -> Iterator[Path]:
 
 
 def _delete(folder: Path, item: PurgeItem, purge: Purge) -> None:
-    """Remove the files of an item, then the folders that are empty by that."""
+    """Remove an item's files, then any folders left empty."""
     try:
         for path in list(_files(folder, item, purge)):
             remove_file(path)

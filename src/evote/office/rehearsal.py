@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From a rehearsal to the real election: what people edited is taken over, and nothing else.
+"""Creating a real election from a rehearsal, copying only the files that people edited.
 
 Spec: BOX-19
 """
@@ -20,21 +20,14 @@ from evote.params import DEFAULT_PARAMETERS
 
 
 def create_from_rehearsal(directory: Path, rehearsal: Path) -> Draft:
-    """Make the folder of a real election from that of its rehearsal.
+    """Create a real election's folder from a rehearsal and return its draft, whose times must still be set.
 
-    Manifest and professions de foi are copied, in mode REAL, without drawings of lots and without `accept_small`,
-    which a rehearsal has for its few voters. The service's keys are new; there is no roll, no key, no drill, no box and
-    no record: nothing of a rehearsal can count.
-
-    Args:
-        directory: A folder that holds no election yet.
-        rehearsal: The folder of an election in mode TEST.
-
-    Returns:
-        What `manifest.json` holds now; its hours are still to be set.
+    The manifest and professions de foi are copied, in REAL mode, without drawings or `accept_small` (which a rehearsal
+    needs for its few voters). The service keys are new, and the roll, key, drill, box and record are left behind, so
+    that nothing from a rehearsal can count.
 
     Raises:
-        StateError: The other folder is none of a rehearsal, or there is an election here (BOX-12, BOX-19).
+        StateError: The source is not in TEST mode, or the target holds an election (BOX-12, BOX-19).
         ParameterError: The manifest breaks a rule for real elections (MAN).
 
     Spec: BOX-19

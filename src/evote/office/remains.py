@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Looking for ballots of an election wherever somebody says: copies of its record, bundles, databases, archives.
+"""Searching for an election's ballots in copies of its record, bundles, databases and archives.
 
 Spec: ARC-5
 """
@@ -34,7 +34,7 @@ _TAR_BLOCK: Final = 512
 _STILL_PACKED: Final = re.compile(
     rb"PK\x03\x04|\x1f\x8b\x08|BZh[1-9]1AY&SY|\xfd7zXZ|\x28\xb5\x2f\xfd|\x04\x22\x4d\x18|7z\xbc\xaf|Rar!\x1a"
 )
-"""How zip, gzip, bzip2, xz, zstd, lz4, 7z and rar begin."""
+"""Magic bytes of zip, gzip, bzip2, xz, zstd, lz4, 7z and rar."""
 _UNREADABLE: Final = (
     StorageError,
     OSError,
@@ -53,16 +53,10 @@ class _Found(IntEnum):
 
 
 def find_ballots(places: Iterable[Path], election: bytes) -> Iterator[tuple[Path, bool]]:
-    """Look for files that hold ballots of an election.
+    """Yield (path, True) for files with this election's ballots, and (path, False) for those not fully read.
 
-    Tar, zip, gzip, bzip2 and xz are looked into. What is compressed once more inside them, or by zstd, lz4, 7z or rar,
-    is named as not read. What is encrypted, or compressed by a database, is not recognised.
-
-    Args:
-        places: Folders; a link that leads out of them is not followed, and is named as not read.
-
-    Yields:
-        A file with ballots, and true; or what was not read to its end, and false: it may hold some.
+    Tar, zip, gzip, bzip2 and xz files are searched. Nested compression, zstd, lz4, 7z, rar and links leading out of
+    `places` are reported as unread. Data that is encrypted, or compressed by a database, is not detected.
 
     Spec: ARC-5
     """
@@ -88,7 +82,7 @@ def _look_at(path: Path, needles: Iterable[bytes], roots: Iterable[str]) -> _Fou
 
 
 def _search_file(path: Path, needles: Iterable[bytes]) -> _Found:
-    """Tell whether a file, or one that is packed in it, holds all needles."""
+    """Search a file, or the files packed in it, for all needles."""
     with open_plain(path) as file:
         start = file.read(6)
         file.seek(0)
@@ -105,7 +99,7 @@ def _search_file(path: Path, needles: Iterable[bytes]) -> _Found:
 
 
 def _search(stream: _Stream, needles: Iterable[bytes]) -> _Found:
-    """Look for all needles, and for something compressed wherever a member of a tar can begin."""
+    """Search for all needles, and for compressed data at every tar block boundary."""
     missing, end, found = set(needles), b"", _Found.NOTHING
     while missing and (data := stream.read(_CHUNK)):
         if any(_STILL_PACKED.match(data, at) for at in range(0, len(data), _TAR_BLOCK)):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Replacing a seal before the vote opens: what was sealed is set aside, never overwritten.
+"""Replacing a seal before the vote opens. The old record is set aside, never overwritten.
 
 Spec: BOX-12
 """
@@ -27,7 +27,7 @@ PROPOSED_KEYS: Final = "proposed"
 
 
 class Resealing(Document):
-    """`private/resealing.json`: a seal is being replaced; there until the new one is in its log."""
+    """`private/resealing.json`: marks a seal as being replaced until the new one is logged."""
 
     type: Literal["evote/resealing"] = "evote/resealing"
     version: Literal[1] = 1
@@ -36,7 +36,7 @@ class Resealing(Document):
 
 
 def pending_resealing(private: Path, record: RecordFolder) -> Resealing | None:
-    """Return the re-sealing that was interrupted; forget one that reached its log."""
+    """Return the interrupted resealing, if any; remove its marker if the new seal is already logged."""
     path = private / RESEALING_FILE
     if not exists(path):
         return None
@@ -71,7 +71,7 @@ def set_aside(directory: Path, election: bytes) -> None:
 
 
 def place_proposed_keys(private: Path) -> None:
-    """Put the service keys that a new seal names into the place of those that were set aside. Done again, it goes on.
+    """Install the service keys named by a new seal. Safe to repeat after an interruption.
 
     Spec: BOX-12
     """

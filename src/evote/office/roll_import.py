@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The electoral roll from a spreadsheet: all of it or nothing, every bad line named.
+"""Importing the electoral roll from a spreadsheet. Bad lines are reported and prevent the whole import.
 
 Spec: BOX-1
 """
@@ -52,14 +52,10 @@ def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Ro
 
     Args:
         data: CSV or `.xlsx`, at most 256 MiB; untrusted.
-        election: Draft or manifest whose contests and sections it may name.
-        verbatim: Take ids and names as they are, to compare them with a roll that was imported so.
-
-    Returns:
-        The roll; nothing of it is returned if one line is bad.
+        verbatim: Leave ids and names untidied, to compare them with a roll imported that way.
 
     Raises:
-        ParameterError: One sentence that names up to ten bad lines with their numbers (BOX-1).
+        ParameterError: There are bad lines; up to ten are named (BOX-1).
 
     Spec: BOX-1
     """
@@ -133,11 +129,7 @@ def _read_weight(text: str) -> int:
 
 
 def find_contest(election: Election, cell: str) -> Contest:
-    """Return the contest that a cell names.
-
-    Raises:
-        BadLine: There is none.
-    """
+    """Return the contest that a cell names, or raise `BadLine`."""
     try:
         return election.contest(id_from(cell))
     except ParameterError:
@@ -145,5 +137,5 @@ def find_contest(election: Election, cell: str) -> Contest:
 
 
 def id_from(cell: str) -> str:
-    """Return the id that somebody means: «Comité A» is `comite-a`."""
+    """Turn a cell into an id: "Comité A" becomes `comite-a`."""
     return cell.strip() if _ID.fullmatch(cell.strip()) else "-".join(plain_words(cell))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sealing an election: checked, signed by the bureau, put into force. Can be interrupted anywhere and done again.
+"""Sealing an election. Every step is safe to repeat after an interruption.
 
 Spec: BOX-12, ACT-1, ACT-8
 """
@@ -54,14 +54,7 @@ from evote.verify.keys import verify_key_record
 
 @dataclass(frozen=True, slots=True)
 class Prepared:
-    """What is to be sealed, checked.
-
-    Attributes:
-        manifest: With the roll's commitments and the software's digest.
-        keys: As dealt.
-        drill: As held.
-        professions: Professions de foi by their path in the record.
-    """
+    """The verified set-up to seal; `professions` is keyed by path in the record."""
 
     manifest: Manifest
     keys: KeyRecord
@@ -77,26 +70,26 @@ def seal_election(
     actor: str = SERVICE,
     signed: bool = False,
 ) -> PublicElection:
-    """Check the whole set-up and the empty box, and seal it.
+    """Check the set-up and the empty box, and seal the election.
 
-    In mode REAL, or where signatures are asked for, the seal waits for the bureau: done again once a lawful quorum has
-    signed it, it is put into force. A proposal that has not changed keeps its signatures.
+    In REAL mode, or with `signed`, the seal is only proposed: call again once a lawful quorum has signed it. An
+    unchanged proposal keeps its signatures.
 
     Args:
-        directory: The election folder, with roll, `ceremony/keys.json` and `ceremony/drill.json`.
-        reason: Why an election that was sealed before is sealed again; published in the new seal.
-        places: Where the stores are, if not where the election's folder says.
-        actor: Who seals it, for the log of operations; published.
-        signed: Whether the bureau signs in mode TEST too.
+        directory: The election folder, with a roll, `ceremony/keys.json` and `ceremony/drill.json`.
+        reason: Why an election is being resealed; published in the new seal.
+        places: Overrides the store locations set in the folder.
+        actor: Who seals it; published in the log of operations.
+        signed: Require the bureau's signatures in TEST mode too.
 
     Returns:
-        The sealed election. If nothing changed since it was sealed, that seal.
+        The sealed election, with its existing seal if nothing has changed.
 
     Raises:
-        StateError: The vote was opened, a part is missing, box or attendance are not empty, or it was sealed
-            before and no reason is given (ACT-1); the bureau's signatures are missing (ACT-8).
+        StateError: The vote was opened, a part is missing, the box or attendance list is not empty, or a resealing has
+            no reason (ACT-1); or signatures are missing (ACT-8).
         ParameterError: The manifest breaks a rule (MAN).
-        VerificationError: Keys or drill are not fit for this manifest (KEY, MOD, DRL).
+        VerificationError: The keys or drill are invalid for this manifest (KEY, MOD, DRL).
 
     Spec: ACT-1, ACT-8, BOX-12
     """
@@ -105,17 +98,13 @@ def seal_election(
         with locks.exclusive(premises.private):
             verify_not_opened(premises)
             election = _seal(premises, reason, actor, signed=signed)
-        with suppress(StorageError):  # else they are made when they are needed
+        with suppress(StorageError):  # otherwise they are built on demand
             keep_trees(premises)
         return election
 
 
 def verify_not_opened(premises: Premises) -> None:
-    """Check that what is sealed, if anything is, can still be sealed again.
-
-    Raises:
-        StateError: The vote was opened (ACT-1).
-    """
+    """Raise `StateError` if the vote was opened, which makes the seal final (ACT-1)."""
     opened = log_phase(premises.private) not in (LogPhase.EMPTY, LogPhase.SEALED)
     if opened or premises.record.has(layout.OPEN):
         raise StateError("The vote has been opened; the seal can no longer change.", check="ACT-1")
@@ -171,14 +160,14 @@ def _replace_history(premises: Premises, resealing: Resealing) -> None:
 
 
 def _finish_sealed(premises: Premises) -> None:
-    """Do what an interrupted sealing left undone after its seal came into force."""
+    """Finish a sealing that was interrupted after its seal came into force."""
     publish_operations(premises)
     if not premises.acts.has(SEAL) or premises.acts.is_in_force(SEAL):
         premises.acts.clear(SEAL)
 
 
 def _resealing(present: PublicElection, folder: ActsFolder, reason: str) -> Resealing:
-    """Return what replaces the seal in force: for the reason given, or that of the proposal that waits."""
+    """Return the resealing marker, with the given reason or else that of the pending seal."""
     if not reason and folder.has(SEAL):
         waiting = folder.read(SEAL, Seal)
         if waiting.supersedes == (present.id,):
@@ -193,7 +182,7 @@ def _resealing(present: PublicElection, folder: ActsFolder, reason: str) -> Rese
 
 
 def _signed_by_bureau(premises: Premises, folder: ActsFolder, seal: Seal, prepared: Prepared) -> Seal:
-    """Propose a seal unless it waits already, and return it once a lawful quorum has signed it.
+    """Propose a seal unless it is already pending, and return it once a lawful quorum has signed it.
 
     Spec: ACT-8
     """
@@ -217,7 +206,7 @@ def _write(record: RecordFolder, prepared: Prepared) -> None:
 
 
 def _clear_professions(record: RecordFolder, professions: dict[str, bytes]) -> None:
-    """Remove what a sealing that was interrupted before a change left behind."""
+    """Remove outdated professions de foi left by an interrupted sealing."""
     if is_folder(record.path / "professions"):
         for name in record.names_in("professions"):
             if name not in professions:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Setting an election up: folder, stores, roll; its sealing is `evote.office.sealing`.
+"""Setting up an election's folder, stores and roll.
 
 Spec: BOX-12
 """
@@ -43,16 +43,10 @@ _SALT_BYTES: Final = 32
 def create_election_folder(
     directory: Path | str, draft: Draft, professions: Mapping[str, bytes] | None = None
 ) -> None:
-    """Make an election folder: the manifest to edit, the service's keys, empty folders to fill.
-
-    Args:
-        directory: A folder that holds no election yet.
-        draft: What to start from.
-        professions: Files of professions de foi, by name.
+    """Create an election folder with its draft, service keys and professions de foi (given by file name).
 
     Raises:
-        StateError: There is an election here (BOX-12).
-        StorageError: Something cannot be written.
+        StateError: The folder already holds an election (BOX-12).
 
     Spec: BOX-12
     """
@@ -71,22 +65,21 @@ def create_election_folder(
     create_service_keys(ElectionFolder(directory).private, draft.origin)
     for name, data in (professions or {}).items():
         write_durably(ElectionFolder(directory).professions / name, data)
-    write_draft(directory, draft)  # last: with it the folder holds an election
+    write_draft(directory, draft)  # last, because it marks the folder as an election
 
 
 def configure_stores(directory: Path | str, register: str, box: str, spare: str) -> None:
-    """Note where register and box of an election are, and open them once.
+    """Check that the register and the box can be opened, and save their locations.
 
     Args:
-        directory: The election folder; nothing is sealed yet.
         register: Database URL, or "" for the default; secret if it holds a password.
         box: Likewise.
         spare: Folder for a second copy of the slot key, or "".
 
     Raises:
-        StateError: There is no election here (BOX-12), or it is sealed (ACT-1).
-        ParameterError: A URL is not supported, or both are one database (BOX-2).
-        StorageError: A database cannot be reached, or is another store (BOX-2).
+        StateError: The election is missing (BOX-12) or already sealed (ACT-1).
+        ParameterError: A URL is unsupported, or both name the same database (BOX-2).
+        StorageError: A database is unreachable or holds another store (BOX-2).
 
     Spec: BOX-2
     """
@@ -106,19 +99,16 @@ def configure_stores(directory: Path | str, register: str, box: str, spare: str)
 def import_roll(
     directory: Path | str, data: Table, *, places: Places | None = None, actor: str = SERVICE
 ) -> Roll:
-    """Import the electoral roll in the place of the one before.
+    """Import the electoral roll, replacing any previous one.
 
     Args:
         directory: The election folder.
-        data: CSV or `.xlsx`: its bytes, its path, or its text of several lines; untrusted.
-        places: Where the stores are, if not where the election's folder says.
-        actor: Who imports it, for the log of operations; published.
-
-    Returns:
-        The roll.
+        data: CSV or `.xlsx` as bytes or a path, multi-line text, or rows as dictionaries; untrusted.
+        places: Overrides the store locations set in the folder.
+        actor: Who imports it; published in the log of operations.
 
     Raises:
-        ParameterError: Bad lines, each named; nothing was imported (BOX-1).
+        ParameterError: There are bad lines, which the message names; nothing is imported (BOX-1).
         StateError: The vote was opened (BOX-3).
 
     Spec: BOX-1, BOX-3
@@ -134,12 +124,12 @@ def import_roll(
 
 
 def count_roll(directory: Path) -> int:
-    """Return the number of voters on the roll; 0 before any was imported."""
+    """Return the number of voters on the roll, or 0 if there is no roll."""
     return len(voter_ids(directory))
 
 
 def voter_ids(directory: Path) -> list[str]:
-    """Return the ids of all voters on the roll; none before any was imported."""
+    """Return the ids of all voters on the roll, if there is one."""
     if not is_file(ElectionFolder(directory).private / "register.db") and not places_configured(
         ElectionFolder(directory).private
     ):
@@ -149,7 +139,7 @@ def voter_ids(directory: Path) -> list[str]:
 
 
 def roll_commitments(directory: Path, *, places: Places | None = None) -> tuple[RollCommitment, ...]:
-    """Return voters, weight and root of every counting unit, as the seal would hold them now; once open, as it does.
+    """Return each unit's voters, weight and root, as they would be sealed now or, after the opening, as sealed.
 
     Raises:
         StateError: There is no roll yet (BOX-1).
@@ -164,7 +154,7 @@ def roll_commitments(directory: Path, *, places: Places | None = None) -> tuple[
 
 
 def table_bytes(table: Table, limit: int) -> bytes:
-    """Return a table that is given as bytes, as a path, as a text of several lines, or as rows."""
+    """Return the bytes of a table given as bytes, a path, multi-line text or rows."""
     if isinstance(table, bytes | bytearray):
         return table
     if isinstance(table, str) and "\n" in table:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The bureau adopts the minutes: an act that names them, with what the bureau has to say, and its signatures.
+"""The act by which the bureau adopts the minutes and adds its remarks.
 
 Spec: MIN-2, ACT-8
 """
@@ -20,19 +20,14 @@ from evote.verify.published import expected_minutes, verify_minutes_act
 def adopt_minutes(
     directory: Path, closing: VerifiedClosing, now: float, *, signed: bool = False, remarks: str | None = None
 ) -> MinutesAct:
-    """Return the act that adopts the minutes as published, once the bureau has signed it.
+    """Return the act adopting the published minutes, once a lawful quorum has signed it.
 
     Args:
-        directory: The election folder; its record holds the minutes of all contests.
-        signed: Whether signatures are asked for in mode TEST too.
-        remarks: What the bureau has to say; None for what the act says that waits or was taken back.
-
-    Returns:
-        The act, with a lawful quorum of signatures, or in mode TEST with none.
+        signed: Require signatures in TEST mode too.
+        remarks: None keeps those of the pending or withdrawn act.
 
     Raises:
-        StateError: Signatures are missing, `subject` is «minutes»; or somebody has signed other minutes or remarks
-            (ACT-8).
+        StateError: Signatures are missing (`subject` is "minutes"), or different minutes or remarks were signed.
 
     Spec: MIN-2, ACT-8
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Statements of trustees that their shares are destroyed, taken into the record before its end.
+"""Trustees' statements of share destruction, which enter the record before it ends.
 
 Spec: KEY-12
 """
@@ -20,10 +20,7 @@ from evote.record.statements import ShareDestruction, verify_statement
 def read_destructions(
     directory: Path, election: PublicElection
 ) -> tuple[list[ShareDestruction], list[Phrase]]:
-    """Return the statements in the inbox that are right, and a sentence for each that is not.
-
-    Args:
-        directory: The election folder; what is posted there is untrusted.
+    """Return the valid statements in the untrusted inbox, and a message for each invalid one.
 
     Spec: KEY-12
     """

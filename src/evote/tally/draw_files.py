@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Files of a drawing that is being held: one for each step of each participant.
+"""The files of a drawing in progress: one per participant and step.
 
 Spec: LOT-6, LOT-7
 """
@@ -31,7 +31,7 @@ AttemptNumber = Annotated[Count, Field(ge=1, le=MAX_ATTEMPTS)]
 
 
 class Commitment(Document):
-    """What a participant gives first: nothing follows from it about their secret."""
+    """A participant's commitment, which reveals nothing about their secret."""
 
     type: Literal["evote/drawing-commitment"] = "evote/drawing-commitment"
     version: Literal[1] = 1
@@ -42,7 +42,7 @@ class Commitment(Document):
 
 
 class Announcement(Document):
-    """All commitments of an attempt: who takes part, and with what, is fixed."""
+    """The final list of an attempt's participants and their commitments."""
 
     type: Literal["evote/drawing-announcement"] = "evote/drawing-announcement"
     version: Literal[1] = 1
@@ -51,12 +51,12 @@ class Announcement(Document):
     participants: Annotated[tuple[Participant, ...], Field(min_length=2, max_length=MAX_PARTICIPANTS)]
 
     def announced_digest(self) -> bytes:
-        """Return what is read aloud."""
+        """Return the digest to read aloud."""
         return self.subject.commitments_digest(self.attempt, self.participants)
 
 
 class Revelation(Document):
-    """What a participant gives after the announcement."""
+    """A participant's secret, revealed after the announcement."""
 
     type: Literal["evote/drawing-revelation"] = "evote/drawing-revelation"
     version: Literal[1] = 1
@@ -67,7 +67,7 @@ class Revelation(Document):
 
 
 class KeptSalt(Document):
-    """The salt of a participant between the two steps; secret until the second."""
+    """A participant's salt, kept secret until they reveal it."""
 
     type: Literal["evote/drawing-salt"] = "evote/drawing-salt"
     version: Literal[1] = 1
@@ -78,7 +78,7 @@ class KeptSalt(Document):
 
 
 class TieCall(Document):
-    """`draws/tie-<contest>.json`: the count left lists equal, and this is to be drawn."""
+    """`draws/tie-<contest>.json`: the drawing needed to break a tie in the count."""
 
     type: Literal["evote/drawing-call"] = "evote/drawing-call"
     version: Literal[1] = 1
@@ -87,14 +87,7 @@ class TieCall(Document):
 
 @dataclass(frozen=True, slots=True)
 class Attendees:
-    """Who takes part in the present attempt.
-
-    Attributes:
-        attempt: Its number, from 1.
-        committed: Names of those who have committed, ascending.
-        announced: Whether the commitments are announced.
-        revealed: Names of those who have revealed.
-    """
+    """The participants in the current attempt. Attempts are numbered from 1, and names are sorted."""
 
     attempt: int
     committed: tuple[str, ...]
@@ -126,11 +119,7 @@ class DrawingFiles:
 
     @contextmanager
     def alone(self) -> Iterator[None]:
-        """Lock this drawing.
-
-        Raises:
-            StorageError: The folder cannot be made.
-        """
+        """Lock this drawing."""
         try:
             make_folder(self._folder)
         except OSError as error:
@@ -141,7 +130,7 @@ class DrawingFiles:
             yield
 
     def attempt(self) -> int:
-        """Return the number of the present attempt: those before it are void."""
+        """Return the current attempt's number; all earlier ones are void."""
         numbers = range(1, MAX_ATTEMPTS + 1)
         return 1 + sum(is_file(self._folder / str(number) / _VOID) for number in numbers)
 
@@ -156,10 +145,7 @@ class DrawingFiles:
         return _read(self._folder / _DRAWING, Drawing)
 
     def announcement(self, number: int) -> Announcement | None:
-        """Return what was announced in an attempt, as it was kept here, else as it is shown.
-
-        Raises:
-            StateError: What is shown is another announcement than the one that was kept (LOT-7).
+        """Return an attempt's announcement from the private or else the shared copy; raise `StateError` if they differ.
 
         Spec: LOT-7
         """
@@ -178,42 +164,35 @@ class DrawingFiles:
         return self._all(number, "commitment", Commitment)
 
     def revelations(self, number: int) -> dict[str, DrawingSecret]:
-        """Return who has revealed what in an attempt."""
+        """Return an attempt's revealed secrets by participant."""
         return {one.name: one.secret for one in self._all(number, "revelation", Revelation)}
 
     def salt(self, number: int, name: str) -> KeptSalt | None:
-        """Return a participant's salt, from a folder of their own or from `private/`."""
+        """Return a participant's saved salt."""
         return _read(self._salt_path(number, name), KeptSalt)
 
     def keep_salt(self, salt: KeptSalt) -> None:
-        """Keep a participant's salt, in a folder of their own or in `private/`.
-
-        Raises:
-            StateError: This is not the bureau's machine, and no folder is named (LOT-6).
-        """
+        """Save a salt privately; raise `StateError` if `own` is unset outside the bureau's machine (LOT-6)."""
         self._keep(self._salt_path(salt.attempt, salt.name), salt)
 
     def put(self, document: Commitment | Revelation) -> Path:
-        """Write what a participant gives, and return its file."""
+        """Write a commitment or revelation and return its path."""
         kind = "commitment" if isinstance(document, Commitment) else "revelation"
         return self._write(f"{document.attempt}/{_file_of(kind, document.name)}", document)
 
     def keep_announcement(self, announcement: Announcement) -> None:
-        """Keep an announcement beside the secrets; from here on this attempt has no other.
-
-        Raises:
-            StateError: As for `keep_salt`.
+        """Save an announcement privately, like `keep_salt`, so that no other is accepted for this attempt.
 
         Spec: LOT-7
         """
         self._keep(self._kept / str(announcement.attempt) / _ANNOUNCED, announcement)
 
     def announce(self, announcement: Announcement) -> Path:
-        """Write what is announced, and return its file."""
+        """Write the announcement and return its path."""
         return self._write(f"{announcement.attempt}/{_ANNOUNCED}", announcement)
 
     def declare_void(self, void: Announcement) -> None:
-        """Write how far a void attempt came."""
+        """Record an attempt as void, with the secrets revealed so far."""
         self._write(f"{void.attempt}/{_VOID}", void)
 
     def finish(self, drawing: Drawing) -> None:
@@ -245,7 +224,7 @@ class DrawingFiles:
 
 
 def call_for_tie(directory: Path, subject: DrawingSubject) -> None:
-    """Note that lots must be drawn between lists that the count left equal.
+    """Record that lots must be drawn between tied lists.
 
     Spec: SEA-12
     """
@@ -254,20 +233,13 @@ def call_for_tie(directory: Path, subject: DrawingSubject) -> None:
 
 
 def called_tie(directory: Path, contest: str) -> DrawingSubject | None:
-    """Return what the count left to be drawn in a contest."""
+    """Return the subject of a contest's tie-break drawing, if any."""
     call = _read(directory / FOLDER / f"tie-{contest}.json", TieCall)
     return call.subject if call else None
 
 
 def parse_step(data: bytes) -> Commitment | Announcement | Revelation:
-    """Read a file that somebody brings.
-
-    Args:
-        data: Untrusted.
-
-    Raises:
-        ParameterError: It is not a file of a drawing (LOT-6).
-    """
+    """Parse an untrusted drawing file, or raise `ParameterError` (LOT-6)."""
     for kind in (Commitment, Announcement, Revelation):
         try:
             return kind.from_bytes(data)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Holding a drawing of lots: commit, announce, reveal, finish; every step can be repeated after a crash.
 
-A participant on a machine of their own works on a copy of the election folder and brings one file a step.
+A participant using their own machine works on a copy of the election folder and brings one file per step.
 
 Spec: LOT-6, LOT-7
 """
@@ -36,20 +36,14 @@ from evote.tally.draw_files import (
 
 
 class DrawingTable:
-    """A drawing of lots in progress.
-
-    Args:
-        directory: The election folder, or a copy of it.
-        subject: What is drawn.
-        own: A participant's own folder for their salts; None: in `private/`.
-    """
+    """A drawing of lots in progress. Salts are kept in the participant's `own` folder, or else in `private/`."""
 
     def __init__(self, directory: Path, subject: DrawingSubject, own: Path | None = None) -> None:
         self.subject = subject
         self._files = DrawingFiles(directory, subject, own)
 
     def state(self) -> Attendees:
-        """Return who takes part in the present attempt."""
+        """Return the participants in the current attempt."""
         number = self._files.attempt()
         announced = self._files.announcement(number)
         committed = announced.participants if announced else self._files.commitments(number)
@@ -61,32 +55,20 @@ class DrawingTable:
         )
 
     def drawn(self) -> Drawing | None:
-        """Return the drawing if it is finished.
-
-        Raises:
-            VerificationError: What is there is not a drawing of this subject (LOT).
-        """
+        """Verify (LOT) and return the finished drawing, if any."""
         found = self._files.drawing()
         if found is not None:
             verify_drawing(found, self.subject)
         return found
 
     def verify_open(self, name: str) -> None:
-        """Check that somebody can commit now.
-
-        Raises:
-            StateError: They have committed, the commitments are announced, or the lots are drawn (LOT-6).
-        """
+        """Raise `StateError` unless this person can still commit (LOT-6)."""
         self._verify_open(self._files.attempt(), tidy_name(name))
 
     def commit(self, name: str, phrase: str) -> Path:
-        """Commit to a fresh salt and a phrase, and return the file that holds the commitment.
+        """Commit to a fresh salt and a phrase, if `verify_open` allows, and return the commitment's path.
 
-        Args:
-            phrase: Their own words, to be typed again when they reveal, or "". Secret.
-
-        Raises:
-            StateError: They have committed, the commitments are announced, or the lots are drawn (LOT-6).
+        The phrase is secret, may be empty, and must be typed again to reveal.
 
         Spec: LOT-2, LOT-6
         """
@@ -102,15 +84,11 @@ class DrawingTable:
             )
 
     def announced(self) -> Announcement:
-        """Return what is announced in the present attempt.
-
-        Raises:
-            StateError: Nothing is (LOT-6), or something else was before (LOT-7).
-        """
+        """Return the current announcement; raise `StateError` if it is missing (LOT-6) or has changed (LOT-7)."""
         return self._announced(self._files.attempt())
 
     def announce(self) -> tuple[Announcement, Path]:
-        """Fix the commitments; from here on nobody commits, and everybody can reveal. Return the file as well.
+        """Close the commitments so that participants can reveal; return the announcement and its path.
 
         Raises:
             StateError: Fewer than two have committed, or the lots are drawn (LOT-6).
@@ -125,17 +103,16 @@ class DrawingTable:
             return made, self._files.announce(made)
 
     def reveal(self, name: str, phrase: str, heard: bytes = b"") -> Path:
-        """Reveal a participant's secret, and return the file that holds it.
+        """Reveal a participant's secret and return the path of its file.
 
         Args:
             phrase: The words they committed to, or "".
-            heard: Digest of the announcement that was read aloud, as they confirm it; needed where the salt is in a
-                folder of their own.
+            heard: The announcement digest they heard read aloud; required if the salt is in their own folder.
 
         Raises:
-            StateError: Nothing is announced, they take no part, or the salt is not here (LOT-6). What is announced
-                here is not what they heard, or something else was announced before (LOT-7).
-            ParameterError: The secret is not the one that was announced (LOT-3).
+            StateError: The announcement, their commitment or their salt is missing (LOT-6), or the announcement differs
+                from `heard` or from an earlier one (LOT-7).
+            ParameterError: The secret does not match the commitment (LOT-3).
 
         Spec: LOT-3, LOT-6, LOT-7
         """
@@ -166,11 +143,8 @@ class DrawingTable:
     def accept(self, data: bytes) -> Commitment | Announcement | Revelation:
         """Import a participant's file or, on a participant's machine, the bureau's announcement.
 
-        Args:
-            data: Untrusted.
-
         Raises:
-            ParameterError: It is none of these, of another drawing, or opens no commitment (LOT-3, LOT-6).
+            ParameterError: The untrusted data is malformed, from another drawing, or opens no commitment (LOT-3).
             StateError: It comes too early or too late (LOT-6).
 
         Spec: LOT-6
@@ -246,11 +220,11 @@ class DrawingTable:
             return missing
 
     def draw_by_hand(self, order: Sequence[str], witnesses: Sequence[str], remark: str) -> Drawing:
-        """Record a drawing that the bureau made by hand; void attempts by secrets stay in it.
+        """Record a drawing that the bureau made by hand, along with any void commit-reveal attempts.
 
         Raises:
-            StateError: The lots are drawn otherwise, or a drawing by secrets is announced (LOT-6).
-            VerificationError: The order does not name every list once (LOT-1), or nobody saw it (LOT-5).
+            StateError: A different drawing exists, or commitments are announced (LOT-6).
+            VerificationError: The order does not name every list once (LOT-1), or there is no witness (LOT-5).
 
         Spec: LOT-5, LOT-6
         """
@@ -298,8 +272,8 @@ class DrawingTable:
         return announced
 
     def _accept_announcement(self, step: Announcement) -> None:
-        """Take the bureau's announcement, if it is the only one and holds what was committed here (LOT-6)."""
-        if self._files.at_office:  # the bureau announces itself; nobody brings that
+        """Accept the bureau's announcement if it is the only one and includes the local commitments (LOT-6)."""
+        if self._files.at_office:  # the bureau never imports a new announcement
             self._announced(step.attempt)
         known = self._files.announcement(step.attempt)
         announced = {one.name: one.commitment for one in step.participants}
@@ -312,7 +286,7 @@ class DrawingTable:
         self._files.announce(step)
 
     def _verify_revelation(self, step: Revelation) -> None:
-        """Check that a secret is the one that its participant committed to, as announced (LOT-3)."""
+        """Check a secret against its participant's announced commitment (LOT-3)."""
         announced = {one.name: one.commitment for one in self._announced(step.attempt).participants}
         if step.name not in announced:
             raise StateError("{name} has not committed in this attempt.", name=step.name, check="LOT-6")
@@ -349,7 +323,7 @@ class DrawingTable:
             raise StateError("{contest} is already drawn.", contest=self.subject.contest, check="LOT-6")
 
     def _keep_salt(self, number: int, name: str) -> bytes:
-        """Return the salt that an interrupted run kept, or keep a fresh one."""
+        """Return the salt saved by an interrupted run, or save a fresh one."""
         kept = self._kept_salt(number, name)
         if kept is None:
             salt = secrets.token_bytes(SALT_BYTES)
@@ -365,11 +339,9 @@ class DrawingTable:
 
 
 def next_step(directory: Path, table: DrawingTable, one_of: int = 1) -> Phrase:
-    """Return the command with which a drawing goes on.
+    """Return the next command for an unfinished drawing.
 
-    Args:
-        table: A drawing that is not finished.
-        one_of: How many drawings are held at once; the command for more than one names no contest.
+    `one_of` is the number of drawings held at once; with several, reveal and finish name no contest.
 
     Spec: BOX-18
     """

@@ -19,7 +19,7 @@ from evote.verify.work.certificate import state_folder
 
 
 class Served(Document):
-    """What a key has opened: one election at one closing root."""
+    """The election and closing root for which a key has been used."""
 
     type: Literal["evote/served"] = "evote/served"
     version: Literal[1] = 1
@@ -29,28 +29,24 @@ class Served(Document):
 
 
 class ServedElections:
-    """The memory of a share, kept in several places: the user's state folder and beside the share file.
-
-    Args:
-        places: Folders or files; the first that can be written is enough, all that exist are asked.
-    """
+    """A share's usage history, kept in several files. All are checked, and one successful write is enough."""
 
     def __init__(self, places: Sequence[Path]) -> None:
         self._places = tuple(places)
 
     @classmethod
     def of_share_file(cls, share_file: Path, trustee: str, keys_digest: bytes) -> ServedElections:
-        """Return the memory of one share file of one key."""
+        """Return a share's history, kept in the user's state folder and next to the share file."""
         key = keys_digest.hex()[:16]
         beside = share_file.with_name(f"{share_file.name}.{key}.served")
         return cls((state_folder() / "served" / f"{key}-{trustee}.json", beside))
 
     def bind(self, keys: bytes, election: bytes, closing_root: bytes) -> None:
-        """Remember that the share serves this closing root, durably, before it computes anything.
+        """Durably bind the share to this closing root, before it computes anything.
 
         Raises:
-            StateError: It has served another election or another closing root (SHR-5).
-            StorageError: No place can be written (SHR-5).
+            StateError: The share was used for another election or closing root.
+            StorageError: No copy of the history can be written.
 
         Spec: SHR-5
         """
@@ -81,7 +77,7 @@ class ServedElections:
             )
 
     def _verify_remembered(self) -> None:
-        """Check that a damaged place is not the only one that remembers anything."""
+        """Raise `StateError` if history files exist but all are damaged."""
         there = [place for place in self._places if exists(place)]
         if there and not any(map(_recall, there)):
             raise StateError(
@@ -93,7 +89,7 @@ class ServedElections:
 
 
 def _recall(place: Path) -> Served | None:
-    """Return what a place remembers; nothing if it is damaged."""
+    """Read a history file; return None if it is missing or damaged."""
     try:
         return read_document(place, Served)
     except (WrongFile, EncodingError):
@@ -103,6 +99,6 @@ def _recall(place: Path) -> Served | None:
 def _remember(place: Path, data: bytes) -> bool:
     try:
         write_durably(place, data)
-    except OSError:  # the other place may take it
+    except OSError:  # the other place may be writable
         return False
     return True

@@ -32,17 +32,11 @@ def _quorum(keys: KeyRecord, shares: Iterable[DecryptionShare]) -> Quorum:
 
 
 def open_sum(election: PublicElection, total: Sum, shares: Sequence[DecryptionShare]) -> Result:
-    """Open one sum.
-
-    Args:
-        shares: Shares of this sum that verified, of a lawful quorum or more.
-
-    Returns:
-        The opening (m, R), proof of its own counts.
+    """Open a sum from verified shares; the opening (m, R) proves its own counts.
 
     Raises:
-        StateError: No lawful quorum yet (RES-3).
-        ProtocolError: The shares are right and the sum does not open: the key was dealt falsely (OPN-2).
+        StateError: The shares do not form a lawful quorum (RES-3).
+        ProtocolError: The shares are valid but the sum does not open, so the deal was faulty (OPN-2).
 
     Spec: RES-3, OPN
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decryption shares that trustees have posted to the inbox, and which of them are right.
+"""Reading and verifying the decryption shares in the inbox.
 
 Spec: SHR-1 to SHR-4
 """
@@ -35,7 +35,7 @@ def posted_trustees(directory: Path, closing: VerifiedClosing) -> list[str]:
 def trustees_with_right_shares(
     directory: Path, closing: VerifiedClosing
 ) -> tuple[tuple[str, ...], list[Phrase]]:
-    """Return which trustees have posted a right share of every sum, and a sentence for each file that is wrong.
+    """Return the trustees who posted a valid share of every sum, and a message for each invalid file.
 
     Spec: SHR-2 to SHR-4
     """
@@ -51,7 +51,7 @@ def trustees_with_right_shares(
 def read_posted_shares(
     directory: Path, closing: VerifiedClosing
 ) -> tuple[list[DecryptionShare], list[Phrase]]:
-    """Return the posted shares that are right, and a sentence for each that is not."""
+    """Return the valid posted shares, and a message for each invalid one."""
     shares: dict[tuple[str, str], DecryptionShare] = {}
     refused: list[Phrase] = []
     for trustee in closing.election.keys.trustees:
@@ -78,10 +78,7 @@ def _refusal(name: str, unit: str, error: EvoteError) -> Phrase:
 
 
 def logged_shares(directory: Path, closing: VerifiedClosing, digests: set[bytes]) -> list[DecryptionShare]:
-    """Return the shares that the log names: from the record, or from the inbox where a file is damaged.
-
-    Raises:
-        StateError: One is in neither (ANS-4).
+    """Return the logged shares from the record, falling back on the inbox; raise `StateError` if one is lost.
 
     Spec: ANS-4
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Observations and complaints on their way into the minutes: none is lost before the bureau has signed.
+"""Keeping observations and complaints safe until the bureau signs the minutes.
 
 Spec: MIN-2
 """
@@ -35,11 +35,7 @@ def tidy_remarks(text: str) -> tuple[str, list[int]]:
 
 
 def publishable(text: str) -> str:
-    """Return remarks as they are published.
-
-    Raises:
-        EncodingError: They are too long, or a line holds a control character (ENC-5).
-    """
+    """Tidy remarks for publication; raise `EncodingError` for excess length or a control character (ENC-5)."""
     tidy, faulty = tidy_remarks(text)
     if faulty:
         raise EncodingError(
@@ -56,18 +52,18 @@ def publishable(text: str) -> str:
 
 
 class Remarks:
-    """The remarks of an election folder, in the minutes that wait and in `private/remarks/`.
+    """The remarks in the pending minutes and in `private/remarks/`.
 
     Attributes:
-        file: What the bureau is writing, earlier remarks included.
-        late: What it wrote when the minutes could no longer be changed.
+        file: The bureau's draft, including earlier remarks.
+        late: Remarks written after the minutes became final.
     """
 
     def __init__(self, directory: Path) -> None:
         self._acts, self._folder = ActsFolder(directory), ElectionFolder(directory).private / "remarks"
         self.file = self._folder / "observations.txt"
         self.late = self._folder / "annex.txt"
-        self._known = self._folder / "known.txt"  # what of the minutes' remarks went into that file
+        self._known = self._folder / "known.txt"  # the minutes' remarks already merged into the draft
         self._withdrawn = self._folder / "withdrawn.txt"
 
     def proposed(self) -> str:
@@ -86,11 +82,7 @@ class Remarks:
         )
 
     def changed_to(self, text: str | None) -> str | None:
-        """Return new remarks as they are published; None if the minutes stay as they are, with their signatures.
-
-        Raises:
-            StateError: They come too late (ACT-8).
-        """
+        """Return the tidied remarks, or None if unchanged; raise `StateError` for a change to final minutes (ACT-8)."""
         if text is None or publishable(text) == publishable(self.proposed()):
             return None
         if self.are_final():
@@ -106,7 +98,7 @@ class Remarks:
         _write(self._withdrawn, self.proposed())
 
     def is_begun(self) -> bool:
-        """Tell whether the bureau has begun to write, and has not said that it has finished."""
+        """Tell whether the bureau has an unfinished draft."""
         return is_file(self.file)
 
     def verify_none_waits(self) -> None:
@@ -142,7 +134,7 @@ class Remarks:
         return text
 
     def keep(self, text: str) -> None:
-        """Save what the bureau is writing."""
+        """Save the bureau's draft."""
         _write(self.file, text)
 
     def set_aside(self) -> None:

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The tally in an election folder: sums, shares from the inbox, openings, outcome, end.
 
-Each stage (sums, shares, results, end) enters the log in one append, so a run that was interrupted goes on
-from the last stage that the log holds; files of a stage that never got there are written anew.
+Each stage (sums, shares, results, end) is logged in one append. An interrupted run resumes after the last logged stage
+and rewrites the files of any later one.
 
 Spec: SUM-3, SHR, RES, SEA, MIN, END
 """
@@ -89,7 +89,7 @@ class _Stages:
             return {entry.digest for entry in log.entries(self._start, log.size) if entry.kind == kind}
 
     def publish(self, kind: Kind, documents: Mapping[str, Document]) -> None:
-        """Write the files of a stage, then append their entries at once; if the log has them, mend their files.
+        """Write a stage's files and log them in one append; if they are already logged, repair the files.
 
         Spec: ANS-4
         """
@@ -113,13 +113,13 @@ class _Stages:
 
 
 def _settle(directory: Path) -> EvoteError | None:
-    """Let the log finish or forget what an interrupted run left half written.
+    """Complete or discard a log write left by an interrupted run.
 
     Returns:
-        Why the log cannot be written here (its key or state is lost, damaged or restored from a backup), or None.
+        Why the log is unwritable (its key or state is lost, damaged or restored from a backup), or None.
 
     Raises:
-        StateError: Another process is writing it; try again (BRD-17). The closing was interrupted (ACT-5).
+        StateError: Another process is writing the log (BRD-17), or the closing was interrupted (ACT-5).
 
     Spec: RES-5
     """
@@ -158,12 +158,9 @@ def start_tally(
 ) -> VerifiedClosing:
     """Verify the record up to its closing and publish the sums that the sealed plan opens.
 
-    Args:
-        directory: The election folder, with the log's key.
-
     Raises:
-        VerificationError: The record is wrong, or the vote is not closed.
-        StateError: The log cannot be written here; the count goes on without (RES-5).
+        VerificationError: The record is invalid, or the vote is not closed.
+        StateError: The log is unwritable; the count can proceed without it (RES-5).
 
     Spec: SUM-1 to SUM-3, RES-5
     """
@@ -190,18 +187,13 @@ def post_decryption_shares(
     common: bool = False,
     out: Path | None = None,
 ) -> tuple[DecryptionShare, ...]:
-    """Make a trustee's decryption shares and post them to the inbox.
+    """Compute a trustee's decryption shares and post them; see `decrypt_sums` and `machine_in_use` for errors.
 
     Args:
         directory: The election folder, or a copy with `record/` only.
-        closing: From `verify_closing` on this machine, just before.
+        closing: Fresh from `verify_closing` on this machine.
         share: Secret.
-        memory: What the share has served.
-        common: The bureau lets several trustees decrypt on this machine.
-        out: Where to post instead, if the folder is read-only.
-
-    Raises:
-        StateError: In mode REAL on the office's machine without `common` (SHR-7), or as `decrypt_sums`.
+        out: Where to post if the folder is read-only.
 
     Spec: SHR-1, SHR-5, SHR-7
     """
@@ -236,22 +228,16 @@ def finish_tally(
 ) -> Outcome:
     """Check the shares in the inbox, open the sums, write the outcome; once the minutes are adopted, end the log.
 
-    In mode REAL, or where signatures are asked for, the results are published and the act that adopts the minutes
-    waits for the bureau; the next run, with a lawful quorum of signatures, goes on.
+    In REAL mode, or with `signed`, the results are published but the log ends only on a later run, after a lawful
+    quorum has signed the minutes. If the log is unwritable, the results go to `opened/` and the log is not ended.
 
     Args:
-        directory: The election folder. Where the log cannot be written, the results are written to `opened/`
-            beside the record, and the log is not ended.
-        signed: Whether the bureau signs the minutes in mode TEST too.
-        remarks: Observations and complaints for the minutes; None keeps those that were proposed last.
-
-    Returns:
-        The outcome. `ended` is False, and `unsigned` says why, while the minutes wait for signatures.
+        remarks: Observations and complaints for the minutes; None keeps those last proposed.
 
     Raises:
-        StateError: No lawful quorum yet (RES-3), a tie needs a drawing of lots (SEA-6), or other remarks than those
-            that somebody has signed (ACT-8).
-        VerificationError: The record is wrong.
+        StateError: There is no lawful quorum yet (RES-3), a tie needs a drawing of lots (SEA-6), or the remarks differ
+            from those already signed (ACT-8).
+        VerificationError: The record is invalid.
 
     Spec: SHR, RES, SEA, MIN, END
     """
@@ -311,11 +297,11 @@ def _end_log(
 
 
 def _mend_count(directory: Path, stages: _Stages, closing: VerifiedClosing) -> None:
-    """Write damaged sums, shares and results of an ended record again.
+    """Rewrite any damaged sums, shares and results of an ended record.
 
     Spec: ANS-4
     """
-    with suppress(*REFUSALS):  # the verification names what stays damaged
+    with suppress(*REFUSALS):  # verification reports any remaining damage
         stages.publish(Kind.SUM, _sum_files(closing))
         shares = logged_shares(directory, closing, stages.done(Kind.SHARE))
         stages.publish(Kind.SHARE, _share_files(shares))
@@ -374,7 +360,7 @@ def _read_outcome(record: RecordFolder, closing: VerifiedClosing) -> Outcome:
 
 
 def _open_without_log(directory: Path, closing: VerifiedClosing, unlogged: EvoteError) -> Outcome:
-    """Open the box into `opened/`, unless the log has its end.
+    """Open the box into `opened/`, unless the log has ended.
 
     Spec: RES-5
     """

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A trustee's part of the tally: shares of the sums that the trustee recomputed, and of nothing else.
+"""A trustee's part of the tally: decrypting only the sums that the trustee has recomputed.
 
-No function here takes a number from outside: the sums come from a record that was verified just before.
+No function here accepts an outside ciphertext: the sums come from a freshly verified record.
 
 Spec: SHR
 """
@@ -27,21 +27,17 @@ def decrypt_sums(
     now: float,
     machine: Machine = "own",
 ) -> tuple[DecryptionShare, ...]:
-    """Make a trustee's shares of every sum that the sealed plan opens.
+    """Return a trustee's signed decryption share of every non-empty sum that the sealed plan opens.
 
     Args:
-        closing: The election and its sums, recomputed from a verified record by `verify_closing`.
-        share: The trustee's key share; secret.
-        memory: What this share has served before; written before anything is computed.
-        now: This machine's clock, POSIX seconds; in mode REAL nothing is opened before the closing hour in force.
-        machine: What the shares say of the machine.
-
-    Returns:
-        One signed share for each sum with ballots.
+        closing: Recomputed from the record by `verify_closing`.
+        share: Secret.
+        memory: The share's usage history, updated before anything is computed.
+        now: This machine's clock; in REAL mode nothing is opened before the closing time in force.
 
     Raises:
-        StateError: The share has served another election or closing, or it is too early (SHR-5).
-        StorageError: It cannot be remembered anywhere, so nothing is computed (SHR-5).
+        StateError: The share was used for another election or closing, or it is too early (SHR-5).
+        StorageError: The history cannot be saved (SHR-5).
 
     Spec: SHR-1, SHR-5, SHR-7
     """
@@ -75,14 +71,10 @@ def decrypt_sums(
 
 
 def machine_in_use(directory: Path, mode: str, *, common: bool) -> Machine:
-    """Return what a share says of the machine on which it is made.
+    """Return the kind of machine to declare in a decryption share.
 
-    Args:
-        directory: The election folder; one with `private/` is the office's machine.
-        common: The bureau lets several trustees decrypt on this machine.
-
-    Raises:
-        StateError: In mode REAL on the office's machine without `common` (SHR-7).
+    `common` means that the bureau lets several trustees decrypt here. Without it, the office's machine (the one with
+    `private/`) raises `StateError` in REAL mode.
 
     Spec: SHR-7
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ties at the count: which drawing of lots decides each of them.
+"""Finding the drawing of lots that decides each tie in the count.
 
 Spec: SEA-6, SEA-12
 """
@@ -22,15 +22,11 @@ Counts = Mapping[str, Sequence[int] | None]
 
 
 def drawings_of_ties(directory: Path, election: PublicElection, counts: Counts) -> dict[str, Drawing]:
-    """Return the drawing of every contest that needs one, as it was held in the folder.
-
-    Args:
-        directory: The election folder; what is to be drawn is noted in it.
-        counts: Of every contest.
+    """Return the drawing of every tied contest, and record which ties still need one.
 
     Raises:
-        StateError: Ties wait for their drawing (SEA-6); `subject` names the lists of the first one.
-        VerificationError: A drawing is of something else, or was not made as it says (LOT).
+        StateError: A drawing is missing (SEA-6); `subject` names the lists in the first such tie.
+        VerificationError: A drawing is invalid or has another subject (LOT).
 
     Spec: SEA-6, SEA-12
     """
@@ -54,7 +50,7 @@ def drawings_of_ties(directory: Path, election: PublicElection, counts: Counts) 
 
 
 def open_ties(directory: Path, election: PublicElection) -> tuple[DrawingTable, ...]:
-    """Return the drawings that the count waits for.
+    """Return the unfinished drawings that block the count.
 
     Spec: SEA-12, BOX-18
     """
@@ -63,7 +59,7 @@ def open_ties(directory: Path, election: PublicElection) -> tuple[DrawingTable, 
 
 
 def ties_called(directory: Path, election: PublicElection) -> dict[str, DrawingSubject]:
-    """Return what the count left to be drawn, by contest.
+    """Return the subjects of the tie-break drawings, by contest.
 
     Spec: SEA-12
     """

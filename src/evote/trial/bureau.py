@@ -17,7 +17,7 @@ from evote.trial.electorate import FIRST_VOTER, Plan
 from evote.verify.log import Progress
 from evote.verify.report import silent
 
-QUORUM: Final = ("garnier", "moreau", "roux")  # of the templates: the secretary and two delegates
+QUORUM: Final = ("garnier", "moreau", "roux")  # the templates' secretary and two delegates
 
 
 def hold_ceremony(folder: Path) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Synthetic voters: a roll, and ballots cast as devices cast them, by several processes if there are many."""
+"""Synthetic voters: their roll, and casting their ballots, in parallel if there are many."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ from evote.verify import Engine
 from evote.verify.log import Progress
 
 FIRST_VOTER = 1_000_000_000
-_IN_A_CHUNK = 10  # voters who vote one after the other in a process
-_WORTH_WORKERS = 500  # ballots; fewer are cast before a process has made its table
+_IN_A_CHUNK = 10  # voters per worker task
+_WORTH_WORKERS = 500  # ballots; casting fewer takes less time than building a worker's table
 VoterChoices = tuple[str, Mapping[str, str]]
 """A voter and what they choose: contest -> choice."""
 
@@ -53,23 +53,13 @@ class Plan:
         return ("voter_id,name,contests\n" + "".join(lines)).encode()
 
     def counts(self, contest: Contest) -> tuple[int, ...]:
-        """Return what a contest must come to: ballots by option, blank first."""
+        """Return a contest's expected counts by option, blank first."""
         found = Counter(chosen[contest.id] for chosen in self.choices.values() if contest.id in chosen)
         return tuple(found[option] for option in ("blank", *(one.id for one in contest.lists)))
 
 
 def cast_all(folder: Path, plan: Plan, engine: Engine, progress: Progress) -> list[str]:
-    """Let every voter vote as their device does.
-
-    Args:
-        folder: The election folder; the vote is open.
-        plan: Who votes what.
-        engine: Its processes cast the ballots, if they are many.
-        progress: Called as ballots are processed.
-
-    Returns:
-        The references of some ballots.
-    """
+    """Cast every planned ballot in an open vote as a device would, and return a sample of the references."""
     done, references = 0, []
     for ballots, reference in _cast_chunks(folder, plan, engine):
         done += ballots
@@ -94,7 +84,7 @@ def _cast_chunks(folder: Path, plan: Plan, engine: Engine) -> Iterator[tuple[int
 
 
 def cast_chunk(folder: str, voters: Sequence[VoterChoices]) -> tuple[int, str]:
-    """Let some voters vote, in a process that keeps its box open; return how many ballots, and a reference."""
+    """Cast ballots in a worker that keeps its box open; return their number and one reference."""
     return _cast(_own_box(folder), voters)
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Synthetic voters who choose as those of June 2024 did."""
+"""Synthetic voters who reproduce the June 2024 results."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ Shuffle = Callable[[list[str]], None]
 
 
 def plan_2024(draft: Draft, voters: int | None, shuffle: Shuffle) -> Plan:
-    """Deal the choices of 2024 out to voters.
+    """Distribute the 2024 choices among voters.
 
     Args:
         draft: From `replay_2024`.
-        voters: How many; None for as many as there were.
-        shuffle: Moves who votes when and what; never how many.
+        voters: The number of voters, or None for the 2024 figure.
+        shuffle: Randomises who votes when and for what, without changing the totals.
 
     Raises:
-        ParameterError: Too few voters, or more than there were.
+        ParameterError: There are too few voters, or more than in 2024.
     """
     turnout = turnout_2024(VOTERS if voters is None else voters)
     stacks = {contest.id: _stack(contest, turnout, shuffle) for contest in draft.contests}

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What `evote bench` and the benchmarks of the project have in common.
+"""Measurements shared by `evote bench` and the project's benchmarks.
 
-Every figure is compared with the naive way, measured in turns with it in the same run. The naive way of verifying
-takes, for each option, one power with an |n|-bit and one with a 256-bit exponent modulo n^2; the naive way of
-encrypting and proving takes an encryption by `phe` and the same two powers for each option.
+Every figure is compared with a naive method, measured alternately in the same run. Naive verification takes two
+exponentiations modulo n^2 per option, one exponent as long as n and one of 256 bits. Naive encryption with proof adds
+one `phe` encryption.
 
 Spec: SEL (cost)
 """
@@ -45,7 +45,7 @@ from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRec
 from evote.verify.work.ballots import UnitTally
 
 _OPENS = 1_718_089_200
-_LARGEST_GROUP = 4  # the bureau's: it sets Delta
+_LARGEST_GROUP = 4  # the bureau's size, which sets Delta
 
 Task = Callable[[], object]
 Progress = Callable[[str, int, int], None]
@@ -53,12 +53,7 @@ Progress = Callable[[str, int, int], None]
 
 @dataclass(frozen=True, slots=True)
 class Figure:
-    """The time an operation takes, and the time the naive method took in the same run, in seconds.
-
-    Attributes:
-        seconds: For one ballot or share.
-        naive: For the same by the naive way.
-    """
+    """Seconds per ballot or share, for our method and for the naive one in the same run."""
 
     seconds: float
     naive: float
@@ -83,11 +78,7 @@ def in_turns(tasks: Mapping[str, Task], rounds: int, progress: Progress | None =
 
 
 class NaiveWay:
-    """The naive way on full-length random numbers.
-
-    Args:
-        options: Options of the contest.
-    """
+    """The naive method, run on full-length random numbers."""
 
     def __init__(self, key: PublicKey, options: int) -> None:
         sizes = key.parameters
@@ -98,13 +89,13 @@ class NaiveWay:
         self._plaintext, self._nonce = random_bits(sizes.capacity_bits), random_below(key.n - 1) + 1
 
     def verify(self) -> None:
-        """Take the powers of one ballot's verification."""
+        """Run the exponentiations that verify one ballot."""
         for _ in range(self._options):
             power(self._base, self._long, self._key.square)
             power(self._base, self._short, self._key.square)
 
     def prove(self) -> None:
-        """Encrypt by `phe` and take the powers of one ballot's proof."""
+        """Encrypt with `phe` and run the exponentiations of one ballot's proof."""
         encrypt_integer(self._key, self._plaintext, self._nonce)
         self.verify()
 
@@ -115,13 +106,9 @@ def _full(bits: int) -> mpz:
 
 
 class Bench:
-    """An election with a stand-in key, and what is measured of it.
+    """An election with a stand-in key, and the operations to measure.
 
-    The key is a product of two plain primes, made here and forgotten: right for arithmetic, for nothing else.
-
-    Args:
-        lists: Lists in the contest, besides blank.
-        voters: Weight of the roll.
+    The key is a product of two ordinary primes, which are discarded; it is fit only for timing. `lists` excludes blank.
 
     Raises:
         ParameterError: The counters do not fit the parameter set (MAN-6).
@@ -138,12 +125,7 @@ class Bench:
         self.slot = Slot(self.contest.id, "france", self.contest.id, 1)
 
     def encrypt(self, number: int, powers: PowerOfBase | None = None) -> bytes:
-        """Encrypt and prove the choice of voter `number`, as a voter's device does.
-
-        Args:
-            number: Gives the choice, each option in turn.
-            powers: As for `encrypt_ballot`; by default what is right for a single ballot.
-        """
+        """Encrypt and prove a choice as a voter's device does; `number` cycles through the options."""
         choices = ["blank", *(one.id for one in self.contest.lists)]
         choice = Choice(choices[number % len(choices)])
         return encrypt_ballot(self.election, self.slot, choice, powers=powers).to_bytes()
@@ -153,19 +135,15 @@ class Bench:
         return self.election.selection_item(Ballot.from_bytes(data))
 
     def verify_at_cast(self, data: bytes) -> None:
-        """Verify one ballot as a box does that has its table."""
+        """Verify one ballot as the box does, using the precomputed table."""
         verify_selections([self.read(data)], powers=base_table(self.key))
 
     def verify_alone(self, data: bytes) -> None:
-        """Verify one ballot by its own equations: the reference."""
+        """Verify one ballot with the unbatched reference method."""
         verify_selection(*self.read(data))
 
     def verify_batch(self, ballots: Sequence[bytes]) -> None:
-        """Verify ballots in one batch, as an auditor does.
-
-        Raises:
-            StateError: A ballot is wrong, so that nothing was measured.
-        """
+        """Verify ballots in one batch, as an auditor does; raise `StateError` if one is invalid."""
         if find_invalid_selections([self.read(data) for data in ballots]):
             raise StateError("A benchmark ballot does not verify.")
 
@@ -186,7 +164,7 @@ class Bench:
         return statement, prove_decryption(statement, self._share, random_bits)
 
     def decrypt_naively(self, ciphertext: mpz) -> None:
-        """Take the three powers of a share with its proof in time that depends on the secrets."""
+        """Run the three exponentiations of a share and its proof in variable time."""
         key, clearing = self.key, self.election.keys.clearing
         mask = random_bits(key.parameters.mask_bits(self.election.keys.share_bits))
         power(ciphertext, 2 * clearing * self._share, key.n)
@@ -225,7 +203,7 @@ def _with_lists(contest: Contest, count: int) -> Contest:
 
 
 def _election(manifest: Manifest, sizes: ParameterSet, share: mpz) -> PublicElection:
-    """Return an election whose key nobody certified."""
+    """Return an election with an uncertified key."""
     key = _stand_in_key(sizes)
     v = verification_base(key, delta(_LARGEST_GROUP))
     commitment = key.number_bytes(power(v, share, key.n))
@@ -270,7 +248,7 @@ def _prime(bits: int) -> mpz:
 
 
 def table_memory(key: PublicKey) -> int:
-    """Return the bytes of memory that the table of powers of H takes: pairs of numbers modulo n."""
+    """Return the size in bytes of the table of powers of H, whose entries are pairs of numbers modulo n."""
     table = base_table(key)
     entries = table.entries if isinstance(table, FixedBase) else 0
     return entries * (2 * sys.getsizeof(key.n) + sys.getsizeof((key.n, key.n)))

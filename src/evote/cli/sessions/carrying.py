@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A USB stick in a guided session: files go to the trustees' own machines, and what they posted comes back."""
+"""Exchanging files with trustees' machines by USB stick in a guided session."""
 
 from __future__ import annotations
 
@@ -20,16 +20,7 @@ STICK: Final = Phrase("A USB stick: take files to the trustees' own machines, or
 
 
 def carry(directory: Path, trustees_command: Phrase) -> None:
-    """Write files for trustees to a stick, or bring back what they posted.
-
-    Args:
-        trustees_command: What a trustee types on their own machine.
-
-    Raises:
-        Back: Nothing is to be carried.
-        StateError: The folder on the stick is not one for this (EXC-4).
-        StorageError: It cannot be read or written.
-    """
+    """Export files to a stick (EXC-4) or collect posted ones; raise `Back` if the user cancels."""
     ways = (
         Phrase("Write the files for the trustees to a stick"),
         Phrase("Collect what they posted"),
@@ -71,7 +62,7 @@ def carry(directory: Path, trustees_command: Phrase) -> None:
 
 
 def say_collected(found: Collected) -> None:
-    """Say what was brought from a medium, what was here already, and what was refused."""
+    """Report the files collected, already present and refused."""
     for name, file in found.brought:
         if name:
             tell("Collected: {file} from {name}.", file=file, name=name)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`evote ceremony DIR`: the set-up of an election as a guided session, from the lists to the open vote.
 
-Where the session is follows from the folder alone, so it goes on after any interruption.
+Progress is read from the folder alone, so the session resumes after any interruption.
 """
 
 from __future__ import annotations
@@ -60,15 +60,7 @@ from evote.record.quorum import names_at
 
 
 def hold_ceremony(directory: Path, actor: str) -> None:
-    """Hold the session that is due in this folder.
-
-    Args:
-        directory: The office's election folder, or a trustee's copy.
-
-    Raises:
-        StateError: There is no election folder here (BOX-12).
-        Refusal: There is no terminal.
-    """
+    """Run the bureau's session, or a trustee's in a copy. Requires a terminal and an election folder (BOX-12)."""
     read_draft(directory)
     if not ElectionFolder(directory).is_office:
         hold_trustee_session(directory, Phrase("evote ceremony {directory}", directory=directory))
@@ -86,7 +78,7 @@ def hold_ceremony(directory: Path, actor: str) -> None:
 
 @dataclass(slots=True)
 class CeremonySession:
-    """What the session knows besides the folder: what was looked at, and where share files are."""
+    """The bureau's ceremony session, with the state that the folder does not record."""
 
     office: Office
     visitors: Visitors
@@ -98,14 +90,14 @@ class CeremonySession:
         self.sealing = Sealing(self.office, self.visitors, self._changes)
 
     def run(self) -> None:
-        """Lead through all that is not done."""
+        """Run the remaining steps."""
         directory = self.office.folder
         run_session(Phrase("evote ceremony {directory}", directory=directory), self.office, self.plan)
         remind_of_handover(not_handed_over(directory))
         say_end_of_ceremony(self.office)
 
     def plan(self, agenda: Agenda) -> SessionPlan:
-        """Return the steps as the agenda has them."""
+        """Return the steps for this agenda."""
         draft, done = self.office.draft, agenda.done
         if "opening" in done:
             return draft, ()
@@ -145,7 +137,7 @@ class CeremonySession:
         )
 
     def _changes(self, draft: Draft) -> list[Way]:
-        """Return what the bureau can still change before it seals."""
+        """Return menu entries for the changes still possible before sealing."""
         return [
             (Phrase("Import another electoral roll"), self._import_roll),
             (_NEW_KEY, partial(self._deal_anew, draft, read_keys(self.office.folder))),
@@ -265,7 +257,7 @@ class CeremonySession:
         )
 
     def _round(self, draft: Draft, missing: Sequence[str]) -> None:
-        """Let one of those whose turn it is come to this machine, or bring a stick, or deal anew."""
+        """Offer the next turn in the drill, an exchange by stick, or a new deal."""
         keys = read_verified_keys(self.office.folder, draft)
         due = [one for one in keys.trustees if one.id in missing]
         spare = [one for one in keys.trustees if one.role == "substitute" and one not in due]
@@ -305,7 +297,7 @@ class CeremonySession:
         say_fingerprint(keys)
 
     def _mend(self, draft: Draft, keys: KeyRecord, error: ProtocolError) -> None:
-        """Ask what becomes of a drill that failed: a share is made again, or there is a new deal on the spot."""
+        """After a failed drill, offer to redo the faulty drill shares or deal a new key."""
         tell("The drill failed: {reason}", reason=error)
         ways: list[Way] = [(Phrase("Deal a new key"), partial(self._deal_anew, draft, keys))]
         if isinstance(error, FaultyTrustee):
@@ -332,7 +324,7 @@ _HELP_SHARES = Phrase(
 
 
 def _entries_like(draft: Draft) -> str:
-    """Write the third column of a roll for somebody with two votes."""
+    """Return a sample `contests` cell for a voter in up to two contests."""
     return ";".join(
         f"{one.id}:{one.sections[0].id}" if len(one.sections) > 1 else one.id for one in draft.contests[:2]
     )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The dealing in a guided session: codes, the key, and each holder's share on a medium of their own."""
+"""The guided deal: choosing codes, generating the key, and writing each share to its holder's medium."""
 
 from __future__ import annotations
 
@@ -42,16 +42,13 @@ _OLD_KEY: Final = Phrase(
 def deal_guided(
     directory: Path, draft: Draft, visitors: Visitors, actor: str, before: KeyRecord | None
 ) -> None:
-    """Lead the bureau through a deal, in the place of an earlier one if there is one.
+    """Guide the bureau through a deal for a checked draft, and record the share files' paths in `visitors`.
 
-    Args:
-        draft: Checked.
-        visitors: Told where each share file is.
-        before: The key that the bureau has agreed to give up; no other is replaced.
+    Only `before`, the key that the bureau agreed to give up, may be replaced.
 
     Raises:
         StateError: The vote was opened (KEY-8).
-        Leave: The bureau goes on later; it says what becomes of the deal.
+        Leave: The bureau quit; the message says which key, if any, remains valid.
     """
     try:
         with dealing(directory, again=True):
@@ -67,12 +64,12 @@ def deal_guided(
 
 
 def key_here(directory: Path) -> KeyRecord | None:
-    """Return the key that was dealt, if one was."""
+    """Return the dealt key, if any."""
     return read_keys(directory) if is_key_dealt(directory) else None
 
 
 def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None:
-    """Ask for the codes, make the key, hand out the shares, and keep the deal once everybody has theirs."""
+    """Ask for the codes, generate the key, and save the deal once every share is written."""
     separate = Phrase("To each holder's USB stick or folder in turn (recommended)")
     together = Phrase("All into one folder, to be handed out afterwards")
     common = None
@@ -98,9 +95,9 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
 
 
 def _remove_shares(void: SealedDeal, visitors: Visitors) -> None:
-    """Remove the share files of a void deal that are still to be found; no other file."""
+    """Remove a void deal's reachable share files, and nothing else."""
     for trustee, path in list(visitors.places.items()):
-        with suppress(EvoteError, OSError):  # its stick may have gone
+        with suppress(EvoteError, OSError):  # its stick may be unplugged
             if read_share_file(path) == void.files[trustee]:
                 remove_file(path)
                 del visitors.places[trustee]
@@ -121,7 +118,7 @@ def _ask_codes(draft: Draft) -> dict[str, str]:
 
 
 def _hand_out(dealt: SealedDeal, member: Member, common: Path | None, visitors: Visitors) -> None:
-    """Write one holder's share file; ask again as long as it cannot be written."""
+    """Write one holder's share file, offering to retry on failure."""
 
     def write() -> None:
         folder = common or _ask_folder_of(member)
@@ -137,7 +134,7 @@ def _hand_out(dealt: SealedDeal, member: Member, common: Path | None, visitors: 
 
 
 def _ask_folder_of(member: Member) -> Path:
-    """Ask a holder for a folder of their own; that of another one only if they insist."""
+    """Ask for a holder's folder, with a confirmation if it holds somebody else's share."""
     press_enter(Phrase("Plug in the USB stick of {who}, then press Enter.", who=named(member)))
     while True:
         folder = ask_folder("Its folder:")
@@ -179,7 +176,7 @@ def hand_over_guided(directory: Path, draft: Draft, visitors: Visitors) -> bool:
 
 
 def remind_of_handover(left: Mapping[Path, KeyShareFile]) -> None:
-    """Say whose share files still lie together."""
+    """List the holders whose share files are still in a common folder."""
     if left:
         tell(
             "Still to do: the share files of {names} are all in {folder}. Each holder takes their own; then "

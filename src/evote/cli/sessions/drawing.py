@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A drawing of lots in a guided session: everybody commits, all commitments are read aloud, everybody reveals.
-
-Or the bureau draws from a hat, and says what was drawn.
-"""
+"""Drawing lots in a guided session, by commit and reveal or from a hat."""
 
 from __future__ import annotations
 
@@ -38,11 +35,7 @@ from evote.tally.draws import DrawingTable
 
 
 def hold_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
-    """Hold drawings until they are finished, from wherever they are; those that stand alike are held together.
-
-    Raises:
-        Leave: The bureau goes on later.
-    """
+    """Run or resume drawings until all are finished; those in the same state advance together."""
     for table in tables:
         if table.drawn():
             tell(
@@ -64,7 +57,7 @@ def _say_subject(table: DrawingTable) -> None:
 
 
 def _go_on(directory: Path, tables: Sequence[DrawingTable]) -> None:
-    """Take the next step of drawings that all stand alike."""
+    """Take the next step of drawings that are in the same state."""
     for table in tables:
         _say_subject(table)
     state = tables[0].state()
@@ -140,7 +133,7 @@ def _enter(directory: Path, tables: Sequence[DrawingTable]) -> None:
 
 
 def _named(directory: Path, subject: DrawingSubject, items: Iterable[str]) -> list[Phrase]:
-    """Return lists by their names, as they stand on the papers in the hat."""
+    """Return the lists' names, as written on the slips in the hat."""
     election = (
         read_draft(directory) if subject.purpose == "lists" else ElectionFolder(directory).election().manifest
     )
@@ -173,7 +166,7 @@ def confirm_order(directory: Path, subject: DrawingSubject, order: Sequence[str]
 
 
 def corrections(directory: Path, subjects: Iterable[DrawingSubject], actor: str) -> list[Way]:
-    """Return the line of a menu that corrects a draw from a hat; none if there is no such draw."""
+    """Return a menu entry for correcting a drawing by hand, if there is such a drawing."""
     drawings = filter(None, (DrawingTable(directory, subject).drawn() for subject in subjects))
     by_hand = [one for one in drawings if one.method == "by-hand"]
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Guided sessions: a terminal leads from step to step, so that nobody can get lost."""
+"""The step-by-step loop and error recovery shared by guided sessions."""
 
 from __future__ import annotations
 
@@ -27,10 +27,9 @@ LATER: Final = Phrase("Later: quit now, keeping everything done so far")
 
 
 class Leave(KeyboardInterrupt):
-    """Whoever sits here leaves the session; an interrupt, since a signal raises it anywhere.
+    """The user quits the session; `left` tells them what happens to their work.
 
-    Args:
-        left: What becomes of what was done.
+    It is an interrupt because a signal can raise it anywhere.
     """
 
     def __init__(self, left: Phrase = _KEPT) -> None:
@@ -43,12 +42,9 @@ class GuidedStep:
     """One step of a session.
 
     Attributes:
-        title: What is done, as a heading.
-        does: The same in two or three sentences.
-        done: Whether the folder holds the outcome already.
-        perform: Does it, or a part of it; called again as long as `done` is false.
-        help: What to try when it fails.
-        missing: What is still missing, or "".
+        does: A description in two or three sentences.
+        perform: Runs all or part of the step; called repeatedly until `done`.
+        help: Advice to show on failure.
     """
 
     title: Phrase
@@ -63,16 +59,9 @@ SessionPlan = tuple[Election, Sequence[GuidedStep]]
 
 
 def run_session(command: Phrase, office: Office, plan: Callable[[Agenda], SessionPlan]) -> None:
-    """Lead through all steps that are not done, one after the other.
+    """Run the unfinished steps in order, replanning from the office's agenda after each.
 
-    Args:
-        command: What to type to go on after an interruption.
-        office: Asked for its agenda after every step.
-        plan: Returns the draft or manifest, and the steps for an agenda.
-
-    Raises:
-        Refusal: Standard input is no terminal.
-        SystemExit: Status 1, whoever sits here left before the end.
+    If the user quits early, show `command` as the way to resume and exit with status 1.
     """
     with leaving_cleanly(command):
         shown = ""
@@ -95,7 +84,7 @@ def run_session(command: Phrase, office: Office, plan: Callable[[Agenda], Sessio
 
 
 def _read(plan: Callable[[], SessionPlan]) -> SessionPlan:
-    """Return the plan; where the folder cannot be read, say why and ask what to do."""
+    """Return the plan, offering to retry if the folder cannot be read."""
     found: list[SessionPlan] = []
     attempt(
         lambda: found.append(plan()),
@@ -106,14 +95,7 @@ def _read(plan: Callable[[], SessionPlan]) -> SessionPlan:
 
 @contextmanager
 def leaving_cleanly(command: Phrase) -> Iterator[None]:
-    """Make every way out of a session a clean one: Ctrl-C, end of input, a terminal that is closed.
-
-    Args:
-        command: What to type to go on.
-
-    Raises:
-        SystemExit: Status 1, for whoever leaves.
-    """
+    """On Ctrl-C, end of input or a closed terminal, show `command` as the way to resume and exit with status 1."""
     with keyboard(), handling(signal.SIGHUP, leave), handling(signal.SIGTERM, leave):
         try:
             yield
@@ -131,14 +113,7 @@ def leave(*_: object) -> NoReturn:
 
 
 def require_terminal(*commands: Phrase) -> None:
-    """Refuse to ask where nobody can answer.
-
-    Args:
-        commands: What does the same unattended.
-
-    Raises:
-        Refusal: Standard input is no terminal.
-    """
+    """Raise `Refusal`, suggesting the unattended `commands`, unless standard input is a terminal."""
     if not sys.stdin.isatty():
         lines = " " + "; ".join(spoken_text(one) for one in commands)
         raise Refusal(
@@ -154,20 +129,15 @@ def attempt(
     instead: Phrase | None = None,
     later: Phrase = LATER,
 ) -> bool:
-    """Do something; when it fails, say why in one sentence and ask what to do.
+    """Run an action; on failure, explain why and offer to retry.
 
     Args:
-        action: What is done.
-        help_text: What to try when it fails.
-        other: Name of the way out to another trustee, if there is one.
-        instead: Who can act in the place of the trustee with whom it failed.
-        later: Name of the way out of the session.
+        other: Menu label for giving up on this action, such as moving on to another trustee.
+        instead: Shown on failure: who can replace this trustee.
+        later: Menu label for quitting, which raises `Leave`.
 
     Returns:
-        Whether it was done; False if another trustee is wanted.
-
-    Raises:
-        Leave: Whoever sits here wants to go on later.
+        True on success, or False if the user gave up on the action.
     """
     while True:
         try:
@@ -176,7 +146,7 @@ def attempt(
         except Back:
             if other is not None:
                 return False
-        except (EvoteError, OSError) as error:  # said, and tried again
+        except (EvoteError, OSError) as error:  # reported, with an offer to retry
             say_failure(error)
             if instead is not None:
                 tell(instead)
@@ -188,7 +158,7 @@ def attempt(
 
 @contextmanager
 def _telling_notices() -> Iterator[None]:
-    """Say what a step has noticed when it ends, while the bureau can still act on it."""
+    """Print a step's notices as soon as it ends, while the bureau can still act on them."""
     with gathered(alone=True) as noticed:
         try:
             yield
@@ -199,7 +169,7 @@ def _telling_notices() -> Iterator[None]:
 
 
 def _ask_what_now(help_text: Phrase, another: Phrase | None, later: Phrase) -> bool:
-    """Ask what to do after a failure; return whether another trustee is wanted."""
+    """Ask what to do after a failure; return whether the user chose `another`."""
     try_again, help_me = Phrase("Try again"), Phrase("Help")
     ways = [try_again, *((another,) if another else ()), later, help_me]
     while (chosen := ways[choose("What now?", ways)]) is help_me:

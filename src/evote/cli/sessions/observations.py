@@ -20,7 +20,7 @@ from evote.tally.remarks import Remarks, publishable, tidy_remarks
 
 
 def write_observations(remarks: Remarks) -> str:
-    """Let the bureau write until it says that all is there, and return that."""
+    """Let the bureau edit its observations until it confirms them, and return the text."""
     if remarks.is_begun():
         tell("These observations were saved earlier; they are not in the minutes yet.")
     elif not remarks.proposed():
@@ -78,7 +78,7 @@ def _remove(remarks: Remarks) -> None:
 
 def _edit(remarks: Remarks) -> None:
     editor = os.environ.get("VISUAL") or os.environ.get("EDITOR") or shutil.which("nano")
-    with keyboard() as keys, suppress(click.ClickException):  # it did not start
+    with keyboard() as keys, suppress(click.ClickException):  # the editor did not start
         if editor and keys is not None:
             with keys.lent():
                 click.edit(editor=editor, filename=str(remarks.file.absolute()))

@@ -41,12 +41,10 @@ class Counted:
     """The steps from the opening of the counts to the verified end.
 
     Attributes:
-        election: From the record.
-        visitors: Where share files are.
-        shown: The result that was shown in this session.
-        asked: Whether the bureau was asked for observations in this session.
-        destroyed: Whether the bureau said that no other share is destroyed before the end.
-        verified: Whether the finished record was verified in this session.
+        shown: The result shown in this session.
+        asked: Whether this session has asked for observations.
+        destroyed: Whether the bureau has finished destroying shares for now.
+        verified: Whether this session has verified the finished record.
     """
 
     office: Office
@@ -58,7 +56,7 @@ class Counted:
     verified: bool = False
 
     def steps(self, *, ended: bool) -> tuple[GuidedStep, ...]:
-        """Return the steps as the folder stands now."""
+        """Return the steps for the folder's current state."""
         return (
             self._open(),
             self._sign(ended=ended),
@@ -72,7 +70,7 @@ class Counted:
             return self.office.count(remarks=remarks, progress=progress)
 
     def _finish_with_lots(self) -> Outcome:
-        """Open the counts; where ties wait for lots, draw them first."""
+        """Open the counts, first drawing lots for any ties."""
         while True:
             try:
                 return self._finish()
@@ -110,7 +108,7 @@ class Counted:
         missing = folder.look(MINUTES, keys).need if waits else None
 
         def sign() -> None:
-            if folder.has(MINUTES) and folder.is_withdrawn(MINUTES):  # interrupted meanwhile
+            if folder.has(MINUTES) and folder.is_withdrawn(MINUTES):  # the withdrawal was interrupted
                 folder.clear(MINUTES)
             if not folder.has(MINUTES):
                 self._finish()
@@ -245,7 +243,7 @@ class Counted:
         )
 
     def say_end(self) -> None:
-        """Say what was achieved, and what is to be done next."""
+        """Print the summary and next steps."""
         tell("Done: the count is finished and verified.")
         self._say_late_remarks()
         tell("Next, print the minutes, and sign them by hand:")

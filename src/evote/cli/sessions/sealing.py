@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The last steps of the ceremony: check list, sealing, opening; and the sealing's check list for a command."""
+"""The last steps of the ceremony: check list, sealing and opening."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from evote.record.election import PublicElection
 
 
 def say_check_list(items: Iterable[CheckItem]) -> None:
-    """Say every item of the check list: right, or what is wrong."""
+    """Print each item of the check list with its outcome."""
     for item in items:
         if item.failure is None:
             tell("  [ok]    {item}: {found}", item=item.name, found=item.found)
@@ -39,9 +39,8 @@ class Sealing:
     """The steps from the check list to the open vote.
 
     Attributes:
-        visitors: Where share files are.
-        changes: What the bureau can still change.
-        listed: Whether the bureau has heard the check list in this session, and agreed.
+        changes: Returns menu entries for the changes still possible.
+        listed: Whether the bureau has approved the check list in this session.
     """
 
     office: Office
@@ -50,7 +49,7 @@ class Sealing:
     listed: bool = False
 
     def steps(self, draft: Draft, agenda: Agenda) -> tuple[GuidedStep, ...]:
-        """Return the steps as the folder stands now."""
+        """Return the steps for the folder's current state."""
         sealed = "seal" in agenda.done
         due = draft.mode == "TEST" or time.time() >= draft.timetable.opens
         proposed = ActsFolder(self.office.folder).has(SEAL)
@@ -146,7 +145,7 @@ def say_election_id(election: PublicElection) -> None:
 
 
 def say_end_of_ceremony(office: Office) -> None:
-    """Say what was achieved, and what is to be done next and by when."""
+    """Print the summary, the next steps and their dates."""
     directory, election, phase = office.folder, office.election, office.agenda().phase
     if phase == Phase.TALLIED:
         tell("This election has been counted. Next, print the minutes and let others verify the record:")

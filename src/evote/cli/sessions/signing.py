@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Signatures of the bureau in a guided session: an act that waits is read out, and trustees sign it."""
+"""Reading out and signing pending acts in a guided session."""
 
 from __future__ import annotations
 
@@ -33,28 +33,20 @@ HERE = Phrase("{who}, at this machine")
 def turns(
     line: Phrase, people: Iterable[TrusteeRecord], visit: Callable[[TrusteeRecord], object], help_text: Phrase
 ) -> list[Way]:
-    """Return a line of a menu for each trustee; when a visit fails, another trustee may go first."""
+    """Return a menu entry for each trustee; if a visit fails, another trustee may go first."""
     tried = partial(attempt, help_text=help_text, other=OTHER)
     return [(line.filled(who=named(one)), partial(tried, partial(visit, one))) for one in people]
 
 
 def by_stick(directory: Path, command: Phrase, help_text: Phrase = HELP_SHARES) -> Way:
-    """Return the line of a menu for trustees who type `command` on their own machines."""
+    """Return the menu entry for trustees who run `command` on their own machines."""
     return STICK, partial(attempt, partial(carry, directory, command), help_text=help_text, other=OTHER)
 
 
 def with_signatures(
     directory: Path, visitors: Visitors, act: Callable[[], None], changes: Sequence[Way] = ()
 ) -> None:
-    """Do an act of the bureau; as long as signatures are missing, let trustees sign, then do it again.
-
-    Args:
-        act: Proposes the act, and puts it into force once it is signed.
-        changes: As for `sign_in_turn`.
-
-    Raises:
-        Leave: The bureau goes on later.
-    """
+    """Call `act` to propose an act, collect any missing signatures, then call it again to put the act into force."""
     while True:
         try:
             return act()
@@ -67,13 +59,9 @@ def with_signatures(
 
 
 def sign_in_turn(directory: Path, name: str, visitors: Visitors, changes: Sequence[Way] = ()) -> bool:
-    """Read an act out, and let trustees sign just that, here or on their own machines, until a quorum has.
+    """Read out an act and collect signatures on that exact act, here or by stick, until a quorum has signed.
 
-    Args:
-        changes: How the act can still be changed.
-
-    Returns:
-        Whether it is signed; False if it was changed, here or elsewhere, and has to be read out anew.
+    Return False if it was changed, through the `changes` menu entries or elsewhere, and must be read out again.
     """
     proposal = read_out_act(directory, name, 1, Phrase("This is what the bureau signs:"))
     try:
@@ -87,7 +75,7 @@ def sign_in_turn(directory: Path, name: str, visitors: Visitors, changes: Sequen
 
 @dataclass(frozen=True, slots=True)
 class _Signing:
-    """An act as it was read out, and those who sign it."""
+    """Collects signatures on an act as it was read out."""
 
     folder: ActsFolder
     proposal: Proposal

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`evote tally DIR`: from the closing to the verified result as a guided session.
 
-Where the session is follows from the folder alone, so it goes on after any interruption.
+Progress is read from the folder alone, so the session resumes after any interruption.
 """
 
 from __future__ import annotations
@@ -47,14 +47,10 @@ from evote.verify.sums import needs_opening
 
 
 def hold_tally(directory: Path, actor: str) -> None:
-    """Hold the session that is due in this folder.
-
-    Args:
-        directory: The office's election folder, or a trustee's copy.
+    """Run the bureau's session, or a trustee's in a copy. Requires a terminal.
 
     Raises:
-        StateError: Nothing is sealed here, or the vote was not opened (ACT-1, ACT-3).
-        Refusal: There is no terminal.
+        StateError: The election is not sealed, or the vote was never opened (ACT-1, ACT-3).
     """
     require_terminal(
         Phrase("evote close {directory}", directory=directory),
@@ -78,13 +74,12 @@ def hold_tally(directory: Path, actor: str) -> None:
 
 @dataclass(slots=True)
 class TallySession:
-    """What the session knows besides the folder: what was verified here, and how the trustees work.
+    """The bureau's tally session, with the state that the folder does not record.
 
     Attributes:
-        election: From the record.
-        closing: Verified in this session.
-        common: Whether the bureau has chosen this machine as a common machine.
-        lost: Trustees whose share or code was said to be lost.
+        closing: Set once this session has verified it.
+        common: Whether the bureau chose to decrypt on this machine.
+        lost: Trustees whose share or code was reported lost.
     """
 
     office: Office
@@ -99,13 +94,13 @@ class TallySession:
         self.counted = Counted(self.office, self.election, self.visitors)
 
     def run(self) -> None:
-        """Lead through all that is not done."""
+        """Run the remaining steps."""
         command = Phrase("evote tally {directory}", directory=self.office.folder)
         run_session(command, self.office, self.plan)
         self.counted.say_end()
 
     def plan(self, agenda: Agenda) -> SessionPlan:
-        """Return the steps as the agenda has them."""
+        """Return the steps for this agenda."""
         manifest, done = self.election.manifest, agenda.done
         return manifest, (
             self._close(done="closing" in done),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A trustee's session on a machine of their own: what is due from them now, with one share file and one code.
+"""A trustee's session on their own machine, covering all their current tasks.
 
 Everything is verified and shown before the code is asked for.
 """
@@ -36,16 +36,7 @@ Work = Callable[[Trustee], None]
 
 
 def hold_trustee_session(directory: Path, command: Phrase) -> None:
-    """Do what is due from a trustee in their copy of an election folder.
-
-    Args:
-        directory: The copy, as `evote export` wrote it.
-        command: What to type to go on.
-
-    Raises:
-        StateError: The folder is none of an election (BOX-12).
-        Refusal: There is no terminal.
-    """
+    """Run a trustee's tasks in an exported election folder (BOX-12), on a terminal; `command` resumes the session."""
     require_terminal(
         Phrase("evote ceremony check {directory} --share FILE --code-file FILE", directory=directory),
         Phrase("evote sign {directory} --share FILE --code-file FILE", directory=directory),
@@ -91,7 +82,7 @@ def _serve(directory: Path, path: Path, file: KeyShareFile) -> None:
 
 
 def _ask_share_file(directory: Path, known: Path | None) -> Path:
-    """Ask for a share file; in a folder it is the only one of this election's key."""
+    """Ask for a share file, or a folder that holds exactly one for this election."""
     path = ask_path("Your share file:", known, before_a_code=True)
     right = []
     for one, file in share_files(path) if is_folder(path) else ():
@@ -110,7 +101,7 @@ def _ask_share_file(directory: Path, known: Path | None) -> Path:
 
 
 def _prepare(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, duty: Duty) -> Work:
-    """Verify and show what a duty is about; return what to do once the share is open."""
+    """Verify and show a duty; return the action to run once the share is open."""
     match duty.step:
         case "drill":
             say_fingerprint(keys)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A trustee who comes to this machine with a share file and a code."""
+"""Asking trustees at this machine for their share files and codes."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from evote.record.keys import KeyRecord, TrusteeRecord
 
 
 def open_with_code(directory: Path, path: Path, keys: KeyRecord, trustee: TrusteeRecord) -> Trustee:
-    """Ask a trustee for the code of their share file, again as long as it is wrong, and open the share.
+    """Ask for a trustee's code until it opens their share.
 
     Raises:
-        Back: The trustee has typed none.
+        Back: The trustee entered nothing.
         ParameterError: The file belongs to another key (KEY-8).
-        FaultyTrustee: The share is not the committed one (KEY-5).
+        FaultyTrustee: The share does not match its commitment (KEY-5).
     """
     while code := ask_hidden(Phrase("Activation code for {name} (hidden):", name=trustee.name)):
         tell("Opening the share: this takes a few seconds.")
@@ -37,25 +37,19 @@ def open_with_code(directory: Path, path: Path, keys: KeyRecord, trustee: Truste
 
 
 class Overtaken(Exception):
-    """Another window has changed what this one was about to do."""
+    """Another window changed the key or act that this session was working on."""
 
 
 @dataclass(slots=True)
 class Visitors:
-    """The trustees who come to this machine: where their share files were the last time.
-
-    Attributes:
-        directory: The election folder.
-        folder: Where the last share file was.
-        places: Trustee id -> share file.
-    """
+    """Remembers the last share folder used (`folder`) and each trustee's share file (`places`)."""
 
     directory: Path
     folder: Path | None = None
     places: dict[str, Path] = field(default_factory=dict)
 
     def ask_share_file(self, keys: KeyRecord, trustee: TrusteeRecord) -> Path:
-        """Ask a trustee for their share file; in a folder it is the one of this key."""
+        """Ask a trustee for their share file; given a folder, find their file for this key."""
 
         def find(folder: Path) -> Path | None:
             wanted = (trustee.id, keys.digest())
@@ -73,25 +67,17 @@ class Visitors:
             void = file.header.trustee == trustee.id and file.header.keys != keys.digest()
             return (
                 find(path.parent) if void else None
-            ) or path  # the share of a new key lies beside the old one
-        others = [
-            one for one, _ in share_files(path)
-        ]  # on a stick that was mixed up: its owner is then named
+            ) or path  # a new key's share is saved next to the old one
+        others = [one for one, _ in share_files(path)]  # so that a mixed-up stick's owner can be named
         return find(path) or (others[0] if len(others) == 1 else path / f"{trustee.id}.share")
 
     def open_share(
         self, keys: KeyRecord, trustee: TrusteeRecord, verify: Callable[[], None] = lambda: None
     ) -> Trustee:
-        """Ask a trustee for share file and code, open the share, and check it against the commitments.
+        """Ask a trustee for their share file and code, and check the share's owner (KEY-8) and commitment (KEY-5).
 
-        Args:
-            trustee: Who has come.
-            verify: Raises if another window has changed what they came for; called before and after they type.
-
-        Raises:
-            Back: The trustee gives up.
-            ParameterError: It is somebody else's file (KEY-8), or none.
-            FaultyTrustee: The share is not the committed one (KEY-5).
+        `verify` runs before and after they type, and raises if another window has changed their task. `Back` is raised
+        if the trustee gives up.
         """
         verify()
         path = self.ask_share_file(keys, trustee)

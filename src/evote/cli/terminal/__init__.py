@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is said and asked at a terminal, in the reader's language."""
+"""Terminal input and output in the user's language."""

@@ -23,7 +23,7 @@ from evote.record import layout
 
 class _Console(Console):
     def on_broken_pipe(self) -> None:
-        """Leave the exit status to us."""
+        """Raise instead of exiting, so that the command chooses the exit status."""
         raise BrokenPipeError
 
 
@@ -44,7 +44,7 @@ def say_json(answer: Mapping[str, object]) -> None:
 
 
 def spoken(digest: bytes) -> str:
-    """Write a digest in groups of four for reading aloud."""
+    """Format a digest in groups of four for reading aloud."""
     text = digest.hex()
     return " ".join(text[start : start + 4] for start in range(0, len(text), 4))
 
@@ -57,16 +57,12 @@ def say_digest(digest: bytes) -> None:
 
 
 def moment(seconds: int) -> str:
-    """Write POSIX seconds in words, in the language in use."""
+    """Format POSIX seconds in words, in the current language."""
     return spoken_text(hour_in_words(seconds))
 
 
 def verify_is_no_record(directory: Path) -> None:
-    """Check that this is not the record itself where an election folder is asked for.
-
-    Raises:
-        ParameterError: It is.
-    """
+    """Raise `ParameterError` if a record was given instead of an election folder."""
     if is_file(directory / layout.SEAL):
         raise ParameterError(
             "{directory} is a record; give the folder that contains it.", directory=printable(directory)
@@ -75,10 +71,7 @@ def verify_is_no_record(directory: Path) -> None:
 
 @contextmanager
 def progress_bar(title: LiteralString | Phrase) -> Iterator[Callable[[str, int, int], None]]:
-    """Show progress with the time left on a terminal; yield what to call with (what, done, total).
-
-    A dumb terminal is told what goes on, once, on a line of its own.
-    """
+    """Show a progress bar and yield its callback (what, done, total). A dumb terminal gets only the title."""
     terminal = Console(stderr=True)
     if not terminal.is_terminal:
         yield lambda *_: None
@@ -95,7 +88,7 @@ def progress_bar(title: LiteralString | Phrase) -> Iterator[Callable[[str, int, 
 
 @contextmanager
 def waiting(title: LiteralString | Phrase) -> Iterator[None]:
-    """Show on a terminal that something of unknown length goes on."""
+    """Show a spinner on a terminal during work of unknown length."""
     terminal = Console(stderr=True)
     if terminal.is_dumb_terminal:
         terminal.print(spoken_text(title), markup=False)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an act of the bureau says, in plain words, for those who sign it."""
+"""Describing the bureau's acts in plain words for their signers."""
 
 from __future__ import annotations
 
@@ -38,13 +38,7 @@ from evote.verify.lots import tell_drawings
 
 
 def describe_act(act: SignedAct, election: PublicElection, record: RecordFolder) -> None:
-    """Print an act, what it belongs to, and the digest that is signed, in groups of four.
-
-    Args:
-        act: Verified.
-        election: Its election; for a seal, the one that it would seal.
-        record: Where the minutes are.
-    """
+    """Print a verified act, its election (for a seal, the proposed one) and the digest to be signed."""
     if isinstance(act, Seal):
         _describe_seal(act, election)
     else:
@@ -124,7 +118,7 @@ def _describe_seal(act: Seal, election: PublicElection) -> None:
 
 
 def tell_hours(manifest: Manifest) -> None:
-    """Say the hours of the vote in words."""
+    """Print the voting times."""
     hours = manifest.timetable
     tell(
         "Opens {opens}, closes {closes}, grace until {grace}.",
@@ -135,13 +129,13 @@ def tell_hours(manifest: Manifest) -> None:
 
 
 def tell_doubts(doubts: Iterable[Phrase]) -> None:
-    """Say what is allowed, and may be a mistake."""
+    """Warn about settings that are allowed but may be mistakes."""
     for doubt in doubts:
         tell("  [CHECK] {doubt}.", doubt=doubt)
 
 
 def tell_minimum(manifest: Manifest) -> None:
-    """Say among how many each vote hides, and where those who sign give that up (WGT)."""
+    """Print the minimum number of ballots per result, and where the signers waive that protection (WGT)."""
     least = Phrase("{number} ballot", "{number} ballots", manifest.counting.minimum)
     tell("Minimum for a result to be opened: {least}.", least=least)
     if small := [one.id for one in manifest.contests if one.accept_small]:
@@ -154,7 +148,7 @@ def tell_minimum(manifest: Manifest) -> None:
 
 
 def by_lists(contests: Iterable[Contest]) -> Iterator[tuple[list[Contest], list[Phrase]]]:
-    """Yield contests that have the same lists, and of each list its place, name and candidates, in order."""
+    """Yield each group of contests that share the same lists, with a line describing each list."""
     groups: dict[tuple[CandidateList, ...], list[Contest]] = {}
     for contest in contests:
         groups.setdefault(contest.lists, []).append(contest)
@@ -249,7 +243,7 @@ def _describe_change(before: InForce, after: InForce, change: Change) -> None:
 
 
 def name_contests(contests: frozenset[str]) -> None:
-    """Print the ids of contests, one a line."""
+    """Print contest ids, one per line."""
     for contest in sorted(contests):
         tell("  {contest}", contest=contest)
 
@@ -266,7 +260,7 @@ def describe_draft(draft: Draft) -> None:
 
 
 def _describe_contests(draft: Draft) -> None:
-    """Say the contests, and once what several have in common: their lists and candidates."""
+    """Print the contests, showing shared lists and candidates only once."""
     for contests, lists in by_lists(draft.contests):
         tell("Contests:")
         tell_each(

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is said and asked on a terminal: paragraphs, fingerprints, questions, menus, secrets.
+"""Terminal dialogue: paragraphs, fingerprints, questions, menus and secrets.
 
-Everything is plain text in reading order: no colour, frame or cursor movement carries a meaning, so a dumb terminal
-and a screen reader tell as much as any other. A text is broken between words.
+Everything is plain text in reading order. Colour, frames and cursor movement carry no meaning, so nothing is lost on a
+dumb terminal or with a screen reader.
 """
 
 from __future__ import annotations
@@ -35,13 +35,13 @@ _YES: Final = ("y", "yes", "o", "oui")
 _NO: Final = ("n", "no", "non")
 _NUMBER: Final = re.compile(r"[0-9]{1,4}\.?")
 Way = tuple[Phrase, Callable[[], object]]
-"""A line of a menu, and what it does."""
+"""A menu entry: its label and action."""
 _BACK: Final = "0"
 BACK: Final = Phrase("Back")
 
 
 class Back(Exception):
-    """Whoever was asked for a file goes back to where they came from."""
+    """The user cancels a question and returns to the previous menu."""
 
 
 def say_failure(error: EvoteError | OSError) -> None:
@@ -55,7 +55,7 @@ def say_failure(error: EvoteError | OSError) -> None:
 
 
 def heading(title: LiteralString | Phrase, mode: Mode) -> None:
-    """Open a screen: the mode, and a title between two lines."""
+    """Print the mode and a title between two rules."""
     line = "-" * _WIDTH
     say()
     say(line)
@@ -66,7 +66,7 @@ def heading(title: LiteralString | Phrase, mode: Mode) -> None:
 
 
 def say_mode(mode: Mode) -> None:
-    """Say, so that nobody can overlook it, whether this counts."""
+    """Show prominently whether this is a rehearsal or a real election."""
     if mode == "TEST":
         line = spoken_text("*** REHEARSAL / TEST: THIS DOES NOT COUNT ***")
     else:
@@ -75,14 +75,14 @@ def say_mode(mode: Mode) -> None:
 
 
 def tell(text: LiteralString | Phrase, **values: object) -> None:
-    """Say a paragraph; on a terminal it is broken between words, and each line indented as far as the first."""
+    """Print a paragraph; on a terminal, wrap it and keep its indentation."""
     body = spoken_text(text, **values)
     for line in _broken(body):
         console.print(line, markup=False)
 
 
 def _broken(body: str) -> list[str]:
-    """Break a text between words, on a terminal."""
+    """Split text into lines, wrapping between words on a terminal."""
     lines = body.splitlines() or [""]
     if not console.is_terminal:
         return lines
@@ -102,26 +102,20 @@ def show_command(text: LiteralString | Phrase, **values: object) -> None:
 
 
 def tell_each(items: Iterable[Phrase | str]) -> None:
-    """Say a list, an item a line."""
+    """Print items, one per line."""
     for item in items:
         tell("    {item}", item=item)
 
 
 def read_aloud(what: LiteralString | Phrase, digest: bytes, compare: LiteralString | Phrase) -> None:
-    """Show a fingerprint for reading aloud: groups of four, four groups a line.
-
-    Args:
-        what: What it is the fingerprint of.
-        digest: Bytes.
-        compare: With whom or what it is compared.
-    """
+    """Show a labelled fingerprint to read aloud, followed by instructions for comparing it."""
     tell("{what}, to be read aloud:", what=_phrase(what))
     say_digest(digest)
     tell(compare)
 
 
 def ask(question: LiteralString | Phrase, default: str = "") -> str:
-    """Ask for a line of text; an empty one is the default."""
+    """Ask for a line of text; an empty answer selects the default."""
     while True:
         found = " ".join(without_marks(ask_line(_with_default(question, default))).split()) or default
         if not found:
@@ -140,11 +134,9 @@ def _with_default(question: LiteralString | Phrase, default: object) -> str:
 
 
 def ask_line(prompt: str, fits: Callable[[str], object] = bool) -> str:
-    """Ask for a line that may be empty.
+    """Ask for a possibly empty line, with an already translated prompt.
 
-    Args:
-        prompt: What is asked, in the reader's language.
-        fits: Whether a text may be the beginning of an answer. Any other is shown as stars: it may be a code.
+    Input that `fits` rejects as the start of an answer is shown as stars, since it may be a code.
     """
     return _read(prompt, lambda typed: typed if fits(typed.strip()) else "*" * len(typed)).strip()
 
@@ -165,15 +157,9 @@ def _unbroken_words(prompt: str) -> str:
 def ask_path(
     question: LiteralString | Phrase, default: Path | None = None, *, before_a_code: bool = False
 ) -> Path:
-    """Ask for a file or folder, typed or as a file manager pastes it.
+    """Ask for a path, typed or pasted from a file manager; raise `Back` if the user cancels.
 
-    Args:
-        question: What is asked.
-        default: What an empty line means.
-        before_a_code: Whoever is asked may type a code instead; what looks like no path is not shown.
-
-    Raises:
-        Back: Neither is wanted.
+    With `before_a_code`, input that does not look like a path is masked, since it may be a code typed too early.
     """
     prompt = _with_default(
         Phrase("{question} (0 = back)", question=_phrase(question)), default and printable(default)
@@ -202,12 +188,12 @@ def _is_there(path: Path) -> bool:
 
 
 def pasted_path(typed: str) -> Path:
-    """Return the path that is meant: of all readings the first that exists, else the likeliest."""
+    """Unquote a pasted path; return the first interpretation that exists, or else the likeliest."""
     bare = typed.strip("'\"«»“”‘’ \u00a0\u202f\u202a\u202c")
     if bare.startswith("file://"):
         bare = unquote(bare.removeprefix("file://").removeprefix("localhost"))
     readings = [typed, bare]
-    with suppress(ValueError):  # not one word of a shell
+    with suppress(ValueError):  # not a single shell word
         (word,) = shlex.split(typed)
         readings += [word] if re.search(r"""\\\W|'"'""", typed) else []
     paths = [Path(os.path.expanduser(one)) for one in readings]  # noqa: PTH111 - leaves an unknown user as it is
@@ -215,11 +201,7 @@ def pasted_path(typed: str) -> Path:
 
 
 def ask_folder(question: LiteralString | Phrase) -> Path:
-    """Ask for a folder to write to; one that does not exist is asked for again, unless it is to be made.
-
-    Raises:
-        Back: None is wanted.
-    """
+    """Ask for an output folder, with a confirmation if it does not exist; raise `Back` if the user cancels."""
     while True:
         folder = ask_path(question)
         missing = Phrase(
@@ -232,7 +214,7 @@ def ask_folder(question: LiteralString | Phrase) -> Path:
 
 
 def confirm(question: LiteralString | Phrase) -> bool:
-    """Ask a question of yes or no; there is no default."""
+    """Ask a yes/no question, with no default."""
     while True:
         prompt = spoken_text("{question} (yes/no)", question=_phrase(question))
         found = ask_line(
@@ -244,7 +226,7 @@ def confirm(question: LiteralString | Phrase) -> bool:
 
 
 def choose(question: LiteralString | Phrase, ways: Sequence[Phrase]) -> int:
-    """Show a small numbered menu and return the place of what was chosen, from 0."""
+    """Show a numbered menu and return the zero-based index of the choice."""
     say()
     tell(question)
     for number, way in enumerate(ways, 1):
@@ -257,12 +239,12 @@ def choose(question: LiteralString | Phrase, ways: Sequence[Phrase]) -> int:
 
 
 def offer(question: LiteralString | Phrase, ways: Sequence[Way]) -> object:
-    """Show a menu, do what is chosen, and return what comes of it."""
+    """Show a menu, run the chosen action and return its result."""
     return ways[choose(question, [words for words, _ in ways])][1]()
 
 
 def ask_hidden(question: LiteralString | Phrase) -> str:
-    """Ask for a secret, which is not shown while it is typed."""
+    """Ask for a secret without echoing it."""
     return _read(spoken_text(question), lambda _: "")
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How every command ends: with one of three answers, in one sentence, and with what it noticed on its way.
+"""Ending a command: one of the three answers, in one sentence, plus any notices.
 
 Spec: ANS-2
 """
@@ -31,12 +31,12 @@ _MOST_NAMED: Final = 1000
 
 @contextmanager
 def in_one_sentence() -> Iterator[None]:
-    """Turn whatever ends a command early into a refusal, or into the third answer."""
+    """Convert known errors and interrupts into `Refusal` or `Unchecked`."""
     try:
         yield
     except (click.ClickException, click.exceptions.Exit):
         raise
-    except BrokenPipeError:  # nobody reads any more
+    except BrokenPipeError:  # the reader has closed the pipe
         raise SystemExit(Unchecked.exit_code) from None
     except (KeyboardInterrupt, Exception) as error:
         if (answer := _answer(error)) is None:
@@ -60,7 +60,7 @@ def _answer(error: BaseException) -> Refusal | None:
 
 @contextmanager
 def answering(context: click.Context) -> Iterator[None]:
-    """Run a command, and tell a program that asked for JSON of the third answer too."""
+    """Run a command and print its notices; also report `Unchecked` as JSON if JSON was requested."""
     with gathered() as noticed:
         try:
             with in_one_sentence(), interrupts:
@@ -87,13 +87,13 @@ def _tell(noticed: Notices) -> None:
 
 @contextmanager
 def own_process() -> Iterator[None]:
-    """See to the streams of a process, and that no fault of this program ends it with the status of «wrong»."""
+    """Set up and flush the standard streams, and keep a crash from exiting with the status that means "invalid"."""
     for name in ("stdin", "stdout", "stderr"):
-        if getattr(sys, name) is None:  # closed: the next file that is opened would take its place
+        if getattr(sys, name) is None:  # closed: the next file opened would take its descriptor
             descriptor = os.open(os.devnull, os.O_RDWR)
             os.set_inheritable(descriptor, True)
             setattr(sys, name, os.fdopen(descriptor, "r" if name == "stdin" else "w", encoding="utf-8"))
-    gc.freeze()  # what is loaded stays; and at the end nothing is worth a collection
+    gc.freeze()  # loaded modules stay alive, and collecting at exit is wasted work
     try:
         yield
     except Exception:  # noqa: BLE001 - nobody foresaw it, and a report needs the traceback
@@ -106,5 +106,5 @@ def own_process() -> Iterator[None]:
         for stream in (sys.stdout, sys.stderr):
             try:
                 stream.flush()
-            except OSError:  # it was said already, and Python would say it again
+            except OSError:  # already reported; stop Python from reporting it again
                 os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())

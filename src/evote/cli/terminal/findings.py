@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A report of verification as people and programs read it."""
+"""Formatting a verification report as text or JSON."""
 
 from __future__ import annotations
 
@@ -51,14 +51,14 @@ def print_report(report: Report) -> None:
 
 
 def tell_finding(finding: Finding) -> None:
-    """Print what is wrong, where, and by which rule."""
+    """Print a finding with its location and rule."""
     where = "" if finding.subject in finding.detail else f"{finding.subject}: "
     detail = visible(spoken_text(finding.phrase))
     tell("FAILED {rule}  {where}{detail}", rule=finding.check, where=where, detail=detail)
 
 
 def report_data(report: Report) -> dict[str, object]:
-    """Return a report for programs."""
+    """Return a report as JSON data."""
     return {
         "verified": report.verified,
         "stage": report.stage,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a holder does with their share, as commands and sessions both show it."""
+"""A holder's operations on their share, used by both commands and sessions."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from evote.record.quorum import role_name
 def open_holder(
     directory: Path, share_file: Path, code_file: Path | None, keys: KeyRecord, out: Path | None
 ) -> Trustee:
-    """Ask for the code of a share file, unless a file holds it, and open the share."""
+    """Open a share with the code from `code_file` or a prompt."""
     code = ask_code(read_share_file(share_file).header.name, code_file)
     return Trustee.open(directory, share_file, code, keys=keys, out=out)
 
@@ -30,7 +30,7 @@ def open_holder(
 def read_out_act(
     directory: Path, name: str, workers: int | None, introduction: Phrase | None = None
 ) -> Proposal:
-    """Verify an act that waits, and show it."""
+    """Verify and show a pending act."""
     with progress_bar("Verifying the acts to sign") as progress:
         proposal = Proposal.read(directory, name, workers=workers, progress=progress)
     if introduction:
@@ -40,7 +40,7 @@ def read_out_act(
 
 
 def take_part(holder: Trustee) -> None:
-    """Do what is due in the drill."""
+    """Run and report the holder's next step in the drill."""
     with waiting("Processing the share"):
         contributed, posted = holder.drill()
     if contributed:

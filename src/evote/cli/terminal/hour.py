@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Hours as people type them at the command line, and read them back."""
+"""Parsing and displaying times on the command line."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from evote.notices import notice
 
 
 class Hour(click.ParamType[int]):
-    """An hour: `2024-06-18 18:00` in the zone in which hours are told, or with an offset, `2024-06-18T18:00+02:00`."""
+    """A time: `2024-06-18 18:00` in the display time zone, or with an offset, `2024-06-18T18:00+02:00`."""
 
     name = "HOUR"
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
-        """Return POSIX seconds; an hour that comes twice or never, because clocks change, is refused."""
+        """Return POSIX seconds, refusing a local time that a clock change repeats or skips."""
         if isinstance(value, int):
             return value
         try:
@@ -44,5 +44,5 @@ class Hour(click.ParamType[int]):
 
 
 def hour_everywhere(seconds: int) -> str:
-    """Write POSIX seconds as hours are told here, and in UTC, so that nobody reads another hour."""
+    """Format POSIX seconds in both the display time zone and UTC, to avoid ambiguity."""
     return f"{moment(seconds)} ({datetime.fromtimestamp(seconds, tz=UTC):%Y-%m-%d %H:%M} UTC)"

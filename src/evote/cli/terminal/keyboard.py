@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The keyboard, read key by key: the terminal echoes nothing by itself, and a line may have any length.
+"""Key-by-key input, with terminal echo off and no limit on line length.
 
-So a code is not shown when it is typed too early or after Ctrl-Z, and an interrupt is heard at any moment.
+A code therefore stays hidden even if typed too early or after Ctrl-Z, and interrupts are noticed at any time.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from rich.cells import cell_len
 from evote.interrupts import interrupts
 
 Shown = Callable[[str], str]
-"""What was typed -> what the screen shows of it."""
+"""Maps typed text to displayed text."""
 _INPUT, _LOCAL, _CONTROLS = 0, 3, 6
 _PAUSE: Final = 0.25  # seconds without a key: longer than any gap in a paste
 _END: Final = "\x04"
@@ -36,15 +36,10 @@ _HALF_A_KEY: Final = re.compile(r"\x1b(\[[0-?]*|O)?\Z")
 
 
 class Keyboard:
-    """A terminal that this process has taken over.
-
-    Args:
-        descriptor: Where keys come from.
-        write: Writes to its screen.
-    """
+    """A terminal that this process has taken over."""
 
     def __init__(self, descriptor: int, write: Callable[[str], object]) -> None:
-        import termios  # POSIX only; readers of a record do without
+        import termios  # POSIX only, and not needed to read a record
 
         self._descriptor, self._write = descriptor, write
         self._theirs, ours = termios.tcgetattr(descriptor), termios.tcgetattr(descriptor)
@@ -58,7 +53,7 @@ class Keyboard:
         self._resumed = self._fresh = False
 
     def _set(self, modes: list[Any]) -> None:
-        """Set the terminal, and forget what was typed."""
+        """Set the terminal modes and discard pending input."""
         import termios
 
         with suppress(termios.error):  # it may be gone
@@ -70,7 +65,7 @@ class Keyboard:
 
     @contextmanager
     def taken(self) -> Iterator[None]:
-        """Keep the terminal silent, also after a shell had it; every way out leaves it as it was."""
+        """Keep echo off, even after suspension to a shell, and always restore the terminal on exit."""
         with (
             handling(signal.SIGCONT, self._resume),
             handling(
@@ -94,22 +89,16 @@ class Keyboard:
                 self._set(self._ours)
 
     def line(self, prompt: str, shown: Shown) -> str:
-        """Ask for a line; what was typed before the question does not answer it.
-
-        Raises:
-            EOFError: Ctrl-D, or the terminal is gone.
-        """
+        """Ask for a line, discarding type-ahead; raise `EOFError` on Ctrl-D or a closed terminal."""
         self._begin()
         lines = [""]
         self._type(prompt, lines, shown, lambda: None)
         return lines[0]
 
     def text(self, prompt: str, keep: Callable[[str], None]) -> None:
-        """Ask for lines up to an empty one that nothing follows, or up to Ctrl-D.
+        """Read lines until Ctrl-D, or an empty line with no input after it.
 
-        Args:
-            prompt: Stands before each line.
-            keep: Is given all that was typed, before it is shown.
+        `keep` receives the whole text so far, before new input is echoed.
         """
         self._begin()
         lines = [""]
@@ -130,13 +119,13 @@ class Keyboard:
         self._resumed = False
 
     def _type(self, prompt: str, lines: list[str], shown: Shown, save: Callable[[], None]) -> str:
-        """Let the last of some lines be typed."""
+        """Read keys into `lines[-1]` until Enter."""
         self._write(prompt)
         while True:
             heard, before = self._listen(), shown(lines[-1])
             if self._resumed:
                 self._resumed = False
-                if before != lines[-1]:  # nobody knows how far they had come
+                if before != lines[-1]:  # hidden input restarts: the user cannot see where they stopped
                     lines[-1] = before = ""
                 self._write(f"\n{prompt}{before}")
             if not heard:
@@ -148,7 +137,7 @@ class Keyboard:
                     raise EOFError
                 return lines[-1]
             lines[-1] = _edited(lines[-1], key)
-            if self._fresh:  # before any of it is shown: a closing window leaves no time afterwards
+            if self._fresh:  # save before echoing: the window may close at any moment
                 save()
                 self._fresh = False
             self._write(_change(before, shown(lines[-1])))
@@ -176,7 +165,7 @@ class Keyboard:
 
 
 def _edited(line: str, key: str) -> str:
-    """Return a line after a key; arrows and other keys that write nothing leave it as it is."""
+    """Apply a key to a line, ignoring arrows and other non-editing control keys."""
     if key in ("\x7f", "\b"):
         return line[:-1]
     if key == "\x17":  # Ctrl-W
@@ -189,7 +178,7 @@ def _edited(line: str, key: str) -> str:
 
 
 def _change(before: str, after: str) -> str:
-    """Return what turns one line on the screen into another."""
+    """Return the output that changes the displayed line from `before` to `after`."""
     same = next(
         (at for at, pair in enumerate(zip(before, after, strict=False)) if pair[0] != pair[1]),
         min(len(before), len(after)),
@@ -202,7 +191,7 @@ def _change(before: str, after: str) -> str:
 
 @contextmanager
 def handling(number: int, handler: Any) -> Iterator[None]:
-    """Handle a signal in this block; only the main thread can."""
+    """Install a signal handler for this block; do nothing outside the main thread."""
     with ExitStack() as stack:
         if threading.current_thread() is threading.main_thread():
             stack.callback(signal.signal, number, signal.signal(number, handler))
@@ -214,10 +203,9 @@ _taken: Final = ContextVar[Keyboard | None]("keyboard", default=None)
 
 @contextmanager
 def keyboard(*, even_if_piped: bool = False) -> Iterator[Keyboard | None]:
-    """Take the terminal over, unless that is done; None where there is none.
+    """Take over the terminal, if not already taken, and yield it; yield None if there is no terminal.
 
-    Args:
-        even_if_piped: Take the terminal of this process where standard input is something else.
+    With `even_if_piped`, use the controlling terminal when standard input is redirected.
     """
     with ExitStack() as stack:
         found = _taken.get()
@@ -233,7 +221,7 @@ def _find(stack: ExitStack, *, even_if_piped: bool) -> Keyboard | None:
         return None
     try:
         screen = stack.enter_context(Path("/dev/tty").open("r+b", buffering=0))  # noqa: SIM115
-    except OSError:  # the process has no terminal of its own
+    except OSError:  # no controlling terminal
         return Keyboard(0, partial(click.echo, nl=False, err=True)) if typed else None
     descriptor = 0 if typed else screen.fileno()
     return Keyboard(descriptor, lambda text: screen.write(text.encode(encoding, "replace")))

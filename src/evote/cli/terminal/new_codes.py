@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A new activation code: a random one is offered first, shown to its holder alone; or one that the holder chooses."""
+"""Asking for a new activation code, offering first a random one that only its holder sees."""
 
 from __future__ import annotations
 
@@ -17,14 +17,11 @@ from evote.phrases import Phrase
 def ask_new_code(
     name: str | Phrase, verify: Callable[[str], None], ask: Callable[[Phrase], str] = ask_hidden
 ) -> str:
-    """Let a holder take a random code or choose one; it is typed until it is good enough and twice the same.
+    """Return a holder's new secret code, random or chosen, once it is accepted and confirmed.
 
     Args:
-        verify: Raises an `EvoteError` whose sentence says why a code is not good enough.
-        ask: Asks for a line that is not shown while it is typed.
-
-    Returns:
-        The code; secret.
+        verify: Raises an `EvoteError` that explains why a code is refused.
+        ask: Reads a line without echo.
 
     Spec: KEY-13
     """
@@ -53,7 +50,7 @@ def ask_new_code(
 
 
 def _show_once(name: str | Phrase, code: str) -> None:
-    """Show a code on a screen of its own, which is gone afterwards, also from what can be scrolled back to."""
+    """Show a code on the alternate screen, so that it leaves no trace in the scrollback."""
     with (
         handling(signal.SIGTSTP, signal.SIG_IGN),
         console.screen(hide_cursor=False),

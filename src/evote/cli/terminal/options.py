@@ -23,7 +23,7 @@ def _note_json(context: click.Context, _option: click.Parameter, wanted: bool) -
 
 
 def _silence_keys(context: click.Context, _option: click.Parameter, code_file: Path | None) -> Path | None:
-    """Show nothing of a code that is typed before it is asked for."""
+    """Turn echo off now, in case a code is typed before its prompt."""
     if code_file is None:
         context.find_root().with_resource(keyboard())
     return code_file
@@ -62,7 +62,7 @@ signed_option = click.option(
 
 
 def _user() -> str:
-    """Return the name under which whoever runs this is signed in on this machine."""
+    """Return the current user's login name."""
     try:
         return printable(getuser()) or "unknown"
     except (OSError, KeyError):  # a user without a name
@@ -95,19 +95,19 @@ workers_option = click.option(
 
 
 class SessionCommands(Commands):
-    """A group in which a first word that is no command is the folder of a guided session."""
+    """A group that treats an unknown command name as the folder for a guided session."""
 
     SESSION: ClassVar[str] = "guided"
 
     def collect_usage_pieces(self, ctx: click.Context) -> list[str]:
-        """Say in the usage line that a folder can stand there."""
+        """Add DIR to the usage line as an alternative to a command."""
         options, *others = super().collect_usage_pieces(ctx)
         return [options, "DIR |", *others]
 
     def resolve_command(
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
-        """Find the command that is asked for; the guided session for a folder."""
+        """Resolve a command name, falling back on the guided session."""
         is_folder = bool(args) and not args[0].startswith("-") and args[0] not in self.commands
         return super().resolve_command(ctx, [self.SESSION, *args] if is_folder else args)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The bureau in words."""
+"""Describing the bureau's members and quorum."""
 
 from __future__ import annotations
 
@@ -12,22 +12,22 @@ from evote.record.quorum import role_name
 
 
 def named(person: Member | TrusteeRecord) -> Phrase:
-    """Write a person with their role: «Anne Lefèvre (president)»."""
+    """Format a person as "name (role)"."""
     return Phrase("{name} ({role})", name=person.name, role=role_name(person.role))
 
 
 def all_named(people: Iterable[Member | TrusteeRecord]) -> Joined:
-    """Write several people with their roles."""
+    """List people with their roles."""
     return Joined(", ", map(named, people))
 
 
 def everybody(policy: KeyPolicy) -> Joined:
-    """Write the whole bureau."""
+    """List the whole bureau."""
     return all_named(member for _, member in policy.members)
 
 
 def quorum_in_words(policy: KeyPolicy) -> Joined:
-    """Write who can open the box together."""
+    """Describe the quorum needed to open the box."""
     return Joined("; ", map(_group_in_words, policy.groups))
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Codes and texts that a command is given: typed unseen, or in a file."""
+"""Reading codes and text from hidden prompts or files."""
 
 from __future__ import annotations
 
@@ -28,12 +28,7 @@ def ask_code(name: str | Phrase, code_file: Path | None) -> str:
 
 
 def ask_unseen(question: Phrase, option: str) -> str:
-    """Ask for a line without echo; it may be empty.
-
-    Args:
-        question: What is asked.
-        option: What to use where there is no terminal.
-    """
+    """Ask for a possibly empty line without echo; suggest `option` if there is no terminal."""
     return _ask(question, option, twice=False, empty=True)
 
 
@@ -49,7 +44,7 @@ def _ask(question: Phrase, option: str, *, twice: bool, empty: bool = False) -> 
 
 
 def _ask_once(question: str, option: str) -> str:
-    """Ask without echo; the terminal stays silent until the command ends."""
+    """Ask without echo, which stays off until the command ends."""
     keys = click.get_current_context().find_root().with_resource(keyboard(even_if_piped=True))
     if keys is not None:
         return keys.line(f"{question} ", lambda _: "")
@@ -75,11 +70,7 @@ def ask_phrase(name: str, phrase_file: Path | None, *, twice: bool) -> str:
 
 
 def read_codes(path: Path) -> dict[str, str]:
-    """Read `name<TAB>code` lines.
-
-    Raises:
-        ParameterError: A line has another shape (KEY-9).
-    """
+    """Read `name<TAB>code` lines; raise `ParameterError` for a malformed one (KEY-9)."""
     codes = {}
     for number, line in enumerate(read_text(path).splitlines(), 1):
         name, tab, code = line.partition("\t")
@@ -96,9 +87,5 @@ def read_codes(path: Path) -> dict[str, str]:
 
 
 def read_text(path: Path) -> str:
-    """Read a text that somebody wrote for this command.
-
-    Raises:
-        ParameterError: It is in no encoding that can be told.
-    """
+    """Read a user's text file; raise `ParameterError` if its encoding cannot be detected."""
     return text_of(read_bounded(path, _MAX_TEXT_FILE), printable(path), "KEY-9")

@@ -12,19 +12,14 @@ from evote.tally.session import Outcome
 
 
 def say_results(election: Election, outcome: Outcome) -> None:
-    """Say votes and seats of every contest.
-
-    Args:
-        election: The manifest, or its draft.
-        outcome: Of its tally.
-    """
+    """Print the votes and seats of every contest."""
     for contest in election.contests:
         say_result(contest, outcome.seats[contest.id])
     say()
 
 
 def say_result(contest: Contest, seats: SeatsRecord) -> None:
-    """Say votes and seats of one contest, list by list, and who is elected; blank apart."""
+    """Print a contest's totals, then each list's votes, seats and elected candidates."""
     say()
     tell("{title}, {college}", title=contest.title, college=contest.college)
     if seats.withheld:

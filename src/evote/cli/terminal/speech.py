@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The language of the command line: `--lang` before or after a command's name, help in the reader's language.
 
-Texts of click are in our catalogues too. Only the command line binds the catalogues to the process; a program that
-imports the library keeps its own language.
+Our catalogues include click's own messages. Only the command line binds them to the process; a program that imports the
+library keeps its own language.
 
 Spec: LNG-2, LNG-3
 """
@@ -43,7 +43,7 @@ def _lang_option() -> click.Option:
 
 
 def _asked_for(arguments: Sequence[str]) -> Language | None:
-    """Return the language that the arguments ask for, before they are parsed: wrong usage is told in it too."""
+    """Find `--lang` before the arguments are parsed, so that usage errors are translated too."""
     found: str | None = None
     for argument, following in pairwise([*arguments, ""]):
         if argument == "--":
@@ -57,10 +57,7 @@ def _asked_for(arguments: Sequence[str]) -> Language | None:
 
 @contextmanager
 def speaking(arguments: Sequence[str]) -> Iterator[None]:
-    """Speak the language that the arguments or the locale ask for, in this block; click speaks it too.
-
-    Args:
-        arguments: What was typed after the program's name.
+    """Use the language of the arguments or the locale in this block, including for click's messages.
 
     Spec: LNG-2
     """
@@ -68,7 +65,7 @@ def speaking(arguments: Sequence[str]) -> Iterator[None]:
     before = gettext.textdomain(), gettext.bindtextdomain(DOMAIN), os.environ.get("LANGUAGE")
     gettext.bindtextdomain(DOMAIN, str(CATALOGUES))
     gettext.textdomain(DOMAIN)
-    os.environ["LANGUAGE"] = language_in_use()  # processes that are started speak it too
+    os.environ["LANGUAGE"] = language_in_use()  # inherited by child processes
     try:
         yield
     finally:
@@ -81,10 +78,7 @@ def speaking(arguments: Sequence[str]) -> Iterator[None]:
 
 
 def localised(command: click.Command) -> click.Command:
-    """Return a command with `--lang`, whose help speaks the language in use; a group's commands likewise.
-
-    Args:
-        command: As its module wrote it; it stays as it is.
+    """Return a copy of a command and its subcommands, with `--lang` added and the help translated.
 
     Spec: LNG-3
     """
@@ -107,7 +101,7 @@ def _translated(text: str | None) -> str | None:
 def _localised_parameter(parameter: click.Parameter) -> click.Parameter:
     spoken: Any = copy.copy(parameter)
     if isinstance(parameter.type, click.Path):
-        parameter.type.readable = False  # what cannot be read is no mistake of usage
+        parameter.type.readable = False  # an unreadable file is not a usage error
     if isinstance(parameter, click.Option):
         spoken.help = _translated(parameter.help)
         valued = not (parameter.is_flag or parameter.count or isinstance(parameter.type, click.Choice))

@@ -20,11 +20,7 @@ _language: Language | None = None
 
 
 class Refusal(click.ClickException):
-    """A refusal: one sentence on standard error, exit status 1.
-
-    Args:
-        text: A template, a phrase, or an error of this library.
-    """
+    """A refusal: one sentence on standard error, exit status 1."""
 
     exit_code = 1
 
@@ -37,10 +33,7 @@ class Refusal(click.ClickException):
 
 
 class Unchecked(Refusal):
-    """The third answer: one sentence on standard error, exit status 3.
-
-    Attributes:
-        reason: In English, for programs.
+    """The "could not check" answer: exit status 3. `reason` holds the message in English, for programs.
 
     Spec: ANS-2
     """
@@ -55,7 +48,7 @@ class Unchecked(Refusal):
 
 
 def sentence_of(error: EvoteError) -> str:
-    """Write an error as one line, with its subject and check."""
+    """Format an error as one line, with its subject and check."""
     text = spoken_text(error)
     told = error.subject in text or error.subject in str(error)
     where = "" if told else f"{error.subject}: "
@@ -63,35 +56,29 @@ def sentence_of(error: EvoteError) -> str:
 
 
 def visible(text: str) -> str:
-    """Return a text without characters that a terminal would obey; the spaces of French punctuation stay."""
+    """Neutralise terminal control characters, keeping the non-breaking spaces of French punctuation."""
     return _SPACES.sub(lambda found: found[0] if found[0] in _KEPT else printable(found[0]), text)
 
 
 def use_language(language: Language | None) -> None:
-    """Speak this language from now on; None for the locale's."""
+    """Set the output language; None selects the locale's."""
     global _language  # noqa: PLW0603 - one process speaks to one person
     _language = language
 
 
 def language_chosen() -> Language | None:
-    """Return the language of `--lang`; None where it was not given."""
+    """Return the language given with `--lang`, if any."""
     return _language
 
 
 def language_in_use() -> Language:
-    """Return the language that commands speak: `--lang`, or the locale's."""
+    """Return the output language: `--lang`, or else the locale's."""
     return _language or language_of_locale()
 
 
 def spoken_text(
     text: LiteralString | Phrase | Exception, plural: LiteralString = "", number: int = 1, /, **values: object
 ) -> str:
-    """Return a text in the language in use.
-
-    Args:
-        text: A template, a phrase, or an error.
-        plural: The template for any other number than one.
-        number: What decides between the two.
-    """
+    """Translate a template, phrase or error; `number` selects between `text` and `plural`."""
     phrase = Phrase(text, plural, number, **values) if isinstance(text, str) else text
     return say_in(language_in_use(), phrase)

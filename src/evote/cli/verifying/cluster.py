@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A dask.distributed cluster that verifies ballots; no question to it waits longer than a deadline.
+"""Verifying ballots on a dask.distributed cluster, with a timeout on every request.
 
 Spec: REC-9
 """
@@ -25,7 +25,7 @@ T = TypeVar("T")
 
 
 def _in_time(question: Callable[[], T]) -> T:
-    """Ask in a thread that is left behind if it hangs: the cluster's own deadlines do not cover every step."""
+    """Run a call in a thread that is abandoned if it hangs; dask's own timeouts do not cover every step."""
     answer = Future[T]()
 
     def ask() -> None:
@@ -49,7 +49,7 @@ class _Workers:
         return dict(_in_time(lambda: self._client.sync(self._client.scheduler.identity))["workers"])
 
     def go_on(self) -> bool:
-        """Tell whether all who hold work are running, and were heard of since the last time."""
+        """Tell whether every worker with tasks is running and has been seen since the last call."""
         try:
             workers, held = self.all(), _in_time(self._client.processing)
         except Exception:  # noqa: BLE001 - the scheduler is gone, however that shows
@@ -66,16 +66,12 @@ def _running(workers: dict[str, Any]) -> dict[str, int]:
 
 @contextmanager
 def cluster_engine(address: str, source: str) -> Iterator[Engine]:
-    """Connect to a cluster.
-
-    Raises:
-        CouldNotCheck: None answers there, or it has no workers.
-    """
+    """Connect to a cluster; raise `CouldNotCheck` if it is unreachable or has no workers."""
     try:
         from distributed import Client
     except ImportError:
         raise Refusal("A cluster needs dask; to install it: pip install distributed") from None
-    logging.disable()  # a lost worker is told in the report; the cluster's own words are for its own logs
+    logging.disable()  # the report mentions lost workers, and the cluster keeps its own logs
     warnings.filterwarnings("ignore", module="distributed")
     try:
         client = _in_time(lambda: cast("Any", Client)(address, timeout=_SECONDS, set_as_default=False))
@@ -98,5 +94,5 @@ def cluster_engine(address: str, source: str) -> Iterator[Engine]:
             notice("All workers of the cluster are paused, so everything was verified here.")
             yield Engine()
     finally:
-        with suppress(Exception):  # the verdict does not depend on the farewell
+        with suppress(Exception):  # a failed disconnection does not affect the verdict
             _in_time(client.close)

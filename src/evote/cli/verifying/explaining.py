@@ -22,14 +22,9 @@ _SHOWN_DIGITS = 24
 
 
 def explain(rule: str, record: Path | None, until: Stage, workers: int | None, *, as_json: bool) -> int:
-    """Print a rule, and of a record the values that it compares; return the exit status of `evote verify`.
+    """Print a rule and, given a record, the values that it compares; return the exit status of `evote verify`.
 
-    Args:
-        rule: A rule such as `SEL-4` or a family such as `SEL`, in either case.
-        record: None for the rule alone.
-        until: Up to which stage the record is verified.
-        workers: As for `evote verify`.
-        as_json: Whole numbers, for programs.
+    `rule` is an id (`SEL-4`) or a family (`SEL`), in either case. JSON output gives numbers in full.
 
     Spec: REC-6
     """
@@ -67,7 +62,7 @@ def explain(rule: str, record: Path | None, until: Stage, workers: int | None, *
 
 
 def _whole(value: object) -> object:
-    """Write a number of any size, or a digest, in whole hexadecimal bytes; text as it is."""
+    """Format a number or digest as whole hexadecimal bytes; leave text unchanged."""
     if isinstance(value, str):
         return value
     digits = value.hex() if isinstance(value, bytes) else f"{value:x}"
@@ -75,7 +70,7 @@ def _whole(value: object) -> object:
 
 
 def _short(value: object) -> str:
-    """Write beginning and end of a long number, and its length."""
+    """Abbreviate a long number to its first and last digits and its bit length."""
     if isinstance(value, int):
         return str(value)
     text = str(_whole(value))

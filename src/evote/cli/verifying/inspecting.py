@@ -96,7 +96,7 @@ def _document(file: Path, data: bytes, most: int) -> Iterator[str]:
 
 
 def _lines(name: str, value: object, most: int, depth: int = 0) -> Iterator[str]:
-    """Write a JSON value: a line for each field, lists of values in one line, lists of objects one by one."""
+    """Format a JSON value with one line per field or flat list, expanding nested lists item by item."""
     margin = _INDENT * depth
     if isinstance(value, dict):
         if name:
@@ -121,12 +121,12 @@ def _more(margin: str, number: int) -> Iterator[str]:
 
 
 def _said(name: str, value: object) -> str:
-    """Write a value: times as people do, bytes in hexadecimal."""
+    """Format a value, with times in words and bytes in hexadecimal."""
     if isinstance(value, int) and not isinstance(value, bool) and name in _TIMES and value:
         return moment(value)
     if not isinstance(value, str):
         return json.dumps(value)
-    if value != value.lower():  # of random bytes, some letter is a capital one
+    if value != value.lower():  # random base64 almost always has a capital letter
         try:
             found = decode_base64url(value)
         except EncodingError:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote selftest`: whether this installation, or another verifier, tells right records from false ones."""
+"""`evote selftest`: testing this installation, or another verifier, on valid and forged records."""
 
 from __future__ import annotations
 
@@ -34,22 +34,22 @@ INDEX: Final = "index.json"
 _MAX_ARCHIVE_BYTES: Final = 16 << 20
 _SECONDS: Final = 600
 _VERDICTS: Final = {0: True, 1: False}
-"""Exit status of a verifier -> whether it takes the record for right."""
+"""A verifier's exit status -> whether it accepts the record."""
 
 
 @dataclass(frozen=True, slots=True)
 class Specimen:
-    """A record of the archive.
+    """A test record from the archive.
 
     Attributes:
         name: Its folder.
-        right: Whether it is to be verified.
-        sentence: What is special about it, in English.
-        attack: The attack that it is an example of; "" for a right one.
-        checks: Of which at least one must refuse it.
-        until: Up to which stage it is verified.
-        election: Election id that the verifier is told to expect, in hexadecimal; "" for any.
-        links: Symbolic links in it: path -> target.
+        right: Whether it is valid.
+        sentence: Its description, in English.
+        attack: The attack it illustrates, or "" if it is valid.
+        checks: At least one of these must reject it.
+        until: The last stage to verify.
+        election: The expected election id in hexadecimal, or "" for any.
+        links: Its symbolic links: path -> target.
     """
 
     name: str
@@ -64,12 +64,12 @@ class Specimen:
 
 @dataclass(frozen=True, slots=True)
 class Judgement:
-    """What a verifier said of a record.
+    """A verifier's answer for one record.
 
     Attributes:
-        verified: Its verdict; None if it gave none.
-        checks: By which it refused the record; empty where that is not known.
-        complaint: The last line of its error output, where it gave no verdict.
+        verified: The verdict, or None if it gave none.
+        checks: The failed checks, if known.
+        complaint: The last line of its error output, if it gave no verdict.
     """
 
     verified: bool | None
@@ -78,14 +78,9 @@ class Judgement:
 
 
 def unpack(folder: Path, source: Path = ARCHIVE) -> list[Specimen]:
-    """Write all records into a folder; return them in the order of the index.
+    """Unpack all records into an existing empty folder, and return them in index order.
 
-    Args:
-        folder: Exists and is empty.
-        source: The archive of this installation, trusted as its code is; its checksum finds damage.
-
-    Raises:
-        StorageError: The archive is missing or damaged; nothing was written.
+    The archive is trusted like the installed code. Its checksum detects damage before anything is written.
     """
     try:
         data = lzma.decompress(read_bounded(source, _MAX_ARCHIVE_BYTES), lzma.FORMAT_XZ)
@@ -108,17 +103,13 @@ def unpack(folder: Path, source: Path = ARCHIVE) -> list[Specimen]:
 
 
 def ask_evote(folder: Path, one: Specimen) -> Judgement:
-    """Verify a record here."""
+    """Verify a record with this installation."""
     report = audit_record(folder / one.name, until=one.until, election=bytes.fromhex(one.election))
     return Judgement(report.verified, tuple(dict.fromkeys(finding.check for finding in report.failures)))
 
 
 def ask_another(command: Sequence[str], folder: Path, one: Specimen) -> Judgement:
-    """Let another verifier verify a record, with the options of `evote verify`.
-
-    Raises:
-        Refusal: It cannot be run.
-    """
+    """Run another verifier with the options of `evote verify`; raise `Refusal` if it cannot be started."""
     options = ["--until", one.until] if one.until != "end" else []
     options += ["--election", one.election] if one.election else []
     try:

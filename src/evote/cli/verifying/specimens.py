@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is special about each record of `evote selftest`, in one sentence: of right ones first, then of false ones."""
+"""One-sentence descriptions of the `evote selftest` records: valid ones first, then forged ones."""
 
 from __future__ import annotations
 
