@@ -12,7 +12,7 @@ from evote.moved import MovedModules
 
 sys.meta_path.append(MovedModules())
 
-TYPE_CHECKING = False  # nothing is loaded before the command line has seen to interrupts
+TYPE_CHECKING = False  # import nothing until the command line has set up interrupt handling
 if TYPE_CHECKING:
     from typing import Any, Final
 

@@ -9,7 +9,7 @@ from evote.interrupts import interrupts
 
 
 def main() -> None:
-    """Run the command line as a process of its own."""
+    """Run the command line as a standalone process."""
     interrupts.hold()
     try:
         from evote import cli
@@ -24,7 +24,7 @@ def main() -> None:
 
 
 def __getattr__(name: str) -> object:
-    """Return the entry point: `main` to the installed script, and the commands of click to a program that loads it."""
+    """Return the entry point: `main` for the installed script, the click group for any other program."""
     if name != "program":
         raise AttributeError(name)
     if sys.argv[0].removesuffix(".exe").endswith("evote"):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """All queries of the file system. Only «no such file» counts as absent, and leftover files are skipped.
 
-Every function raises `CouldNotCheck` where the system gives no answer.
+Every function raises `CouldNotCheck` if the system call fails.
 
 Spec: ANS-1, ANS-3
 """
@@ -43,14 +43,14 @@ def printable(path: Path | str) -> str:
 
 
 def unreadable(path: Path | str, error: OSError) -> StorageError:
-    """Return the error for something that the system did not let us read."""
+    """Return the error for a path that could not be read."""
     name = printable(path)
     return storage_error(error, "{path}: cannot be read ({reason}).", path=name, subject=name)
 
 
 @contextmanager
 def storing(path: Path | str) -> Iterator[None]:
-    """Turn an error of the system into one sentence about a path."""
+    """Convert an `OSError` into a `StorageError` that names the path."""
     try:
         yield
     except OSError as error:
@@ -77,17 +77,17 @@ def exists(path: Path) -> bool:
 
 
 def is_file(path: Path) -> bool:
-    """Tell whether a plain file is there."""
+    """Tell whether a path is a regular file."""
     return stat.S_ISREG(mode_of(path))
 
 
 def is_folder(path: Path) -> bool:
-    """Tell whether a folder is there."""
+    """Tell whether a path is a folder."""
     return stat.S_ISDIR(mode_of(path))
 
 
 def is_link(path: Path) -> bool:
-    """Tell whether a symbolic link is there."""
+    """Tell whether a path is a symbolic link."""
     return stat.S_ISLNK(mode_of(path, follow=False))
 
 
@@ -97,12 +97,9 @@ def is_leftover(name: str) -> bool:
 
 
 def entries_of(folder: Path, *, leftovers: bool = False, most: int | None = None) -> list[os.DirEntry[str]]:
-    """Return a folder's entries sorted by name; none if the folder does not exist.
+    """Return up to `most` entries of an untrusted folder, sorted by name; none if it does not exist.
 
-    Args:
-        folder: Untrusted.
-        leftovers: Return them too; by default they are noted as left alone.
-        most: Maximum number of entries to read.
+    Leftover files are skipped with a notice, unless `leftovers` is set.
     """
     try:
         with os.scandir(folder) as listing:

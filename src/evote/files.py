@@ -38,29 +38,21 @@ def _failed(path: Path, error: OSError | ValueError, sentence: LiteralString, /)
 
 
 def sync_folder(folder: Path) -> None:
-    """Make the names in a folder durable.
-
-    Raises:
-        OSError: The folder cannot be opened.
-    """
+    """Sync a folder's entries to disk; raises a plain `OSError`."""
     if os.name != "posix":  # only POSIX can open a folder
         return
     descriptor = os.open(folder, os.O_RDONLY)
     try:
         os.fsync(descriptor)
     except OSError as error:
-        if error.errno not in (EINVAL, ENOTSUP):  # some file systems of sticks cannot
+        if error.errno not in (EINVAL, ENOTSUP):  # unsupported on some USB sticks
             raise
     finally:
         os.close(descriptor)
 
 
 def make_folder(folder: Path, *, mode: int = 0o755) -> None:
-    """Create a folder and its missing parents durably, unless it already exists.
-
-    Raises:
-        OSError: It cannot be made.
-    """
+    """Create a folder and its parents durably if they are missing; raises a plain `OSError`."""
     missing = []
     while not is_folder(folder):
         missing.append(folder)
@@ -110,9 +102,6 @@ def hold_lock(path: Path) -> Iterator[None]:
     """Hold an exclusive lock across threads and processes, waiting for it if necessary.
 
     The system releases the lock when a process dies. POSIX only.
-
-    Raises:
-        StorageError: The lock file cannot be opened.
     """
     with lock_file(path) as take:
         take()
@@ -137,23 +126,15 @@ def checkpoint_lock(private: Path) -> Iterator[None]:
 
 @contextmanager
 def try_lock(path: Path) -> Iterator[bool]:
-    """Try to take an exclusive lock without waiting, and yield whether it was taken. POSIX only.
-
-    Raises:
-        StorageError: The lock file cannot be opened.
-    """
+    """Try to take an exclusive lock without waiting, and yield whether it was taken. POSIX only."""
     with lock_file(path) as take:
         yield take(wait=False)
 
 
 @contextmanager
 def lock_file(path: Path) -> Iterator[Callable[..., bool]]:
-    """Yield a function `take(shared=, wait=)` that locks the file and returns whether it succeeded.
-
-    Raises:
-        StorageError: The file cannot be opened or locked.
-    """
-    import fcntl  # POSIX only; readers of a record do without
+    """Yield a function `take(shared=, wait=)` that locks the file and returns whether it succeeded."""
+    import fcntl  # POSIX only, and not needed to read a record
 
     def take(*, shared: bool = False, wait: bool = True) -> bool:
         try:
@@ -178,11 +159,7 @@ def lock_file(path: Path) -> Iterator[Callable[..., bool]]:
 
 
 def create_file(path: Path, data: bytes, *, mode: int) -> None:
-    """Create a file that does not exist yet and make its bytes durable.
-
-    Raises:
-        OSError: It exists, or cannot be written.
-    """
+    """Create a new file and sync it; raises a plain `OSError`, including when the file exists."""
     descriptor = create_owned(path, mode)
     try:
         with os.fdopen(descriptor, "wb") as file:
@@ -190,17 +167,12 @@ def create_file(path: Path, data: bytes, *, mode: int) -> None:
             file.flush()
             os.fsync(file.fileno())
     except BaseException:
-        path.unlink(missing_ok=True)  # half a file would be in the way of the next attempt
+        path.unlink(missing_ok=True)  # a partial file would block the next attempt
         raise
 
 
 def open_plain(path: Path) -> BinaryIO:
-    """Open a plain file for reading; never waits on a pipe or a device.
-
-    Raises:
-        WrongFile: Missing, or not a plain file.
-        CouldNotCheck: It cannot be opened.
-    """
+    """Open a regular file for reading, or raise `WrongFile`; never blocks on a pipe or device."""
     flags = os.O_RDONLY | getattr(os, "O_NONBLOCK", 0) | getattr(os, "O_BINARY", 0)
     try:
         descriptor = os.open(path, flags)
@@ -228,7 +200,7 @@ def read_bounded(path: Path | str, limit: int) -> bytes:
     path = path if isinstance(path, Path) else Path(path)
     with open_plain(path) as file:
         try:
-            expected = min(os.fstat(file.fileno()).st_size, limit)  # to ask for more would reserve the memory
+            expected = min(os.fstat(file.fileno()).st_size, limit)  # read() allocates the size requested
             data = file.read(expected + 1)
             if len(data) > expected:
                 data += file.read(limit - expected)
@@ -240,12 +212,7 @@ def read_bounded(path: Path | str, limit: int) -> bytes:
 
 
 def read_document(path: Path, kind: type[AnyDocument]) -> AnyDocument:
-    """Read the document in a file.
-
-    Raises:
-        StorageError: See `read_bounded`.
-        EncodingError: Not the canonical bytes of this kind (ENC); `subject` is the file.
-    """
+    """Read a document; raise `EncodingError`, with the file as subject, if it is not canonical (ENC)."""
     with concerning(printable(path), EncodingError):
         return kind.from_bytes(read_bounded(path, kind.max_bytes))
 
@@ -262,9 +229,6 @@ def remove_temporary_files(folder: Path) -> None:
     """Remove what interrupted calls of `write_durably` left under a folder.
 
     The caller holds the lock under which the folder is written.
-
-    Raises:
-        StorageError: A file cannot be removed.
     """
     waiting = [folder]
     while waiting:
@@ -276,11 +240,7 @@ def remove_temporary_files(folder: Path) -> None:
 
 
 def remove_tree(folder: Path) -> None:
-    """Remove a folder and its contents if it exists; a symbolic link is left alone.
-
-    Raises:
-        StorageError: It cannot be removed.
-    """
+    """Remove a folder and its contents if it exists; a symbolic link is left alone."""
     try:
         if stat.S_ISDIR(mode_of(folder, follow=False)):
             shutil.rmtree(folder)
@@ -289,11 +249,7 @@ def remove_tree(folder: Path) -> None:
 
 
 def remove_file(path: Path) -> None:
-    """Remove a file if it exists.
-
-    Raises:
-        StorageError: It cannot be removed.
-    """
+    """Remove a file if it exists."""
     try:
         path.unlink(missing_ok=True)
     except OSError as error:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ctrl-C on the command line: it waits while the program loads, ends a command, and is ignored after its verdict.
+"""Ctrl-C handling: deferred while the program loads, fatal during a command, ignored after its verdict.
 
-This is loaded first of all, and so imports next to nothing.
+This module is loaded first, so it imports almost nothing.
 
 Spec: ANS-2
 """
@@ -13,23 +13,22 @@ import sys
 
 
 class Interrupts:
-    """The interrupts of this process; a context in which they are heard.
+    """A context in which Ctrl-C raises `KeyboardInterrupt`.
 
-    Attributes:
-        came: Whether there was one. Libraries make all kinds of errors of it.
+    `came` records that an interrupt arrived, because libraries turn it into all kinds of other errors.
     """
 
     came = False
     _heard = False
 
     def hold(self) -> None:
-        """Take over from Python, unless interrupts are ignored, as in a job in the background."""
+        """Install the handler, unless interrupts are ignored, as in a background job."""
         if _signal.getsignal(_signal.SIGINT) is _signal.default_int_handler:
             _signal.signal(_signal.SIGINT, self._take)
             sys.unraisablehook = self._lost
 
     def ignore(self) -> None:
-        """Let none change the exit status any more."""
+        """Ignore further interrupts, so that they cannot change the exit status."""
         _signal.signal(_signal.SIGINT, _signal.SIG_IGN)
 
     def __enter__(self) -> None:
@@ -47,7 +46,7 @@ class Interrupts:
             raise KeyboardInterrupt
 
     def _lost(self, lost: sys.UnraisableHookArgs) -> None:
-        """Python drops an interrupt that meets a finaliser, and the command goes on; it prints no traceback for it."""
+        """Hide the traceback of an interrupt raised in a finaliser; Python drops it and the command continues."""
         if not self.came:
             sys.__unraisablehook__(lost)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The languages in which the library speaks to people, their message catalogues, and the zone whose hours it tells.
+"""Languages, message catalogues and the time zone used for display.
 
 Spec: LNG
 """
@@ -42,7 +42,7 @@ _VARIABLES: Final = ("LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG")
 
 
 def language_of_locale(environment: Mapping[str, str] = os.environ) -> Language:
-    """Return the language that the locale asks for, in the order of gettext; English if it is none of ours.
+    """Return the locale's language, looked up as gettext does; English if it is not supported.
 
     Spec: LNG-2
     """
@@ -54,23 +54,20 @@ def language_of_locale(environment: Mapping[str, str] = os.environ) -> Language:
                 if wanted[:2].lower() == language:
                     return language
             if name != "LANGUAGE":
-                return "en"  # the locale is decided, and is none of ours
+                return "en"  # the locale is set to an unsupported language
     return "en"
 
 
 @cache
 def translations(language: Language) -> NullTranslations:
-    """Return the catalogue of a language; English is what the sources hold."""
+    """Return a language's catalogue; English is the source language."""
     if language == "en":
         return ENGLISH
     return translation(DOMAIN, CATALOGUES, [language], fallback=True)
 
 
 def say_in(language: Language, text: Phrase | Exception | str) -> str:
-    """Return a text, an error's sentence or a literal in a language.
-
-    Args:
-        text: A phrase, an error of this library, or a template without values.
+    """Translate a phrase, an error of this library or a template without values.
 
     Spec: LNG-1
     """
@@ -81,11 +78,7 @@ def say_in(language: Language, text: Phrase | Exception | str) -> str:
 
 
 def zone_of(name: str) -> ZoneInfo:
-    """Return a time zone by its name in the IANA database.
-
-    Raises:
-        ParameterError: There is none (DOC-2).
-    """
+    """Return a time zone by IANA name, or raise `ParameterError` (DOC-2)."""
     try:
         return ZoneInfo(name)
     except (ZoneInfoNotFoundError, ValueError, OSError) as error:
@@ -99,10 +92,7 @@ def zone_of(name: str) -> ZoneInfo:
 
 
 def own_zone() -> ZoneInfo:
-    """Return the zone whose hours people are told here, on the terminal and in documents: `EVOTE_ZONE`, else Paris.
-
-    Raises:
-        ParameterError: The machine does not know it (DOC-2).
+    """Return the time zone for the terminal and documents: `EVOTE_ZONE`, or Paris by default.
 
     Spec: DOC-2
     """
@@ -110,26 +100,23 @@ def own_zone() -> ZoneInfo:
 
 
 def zone_in_words(zone: ZoneInfo) -> Phrase:
-    """Return a time zone as people call it: «Paris time», «heure de Paris».
-
-    Args:
-        zone: By its name in the IANA database.
+    """Return a time zone's everyday name: «Paris time», «heure de Paris».
 
     Spec: DOC-2
     """
     region, _, place = zone.key.rpartition("/")
     place = place.replace("_", " ")
-    if not region:  # as UTC
+    if not region:  # such as UTC
         return Phrase("{zone}", zone=place)
     return Phrase("{place} time", place=_ACCENTS.get(place, place))
 
 
 def hour_in_words(seconds: int) -> Phrase:
-    """Return POSIX seconds in the zone of the minutes: «18 June 2024 17:00 CEST»; what no calendar has, as it is."""
+    """Format POSIX seconds as «18 June 2024 17:00 CEST», or as a bare number if out of range."""
     zone = own_zone()
     try:
         time = datetime.fromtimestamp(seconds, zone)
-    except (ValueError, OverflowError, OSError):  # no calendar has it
+    except (ValueError, OverflowError, OSError):  # outside the range of dates
         return Phrase("{text}", text=str(seconds))
     return Phrase(
         "{day} {month} {year} {hour}:{minute} {zone}",
@@ -143,7 +130,7 @@ def hour_in_words(seconds: int) -> Phrase:
 
 
 def odd_offset(written: datetime) -> Phrase | None:
-    """Say what an hour means here, if its offset is not that of this place on that day."""
+    """Return a warning if a time's UTC offset differs from the local one on that day."""
     local = written.astimezone(own_zone())
     if local.utcoffset() == written.utcoffset():
         return None

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Modules that released guides and examples import, and that have moved: their old names keep working."""
+"""Aliases for moved modules that released guides and examples still import."""
 
 from __future__ import annotations
 
@@ -28,10 +28,10 @@ class MovedModules:
         return ModuleSpec(name, self) if name in HOMES else None  # type: ignore[arg-type]
 
     def create_module(self, _: ModuleSpec) -> None:
-        """Leave that to Python."""
+        """Use Python's default module creation."""
 
     def exec_module(self, module: ModuleType) -> None:
-        """Fill a module with the names of its new homes."""
+        """Copy in the public names of the modules that replaced this one."""
         for home in HOMES[module.__name__].split():
             names = vars(import_module(f"evote.{home}"))
             vars(module).update({name: value for name, value in names.items() if not name.startswith("_")})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is no result and should be known all the same: files that were left alone, damage that was mended.
+"""Notices for the user, such as skipped files and repaired damage.
 
 Spec: ANS-3, ANS-4, ANS-5
 """
@@ -18,12 +18,7 @@ from evote.phrases import Phrase
 
 @dataclass(slots=True)
 class Notices:
-    """What was noticed, each thing once.
-
-    Attributes:
-        left_alone: Paths of leftovers.
-        sentences: All else, by its English words.
-    """
+    """Distinct notices: paths of skipped files in `left_alone`, the rest in `sentences` by English text."""
 
     left_alone: set[str] = field(default_factory=set)
     sentences: dict[str, Phrase] = field(default_factory=dict)
@@ -34,7 +29,7 @@ _gathering: Final = ContextVar[tuple[Notices, ...]]("notices", default=())
 
 @contextmanager
 def gathered(*, alone: bool = False) -> Iterator[Notices]:
-    """Gather what this thread notices in this block; `alone`: and keep it from those who gather around it."""
+    """Collect this thread's notices during the block; `alone` hides them from enclosing collectors."""
     found = Notices()
     token = _gathering.set((found,) if alone else (*_gathering.get(), found))
     try:
@@ -44,14 +39,14 @@ def gathered(*, alone: bool = False) -> Iterator[Notices]:
 
 
 def leave_alone(paths: Iterable[str]) -> None:
-    """Note files that were passed over."""
+    """Report skipped files."""
     for path in paths:
         for found in _gathering.get():
             found.left_alone.add(path)
 
 
 def notice(sentence: LiteralString, /, **values: object) -> None:
-    """Note something; where nobody gathers it, it goes to the log of the process."""
+    """Report a notice, or log it if nothing is collecting notices."""
     phrase = Phrase(sentence, **values)
     for found in _gathering.get():
         found.sentences[str(phrase)] = phrase

@@ -26,7 +26,7 @@ _NOT_KEPT: Final = (EINVAL, ENOSYS, ENOTSUP, EPERM, EROFS)
 
 @contextmanager
 def _where_kept(path: Path) -> Iterator[None]:
-    """Change owner or permissions, if the medium keeps any and they are ours to change."""
+    """Ignore a change of owner or permissions that is unsupported or not permitted."""
     try:
         yield
     except OSError as error:
@@ -52,11 +52,7 @@ def _hand_over(path: Path, descriptor: int, mode: int, owner: os.stat_result) ->
 
 
 def create_owned(path: Path, mode: int) -> int:
-    """Create a file with the same owner as its folder, and return its descriptor.
-
-    Raises:
-        OSError: It exists, or cannot be made.
-    """
+    """Create a new file with its folder's owner and return its descriptor; raises a plain `OSError`."""
     owner = other_owner(path.parent)
     descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_EXCL | getattr(os, "O_BINARY", 0), mode)
     if owner:
@@ -65,11 +61,7 @@ def create_owned(path: Path, mode: int) -> int:
 
 
 def open_owned(path: Path) -> int:
-    """Open or create a private file for writing in place. An existing one keeps its owner, as it may be a link.
-
-    Raises:
-        OSError: It cannot be opened.
-    """
+    """Open or create a private file for writing in place. An existing one keeps its owner, as it may be a link."""
     with suppress(FileNotFoundError):
         return os.open(path, os.O_RDWR)
     with suppress(FileExistsError):  # another process was quicker
@@ -78,11 +70,7 @@ def open_owned(path: Path) -> int:
 
 
 def make_owned_folder(path: Path, mode: int) -> None:
-    """Create a folder with the same owner as its parent.
-
-    Raises:
-        OSError: It exists, or cannot be made.
-    """
+    """Create a new folder with its parent's owner; raises a plain `OSError`."""
     owner = other_owner(path.parent)
     path.mkdir(mode=mode)
     if owner:
@@ -113,7 +101,7 @@ def protect(private: Path) -> None:
     """Restrict an exposed private folder to its owner, and tell the user."""
     if not is_exposed(private):
         return
-    if not is_link(private):  # a folder that somebody has sent may lead anywhere
+    if not is_link(private):  # a link in an untrusted folder may point anywhere
         for entry in entries_of(private):
             if entry.is_file(follow_symlinks=False):
                 _close(Path(entry.path))

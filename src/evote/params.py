@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Named, frozen parameter sets: the only place where sizes are numbers.
+"""Named, frozen parameter sets: the only place where sizes are defined.
 
 Spec: PAR
 """
@@ -17,7 +17,7 @@ class ParameterSet:
     """Sizes of one parameter set; every size in bits unless its name says bytes.
 
     Attributes:
-        name: What manifests and key records write.
+        name: As written in manifests and key records.
         modulus_bits: Exact length of the Paillier modulus n.
         toy: True for a set that protects nothing and serves tests only.
 
@@ -94,18 +94,14 @@ LEGACY_PARAMETERS: Final = frozenset({"evote-2048"})  # allowed until 2030, with
 
 MOD_ROOTS: Final = 8  # n-th roots in a modulus certificate
 MOD_SQUARES: Final = 128  # square roots in a modulus certificate
-MOD_TRIAL_BOUND: Final = 1 << 20  # no prime factor of a modulus lies below
+MOD_TRIAL_BOUND: Final = 1 << 20  # lower bound on the prime factors of a modulus
 DRILL_VALUES: Final = 48  # uniform units that the bureau opens before sealing
 MAX_GROUP_SIZE: Final = 20  # trustees in one group of the key policy
 MAX_OPTIONS: Final = 256  # lists and blank in one contest
 
 
 def parameter_set(name: str) -> ParameterSet:
-    """Return the parameter set called `name`.
-
-    Raises:
-        ParameterError: No set has this name (check PAR-1).
-    """
+    """Return a parameter set by name, or raise `ParameterError` (PAR-1)."""
     found = _SETS.get(name)
     if found is None:
         raise ParameterError(

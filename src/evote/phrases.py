@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Texts for people: a template in English, which the catalogues translate, and the values that fill it.
+"""Translatable messages.
 
-A text is kept as a template and values until somebody reads it, so that each reader gets their own language.
-`str` of a text is English.
+Template and values are kept apart until display, so each reader gets their own language. `str` gives English.
 
 Spec: LNG-1
 """
@@ -22,14 +21,13 @@ _PATH: Final = re.compile(r"\{(directory|folder|path|record|file)\}")
 
 
 class Phrase:
-    """A text for people.
+    """A translatable message.
 
     Args:
-        template: English, with `{name}` for each value; a literal in the source, where the catalogues find it.
-        plural: The template for any other number than one; "" for a text that does not count.
-        number: What decides between the two; `{number}` in the template.
-        values: What fills the template. Phrases and errors among them are rendered in the reader's language;
-            numbers are written as it writes them. Of an error, the words are kept and nothing else.
+        template: English, with `{name}` for each value; must be a literal so that it can be extracted.
+        plural: The plural template, if there is one.
+        number: Selects singular or plural, and fills `{number}`.
+        values: Phrases, errors and numbers are rendered in the reader's language. Only an error's message is kept.
 
     Spec: LNG-1
     """
@@ -49,7 +47,7 @@ class Phrase:
     def render(self, translations: NullTranslations = ENGLISH) -> str:
         """Return the text in a language."""
         if not self.template:
-            return ""  # a catalogue's header stands under the empty text
+            return ""  # gettext would return the catalogue's header
         if self.plural:
             chosen = translations.ngettext(self.template, self.plural, self.number)
             values = {"number": self.number, **self.values}
@@ -71,7 +69,7 @@ class Phrase:
 
 
 def _with_quoted_paths(template: str, values: Mapping[str, object]) -> str:
-    """Fill in the paths of every `evote` command in a template, so that a shell takes each for one word.
+    """Fill in the paths of every `evote` command in a template, quoted for the shell.
 
     Spec: ANS-6
     """
@@ -85,7 +83,7 @@ def _with_quoted_paths(template: str, values: Mapping[str, object]) -> str:
 
 
 def utc(seconds: float) -> str:
-    """Return a moment as every machine writes it, whatever its time zone."""
+    """Format POSIX seconds in UTC."""
     return f"{datetime.fromtimestamp(seconds, tz=UTC):%Y-%m-%d %H:%M} UTC"
 
 
@@ -104,7 +102,7 @@ class Joined(Phrase):
 
 
 def _kept(value: object) -> object:
-    """Return what a text keeps of a value: of an error its words alone, which can cross processes."""
+    """Reduce an error to its message, which can be passed between processes; keep other values."""
     phrase = getattr(value, "phrase", None)
     if isinstance(phrase, Phrase):
         return phrase
@@ -112,7 +110,7 @@ def _kept(value: object) -> object:
 
 
 class _Figure:
-    """A number that is written as a language writes it."""
+    """A number formatted with a language's separators."""
 
     def __init__(self, number: float, translations: NullTranslations) -> None:
         self._number = number

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The digest of the software that runs here: sealed with an election, named in a verification certificate.
+"""The digest of the running software, as recorded in seals and verification certificates.
 
 Spec: BOX-12
 """
@@ -19,11 +19,11 @@ from evote.manifest import Software
 
 _PACKAGE: Final = Path(__file__).parent
 _MAX_SOURCE_BYTES: Final = 16 << 20
-_PAGES: Final = "specification/"  # to be read; a wheel has them in the package, a clone elsewhere
+_PAGES: Final = "specification/"  # documentation: inside the package in a wheel, outside it in a clone
 
 
 def software() -> Software:
-    """Return name, release and digest of the software that runs here.
+    """Return the name, release and digest of the running software.
 
     Spec: BOX-12
     """
@@ -43,7 +43,7 @@ def software_digest() -> bytes:
 
 
 def client_folder() -> Path:
-    """Return the folder of the client for browsers: of the installed package, or of the sources beside it."""
+    """Return the browser client's folder, in the installed package or the source tree."""
     installed = _PACKAGE / "client"
     return installed if is_folder(installed) else _PACKAGE.parents[1] / "clients" / "js" / "src"
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Opening and closing the vote, signed by the bureau. Each can be interrupted anywhere and done again.
+"""Opening and closing the vote, signed by the bureau. Both are safe to repeat after an interruption.
 
 Spec: ACT-2 to ACT-5, ACT-8, BOX-10
 """
@@ -36,7 +36,7 @@ from evote.verify.acts import verify_opening_act
 
 
 def _needs_signatures(premises: Premises, name: str, *, signed: bool) -> bool:
-    """Tell whether an act needs the bureau's signatures: in mode REAL, on demand, and where a proposal waits.
+    """Tell whether the bureau must sign an act: in mode REAL, on request, or if it is already pending.
 
     Spec: ACT-8
     """
@@ -50,8 +50,8 @@ def open_vote(premises: Premises, *, actor: str = SERVICE, signed: bool = False)
     """
     with locks.sequencing(premises.private), premises.alone():
         election = _verify_openable(premises)
-        publish_operations(premises)  # a damaged journal refuses here, before anything is written
-        if premises.record.has(layout.OPEN):  # interrupted before the log had it
+        publish_operations(premises)  # fail on a damaged journal before writing anything
+        if premises.record.has(layout.OPEN):  # interrupted before it was logged
             act = premises.record.read(layout.OPEN, Opening)
         else:
             act = _opening(premises)
@@ -175,7 +175,7 @@ def close_vote(premises: Premises, *, actor: str = SERVICE, signed: bool = False
         premises.register.rebuild()
         premises.acts.clear(CLOSE)
     premises.ask_witnesses()
-    with suppress(StorageError):  # else they are made when they are needed
+    with suppress(StorageError):  # otherwise they are built on demand
         keep_trees(premises)
     return act
 
@@ -197,15 +197,12 @@ def propose_closing(premises: Premises) -> Closing:
 def is_closing_right(premises: Premises) -> bool:
     """Tell whether the pending closing still matches register, box and timetable. The caller holds `alone`.
 
-    Raises:
-        StorageError: Register, box or record cannot be read.
-
     Spec: ACT-3, ACT-4
     """
     try:
         _closing(premises)
     except NotOpen:
-        return True  # it is only early
+        return True  # valid, but too early
     except StateError:
         return False
     return True
@@ -221,7 +218,7 @@ def _verify_closable(premises: Premises) -> None:
         raise NotOpen("The vote has not been opened.", check="ACT-3")
     with premises.log() as log:
         mend_all(log, premises.urn)
-    publish_operations(premises)  # a damaged journal refuses here, before anything is written
+    publish_operations(premises)  # fail on a damaged journal before writing anything
 
 
 def _closing(premises: Premises) -> Closing:
@@ -263,7 +260,7 @@ def _verify_closing_hour(premises: Premises) -> None:
 
 
 def _verify_counts(premises: Premises, trees: Mapping[str, UnitTrees], census: Census) -> None:
-    """Refuse to close while ballots and marks of a unit differ; both numbers are printed.
+    """Refuse to close if a unit's ballots and marks differ.
 
     Spec: ACT-4
     """
@@ -323,7 +320,7 @@ def _log_closing(premises: Premises, act: Closing, actor: str) -> None:
 
 
 def _keep_checkpoint(premises: Premises, log: LogWriter) -> None:
-    """Write the checkpoint of the log right after the closing, whatever has come after it."""
+    """Write the checkpoint that ends with the closing, even if the log has grown since."""
     kinds = [entry.kind for entry in log.entries(0, log.size)]
     size = kinds.index(Kind.CLOSE) + 1
     root = premises.record.log(premises.election).root_at(size)

@@ -43,9 +43,9 @@ class Alert:
     """A problem with the voting service.
 
     Attributes:
-        kind: What it is. This word alone may enter the log of operations (EVT-2).
+        kind: The only part that may enter the log of operations (EVT-2).
         subject: The unit, file, store or witness concerned; never a voter.
-        phrase: One sentence, for the bureau alone: it may hold the numbers of a unit, never a voter.
+        phrase: One sentence, for the bureau only; it may give a unit's counts but never names a voter.
 
     Spec: BOX-13
     """
@@ -66,17 +66,13 @@ def make_alert(kind: AlertKind, subject: str, sentence: LiteralString, /, **valu
 
 
 def log_alert(alert: Alert) -> None:
-    """Write the kind of an alert to the log of the service; its sentence is for the bureau."""
+    """Log only the kind of an alert; its message is restricted to the bureau."""
     tell_operator(f"Alert: {alert.kind.value}. See what evote integrity says.")
 
 
 @dataclass(frozen=True, slots=True)
 class IntegrityReport:
-    """The result of one integrity check.
-
-    Attributes:
-        time: POSIX seconds at which it began.
-        alerts: Everything that is wrong, in the order in which it was looked for.
+    """The result of an integrity check: its start time in POSIX seconds, and the alerts in the order found.
 
     Spec: BOX-13
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who has voted, from the register: voters' own proofs, the bureau's list.
+"""Attendance proofs for voters and the attendance list for the bureau.
 
 Spec: ATT
 """
@@ -61,7 +61,7 @@ def export_attendance(premises: Premises, *, actor: str, reason: str) -> bytes:
             "Give a reason for exporting the attendance list.", check="ATT-7", subject="reason"
         )
     premises.verify_sealed()
-    with locks.sequencing(premises.private):  # nobody opens the vote meanwhile
+    with locks.sequencing(premises.private):  # stops the vote from opening meanwhile
         if premises.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING):
             raise StateError("Attendance cannot be exported while the vote is open.", check="ATT-11")
         note_operation(premises, "attendance-exported", actor=actor, reason=reason)
@@ -73,14 +73,9 @@ def export_attendance(premises: Premises, *, actor: str, reason: str) -> bytes:
 
 
 def verify_roll_file(lines: Iterable[AttendanceLine], roll: Roll) -> None:
-    """Check that a list's voters are those of the roll's file that the bureau keeps; marks are not looked at.
+    """Check an untrusted attendance list against the bureau's own roll file, ignoring marks.
 
-    Args:
-        lines: The list; untrusted.
-        roll: As read from the bureau's own file.
-
-    Raises:
-        VerificationError: Voters, names, sections or weights differ (ATT-10); `subject` is one of the voters.
+    Raises `VerificationError`, with one voter as subject, if voters, names, sections or weights differ.
 
     Spec: ATT-10
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Casting one ballot: everything is checked, then mark and ballot become durable together, then it is signed.
+"""Casting a ballot: check it, store mark and ballot together, then sign the receipt.
 
 Spec: BOX-6, BOX-7, BOX-8, BAL
 """
@@ -60,11 +60,11 @@ def cast_ballot(premises: Premises, voter: str, data: bytes) -> Receipt:
     right = _settled_right(premises, voter, ballot.contest)
     if right.state == Attendance.VOTED:
         return _receipt_again(premises, data)
-    # 4. Hours.
+    # 4. Voting hours.
     _verify_taken_now(premises, ballot.contest, right)
-    # 5. The voter's place. 6. The proof; no lock is held meanwhile.
+    # 5. Unit and weight. 6. The proof, verified without holding a lock.
     square = _verify_ballot(premises, ballot, data, right.slot)
-    # Mark and ballot.
+    # Store the mark and the ballot.
     for _ in range(_ATTEMPTS):
         with suppress(_Unsettled):
             slot = _record(premises, voter, ballot.contest, data, square)
@@ -75,7 +75,7 @@ def cast_ballot(premises: Premises, voter: str, data: bytes) -> Receipt:
 
 
 def _settled_right(premises: Premises, voter: str, contest: str) -> Entitlement:
-    """Return a voter's right to vote, with a mark only if their ballot is in the box."""
+    """Return a voter's entitlement, marked as voted only if their ballot is in the box."""
     right = premises.entitlement(voter, contest)
     return _settle(premises, voter, contest) if right.in_flight else right
 
@@ -107,7 +107,7 @@ def _record(premises: Premises, voter: str, contest: str, data: bytes, square: b
         stored = urn.put(key, ballot, data, square)
         if stored == "stored":
             register.confirm(voter, contest, ticket)
-            with suppress(OSError):  # the ballot is taken all the same
+            with suppress(OSError):  # the ballot is accepted regardless
                 premises.high_water.add()
             return slot
         register.release(voter, contest, ticket)
@@ -161,7 +161,7 @@ def verify_not_suspended(premises: Premises, contest: str) -> None:
 
 
 def _verify_taken_now(premises: Premises, contest: str, right: Entitlement) -> None:
-    """Check that a ballot of this voter is taken now.
+    """Raise `NotOpen` unless this voter may cast a ballot now.
 
     Spec: BOX-8, BOX-16
     """
@@ -174,7 +174,7 @@ def _verify_taken_now(premises: Premises, contest: str, right: Entitlement) -> N
 
 
 def _verify_ballot(premises: Premises, ballot: Ballot, data: bytes, slot: Slot) -> bytes:
-    """Check a ballot against its voter's place and verify its proof; return the digest of its square.
+    """Check a ballot's election, unit, weight and proof; return the digest of its square.
 
     Spec: BAL-2, BAL-3, SEL
     """
@@ -193,7 +193,7 @@ def _receipt_again(premises: Premises, data: bytes) -> Receipt:
     try:
         return find_receipt(premises, data)
     except StateError as error:
-        if error.check != "BOX-6":  # not known whether it is there
+        if error.check != "BOX-6":  # the ballot may still be in the box
             raise
         raise AlreadyVoted(
             "This voter's ballot for this contest is in the box; it is final.", check="BOX-7"
@@ -204,12 +204,12 @@ def find_receipt(premises: Premises, data: bytes) -> Receipt:
     """Return the receipt of a ballot in the box to whoever holds its bytes, until the vote is closed.
 
     Raises:
-        StateError: The box does not hold this ballot, or was rebuilt at closing: then look in the record (BOX-6);
+        StateError: The box does not hold this ballot, or was rebuilt at closing (BOX-6);
             the slot key is missing (BOX-15).
 
     Spec: BOX-6
     """
-    with locks.beside_others(premises.private):  # no slot turns meanwhile
+    with locks.beside_others(premises.private):  # stops the slot key from being replaced meanwhile
         stored = premises.urn.get(hashlib.sha256(data).digest())
     if stored is None:
         raise StateError("This ballot is not in the box.", check="BOX-6")
@@ -219,7 +219,7 @@ def find_receipt(premises: Premises, data: bytes) -> Receipt:
 
 
 def sign_receipt(premises: Premises, contest: str, data: bytes, slot: int) -> Receipt:
-    """Sign the reference of a ballot that is durable; a function of ballot and publication slot alone.
+    """Sign the receipt of a stored ballot; it depends only on the ballot and its publication slot.
 
     Spec: REF-1
     """

@@ -51,11 +51,7 @@ class Census:
         return altered
 
     def read_sealed(self) -> None:
-        """Read the sealed ballots that were cast since the last time.
-
-        Raises:
-            StateError: One was altered (BOX-4).
-        """
+        """Read the sealed ballots cast since the last call; raise `StateError` if one was altered (BOX-4)."""
         for name, ballot in self._urn.sealed(self._names):
             self._names.add(name)
             self.sealed.add(ballot.digest)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether log, register, box and keys belong together: nothing is signed over a restored backup.
+"""Consistency checks of log, register, box and keys, so that nothing is signed after a backup is restored.
 
 Spec: BOX-4, BOX-15
 """
@@ -32,13 +32,7 @@ from evote.software import software
 
 @dataclass(frozen=True, slots=True)
 class Numbers:
-    """What the stores held at one moment.
-
-    Attributes:
-        marks: Attendance marks.
-        ballots: Sealed and published ballots.
-        most: The greatest number of ballots that there was.
-    """
+    """Simultaneous counts of marks and ballots (sealed and published); `most` is the high-water mark."""
 
     marks: int
     ballots: int
@@ -64,19 +58,16 @@ def count_beside_casts(premises: Premises) -> Numbers:
 
 
 def verify_at_start(premises: Premises) -> None:
-    """Settle what a crash has left, and compare the stores before a process takes ballots.
+    """Recover from a crash and compare the stores before accepting ballots; raise `StateError` on a loss.
 
-    A publication or an integrity check can take minutes, and this process may be the only one that voters have. It
-    does not wait for them: they compare the log with the box themselves, so it only looks whether ballots are gone.
-
-    Raises:
-        StateError: Something was restored or lost (BOX-4).
+    This does not wait for a running publication or integrity check, which can take minutes while no other process
+    serves voters. They compare log and box themselves, so it then checks only for missing ballots.
 
     Spec: BOX-4
     """
     for store in (premises.register, premises.urn.store):
         if isinstance(store, CopiedStore):
-            store.wait_for_copy()  # a server is counted at the first transaction: not while casts wait
+            store.wait_for_copy()  # trigger the server's first count before casts are blocked
     with locks.sequencing_soon(premises.private) as sequences:
         premises.settle()
         if sequences:
@@ -99,22 +90,16 @@ def _keep_pace(premises: Premises) -> bool:
 
 
 def verify_stores(premises: Premises, *, beside_casts: bool = False) -> None:
-    """Check that log, register and box belong together: a restored one would let people vote twice.
+    """Raise `StateError` unless log, register and box agree: a restored backup would let people vote twice.
 
-    The caller holds `sequencing`. Ballots are looked at only if the log holds more of them than the box knows, as
-    after a publication that was interrupted. Once the vote is closed, a slot key that survived is erased instead.
-
-    Args:
-        beside_casts: Whether casts go on; else the caller holds `alone`.
-
-    Raises:
-        StateError: The box lost a ballot or knows a longer log, or marks and ballots differ (BOX-4).
+    The caller holds `sequencing`, and `alone` too unless `beside_casts` is set. Ballots are read only if the log is
+    ahead of the box, as after an interrupted publication. After closing, this erases any surviving slot key instead.
 
     Spec: BOX-4
     """
     phase, urn = log_phase(premises.private), premises.urn
     if phase in (LogPhase.CLOSED, LogPhase.ENDED) and not urn.store.state().slot_key:
-        urn.keys.destroy()  # a crash, or a spare folder that was away, may have left one
+        urn.keys.destroy()  # a crash or an unavailable spare folder may have left one
     if phase != LogPhase.VOTING:
         return
     if not urn.store.state().slot_key:
@@ -136,17 +121,11 @@ def verify_stores(premises: Premises, *, beside_casts: bool = False) -> None:
             )
         )
     verify_not_fewer(numbers.most, ballots)
-    premises.high_water.note(ballots)  # a crash may have left one out
+    premises.high_water.note(ballots)  # a crash may have left a ballot uncounted
 
 
 def verify_log_is_held(premises: Premises, stored: AbstractSet[bytes]) -> None:
-    """Check that every ballot of the log is among those of the box; the caller holds `sequencing`.
-
-    Args:
-        stored: Digests of all ballots in the box.
-
-    Raises:
-        StateError: The box lost one (BOX-4).
+    """Raise `StateError` unless every logged ballot's digest is in `stored`; the caller holds `sequencing`.
 
     Spec: BOX-4
     """
@@ -156,11 +135,7 @@ def verify_log_is_held(premises: Premises, stored: AbstractSet[bytes]) -> None:
 
 
 def _compare_newest(urn: Urn, log: LogWriter) -> tuple[int, int]:
-    """Look for the ballots that the log holds beyond what the box knows of it.
-
-    Returns:
-        How many are not in the box, and how many lie there twice: sealed and published.
-    """
+    """Count the ballots logged since the box's last checkpoint that are (missing, both sealed and published)."""
     digests = set(logged_ballots(log, urn.store.state().log_size))
     if not digests:
         return 0, 0
@@ -173,10 +148,7 @@ def _lost(ballots: int) -> StateError:
 
 
 def verify_as_sealed(directory: Path, sealed: PublicElection) -> None:
-    """Check that the editable files still match the seal, so that nobody opens an election they did not intend.
-
-    Raises:
-        StateError: `manifest.json`, the ceremony or the software was changed after sealing (ACT-2).
+    """Raise `StateError` if draft, key or software changed after sealing, to avoid opening the wrong election.
 
     Spec: ACT-2
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the register's marks add up to: by unit for the closing, by contest and hour for the bureau.
+"""Totals of attendance marks: by unit for the closing, by contest and hour for the bureau.
 
 Spec: BOX-11, ACT-4, ACT-9
 """
@@ -16,12 +16,7 @@ from evote.record.turnout import ContestTurnout, merge_hours
 
 @dataclass(frozen=True, slots=True)
 class Marks:
-    """Attendance marks of one unit.
-
-    Attributes:
-        voters: How many voters have voted.
-        weight: Their total weight.
-    """
+    """The number and total weight of a unit's voters who have voted."""
 
     voters: int = 0
     weight: int = 0
@@ -42,7 +37,7 @@ def turnout_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[
 
 
 def _hours_by_contest(election: Election, counts: Iterable[MarkCount]) -> dict[str, dict[int, int]]:
-    """Return how many voted in each hour, by contest, whatever their number: for the service alone."""
+    """Return hourly turnout by contest, including small counts that must not leave the service."""
     found: dict[str, dict[int, int]] = {contest.id: {} for contest in election.contests}
     for count in counts:
         hours = found.setdefault(count.contest, {})
@@ -61,12 +56,7 @@ def turnout_by_hour(election: Election, counts: Iterable[MarkCount]) -> dict[str
 def turnout_cells(
     election: Election, counts: Iterable[MarkCount], span: tuple[int, int]
 ) -> tuple[ContestTurnout, ...]:
-    """Return turnout by hour as a closing publishes it.
-
-    Args:
-        election: Gives the contests and the sealed minimum.
-        counts: All marks.
-        span: First and last hour of the vote.
+    """Return hourly turnout as the closing publishes it; `span` is the first and last hour of the vote.
 
     Spec: ACT-9
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The integrity check: everything of the service is compared with everything else, on demand.
+"""The on-demand integrity check of stores, log, record, witnesses, keys and software.
 
 Spec: BOX-13
 """
@@ -53,7 +53,7 @@ def check_integrity(premises: Premises, *, actor: str, reason: str) -> Integrity
             _note(premises, alerts, actor, reason)
         except StateError as error:
             alerts.append(Alert(AlertKind.CHECK_NOT_NOTED, "events", error.phrase))
-    premises.ask_witnesses()  # what was noted is in the log
+    premises.ask_witnesses()  # the check added entries to the log
     return IntegrityReport(time, tuple(alerts))
 
 
@@ -66,7 +66,7 @@ def _note(premises: Premises, alerts: list[Alert], actor: str, reason: str) -> N
 
 def _look(premises: Premises) -> list[Alert]:
     """Run every check. One that cannot be completed does not hide the findings of the others."""
-    with suppress(*REFUSALS):  # what stays wrong is found below
+    with suppress(*REFUSALS):  # unrepaired damage is reported below
         with premises.log() as log:
             mend_all(log, premises.urn)
         publish_operations(premises)
@@ -142,7 +142,7 @@ def _look_at_keys(premises: Premises) -> Iterator[Alert]:
 
 
 def _look_at_stores(premises: Premises) -> Iterator[Alert]:
-    """Compare register, box and log; casts wait for no more than a count."""
+    """Compare register, box and log, blocking casts only while counting."""
     census = Census(premises.urn)
     try:
         most = premises.high_water.read()
@@ -160,10 +160,7 @@ def _look_at_stores(premises: Premises) -> Iterator[Alert]:
 
 
 def _compare_counts(premises: Premises, census: Census) -> Iterator[Alert]:
-    """Compare marks and ballots of each unit: between two counts of the marks, while people vote.
-
-    If they do not fit, they are counted once more while nobody votes.
-    """
+    """Compare each unit's marks and ballots while voting continues; on a mismatch, recount with casts blocked."""
     if any(_fits(premises, census) for _ in range(_LOOKS)):
         return
     with premises.alone():
@@ -202,7 +199,7 @@ def _ballots(census: Census, unit: str) -> Marks:
 
 
 def _compare_log(premises: Premises, census: Census, most: int) -> Iterator[Alert]:
-    """Compare the log's ballots with the box's, and what is due with what is done."""
+    """Compare the log's ballots with the box's, and check for an overdue publication."""
     with premises.log() as log:
         logged = set(logged_ballots(log))
     if lost := logged - census.published - census.sealed:
@@ -236,7 +233,7 @@ def _compare_log(premises: Premises, census: Census, most: int) -> Iterator[Aler
 
 
 def _look_at_record(premises: Premises) -> Iterator[Alert]:
-    """Verify the record as far as it goes, and count the witnesses."""
+    """Verify the record up to the current phase, and report evidence of altered files."""
     if paths_in(premises.private / EVIDENCE):
         yield make_alert(
             AlertKind.RECORD_WRONG,
@@ -244,7 +241,7 @@ def _look_at_record(premises: Premises) -> Iterator[Alert]:
             "Altered files were found in the record and rewritten. This folder keeps them; move it "
             "elsewhere once the cause is known.",
         )
-    with suppress(*REFUSALS):  # a file that is not an act is found below
+    with suppress(*REFUSALS):  # a malformed act is reported below
         _verify_no_act_is_half_done(premises)
     report = audit_record(premises.record.path, until=_STAGES.get(premises.phase, "closed"))
     for finding in report.failures:
@@ -258,7 +255,7 @@ def _look_at_record(premises: Premises) -> Iterator[Alert]:
 
 
 def _look_at_witnesses(premises: Premises) -> Iterator[Alert]:
-    """Ask the witnesses, once the vote was opened."""
+    """Check the witnesses' cosignatures once the vote has opened."""
     if premises.phase == Phase.SEALED:
         return
     asked = premises.ask_witnesses()

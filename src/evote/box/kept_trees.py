@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Trees over salted hashes in files, so that a place and its path are read and not computed.
+"""Merkle trees of salted hashes, cached on disk so that inclusion proofs need not be recomputed.
 
-A file is named after the root of its tree, and what is read from it is checked against that root.
+Each file is named after its root, and everything read from it is checked against that root.
 
 Spec: BOX-3
 """
@@ -43,16 +43,7 @@ class KeptTree:
     @classmethod
     @contextmanager
     def open(cls, private: Path, root: bytes, size: int) -> Iterator[Self | None]:
-        """Open the tree with this root; None if it is not kept.
-
-        Args:
-            private: The private folder.
-            root: As sealed or closed.
-            size: Number of its entries, likewise.
-
-        Raises:
-            StorageError: The file cannot be opened.
-        """
+        """Open the tree whose root and size the seal or closing gives; yield None if it is not cached."""
         path = _path(private, root)
         try:
             descriptor = os.open(path, os.O_RDONLY)
@@ -67,21 +58,11 @@ class KeptTree:
             os.close(descriptor)
 
     def find(self, entry: bytes) -> int:
-        """Return the place at which an entry is or would be, where entries ascend.
-
-        Raises:
-            BoardInconsistency: The file is cut off (BRD-2).
-            StorageError: It cannot be read.
-        """
+        """Bisect a sorted tree for an entry; raise `BoardInconsistency` if the file is truncated (BRD-2)."""
         return bisect_left(range(self._size), entry, key=self._entry)
 
     def prove(self, place: int, entry: bytes) -> tuple[bytes, ...]:
-        """Return the proof that an entry is at a place, checked against the root.
-
-        Raises:
-            BoardInconsistency: It is not there, or the file is damaged (BRD-2).
-            StorageError: It cannot be read.
-        """
+        """Return a verified inclusion proof; raise `BoardInconsistency` for a wrong entry or damaged file (BRD-2)."""
         if not 0 <= place < self._size:
             raise _missing()
         proof = tree_inclusion(place, self._size, self._node)
@@ -89,11 +70,7 @@ class KeptTree:
         return tuple(proof)
 
     def is_whole(self) -> bool:
-        """Read the whole file and tell whether it is the tree.
-
-        Raises:
-            StorageError: It cannot be read.
-        """
+        """Read the whole file and tell whether it is intact."""
         data = self._read(2 * self._size + 1, 0)
         entries = split_hashes(data)[: self._size]
         return (
@@ -103,11 +80,7 @@ class KeptTree:
         )
 
     def remove(self) -> None:
-        """Remove the file, for the tree to be made again.
-
-        Raises:
-            StorageError: It cannot be removed.
-        """
+        """Remove the file so that the tree is rebuilt."""
         remove_file(self._path)
 
     def _node(self, height: int, index: int) -> bytes:
@@ -127,14 +100,7 @@ class KeptTree:
 
 
 def keep_tree(private: Path, root: bytes, entries: Sequence[bytes]) -> None:
-    """Write a tree, readable by its owner alone.
-
-    Args:
-        entries: 32 bytes each.
-
-    Raises:
-        StorageError: It cannot be written.
-    """
+    """Write a tree of 32-byte entries, readable only by its owner."""
     path = _path(private, root)
     try:
         make_folder(path.parent, mode=0o700)
@@ -144,11 +110,7 @@ def keep_tree(private: Path, root: bytes, entries: Sequence[bytes]) -> None:
 
 
 def keep_only(private: Path, roots: Collection[bytes]) -> set[bytes]:
-    """Remove every other tree, and what a crash has left; return the roots whose trees are not kept.
-
-    Raises:
-        StorageError: The folder cannot be read, or a file not removed.
-    """
+    """Remove all cached files except the trees of these roots; return the roots that have no tree yet."""
     folder = private / TREES
     names = {one.name for one in entries_of(folder, leftovers=True) if one.is_file(follow_symlinks=False)}
     for name in names - {root.hex() for root in roots}:

@@ -29,9 +29,6 @@ _LOOK: Final = 0.002  # seconds
 def sequencing(private: Path) -> AbstractContextManager[None]:
     """Lock the log for writing while casts continue. Take it before `alone`, never inside it.
 
-    Raises:
-        StorageError: The lock file cannot be opened.
-
     Spec: BRD-17
     """
     return hold_lock(private / _SEQUENCER)
@@ -39,30 +36,18 @@ def sequencing(private: Path) -> AbstractContextManager[None]:
 
 @contextmanager
 def sequencing_soon(private: Path) -> Iterator[bool]:
-    """Try for two seconds to take `sequencing`; yield whether that succeeded.
-
-    Raises:
-        StorageError: The lock file cannot be opened.
-    """
+    """Try for two seconds to take `sequencing`; yield whether that succeeded."""
     with lock_file(private / _SEQUENCER) as take:
         yield _lock_within(take, _SOON)
 
 
 def beside_others(private: Path) -> AbstractContextManager[None]:
-    """Take the box lock in shared mode.
-
-    Raises:
-        StorageError: A lock file cannot be opened.
-    """
+    """Take the box lock in shared mode."""
     return _holding(private, shared=True)
 
 
 def alone(private: Path) -> AbstractContextManager[None]:
-    """Take the box lock exclusively among this machine's threads and processes, waiting if necessary.
-
-    Raises:
-        StorageError: A lock file cannot be opened.
-    """
+    """Take the box lock exclusively among this machine's threads and processes, waiting if necessary."""
     return _holding(private, shared=False)
 
 
@@ -75,22 +60,14 @@ def exclusive(private: Path) -> Iterator[None]:
 
 @contextmanager
 def passing(private: Path) -> Iterator[None]:
-    """Signal to `let_pass` that a cast is running; this blocks nobody.
-
-    Raises:
-        StorageError: The lock file cannot be opened.
-    """
+    """Signal to `let_pass` that a cast is running; this blocks nobody."""
     with lock_file(private / _PASSING) as take:
         take(shared=True)
         yield
 
 
 def let_pass(private: Path, seconds: float) -> None:
-    """Pause, then wait for running casts, but only a few times as long: they may never stop arriving.
-
-    Raises:
-        StorageError: The lock file cannot be opened.
-    """
+    """Pause, then wait for running casts, but only a few times as long: they may never stop arriving."""
     time.sleep(seconds)
     with lock_file(private / _PASSING) as take:
         _lock_within(take, _PATIENCE * seconds)

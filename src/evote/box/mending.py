@@ -46,26 +46,18 @@ from evote.record import layout
 
 
 def mend_end(log: LogWriter, urn: Urn) -> None:
-    """Repair the bundles that the next entries are added to.
-
-    Raises:
-        StateError: The contents of one cannot be recovered (ANS-4).
-    """
+    """Repair the last, partial bundles; raise `StateError` if they cannot be recovered (ANS-4)."""
     if log.size % TILE_WIDTH:
         _mend(log, urn, log.size // TILE_WIDTH)
 
 
 def mend_all(log: LogWriter, urn: Urn) -> None:
-    """Repair every tile, bundle and operation.
-
-    Raises:
-        StateError: The contents of one cannot be recovered, or its tile of hashes is damaged (ANS-4).
-    """
+    """Repair every tile, bundle and operation; raise `StateError` if a bundle cannot be recovered (ANS-4)."""
     mend_tree(log.folder, log.signer)
     for number, _ in tile_widths(log.size):
         _mend(log, urn, number)
     logged = {entry.digest for entry in log.acts()}
-    with suppress(*REFUSALS):  # whoever notes an operation is told of a damaged journal
+    with suppress(*REFUSALS):  # a damaged journal is reported at the next operation
         for event, data in read_chain(ElectionFolder(log.folder.parent).private / layout.EVENTS):
             if event.digest() in logged:
                 write_again(log.folder, layout.event_path(event.number), data)
@@ -74,7 +66,7 @@ def mend_all(log: LogWriter, urn: Urn) -> None:
 def mend_tree(record: Path, signer: NoteSigner) -> None:
     """Repair tiles, and a checkpoint that is damaged or old, if the entries give the root of the log's state."""
     private = ElectionFolder(record.parent).private
-    with suppress(*REFUSALS):  # then nothing is known to be right
+    with suppress(*REFUSALS):  # there is nothing reliable to repair from
         state = read_document(private / STATE_FILE, LogState)
         root, files = _rebuild_tiles(record, state.size)
         if root != state.root or not state.size:
@@ -86,7 +78,7 @@ def mend_tree(record: Path, signer: NoteSigner) -> None:
                 head = Checkpoint(signer.name, 0, EMPTY_ROOT)
             nodes = tile_nodes(state.size, files.__getitem__)
             if head.size > state.size or tree_root(head.size, nodes) != head.root:
-                return  # it is the state that is out of date
+                return  # the state file is out of date
             for name, data in files.items():
                 write_again(record, name, data)
             if head.size < state.size:

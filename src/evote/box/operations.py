@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Noting what is done on an election folder, in the journal and, where there is an open log, in the log.
+"""Recording operations in the journal and, while it is open, in the log.
 
 Spec: EVT-2, EVT-3
 """
@@ -14,7 +14,7 @@ from evote.record.events import Operation
 
 
 def name_election(election_id: bytes) -> str:
-    """Return how a detail names an election: an act is noted once for each."""
+    """Return the event detail that identifies an election, so that an act is recorded once per election."""
     return f"Election {election_id.hex()[:16]}."
 
 
@@ -27,20 +27,12 @@ def note_operation(
     detail: str = "",
     once: bool = False,
 ) -> None:
-    """Record an operation, and publish all unpublished events.
+    """Record an operation and publish all pending events. `actor` and `reason` are public; see `Journal.record`.
 
     Call it under the exclusive lock, after the last check that could refuse the operation and before its first
     irreversible step, so that a crash never leaves an operation unrecorded.
 
-    Args:
-        operation: What is done.
-        actor: Who does it; published.
-        reason: Why; published.
-        detail: As in `Journal.record`.
-
-    Raises:
-        StateError: The journal is damaged, or not that of the log (EVT-1), or full (EVT-2).
-        StorageError: Something cannot be written.
+    Raises `StateError` if the journal is damaged, does not match the log (EVT-1) or is full (EVT-2).
 
     Spec: EVT-2, EVT-3
     """
@@ -51,11 +43,7 @@ def note_operation(
 
 
 def publish_operations(premises: Premises) -> None:
-    """Append the journal's new events to the log, if the log accepts events.
-
-    Raises:
-        StateError: The journal is damaged, or not that of the log (EVT-1).
-        StorageError: Something cannot be written.
+    """Append new events to the log if it is open; raise `StateError` for a damaged or foreign journal (EVT-1).
 
     Spec: EVT-3
     """

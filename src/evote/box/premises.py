@@ -57,17 +57,13 @@ def _is_hostile(voter: str) -> bool:
 
 @dataclass(slots=True)
 class Premises:
-    """Everything that the voting service works with.
+    """The resources of the voting service.
 
     Attributes:
-        directory: The election folder.
-        register: Who may vote and who has voted.
-        urn: The ballots.
-        clock: POSIX seconds.
-        proofs: Processes that verify the proofs of ballots; None for the thread that casts.
+        clock: Returns POSIX seconds.
+        proofs: Verifies ballot proofs; None to verify in the casting thread.
         alert: Called as soon as a problem is detected.
         cosigned: The witnesses' latest answers to this process.
-        restores: Detects a restored backup.
     """
 
     directory: Path
@@ -93,18 +89,7 @@ class Premises:
         proofs: Executor | None = None,
         alert: Callable[[Alert], object] = log_alert,
     ) -> Premises:
-        """Open the two stores.
-
-        Args:
-            places: Where they are; what is not said is taken from `private/stores.json`, else they are
-                SQLite files in `private`.
-            proofs: Processes that verify proofs.
-            alert: Called with each alert.
-
-        Raises:
-            ParameterError: An unsupported URL, or one database for both (BOX-2).
-            StorageError: A database cannot be opened.
-        """
+        """Open the two stores (BOX-2); `read_places` checks `places` and fills in the defaults."""
         from evote.box.stores.opening import open_box, open_register, read_places  # loads SQLAlchemy
 
         private = private_folder(directory)
@@ -151,16 +136,12 @@ class Premises:
 
     @property
     def acts(self) -> ActsFolder:
-        """The acts that wait for signatures."""
+        """The pending acts."""
         return ActsFolder(self.directory)
 
     @property
     def election(self) -> PublicElection:
-        """Seal, manifest, keys and amendments as they are in the record now.
-
-        Raises:
-            StateError: Nothing is sealed yet (ACT-1).
-        """
+        """The record's current seal, manifest, keys and amendments; raises `StateError` before sealing (ACT-1)."""
         if self._opened is not None:
             following = layout.amendment_path(len(self._opened.amendments) + 1)
             if not self.record.has(following):
@@ -180,15 +161,7 @@ class Premises:
         self.election  # noqa: B018 - reading it checks the seal
 
     def signer(self, file: str) -> NoteSigner:
-        """Return one of the service's signing keys; secret.
-
-        Args:
-            file: One of `KEY_FILES`.
-
-        Raises:
-            StorageError: It is missing (BOX-5).
-            StateError: It belongs to another origin, or is a reference key that the bureau has replaced (BOX-5).
-        """
+        """Return the secret signing key in one of `KEY_FILES`, unless it is missing, foreign or superseded (BOX-5)."""
         election = self.election
         found = load_service_key(self.private, file, election.manifest.origin)
         if file == REFERENCE_KEY and found.note_key != current_reference_key(election):
@@ -229,7 +202,7 @@ class Premises:
             try:
                 self._settle_casts(waiting)
             except StateError as error:
-                if error.check != "BOX-15":  # else a publication has settled them, and replaced the key
+                if error.check != "BOX-15":  # BOX-15: a publication settled them and replaced the key
                     raise
 
     def settle(self) -> None:
@@ -238,14 +211,11 @@ class Premises:
             pass
 
     def _settle_casts(self, waiting: Sequence[InFlight]) -> None:
-        """Finish every interrupted cast whose ballot is in the box, and undo the others.
+        """Finish each interrupted cast whose ballot is in the box, and undo the others.
 
-        Their processes are dead, so nobody has to wait meanwhile: neither ballot nor ticket changes any more.
-
-        Args:
-            waiting: The casts that were under way when nobody was casting.
+        `waiting` was read under the exclusive lock, so these casts are abandoned and can be settled without it.
         """
-        with suppress(StateError, StorageError):  # a damaged journal keeps nobody from voting
+        with suppress(StateError, StorageError):  # a damaged journal must not stop the vote
             Journal(self.private).record("settled", actor="service", now=self.clock())
         self.restores.verify_now()  # against a restored box, valid marks would be undone
         stored = self.urn.tickets()
@@ -254,16 +224,12 @@ class Premises:
             settle(one.voter, one.contest, one.ticket)
 
     def roll(self, election: Election) -> Roll:
-        """Return the roll, with the units of the given counting plan.
-
-        Raises:
-            ParameterError: The roll names a contest or section that the election does not have (BOX-1).
-        """
+        """Return the roll with an election's units; refuse an unknown contest or section (BOX-1)."""
         units = units_by_section(election)
         return Roll(tuple(_placed(voter, units) for voter in self.register.voters()))
 
     def ask_witnesses(self) -> CosignResult:
-        """Ask the witnesses for their cosignatures of what is published; nobody is alone meanwhile.
+        """Ask the witnesses to cosign the published log. Do not hold `alone` during this call.
 
         Spec: WIT-7
         """
@@ -281,10 +247,7 @@ class Premises:
             self.ask_witnesses()
 
     def verify_newest(self) -> None:
-        """Refuse to work if a witness has cosigned more than is published here; asked when the service starts.
-
-        Raises:
-            StateError: One has (BRD-18).
+        """Raise `StateError` at start-up if a witness has cosigned a longer log than this one.
 
         Spec: BRD-18
         """
@@ -292,26 +255,22 @@ class Premises:
             verify_newest(self.record, self.election, self.private, seconds=_SECONDS_AT_START)
 
     def log(self) -> LogWriter:
-        """Open the log for writing, and repair its last bundles if they are damaged.
-
-        Raises:
-            StateError: The log is an old copy (BOX-4, BRD-18).
-        """
+        """Open the log for writing and repair its last bundles; refuse an outdated copy (BOX-4, BRD-18)."""
         with ExitStack() as opened:
             try:
                 log = opened.enter_context(self._writer())
             except REFUSALS as error:
-                if error.check == "BRD-17":  # another one writes
+                if error.check == "BRD-17":  # another writer has the log
                     raise
                 mend_tree(self.record.path, self.signer(LOG_KEY))
                 log = opened.enter_context(self._writer())
-            with suppress(*REFUSALS):  # whoever builds on it is refused
+            with suppress(*REFUSALS):  # appending to a damaged bundle fails later
                 mend_end(log, self.urn)
             opened.pop_all()
         return log
 
     def _writer(self) -> LogWriter:
-        """Refuse a log that is behind what the box has seen of it: its key would sign two histories (BOX-4)."""
+        """Refuse a log that does not extend the box's checkpoint: its key would sign two histories (BOX-4)."""
         state = self.urn.store.state()
         if state.log_size and not self._log_extends(state.log_size, state.log_root):
             raise restored(
@@ -327,17 +286,13 @@ class Premises:
             return False
 
     def rights(self, voter: str) -> dict[str, Entitlement]:
-        """Return all rights of a voter, by contest; none for somebody on no roll."""
+        """Return a voter's entitlements by contest; empty for an unknown voter."""
         if not isinstance(cast("object", voter), str):
             raise ParameterError("Pass the voter id as a str, exactly as on the roll.", check="BOX-7")
         return {} if _is_hostile(voter) else self.register.rights(voter)
 
     def entitlement(self, voter: str, contest: str) -> Entitlement:
-        """Return a voter's right to vote in a contest.
-
-        Raises:
-            NotEligible: They are not on its roll (BOX-7).
-        """
+        """Return a voter's entitlement in a contest, or raise `NotEligible` (BOX-7)."""
         found = self.rights(voter).get(contest)
         if found is None:
             raise NotEligible(
@@ -350,7 +305,7 @@ class Premises:
 
 
 def _placed(voter: RegisteredVoter, units: Mapping[tuple[str, str], str]) -> RegisteredVoter:
-    """Return a voter with the units of a plan, which are those of the register once it is sealed."""
+    """Assign a plan's units to a voter; after sealing, the register already has them."""
     found = [units.get((slot.contest, slot.section)) for slot in voter.slots]
     if found == [slot.unit for slot in voter.slots]:
         return voter

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Verifying the proof of one ballot, in the thread that casts it or in a process beside it.
+"""Verifying a ballot's proof, in the casting thread or a worker process.
 
 Spec: SEL, BAL-4
 """
@@ -58,12 +58,12 @@ def lasting(proofs: Executor | None) -> Executor | None:
 
 @dataclass(frozen=True, slots=True)
 class _Verdict:
-    """What another process found: plain data.
+    """A worker process's result, as plain data.
 
     Attributes:
-        square: Digest of c^2 mod n^2 of a ballot that is right.
-        check: The rule that a wrong one breaks.
-        reason: Why it is wrong, or could not be verified.
+        square: Digest of c^2 mod n^2, if the ballot is valid.
+        check: The rule broken, if it is invalid.
+        reason: Why it is invalid or could not be verified.
     """
 
     square: bytes = b""
@@ -76,15 +76,12 @@ def verify_proof(
 ) -> bytes:
     """Verify a ballot's proof; return the digest of its c^2 mod n^2.
 
-    Args:
-        record: Where another process reads the election.
-        data: The ballot's canonical bytes.
-        processes: Who verifies; None for this thread. A thread holds Python's lock for as long as the proof
-            takes, about 9 ms at 3072 bits and 11 options.
+    Workers read the election from `record`. Without `processes`, this thread verifies the proof and holds the GIL for
+    about 9 ms (3072 bits, 11 options).
 
     Raises:
-        VerificationError, EncodingError: The ballot is refused; `check` is the rule (BAL, SEL, PAR-3).
-        StorageError: It could not be verified; the same ballot can be cast again.
+        VerificationError, EncodingError: The ballot is invalid (BAL, SEL, PAR-3).
+        StorageError: No verdict; the same ballot can be cast again.
 
     Spec: SEL, BAL-4
     """
@@ -106,7 +103,7 @@ def verify_proof(
 
 
 def _ask(processes: Executor, path: str, identifier: bytes, data: bytes) -> _Verdict:
-    """Ask another process; one that hangs is killed, if that can be done."""
+    """Submit a ballot to a worker, killing a hung one if the pool allows it."""
     answer = processes.submit(_verify_elsewhere, path, identifier, data)
     while isinstance(processes, Processes):
         try:
@@ -124,7 +121,7 @@ def _verify(election: PublicElection, data: bytes) -> bytes:
 
 @lru_cache(maxsize=2)
 def _election(path: str, identifier: bytes) -> PublicElection:
-    """Read an election once in a process."""
+    """Read an election once per process."""
     found = RecordFolder(path).election()
     if found.id != identifier:
         raise CouldNotCheck("The record is from another election.", check="BAL-2")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Publication: ballots enter the log at the sealed times only, in an order that tells nothing.
+"""Publishing ballots to the log, only at the sealed times and in an order that reveals nothing.
 
 Spec: BOX-9
 """
@@ -26,14 +26,7 @@ from evote.record.election import PublicElection
 
 
 def publication_slot(election: PublicElection, now: float, closed_until: int) -> int:
-    """Return the time at which a ballot that arrives now is published.
-
-    Args:
-        election: Gives the sealed times and the hours in force.
-        closed_until: The last publication time whose slot takes no more ballots.
-
-    Returns:
-        The first sealed time that has not passed, else the end of grace in force.
+    """Return when a ballot cast now is published: the next sealed time after `closed_until`, or the end of grace.
 
     Spec: BOX-9
     """
@@ -60,13 +53,13 @@ def publish_due(premises: Premises, *, forced: bool = False) -> int:
         premises.settle()
     if not _is_due(premises, forced=forced):
         premises.ask_witnesses_again()
-        return 0  # nobody waits for that
+        return 0  # without taking a lock
     if forced and premises.manifest.mode != "TEST":
         raise StateError("Only a test election can publish before the sealed time.", check="BOX-9")
     with locks.sequencing(premises.private), sharing_python():
         if not _is_due(premises, forced=forced):
             return 0
-        publish_operations(premises)  # what a crash left beside the log
+        publish_operations(premises)  # events that a crash left unpublished
         done = last_slot(premises.election, premises.clock())
         until = premises.election.timetable.grace_ends if forced else done
         with premises.alone():
@@ -86,7 +79,7 @@ def publish_due(premises: Premises, *, forced: bool = False) -> int:
 
 
 def _forget(premises: Premises, published: AbstractSet[bytes], done: int, head: Checkpoint) -> None:
-    """Remove the sealed form of what is published, and replace the slot key; casts wait for the last step alone.
+    """Remove the sealed copies of published ballots, then block casts only to replace the slot key.
 
     Spec: BOX-9
     """
@@ -121,12 +114,9 @@ def publish_rest(premises: Premises) -> None:
 def _append(
     premises: Premises, due: Mapping[bytes, bytes], *, pausing: bool = True
 ) -> tuple[int, Checkpoint]:
-    """Append what is due and not in the log, sorted by leaf hash, then add it to the published ballots.
+    """Append due ballots to the log in leaf hash order, and store them as published. Safe to repeat after a crash.
 
-    Done again after a crash, it appends and adds nothing twice. `pausing` says whether casts for later slots go on.
-
-    Returns:
-        How many ballots were appended, and the log's new checkpoint.
+    Returns the number appended and the new checkpoint. `pausing` leaves time for concurrent casts.
 
     Spec: BOX-9
     """

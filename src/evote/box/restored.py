@@ -31,7 +31,7 @@ class GuardedStore(Protocol):
     """Optional for a store: it detects that others may have written to its database."""
 
     def guard(self, verify: Callable[[Callable[[], int]], None]) -> None:
-        """In that case, pass `verify` a counter of marks or ballots before the next change, and let it raise."""
+        """After such a write, call `verify` with a counting function before the next change; it may raise."""
 
 
 class RestoreWatch:
@@ -54,11 +54,7 @@ class RestoreWatch:
                 store.guard(self._verify)
 
     def verify_now(self) -> None:
-        """Count marks and ballots.
-
-        Raises:
-            StateError: There are fewer than before (BOX-4).
-        """
+        """Raise `StateError` if there are fewer marks or ballots than before (BOX-4)."""
         try:
             self._verify(self._register.confirmed)
             self._verify(self._box.count)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where voters stand on the sealed roll and at the closing, with the paths that show it.
+"""Inclusion proofs for a voter's entry on the sealed roll and their mark in the closing.
 
-The trees are kept in files, which need no backup: what is missing or damaged is made again from the register.
+The cached trees need no backup: missing or damaged ones are rebuilt from the register.
 
 Spec: BOX-3, ATT-2, ATT-3
 """
@@ -37,13 +37,7 @@ _ATTEMPTS: Final = 2
 
 
 class RollPlace(NamedTuple):
-    """A voter's position on their unit's sealed roll, with its proof; private to that voter.
-
-    Attributes:
-        place: Index of their entry.
-        salt: Theirs in this contest, 32 bytes.
-        path: The inclusion proof of their entry.
-    """
+    """A voter's index, 32-byte salt and inclusion proof on their unit's sealed roll; private to that voter."""
 
     place: int
     salt: bytes
@@ -51,15 +45,11 @@ class RollPlace(NamedTuple):
 
 
 def roll_place(premises: Premises, contest: str, voter: str) -> RollPlace:
-    """Return where a voter stands on the sealed roll, checked against the seal; from the sealing on.
-
-    Args:
-        voter: Authenticated by the caller; the answer is for them alone.
+    """Return an authenticated voter's position on the roll, checked against the seal. Show it only to them.
 
     Raises:
         NotEligible: Not on the roll of this contest (BOX-7).
         StateError: Not sealed (ACT-1), or the voter's entry differs from the sealed roll (ATT-3).
-        StorageError: A file cannot be read or written.
 
     Spec: ATT-2, BOX-3
     """
@@ -76,14 +66,7 @@ def roll_place(premises: Premises, contest: str, voter: str) -> RollPlace:
 
 
 def shown_slot(premises: Premises, slot: Slot, voter: str) -> Slot:
-    """Return a voter's slot with their entry on the sealed roll, where weights are sealed.
-
-    Args:
-        slot: As the register has it.
-        voter: Authenticated by the caller; the answer is for them alone.
-
-    Raises:
-        StateError: The voter's entry differs from the sealed roll (ATT-3).
+    """Add an authenticated voter's `roll_place` (ATT-3) to their slot if weights are sealed. Show it only to them.
 
     Spec: WGT-4
     """
@@ -100,17 +83,7 @@ def shown_slot(premises: Premises, slot: Slot, voter: str) -> Slot:
 
 
 def mark_path(premises: Premises, unit: str, place: int, mark: bytes) -> tuple[bytes, ...]:
-    """Return the path of a voter's mark, checked against the closing.
-
-    Args:
-        premises: The service; the vote is closed.
-        place: The voter's place on its roll.
-        mark: What the register says of them.
-
-    Raises:
-        VerificationError: The closing says otherwise (ATT-6).
-        StateError: The register's roll is not the sealed one (ATT-3), and the trees have to be made.
-        StorageError: A file cannot be read or written.
+    """Return the inclusion proof of a voter's mark; raise `VerificationError` if the closing disagrees (ATT-6).
 
     Spec: ATT-3, BOX-3
     """
@@ -118,20 +91,19 @@ def mark_path(premises: Premises, unit: str, place: int, mark: bytes) -> tuple[b
 
 
 def keep_trees(premises: Premises) -> None:
-    """Write the missing trees: the roll's once the election is sealed, and the marks' once it is closed.
+    """Write the missing trees: the roll's after sealing, the marks' after closing.
 
-    One process makes them, and no cast waits for it.
+    One process builds them, without blocking casts.
 
     Raises:
         StateError: Not sealed (ACT-1), or the register's roll is not the sealed one (ATT-3).
-        VerificationError: The register's marks are not those of the closing (ATT-6).
-        StorageError: A file cannot be read or written.
+        VerificationError: The register's marks differ from the closing (ATT-6).
 
     Spec: BOX-3
     """
     election, private = premises.election, premises.private
     with hold_lock(private / _LOCK):
-        marks = _marks(premises)  # not those of before somebody else closed the vote
+        marks = _marks(premises)  # read under the lock: the vote may just have closed
         missing = keep_only(private, {*marks.values(), *(one.root for one in election.manifest.roll)})
         for unit, trees in sealed_trees(premises).items() if missing else ():
             if trees.roll_root in missing:
@@ -143,10 +115,7 @@ def keep_trees(premises: Premises) -> None:
 
 
 def sealed_trees(premises: Premises) -> dict[str, UnitTrees]:
-    """Return the trees of all units: the sealed roll with the marks of this moment.
-
-    Raises:
-        StateError: The register's roll is not the sealed one (ATT-3).
+    """Build each unit's trees with the current marks; raise `StateError` if the roll is not the sealed one.
 
     Spec: ATT-2, ATT-3
     """
@@ -164,14 +133,14 @@ def sealed_trees(premises: Premises) -> dict[str, UnitTrees]:
 
 
 def is_closed(premises: Premises) -> bool:
-    """Tell whether there is a closing."""
+    """Tell whether the vote is closed."""
     return premises.phase in (Phase.CLOSED, Phase.TALLIED)
 
 
 def _read(
     premises: Premises, root: bytes, unit: str, read: Callable[[KeptTree], Found], refusal: EvoteError
 ) -> Found:
-    """Read from the tree with this root, which is made if it is missing or damaged; refuse what it does not hold."""
+    """Read from a tree, rebuilding it if it is missing or damaged; raise `refusal` if it lacks the entry."""
     size = _sealed_roll(premises, unit).voters
     for _ in range(_ATTEMPTS):
         with KeptTree.open(premises.private, root, size) as tree:

@@ -114,7 +114,7 @@ class BallotBox:
         """Close the databases. To end the vote, use `close_vote`."""
         self._premises.close()
 
-    # What everybody may know
+    # Public information
 
     @property
     def public(self) -> PublicElection:
@@ -226,7 +226,7 @@ class BallotBox:
         """The earlier name of `attendance_note`; not to be confused with `prove_attendance`."""
         return self.attendance_note(voter, contest)
 
-    # Everybody
+    # Looking up ballots
 
     def check_reference(self, text: str) -> ReferenceVerdict:
         """Check a ballot reference against the published log.
@@ -291,7 +291,7 @@ class BallotBox:
 
         Raises:
             StateError: Not sealed (ACT-1).
-            CouldNotCheck: A store or a file cannot be read; nothing is noted.
+            CouldNotCheck: A store or a file cannot be read; nothing is logged.
 
         Spec: BOX-13
         """

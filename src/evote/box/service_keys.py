@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The service's signing keys: of log, reference and register.
+"""The service's signing keys for the log, references and the register.
 
 Spec: BOX-5
 """
@@ -37,13 +37,7 @@ class ServiceKeys:
 
 
 def create_service_keys(private: Path, origin: str) -> ServiceKeys:
-    """Make the service's keys; those that are there stay, under the names that the origin gives them.
-
-    Args:
-        private: The private folder; made if it is missing.
-
-    Raises:
-        StorageError: A key cannot be read or written.
+    """Create the private folder and any missing keys; rename existing keys to match the origin.
 
     Spec: BOX-5
     """
@@ -68,12 +62,7 @@ def _rename_key(path: Path, signer: NoteSigner) -> None:
 
 
 def load_service_keys(private: Path, origin: str) -> ServiceKeys:
-    """Read the service's keys.
-
-    Raises:
-        StorageError: A key is missing or cannot be read.
-        EncodingError: A file is not a key (BRD-5).
-        StateError: A key belongs to another origin (BOX-5).
+    """Read all three keys with `load_service_key`.
 
     Spec: BOX-5
     """
@@ -81,15 +70,11 @@ def load_service_keys(private: Path, origin: str) -> ServiceKeys:
 
 
 def load_service_key(private: Path, file: str, origin: str) -> NoteSigner:
-    """Read one of the service's keys, so that the loss of another one stops nothing that does not need it.
-
-    Args:
-        file: One of `KEY_FILES`.
+    """Read just one of `KEY_FILES`, so that a lost key stops only the work that needs it.
 
     Raises:
-        StorageError: It is missing or cannot be read.
         EncodingError: The file is not a key (BRD-5).
-        StateError: It belongs to another origin (BOX-5).
+        StateError: The key belongs to another origin (BOX-5).
 
     Spec: BOX-5
     """

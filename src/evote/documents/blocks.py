@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a document is made of, in no language and in no layout: chapters, tables, charts, and the values in them.
+"""The building blocks of documents, independent of language and layout.
 
 Spec: DOC-1
 """
@@ -16,13 +16,7 @@ from evote.record.turnout import TurnoutCell
 
 @dataclass(frozen=True, slots=True)
 class Ratio:
-    """An exact fraction; in words both as it is and, as an aid, as a decimal number.
-
-    Attributes:
-        numerator: At least 0.
-        denominator: At least 0; with 0 there is no fraction.
-        percent: Whether the aid is in percent.
-    """
+    """A non-negative fraction shown both exactly and as a decimal or percentage; a dash if the denominator is 0."""
 
     numerator: int
     denominator: int
@@ -31,7 +25,7 @@ class Ratio:
 
 @dataclass(frozen=True, slots=True)
 class Fraction:
-    """The exact fraction alone."""
+    """A fraction shown only in exact form."""
 
     numerator: int
     denominator: int
@@ -39,7 +33,7 @@ class Fraction:
 
 @dataclass(frozen=True, slots=True)
 class Aid:
-    """The decimal number of a fraction alone, marked as rounded where it is."""
+    """A fraction shown only as a decimal, marked if rounded."""
 
     numerator: int
     denominator: int
@@ -48,14 +42,14 @@ class Aid:
 
 @dataclass(frozen=True, slots=True)
 class Moment:
-    """A moment in POSIX seconds, to the minute."""
+    """A time in POSIX seconds, shown to the minute."""
 
     seconds: int
 
 
 @dataclass(frozen=True, slots=True)
 class Hours:
-    """From one moment until another."""
+    """A time range."""
 
     start: int
     end: int
@@ -74,12 +68,12 @@ class Fingerprint:
 
 
 Value: TypeAlias = "Phrase | str | int | Ratio | Fraction | Aid | Moment | Hours | Zone | Fingerprint"
-"""What stands in a table or a text. A `str` is data and shown as it is; a `Phrase` is in the reader's language."""
+"""A value in a table or text. A `str` is shown as it is; a `Phrase` is translated."""
 
 
 @dataclass(frozen=True, slots=True)
 class Strong:
-    """A value that stands out, by its weight and by a mark."""
+    """A value emphasised with bold type and a marker."""
 
     value: Value
 
@@ -89,13 +83,7 @@ Cell: TypeAlias = "Value | Strong"
 
 @dataclass(frozen=True, slots=True)
 class Column:
-    """A column of a table.
-
-    Attributes:
-        title: Its head.
-        number: Whether it holds numbers, which are set under each other.
-        width: Share of the width that is left; 0 for as wide as it needs.
-    """
+    """A table column. `number` aligns it for figures; `width` is its share of the spare width, or 0 to fit."""
 
     title: Phrase | str
     number: bool = False
@@ -104,14 +92,7 @@ class Column:
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """A table; the first cell of each row is the row's head.
-
-    Attributes:
-        caption: What it shows.
-        columns: From left to right.
-        rows: From top to bottom, as many cells as columns each.
-        total: Whether the last row is a sum of those before.
-    """
+    """A table whose rows have one cell per column, the first being a header. `total` marks the last row as a sum."""
 
     caption: Phrase
     columns: tuple[Column, ...]
@@ -136,7 +117,7 @@ class Paragraph:
 
 @dataclass(frozen=True, slots=True)
 class Item:
-    """A text of a numbered list, and a command to type, if there is one."""
+    """An item of a numbered list, with an optional command to type."""
 
     text: Value
     command: str = ""
@@ -151,7 +132,7 @@ class Items:
 
 @dataclass(frozen=True, slots=True)
 class Bar:
-    """One bar of a chart: number and name of a list, how much, and how much of all."""
+    """One list's bar in a chart."""
 
     number: int
     name: str
@@ -161,7 +142,7 @@ class Bar:
 
 @dataclass(frozen=True, slots=True)
 class BarChart:
-    """Votes of lists as bars; every bar has its name and number beside it."""
+    """A bar chart of votes, labelled with each list's name and number."""
 
     title: Phrase
     bars: tuple[Bar, ...]
@@ -169,13 +150,7 @@ class BarChart:
 
 @dataclass(frozen=True, slots=True)
 class SeatChart:
-    """Seats as a half circle; each carries its list's number, 0 for one that stays vacant.
-
-    Attributes:
-        title: What it shows.
-        seats: Number of the list of every seat, in the order of the lists.
-        summary: The same in words.
-    """
+    """A half circle of seats in list order, each with its list's number (0 if vacant), and a text summary."""
 
     title: Phrase
     seats: tuple[int, ...]
@@ -191,7 +166,7 @@ class Space:
 
 @dataclass(frozen=True, slots=True)
 class Signatures:
-    """Places for signatures: name and role of each person, and what is known of their signature."""
+    """Signature boxes, each with a name, a role and the status of the electronic signature."""
 
     places: tuple[tuple[str, Value, Value], ...]
 
@@ -209,15 +184,7 @@ class Section:
 
 @dataclass(frozen=True, slots=True)
 class Chapter:
-    """A part of a document that begins on a new page.
-
-    Attributes:
-        kind: What it is, above the title.
-        title: What it is about.
-        subtitle: Lines below the title.
-        lead: What stands before the first section.
-        sections: Its parts, in order.
-    """
+    """A part that starts on a new page. `kind` appears above the title, and `lead` before the first section."""
 
     kind: Phrase
     title: Value
@@ -228,7 +195,7 @@ class Chapter:
 
 @dataclass(frozen=True, slots=True)
 class Caution:
-    """Why a document is not valid: in a word for every page, and in a sentence."""
+    """Why a document is not valid: a stamp for every page, and an explanation."""
 
     stamp: Phrase
     sentence: Phrase
@@ -239,13 +206,10 @@ class Paper:
     """A whole document.
 
     Attributes:
-        title: What it is.
-        event: The event.
-        election: Title of the election.
-        cautions: Why it is not valid, as the signed minutes of a real election are; none if it is.
-        lead: What stands on the first page.
-        chapters: In order.
-        fingerprint: Election id.
+        election: The election's title.
+        cautions: Why it is not valid, if it is not.
+        lead: The contents of the first page.
+        fingerprint: The election id.
     """
 
     title: Phrase

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What minutes tell of the bureau: incidents, its observations, who has signed and where to sign.
+"""The bureau's sections of the minutes: incidents, observations and signatures.
 
 Spec: DOC-5
 """
@@ -29,10 +29,7 @@ _LINES = 3
 
 
 def incident_blocks(reading: Reading, contest: str = "") -> Iterator[Block]:
-    """Yield what departed from the planned course.
-
-    Args:
-        contest: For this contest alone; "" for all.
+    """Yield the departures from the planned procedure, for one contest or by default for all.
 
     Spec: DOC-5
     """
@@ -89,7 +86,7 @@ def _detail(one: Incident) -> Value:
 
 
 def observations(reading: Reading) -> Iterator[Block]:
-    """Yield what the bureau added to the minutes, or lines to write it on.
+    """Yield the bureau's remarks, or blank lines for them.
 
     Spec: DOC-5
     """
@@ -104,7 +101,7 @@ def observations(reading: Reading) -> Iterator[Block]:
 
 
 def signature_places(reading: Reading) -> Iterator[Block]:
-    """Yield who has signed the act of the minutes, and a place to sign for every member of the bureau.
+    """Yield a note of the electronic signatures, and a signature box for each member of the bureau.
 
     Spec: DOC-5
     """

@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A document in one language as plain data: all that is left to do is to lay it out.
-
-Both layouts, HTML and PDF, are made from the same data, so that they say the same.
+"""Translating a document into plain data, shared by the HTML and PDF layouts so that they agree.
 
 Spec: DOC-1
 """
@@ -41,10 +39,7 @@ Plain = dict[str, Any]
 
 
 def compose(paper: Paper, wording: Wording) -> Plain:
-    """Return a document as plain data: texts, lists and whole numbers.
-
-    Args:
-        wording: For whom.
+    """Return a document as plain data: strings, lists and integers.
 
     Spec: DOC-1
     """

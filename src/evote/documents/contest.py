@@ -40,9 +40,6 @@ _FIGURES = (Column(Phrase("Figure"), width=1), Column(Phrase("Number"), number=T
 def contest_chapter(reading: Reading, one: ContestReading) -> Chapter:
     """Return the minutes of a contest as a chapter.
 
-    Args:
-        one: The contest and its minutes.
-
     Spec: DOC-5
     """
     minutes = one.minutes

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A document as one HTML file that needs nothing else and prints on A4; the door to Jinja2.
+"""Rendering a document with Jinja2 as one self-contained HTML file that prints on A4.
 
 Spec: DOC-3
 """
@@ -27,15 +27,12 @@ def _template() -> Template:
 
 
 def css_text(text: str) -> str:
-    """Return a text as it stands within a CSS string: every character but letters and digits as its code."""
+    """Escape everything but ASCII letters and digits, for use in a CSS string."""
     return "".join(one if one.isascii() and one.isalnum() else f"\\{ord(one):06x}" for one in text)
 
 
 def render_html(document: Plain) -> bytes:
-    """Return a document as HTML, UTF-8.
-
-    Args:
-        document: From `compose`. All of its texts are escaped; none is markup.
+    """Render the output of `compose` as UTF-8 HTML, escaping all text.
 
     Spec: DOC-3
     """

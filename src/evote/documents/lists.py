@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lists of candidates as a document to put up and to hand out before the vote.
+"""The lists of candidates, for posting and handing out before the vote.
 
 Spec: DOC-8
 """
@@ -30,13 +30,7 @@ from evote.record.election import PublicElection
 
 
 def lists_paper(election: PublicElection, contests: Sequence[str] | None = None) -> Paper:
-    """Return the lists of candidates of a sealed election as a document.
-
-    Args:
-        contests: Ids of contests; None for all.
-
-    Raises:
-        ParameterError: There is no such contest (MAN-1).
+    """Return the lists of candidates for the given contests (default: all); an unknown id is refused (MAN-1).
 
     Spec: DOC-8
     """

@@ -30,14 +30,7 @@ from evote.phrases import Phrase
 def minutes_paper(
     reading: Reading, contests: Sequence[str] | None = None, *, operations: bool = True
 ) -> Paper:
-    """Return the minutes of an election as a document.
-
-    Args:
-        contests: Ids of contests; None for all.
-        operations: Whether the minutes of the operations belong to it.
-
-    Raises:
-        ParameterError: There is no such contest (MAN-1).
+    """Return the minutes of the given contests (default: all); an unknown id is refused (MAN-1).
 
     Spec: DOC-4
     """
@@ -59,7 +52,7 @@ def minutes_paper(
 
 
 def cautions(reading: Reading) -> Iterator[Caution]:
-    """Yield why a document of this record is not the signed minutes of a real election.
+    """Yield the reasons why a document is not the valid, signed minutes of a real election.
 
     Spec: DOC-4
     """

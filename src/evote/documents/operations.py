@@ -170,7 +170,7 @@ def _destroyed(reading: Reading) -> Iterator[Block]:
 
 
 def _told(event: Event, election: bytes) -> Phrase | str:
-    """Return detail and reason of an operation; that it was on this very election goes without saying."""
+    """Return an operation's detail and reason, omitting a detail that only names this election."""
     if not event.detail or event.detail == f"Election {election.hex()[:16]}.":
         return event.reason
     detail = read_detail(event.detail, Moment)

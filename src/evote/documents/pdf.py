@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A document as PDF or as pictures of its pages; the door to typst (extra `documents`).
+"""Rendering a document as PDF or PNG with typst (extra `documents`); raises `StateError` without it.
 
 Spec: DOC-3
 """
@@ -18,13 +18,9 @@ _LAYOUT = "document.typ"
 
 
 def render_pdf(document: Plain) -> bytes:
-    """Return a document as tagged PDF: PDF/UA-1, unless this machine has no font for a script that it uses.
+    """Render the output of `compose` as tagged PDF, treating all text as data and never as markup.
 
-    Args:
-        document: From `compose`. Its texts are handed over as data; none is markup.
-
-    Raises:
-        StateError: typst is not installed (DOC-3).
+    The result is PDF/UA-1 unless this machine lacks a font for one of its scripts.
 
     Spec: DOC-3
     """
@@ -32,14 +28,7 @@ def render_pdf(document: Plain) -> bytes:
 
 
 def render_png(document: Plain, pixels_per_inch: int = PIXELS_PER_INCH) -> list[bytes]:
-    """Return the pages of a document as PNG.
-
-    Args:
-        document: As for `render_pdf`.
-        pixels_per_inch: Their resolution.
-
-    Raises:
-        StateError: typst is not installed (DOC-3).
+    """Render the output of `compose` as one PNG per page.
 
     Spec: DOC-3
     """

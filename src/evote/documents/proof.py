@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The annex: what proves the count, how anybody verifies it, and what the verification of this copy found.
+"""The annex: the proof of the count, how to verify it, and the result for this copy.
 
 Spec: DOC-6
 """

@@ -31,13 +31,7 @@ from evote.verify.report import Report
 
 @dataclass(frozen=True, slots=True)
 class ContestReading:
-    """A contest and its minutes.
-
-    Attributes:
-        contest: As sealed.
-        minutes: Its minutes.
-        drawing: The drawing of lots that a tie needed.
-    """
+    """A sealed contest, its minutes, and any drawing of lots that broke a tie."""
 
     contest: Contest
     minutes: Minutes
@@ -45,7 +39,7 @@ class ContestReading:
 
     @property
     def outcome(self) -> SeatsRecord:
-        """How its seats were given."""
+        """The allocation of its seats."""
         return self.minutes.outcome
 
     @property
@@ -68,16 +62,9 @@ class Reading:
     """The contents of a record that documents use.
 
     Attributes:
-        election: The election.
-        report: What its verification found.
-        opening: The opening act.
-        closing: The closing act.
-        checkpoint: Size and root of the log at the closing.
-        contests: Every contest with its minutes, in the order of the manifest.
-        events: The operations.
-        act: The bureau's act of the minutes, if it is there.
-        destroyed: Which key shares were destroyed, as their holders have signed.
-        ended: Whether the record is ended.
+        checkpoint: The log's checkpoint at the closing.
+        contests: In manifest order.
+        destroyed: The holders' signed declarations that their key shares were destroyed.
     """
 
     election: PublicElection
@@ -92,25 +79,13 @@ class Reading:
     ended: bool
 
     def contest(self, contest_id: str) -> ContestReading:
-        """Return a contest with its minutes.
-
-        Raises:
-            ParameterError: There is none (MAN-1).
-        """
+        """Return a contest with its minutes, or raise `ParameterError` (MAN-1)."""
         place = self.election.manifest.contests.index(self.election.manifest.contest(contest_id))
         return self.contests[place]
 
 
 def verify_so_far(path: Path, progress: Progress, means: Means) -> Report:
-    """Verify a record for its documents: to its end, or what there is of one that is not ended.
-
-    Args:
-        path: The record; untrusted.
-        progress: Called as ballots are processed.
-        means: How it is verified.
-
-    Returns:
-        The report. Of a record that is not ended it goes to the closing, and what is published of the count is in it.
+    """Verify an untrusted record: in full if it is final, otherwise up to the closing plus any published count.
 
     Spec: DOC-4
     """
@@ -132,23 +107,19 @@ def verify_so_far(path: Path, progress: Progress, means: Means) -> Report:
 
 
 def _counted(record: RecordFolder, election: PublicElection) -> RecordFolder:
-    """Return where the count is: in the record, or beside it where the log could not be written (RES-5)."""
+    """Return the folder with the count: the record, or one next to it if the log was unwritable (RES-5)."""
     if record.has(layout.minutes_path(election.manifest.contests[0].id)):
         return record
     return counted_beside(record.path.parent, election.manifest) or record
 
 
 def read_record(path: Path, report: Report) -> Reading:
-    """Read the contents of a record that documents use.
-
-    Args:
-        path: The record; untrusted, bounded and parsed strictly.
-        report: What its verification found; documents say so.
+    """Read an untrusted record strictly and within size limits, and attach its verification report.
 
     Raises:
-        StateError: There are no minutes before the count (DOC-4).
-        VerificationError: A file is missing, or not of this record.
-        EncodingError: A file is not what it must be.
+        StateError: The count is not finished (DOC-4).
+        VerificationError: A file is missing or belongs to another record.
+        EncodingError: A file is malformed.
 
     Spec: DOC-4
     """

@@ -37,14 +37,10 @@ _COUNTED: Final = ("blank", "votes_cast", "votes", "share_numerator", "share_den
 
 
 def results_csv(reading: Reading, *, excel: bool = False) -> bytes:
-    """Return the results as CSV: one line for each list of each contest.
+    """Return the results as UTF-8 CSV, with one line per list and contest.
 
-    Args:
-        excel: With a byte order mark and semicolons, as spreadsheets in French want it.
-
-    Returns:
-        UTF-8. A text that a spreadsheet would take for a formula has an apostrophe before it. Shares are two columns,
-        as some fractions look like dates.
+    Text that looks like a formula gets a leading apostrophe. Shares take two columns because some fractions look like
+    dates. `excel` adds the byte order mark and semicolons that French spreadsheets expect.
 
     Spec: DOC-7
     """

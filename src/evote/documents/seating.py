@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How the seats of a contest were given: quotient, averages or remainders seat by seat, ties, lots.
+"""The seat allocation in the minutes: quotient, averages or remainders, ties and lots.
 
 Spec: DOC-5
 """
@@ -29,14 +29,11 @@ from evote.record.tally import SeatStep
 
 _STEPS_A_TABLE: Final = 3
 _MOST_CELLS: Final = 400
-"""Greatest number of averages that are printed each; more are told by the greatest of each seat."""
+"""Above this many averages, only the winning one is printed for each seat."""
 
 
 def seat_blocks(one: ContestReading) -> Iterator[Block]:
-    """Yield how the seats of a contest were given.
-
-    Args:
-        one: A contest that was counted.
+    """Yield the seat allocation of a counted contest.
 
     Spec: DOC-5
     """

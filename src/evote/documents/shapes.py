@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the seats of a half circle stand.
+"""The geometry of the half-circle seat chart.
 
 Spec: DOC-4
 """
@@ -11,7 +11,7 @@ from math import cos, pi, sin, sqrt
 from typing import Final
 
 MOST_SEATS: Final = 120
-"""Greatest number of seats that is drawn; more are told in words and tables alone."""
+"""Above this many seats, only text and tables are shown."""
 WIDTH: Final = 1000
 _GREATEST_RADIUS: Final = 0.13
 _SEATS_A_ROW: Final = 7
@@ -19,13 +19,7 @@ _SEATS_A_ROW: Final = 7
 
 @dataclass(frozen=True, slots=True)
 class HalfCircle:
-    """A drawing of seats in a box of `WIDTH` by `height`.
-
-    Attributes:
-        height: Of the box.
-        radius: Of every seat.
-        places: Centres of the seats, from left to right.
-    """
+    """Seats in a box of `WIDTH` by `height`: their common radius, and their centres from left to right."""
 
     height: int
     radius: int
@@ -33,10 +27,7 @@ class HalfCircle:
 
 
 def half_circle(seats: int) -> HalfCircle:
-    """Return where to draw seats.
-
-    Args:
-        seats: 1 to `MOST_SEATS`.
+    """Lay out 1 to `MOST_SEATS` seats.
 
     Spec: DOC-4
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From a record to finished files: minutes in every form and language, and results."""
+"""Producing the minutes and results files from a record."""
 
 from __future__ import annotations
 
@@ -26,11 +26,7 @@ from evote.verify.state import Means
 
 
 def record_in(folder: Path) -> Path:
-    """Return the record that a folder is, or holds.
-
-    Raises:
-        StateError: Neither (ACT-1).
-    """
+    """Return the record's path, given it or its election folder; raise `StateError` if there is no seal (ACT-1)."""
     for place in (folder, ElectionFolder(folder).record.path):
         if is_file(place / layout.SEAL):
             return place
@@ -38,7 +34,7 @@ def record_in(folder: Path) -> Path:
 
 
 def read_verified(folder: Path, workers: int | None = None, progress: Progress = silent) -> Reading:
-    """Verify the record that a folder is or holds, and return what documents say of it."""
+    """Verify and read a record, given it or its election folder."""
     record = record_in(folder)
     with local_engine(workers) as engine:
         return read_record(record, verify_so_far(record, progress, Means(engine)))
@@ -47,22 +43,16 @@ def read_verified(folder: Path, workers: int | None = None, progress: Progress =
 def all_documents(
     folder: Path, workers: int | None, progress: Progress = silent
 ) -> tuple[dict[str, bytes], bool]:
-    """Return the minutes in all languages of the election, as PDF too if that can be made here, and the results.
+    """Return the minutes and results by file name, and whether the record verified (the documents say if not).
 
-    Args:
-        folder: A record, or an election folder.
-        workers: Processes that verify ballots.
-        progress: Called as ballots are processed.
-
-    Returns:
-        Name -> bytes, and whether the record is verified; if not, the documents say so.
+    The minutes come in each of the election's languages, as HTML and, if possible, PDF.
     """
     reading = read_verified(folder, workers, progress)
     paper, found = minutes_paper(reading), dict[str, bytes]()
     for language in reading.election.manifest.languages:
         document = compose(paper, Wording(language, own_zone()))
         found |= render(document, "html", f"minutes-{language}")
-        with suppress(StateError):  # typst is not here
+        with suppress(StateError):  # typst is not installed
             found |= render(document, "pdf", f"minutes-{language}")
     found |= {"results.csv": results_csv(reading), "results.json": results_json(reading)}
     return found, reading.report.verified

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Values as a reader of a language sees them: grouped digits, exact fractions, dates and hours, fingerprints.
+"""Localised formatting of numbers, fractions, dates, times and fingerprints.
 
 Spec: DOC-2
 """
@@ -20,7 +20,7 @@ _DECIMALS: Final = 2
 
 @dataclass(frozen=True, slots=True)
 class _Habits:
-    """How a language writes numbers, days and hours; there are no words in it for a catalogue."""
+    """A language's number and time formats, which contain no words to translate."""
 
     group: str
     point: str
@@ -38,12 +38,7 @@ _HABITS: Final[dict[Language, _Habits]] = {
 
 @dataclass(frozen=True)
 class Wording:
-    """How values are written for a reader.
-
-    Attributes:
-        language: Theirs.
-        zone: Whose hours are told.
-    """
+    """Formats values for a language and time zone."""
 
     language: Language
     zone: ZoneInfo
@@ -53,10 +48,7 @@ class Wording:
         return _HABITS[self.language]
 
     def write(self, value: object) -> str:
-        """Return a value as text.
-
-        Args:
-            value: A text, a number, or a value of `blocks`.
+        """Format a text, a number or a value from `blocks`.
 
         Spec: DOC-2
         """
@@ -89,7 +81,7 @@ class Wording:
         return str(value)
 
     def _filled(self, phrase: Phrase) -> Phrase:
-        """Return a phrase whose numbers, hours and fractions are written for this reader."""
+        """Return a phrase with its values formatted."""
         values: dict[str, object] = {"number": phrase.number} if phrase.plural else {}
         values |= phrase.values
         if not values:
@@ -111,11 +103,11 @@ class Wording:
         return f"{mark}\u00a0{number}{habits.percent if aid.percent else ''}"
 
     def local(self, seconds: int) -> datetime:
-        """Return a moment in the reader's zone."""
+        """Convert POSIX seconds to the reader's time zone."""
         return datetime.fromtimestamp(seconds, self.zone)
 
     def day(self, seconds: int) -> str:
-        """Return the day of a moment, without its year."""
+        """Format POSIX seconds as a day and month."""
         local = self.local(seconds)
         day = self._habits.first if local.day == 1 else str(local.day)
         return f"{day} {self.write(MONTHS[local.month - 1])}"

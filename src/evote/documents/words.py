@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Words for what a record names by an identifier: roles, rules, operations.
+"""Display names for a record's identifiers: roles, rules and operations.
 
 Spec: DOC-2
 """
@@ -69,12 +69,12 @@ OPERATIONS: Final = {
 
 
 def word(words: dict[str, Phrase], name: str) -> Phrase | str:
-    """Return the words for an identifier, or the identifier if a later release has added it."""
+    """Return an identifier's display name, or the identifier itself if it comes from a later release."""
     return words.get(name, name)
 
 
 def joined(parts: Sequence[Phrase | str]) -> Phrase:
-    """Return texts with commas between them; "none" for none."""
+    """Join texts with commas; return "none" if there are no texts."""
     if not parts:
         return Phrase("none")
     whole = Phrase("{text}", text=parts[0])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The election: contests, lists, hours, key policy, counting plan; what the seal fixes.
+"""The definition that the seal fixes: contests, lists, timetable, key policy and counting plan.
 
 Spec: MAN
 """

@@ -18,7 +18,7 @@ _LIKE_A_YEAR: Final = 1000
 
 
 def namesakes(contests: Iterable[Contest]) -> Iterator[Phrase]:
-    """Name everybody who stands twice in one contest."""
+    """Yield a warning for each candidate name that appears twice in a contest."""
     for contest in contests:
         seen: dict[tuple[str, ...], str] = {}
         for one in contest.lists:
@@ -36,11 +36,7 @@ def namesakes(contests: Iterable[Contest]) -> Iterator[Phrase]:
 
 
 def verify_no_birth_dates(contests: Iterable[Contest]) -> None:
-    """Refuse an age rank that can only be a year or a date.
-
-    Raises:
-        ParameterError: There is one (MAN-16).
-    """
+    """Raise `ParameterError` for an age rank that can only be a year or a date (MAN-16)."""
     for contest in contests:
         people = [candidate for one in contest.lists for candidate in one.candidates]
         for candidate in people:

@@ -26,7 +26,7 @@ class WeightCount(Part):
 
 
 Weights = Annotated[tuple[WeightCount, ...], Field(max_length=MAX_WEIGHTS)]
-"""Every weight of some voters, ascending."""
+"""Voter counts in ascending order of weight."""
 
 
 def count_weights(weights: Counter[int]) -> tuple[WeightCount, ...]:

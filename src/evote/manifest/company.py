@@ -21,14 +21,9 @@ _NAMED: Final = 10
 
 
 def verify_company(manifest: Manifest) -> None:
-    """Check that no voter can be singled out, except where the bureau has explicitly accepted that.
+    """Check that a version 2 manifest singles out no voter, unless the bureau has explicitly accepted that.
 
-    Args:
-        manifest: Of version 2, with the roll's commitments.
-
-    Raises:
-        ParameterError: A weight that too few have (WGT-1), a unit of too few voters beside others (WGT-7), a
-            minimum that hides nobody (WGT-8).
+    Raises `ParameterError` for a rare weight (WGT-1), a small unit among several (WGT-7) or too low a minimum (WGT-8).
 
     Spec: WGT-1, WGT-7, WGT-8
     """
@@ -73,12 +68,7 @@ def verify_company(manifest: Manifest) -> None:
 
 
 def name_few(units: Iterable[Unit], roll: Iterable[RollCommitment], enough: int = FEW) -> Phrase:
-    """Name units with few voters on their roll, and weights that few voters of a unit have; "" if there are none.
-
-    Args:
-        units: In the order of the plan.
-        roll: What is sealed of their voters.
-        enough: The number of voters from which a weight no longer counts as rare.
+    """List any small units, and weights held by fewer than `enough` voters of a unit. `units` is in plan order.
 
     Spec: WGT
     """
@@ -86,12 +76,9 @@ def name_few(units: Iterable[Unit], roll: Iterable[RollCommitment], enough: int 
 
 
 def name_unsure(election: Election, roll: Iterable[RollCommitment], enough: int) -> Phrase:
-    """Name contests that are withheld if too few of their voters vote, or too few of one weight; "" if there are none.
+    """List any contests at risk of being withheld for low turnout, overall or for one weight.
 
-    Args:
-        election: With the plan that is sealed.
-        roll: What is sealed of the voters.
-        enough: The number of voters from which turnout is expected to reach the minimum.
+    `enough` is the number of registered voters from which turnout is expected to reach the minimum.
 
     Spec: SUM-2, WGT-6
     """

@@ -20,12 +20,12 @@ from evote.manifest import Draft, Manifest, verify_election
 from evote.phrases import Phrase
 
 DRAFT_FILE: Final = "manifest.json"
-_BYTES_OF_A_ROLL: Final = 256  # of a counting unit's roll, which the sealing adds
+_BYTES_OF_A_ROLL: Final = 256  # added per counting unit at sealing
 _HOURS: Final = ("opens", "closes", "grace_ends")
 
 
 def _written_hours(directory: Path) -> list[datetime]:
-    """Return the hours of the draft with the offsets that people wrote; none if there is no such draft."""
+    """Return the draft's times with their offsets as written; none if it is missing or malformed."""
     try:
         fields = json.loads(decode_text(read_bounded(directory / DRAFT_FILE, Draft.max_bytes)))
         texts = [*(fields["timetable"][name] for name in _HOURS), *fields["publication"]["times"]]
@@ -37,7 +37,7 @@ def _written_hours(directory: Path) -> list[datetime]:
 
 
 def odd_hours(directory: Path) -> list[Phrase]:
-    """Name the hours of the draft whose offset is not that of this place on that day.
+    """Return a warning for each time in the draft whose UTC offset is not the local one on that day.
 
     Spec: BOX-17
     """
@@ -45,11 +45,9 @@ def odd_hours(directory: Path) -> list[Phrase]:
 
 
 def write_draft(directory: Path | str, draft: Draft) -> None:
-    """Write `manifest.json` for hand editing: indented, with times in ISO 8601 and their offset.
+    """Write `manifest.json` for hand editing: indented, with ISO 8601 times and offsets.
 
-    Raises:
-        EncodingError: It is too long to be sealed (ENC-6).
-        StorageError: It cannot be written.
+    Raises `EncodingError` if it is too large to seal (ENC-6).
     """
     directory = Path(directory)
     _verify_size(draft)

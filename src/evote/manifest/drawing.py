@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Drawings of lots: the order of a contest's lists, or of lists that are equal at the count.
+"""Drawings of lots, to order a contest's lists or break a tie.
 
-Either several people commit to secrets first and reveal them afterwards, and the order follows from all of them;
-or the bureau drew by hand, and says who saw it.
+Either several people commit to secrets and then reveal them, or the bureau draws by hand before named witnesses.
 
 Spec: LOT
 """
@@ -35,14 +34,14 @@ def tidy_name(name: str) -> str:
 
 
 class DrawingSecret(Part):
-    """What a participant commits to and reveals: a random salt, and a phrase of their own, which may be empty."""
+    """A participant's secret: a random salt and an optional phrase of their choice."""
 
     salt: Annotated[Digest, Field(repr=False)]
     phrase: Annotated[Remark, Field(repr=False)]
 
 
 class Participant(Part):
-    """Somebody who takes part in a drawing; `revealed` holds the secret, or nothing if it never came."""
+    """A participant in a drawing; `revealed` is empty if they never revealed their secret."""
 
     name: Text
     commitment: Digest
@@ -118,12 +117,11 @@ class DrawingSubject(Part):
 
 
 class Drawing(Document):
-    """A drawing of lots with everything that shows how it was made.
+    """A drawing of lots and the evidence of how it was made.
 
     Attributes:
-        attempts: By secrets. For «commit-reveal» the last one counts; the others are void, as somebody in them did
-            not reveal.
-        witnesses: For «by-hand»: who drew, and who saw it.
+        attempts: Commit-reveal rounds, void if a secret was not revealed. For «commit-reveal» the last one counts.
+        witnesses: For «by-hand», the people who drew and watched.
 
     Spec: LOT
     """
@@ -149,10 +147,7 @@ class Drawing(Document):
 
 
 def announcements_digest(digests: Sequence[bytes]) -> bytes:
-    """Return what is read aloud for one announcement or for several at once, 32 bytes.
-
-    Args:
-        digests: Of the announcements, in the order of the contests; at least one.
+    """Return the 32-byte digest to read aloud for one or more announcements, given in contest order.
 
     Spec: LOT-7, LOT-8
     """
@@ -173,10 +168,10 @@ def drawn_by_hand(
         order: The ids in the order drawn.
         witnesses: Who drew, and who saw it; at least one.
         remark: How it was done, or "".
-        void: Attempts by secrets before it, in which somebody did not reveal.
+        void: Earlier commit-reveal attempts in which a secret was not revealed.
 
     Raises:
-        VerificationError: The order does not name every list once (LOT-1), or nobody saw it (LOT-5).
+        VerificationError: The order does not name every list once (LOT-1), or there is no witness (LOT-5).
 
     Spec: LOT-5
     """
@@ -196,11 +191,11 @@ def drawn_by_hand(
 
 
 def verify_drawing(drawing: Drawing, subject: DrawingSubject) -> None:
-    """Check a drawing; return silently if its order is the one that the drawing gave.
+    """Check that a drawing produced the order it states.
 
     Args:
         drawing: Untrusted.
-        subject: What had to be drawn, as the caller knows it.
+        subject: The subject that the caller expects.
 
     Raises:
         VerificationError: It has a different subject (LOT-1), or was not made as it claims (LOT-2 to LOT-5).

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The hospital doctors' elections of June 2024 in figures: those that were published, and made-up ones in between.
+"""The hospital doctors' elections of June 2024 in published figures, with the gaps filled by made-up ones.
 
 Published: 94,379 electors, of whom about one in ten voted; five lists. Second college of the CSPM: 7,289 votes
 cast, of which 3,608, 2,290 and 800 for three lists and 591 for the two others together; 3 and 2 seats. First
@@ -32,12 +32,9 @@ class College:
     """A college of the CSPM in June 2024.
 
     Attributes:
-        contest: Its contest.
-        electors: On its roll.
-        blank: Blank ballots.
-        votes: Of `LISTS`, in their order.
-        elsewhere: What else its electors vote in; the contest of their discipline has it before its name.
-        proclaimed: Seats of `LISTS` as published; () where that is not known here.
+        votes: In the order of `LISTS`.
+        elsewhere: Id prefixes of its electors' other contests; the discipline is appended.
+        proclaimed: Published seats in the order of `LISTS`; empty if unknown.
     """
 
     contest: str
@@ -65,13 +62,7 @@ _FEWEST_IN_A_COLLEGE: Final = 21  # with fewer, rounding would move a proclaimed
 
 @dataclass(frozen=True, slots=True)
 class Cohort:
-    """Electors with the same contests.
-
-    Attributes:
-        contests: Their contests.
-        electors: How many are on the roll.
-        voters: How many of them vote, in each of the contests.
-    """
+    """Electors who share the same contests; `voters` of them vote in each one."""
 
     contests: tuple[str, ...]
     electors: int
@@ -80,19 +71,14 @@ class Cohort:
 
 @dataclass(frozen=True, slots=True)
 class Turnout:
-    """Who votes where, and what for.
-
-    Attributes:
-        groups: All electors.
-        counts: Contest -> ballots by option, blank first.
-    """
+    """The electorate in cohorts, and each contest's ballots by option, blank first."""
 
     groups: tuple[Cohort, ...]
     counts: Mapping[str, tuple[int, ...]]
 
 
 def apportion(total: int, weights: Sequence[int]) -> tuple[int, ...]:
-    """Share a number out in proportion to weights, by largest remainder; of equal ones the first."""
+    """Divide a total in proportion to weights by largest remainder; ties go to the first."""
     whole = sum(weights)
     shares = [total * weight // whole for weight in weights]
     places = sorted(range(len(weights)), key=lambda place: -(total * weights[place] % whole))
@@ -102,11 +88,7 @@ def apportion(total: int, weights: Sequence[int]) -> tuple[int, ...]:
 
 
 def turnout_2024(voters: int = VOTERS) -> Turnout:
-    """Return the turnout of June 2024; for fewer voters everything in proportion, and the same seats in the CSPM.
-
-    Raises:
-        ParameterError: Too few voters, or more than there were.
-    """
+    """Return the June 2024 turnout scaled to `voters` (`FEWEST_VOTERS` to `VOTERS`), with the same CSPM seats."""
     if not FEWEST_VOTERS <= voters <= VOTERS:
         raise ParameterError(
             "The election of 2024 is replayed with {least} to {most} voters.",

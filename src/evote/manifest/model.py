@@ -198,10 +198,10 @@ class Witness(Part):
 
     @property
     def witness_key(self) -> WitnessKey:
-        """The key.
+        """The parsed key.
 
         Raises:
-            EncodingError: Not the text of a witness's key (BRD-5).
+            EncodingError: The key is malformed (BRD-5).
         """
         return WitnessKey.from_text(self.key)
 
@@ -261,7 +261,7 @@ class Election(Document):
         """Return a contest by id.
 
         Raises:
-            ParameterError: There is none (MAN-1).
+            ParameterError: Unknown contest (MAN-1).
         """
         for contest in self.contests:
             if contest.id == contest_id:
@@ -274,7 +274,7 @@ class Election(Document):
         """Return a counting unit by id.
 
         Raises:
-            ParameterError: There is none (MAN-1).
+            ParameterError: Unknown unit (MAN-1).
         """
         for unit in self.counting.units:
             if unit.id == unit_id:
@@ -291,7 +291,7 @@ class Election(Document):
         """Return the unit that counts a section.
 
         Raises:
-            ParameterError: No unit does (MAN-4).
+            ParameterError: Unknown section (MAN-4).
         """
         for unit in self.units_of(contest_id):
             if section in unit.sections:

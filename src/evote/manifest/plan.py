@@ -21,8 +21,8 @@ def merge_small_units(
 
     Args:
         election: The sealed plan.
-        contest_id: A contest of it.
-        ballots: Published number of ballots of each unit of the contest; where weights are sealed, of each weight.
+        contest_id: The contest's id.
+        ballots: Published number of ballots per unit, broken down by weight if weights are sealed.
 
     Returns:
         Groups of units, each in the plan's order and named after its first unit. Empty, so that nothing is opened,
@@ -45,10 +45,7 @@ def merge_small_units(
 
 
 def join_small_rolls(election: Election, voters: Mapping[str, int]) -> CountingPlan:
-    """Return the plan to seal, merging units so small that they would reveal who has voted.
-
-    Args:
-        voters: Number of voters on the roll of each of its units.
+    """Return the plan to seal, merging units whose rolls are so small that they would reveal who has voted.
 
     Spec: WGT-7
     """
@@ -77,7 +74,7 @@ def keeps_plan(sealed: Election, draft: Election) -> bool:
 
 
 def _join_groups(election: Election, groups: list[UnitGroup]) -> CountingPlan:
-    """Return the plan in which each group of units is one, in the order of their first ones."""
+    """Return the plan with each group merged into one unit, at the position of its first member."""
     home = {unit.id: group[0] for group in groups for unit in group}
     order = [unit.id for unit in election.counting.units]
     joined = sorted((_join(group, home) for group in groups), key=lambda unit: order.index(unit.id))
@@ -85,10 +82,10 @@ def _join_groups(election: Election, groups: list[UnitGroup]) -> CountingPlan:
 
 
 def _join(group: UnitGroup, home: Mapping[str, Unit]) -> Unit:
-    """Return the unit that counts the sections of a group of units; `home` has the first unit of each one's group."""
+    """Merge a group into one unit; `home` maps each unit id to the first unit of its group."""
     first = group[0]
     targets = [home[unit.merge_into].id for unit in group if unit.merge_into]
-    if len(group) > 1:  # where none is left, the first other unit: it is where a unit without a target goes
+    if len(group) > 1:  # fall back to the first other unit, the default merge target
         targets += (host.id for host in home.values() if host.contest == first.contest)
     return first.replace(
         sections=tuple(section for unit in group for section in unit.sections),
@@ -97,7 +94,7 @@ def _join(group: UnitGroup, home: Mapping[str, Unit]) -> Unit:
 
 
 def _merge(units: UnitGroup, is_small: Callable[[UnitGroup], bool]) -> tuple[UnitGroup, ...]:
-    """Merge the first group that is too small into another one, until none is or one is left.
+    """Repeatedly merge the first small group into another, until none is small or only one remains.
 
     Spec: SUM-2
     """

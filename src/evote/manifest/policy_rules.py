@@ -16,15 +16,12 @@ from evote.phrases import Phrase
 
 
 def refuse(check: str, subject: str, sentence: LiteralString, /, **values: object) -> ParameterError:
-    """Return the refusal of a manifest: rule, what is concerned, and a sentence as a template."""
+    """Return the error for a manifest that breaks a rule."""
     return ParameterError(sentence, check=check, subject=subject, **values)
 
 
 def verify_policy(policy: KeyPolicy) -> None:
-    """Check the groups of a key policy, its shape, and that quorums meet.
-
-    Raises:
-        ParameterError: MAN-7 to MAN-9.
+    """Raise `ParameterError` unless a policy's groups, shape and quorum overlap are valid.
 
     Spec: MAN-7 to MAN-9
     """
@@ -78,7 +75,7 @@ def _person(member: Member) -> tuple[str, ...]:
 
 
 def _is_known(character: str) -> bool:
-    """Tell whether Unicode 3.2 has a character; others stand for themselves, so that every Python judges alike."""
+    """Tell whether a character is in Unicode 3.2; others are left unchanged so that all Python versions agree."""
     return unicode.category(character) != "Cn"
 
 
@@ -110,7 +107,7 @@ def _verify_shape(policy: KeyPolicy) -> None:
 
 
 def _broken_rules(policy: KeyPolicy) -> dict[str, Phrase]:
-    """Return what a policy breaks: rule -> what it asks."""
+    """Return the shape rules that a policy breaks, with their descriptions."""
     holders = [member for _, member in policy.members if member.role != "substitute"]
     delegates = sum(member.role == "delegate" for member in holders)
     everybody = [member for _, member in policy.members]

@@ -25,7 +25,7 @@ _ADDRESS: Final = re.compile(
 )
 
 _POSTED: Final = frozenset({"drill-contribution", "drill-shares", "checked", "destroyed"})
-"""Names of files that trustees post beside their shares of units (EXC-1)."""
+"""File names that trustees post alongside their shares for each unit (EXC-1)."""
 
 
 def _refuse_contest(
@@ -122,7 +122,7 @@ def verify_drawn(election: Election) -> None:
     """Check that the order of the lists was drawn where required: in mode REAL, with two or more lists.
 
     Raises:
-        ParameterError: The first contest in which it was not (MAN-14).
+        ParameterError: Names the first contest without a drawing (MAN-14).
 
     Spec: MAN-14
     """
@@ -154,7 +154,7 @@ def check_capacity(election: Election, contest: Contest, weight: int) -> None:
         weight: Total weight of its roll.
 
     Raises:
-        ParameterError: They do not (MAN-6).
+        ParameterError: The counters do not fit (MAN-6).
 
     Spec: PAR-4, MAN-6
     """
@@ -219,7 +219,7 @@ def _verify_contest(contest: Contest) -> None:
 
 
 def _verify_lists(election: Election, contest: Contest) -> None:
-    """Check the keys of common lists, and the drawing of the lists' order (MAN-14, MAN-15)."""
+    """Check the vote splits of joint lists, and the drawing of the lists' order (MAN-14, MAN-15)."""
     for one in contest.lists:
         if len(one.unions) == 1 or len({union.name for union in one.unions}) < len(one.unions):
             raise ParameterError(

@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Manifests to start from: the hospital doctors' elections of June 2024, with made-up candidates; and a small one.
+"""Draft templates: the June 2024 hospital doctors' elections with made-up candidates, and a small election.
 
-Seats of the CSN and CD contests, tie rules and incomplete lists are configuration: check them against the
-texts of the body before sealing.
+Before sealing, check the CSN and CD seats and the rules for ties and incomplete lists against the body's regulations.
 
 Spec: MAN
 """
@@ -76,7 +75,7 @@ class _Outline:
 
 
 def _candidates(first_rank: int, count: int) -> tuple[Candidate, ...]:
-    """Make up candidates; ranks are spread so that no list is the oldest throughout."""
+    """Make up candidates with consecutive age ranks."""
     ranks = range(first_rank, first_rank + count)
     return tuple(
         Candidate.make(
@@ -97,7 +96,7 @@ def _lists(names: Iterable[tuple[str, str]], size: int) -> tuple[CandidateList, 
 
 
 def _equal_parts(name: str) -> tuple[Partner, ...]:
-    """Divide a common list's votes equally among the unions in its name, as where no other key is published."""
+    """Split a joint list's votes equally among the unions in its name, the default if no split is published."""
     unions = name.split(" – ")
     return tuple(Partner.make(name=union, parts=1) for union in unions) if len(unions) > 1 else ()
 
@@ -151,7 +150,7 @@ def _small_policy() -> KeyPolicy:
 
 
 def _daily(opens: int, closes: int) -> tuple[int, ...]:
-    """Return two hours before each full day of a vote: 7:00 for one that opens at 9:00."""
+    """Return daily publication times, two hours before the opening time of day: 7:00 for 9:00."""
     return tuple(time - 2 * _HOUR for time in range(opens + _DAY, closes, _DAY))
 
 
@@ -191,12 +190,9 @@ def _outlines_of_2024() -> Iterator[_Outline]:
 
 
 def small(opens: int) -> Draft:
-    """Return an election of one contest with two lists, short enough to be edited by hand.
+    """Return an eight-hour election of one contest and two lists, short enough to edit by hand.
 
-    It accepts results of few ballots, so that a first try with three voters has one.
-
-    Args:
-        opens: When the vote opens, POSIX seconds; it lasts eight hours.
+    It accepts small counts, so that a trial with three voters has a result. `opens` is in POSIX seconds.
     """
     outline = _Outline("comite", "Comité", "Comité", "Collège unique", 3)
     lists = _lists((("liste-a", "Liste A"), ("liste-b", "Liste B")), outline.seats)
@@ -213,20 +209,15 @@ def small(opens: int) -> Draft:
 
 
 def cspm_2024(opens: int) -> Draft:
-    """Return the bureau of 2024: three CSPM colleges of five seats, CSN by discipline and college, CD.
+    """Return the 2024 election: three CSPM colleges of five seats, CSN by discipline and college, and CD.
 
-    Args:
-        opens: When the vote opens, POSIX seconds; it lasts eight days, until 17:00 if it opens at 9:00.
+    It runs from `opens` (POSIX seconds) until the eighth day, closing at 17:00 if it opens at 9:00.
     """
     return _all_of_2024(DEFAULT_PARAMETERS, opens, 7 * 24 + 8, accept_small=False)
 
 
 def replay_2024(opens: int, parameters: str) -> Draft:
-    """Return the same for a replay: it may last a day, everything is published at closing, and every count is opened.
-
-    Args:
-        opens: When the vote opens, POSIX seconds.
-    """
+    """Return `cspm_2024` for a replay: it lasts a day, publishes only at closing, and opens every count."""
     return _all_of_2024(parameters, opens, 24, accept_small=True)
 
 

@@ -44,9 +44,9 @@ class Claim:
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """One seat given after the quotient; `claims` of every list that takes part, in list order.
+    """One seat allocated after the quotient, with the competing lists' `claims` in list order.
 
-    `how` is "average" or "remainder", the tie rule that decided, or "no-effect"; `tied` shared the greatest claim.
+    `how` is "average", "remainder", the deciding tie rule or "no-effect"; `tied` names the lists tied for the lead.
     """
 
     seat: int
@@ -131,7 +131,7 @@ def _by_quotient(entry: ListTally, seats: int, total: int, second: bool) -> int:
 
 
 def _remainders(rivals: Sequence[ListTally], served: set[str], seats: int, total: int) -> tuple[Claim, ...]:
-    """Return the remainders of the lists that have had no seat by theirs in this round (SEA-10)."""
+    """Return the remainders of the lists that have not yet won a remainder seat in this round (SEA-10)."""
     if served >= {entry.id for entry in rivals}:
         served.clear()
     return tuple(Claim(e.id, e.votes * seats % total, seats) for e in rivals if e.id not in served)
@@ -148,7 +148,7 @@ def _remaining_seats(
 ) -> Iterator[Step]:
     """Give each seat left by the quotient to the greatest claim, and count it in `won` (SEA-3, SEA-10)."""
     total = sum(entry.votes for entry in lists)
-    served: set[str] = set()  # by remainder, in this round
+    served: set[str] = set()  # lists that won a remainder seat in this round
     for seat in range(sum(won.values()) + 1, seats + 1):
         rivals = [e for e in lists if e.votes and not (second and won[e.id] >= e.candidates)]
         if not rivals:
@@ -181,7 +181,7 @@ def _break_tie(
     tie_rule: Sequence[str],
     lots: Sequence[str],
 ) -> tuple[str, str]:
-    """Return the winner between equal claims and what decided (SEA-4 to SEA-6)."""
+    """Return the winner of a tie and the rule that decided it (SEA-4 to SEA-6)."""
     for rule in tie_rule:
         if rule == "lot":
             break
@@ -241,7 +241,7 @@ def _check_lists(seats: int, lists: Sequence[ListTally], tie_rule: Sequence[str]
 def _check_rules(
     lists: Sequence[ListTally], tie_rule: Sequence[str], method: str, incomplete: str, lots: Sequence[str]
 ) -> None:
-    """Refuse unknown or repeated rule names and lots of foreign lists (SEA-5 to SEA-7)."""
+    """Refuse unknown or repeated rule names, and lots that name unknown lists (SEA-5 to SEA-7)."""
     if not _are_distinct(tie_rule, TIE_RULES) or "lot" in tie_rule[:-1]:
         raise ParameterError(
             "A tie rule may list {names} at most once each, with the lot last.",

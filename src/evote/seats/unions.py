@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Votes of unions: those of a common list are divided by its published key, as exact fractions.
+"""Dividing joint lists' votes among their unions by the published split, as exact fractions.
 
 Spec: SEA-11
 """
@@ -11,14 +11,13 @@ from fractions import Fraction
 
 
 def votes_of_unions(lists: Sequence[tuple[int, Mapping[str, int]]]) -> dict[str, Fraction]:
-    """Divide the votes of every list among its unions, and add up each union's.
+    """Divide each list's votes among its unions, and total them by union.
 
     Args:
-        lists: Votes of each list, and its unions with their parts, at least 1 each; a list of one union names
-            that one.
+        lists: Each list's votes and its unions' parts (at least 1 each), even if it has only one union.
 
     Returns:
-        Union -> votes, in the order in which the lists name them; together they are the votes of all lists.
+        Union -> votes, in order of first appearance; they add up to the votes of all lists.
 
     Spec: SEA-11
     """

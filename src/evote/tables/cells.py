@@ -23,17 +23,13 @@ _WHOLE: Final = re.compile(r"([0-9]{1,15}|[1-9][0-9]{0,2}(?: [0-9]{3}){1,4})(?:[
 
 
 class Verbatim(str):
-    """A cell that is marked as text, and so is meant as it is."""
+    """A cell explicitly marked as text, to be taken literally."""
 
     __slots__ = ()
 
 
 def tidy_cell(cell: str) -> str:
-    """Return the text of a cell; "" if it says that there is none.
-
-    Raises:
-        BadLine: It was damaged before it came here.
-    """
+    """Return a cell's cleaned text, or "" for a placeholder such as N/A; raise `BadLine` if it is corrupt."""
     text = " ".join(without_marks(cell).split())
     if _GARBLED.search(text):
         raise BadLine(
@@ -62,7 +58,7 @@ def read_id(text: str, column: str, most: int) -> str:
     """Return an id of at most `most` characters.
 
     Raises:
-        BadLine: There is none, or a spreadsheet has taken it for a number.
+        BadLine: The id is missing or too long, or a spreadsheet has reformatted it.
     """
     if not text:
         raise BadLine("{column} has no value", column=column)

@@ -21,18 +21,13 @@ _FILLER: Final = re.compile(
     "le|of|er|st|nd|rd|th|(mon|tues?|wed(nes)?|thu(rs)?|fri|sat(ur)?|sun)(day)?|(lun|mar|mercre|jeu|vendre|same)di|dimanche"
 )
 _TIME: Final = re.compile(r"[T ][0-9]{1,2}:[0-9]{2}.*")
-_DAY_ZERO: Final = date(1899, 12, 30)  # of spreadsheets
-_DAY_NUMBERS: Final = range(3654, 73051)  # from 1910, so that no year is taken for one
+_DAY_ZERO: Final = date(1899, 12, 30)  # the spreadsheet epoch
+_DAY_NUMBERS: Final = range(3654, 73051)  # from 1910, so that a year is not mistaken for a serial day
 _LONGEST: Final = 60
 
 
 def date_of_birth(text: str, *, month_first: bool = False) -> date | None:
-    """Return the day that a text names, between 1900 and today; None if it names none.
-
-    Args:
-        text: Untrusted.
-        month_first: How to read 05/06/1964.
-    """
+    """Parse untrusted text as a date from 1900 to today, or return None. `month_first` reads 05/06 as 6 May."""
     if len(text) > _LONGEST:
         return None
     today = datetime.fromtimestamp(time.time(), UTC).date()
@@ -45,7 +40,7 @@ def date_of_birth(text: str, *, month_first: bool = False) -> date | None:
 
 
 def holds_a_date(text: str) -> bool:
-    """Tell whether some words of a text are a day with its month and year."""
+    """Tell whether a text contains a full date."""
     words = plain_words(text) if any(map(str.isdigit, text)) else []
     threes = (" ".join(words[at : at + 3]) for at in range(len(words) - 2))
     pieces = [*threes, *(word for word in words if len(word) == 8)]
@@ -53,7 +48,7 @@ def holds_a_date(text: str) -> bool:
 
 
 def _readings(text: str, *, month_first: bool) -> Iterator[Sequence[str]]:
-    """Yield what may be year, month and day, the likelier first."""
+    """Yield the possible (year, month, day) readings, most likely first."""
     if (number := whole_number(text) or 0) in _DAY_NUMBERS and text[0] != "0":
         text = (_DAY_ZERO + timedelta(number)).isoformat()
     words = re.findall(r"[0-9]+|[^0-9 ]+", " ".join(plain_words(text)))
@@ -73,6 +68,6 @@ def _readings(text: str, *, month_first: bool) -> Iterator[Sequence[str]]:
 
 
 def _month(word: str) -> str:
-    """Return the number of the one month whose name begins so; any other word as it is."""
+    """Convert an unambiguous prefix of a month's name to its number; return other words unchanged."""
     found = [number for number, names in enumerate(_MONTHS, 1) if f" {word}" in f" {names}"]
     return str(found[0]) if len(found) == 1 else word

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is wrong with a table: every bad line with its number and its cause.
+"""Collecting a table's errors by line number.
 
 Spec: BOX-1, MAN-16
 """
@@ -37,9 +37,9 @@ class UnknownName(BadLine):
     """An unknown name. The closest known name is looked up only when the message is read.
 
     Args:
-        kind: What it should name.
+        kind: The kind of thing named.
         name: Untrusted.
-        known: What there is.
+        known: The valid names.
     """
 
     def __init__(self, kind: Phrase, name: str, known: Sequence[str]) -> None:
@@ -64,10 +64,10 @@ class Faults:
 
     Attributes:
         refusal: The message for the whole file, containing `{reason}`.
-        check: The rule of the file.
+        check: The rule id for the error.
         subject: What was to be imported.
-        found: Line number and what is wrong with it, of the first ten.
-        count: How many there are.
+        found: The first ten errors, with their line numbers.
+        count: The number of bad lines.
     """
 
     refusal: LiteralString
@@ -89,11 +89,11 @@ class Faults:
             self.refuse_if_any()
 
     def error(self, reason: Phrase) -> ParameterError:
-        """Return the refusal of the whole file."""
+        """Return an error that rejects the whole file."""
         return ParameterError(self.refusal, reason=reason, check=self.check, subject=self.subject)
 
     def refuse_if_any(self) -> None:
-        """Refuse the file if a line of it is bad.
+        """Reject the file if it has any bad line.
 
         Raises:
             ParameterError: One sentence that names up to ten bad lines (BOX-1, MAN-16).

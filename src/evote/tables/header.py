@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The header of a table: which column stands where."""
+"""Matching a table's headings to the expected columns."""
 
 from __future__ import annotations
 
@@ -42,14 +42,13 @@ def _key(heading: str) -> str:
 
 
 class Header:
-    """A row, taken for the header.
+    """A row interpreted as the header.
 
     Attributes:
-        line: Its number in the file.
-        places: Name of a column -> where it stands.
-        missing: Columns that it should have and has not.
-        twice: Columns that it has more than once.
-        unread: Its other headings.
+        places: Column name -> index.
+        missing: Required columns that are absent.
+        twice: Duplicated columns.
+        unread: Ignored headings.
     """
 
     def __init__(self, line: int, cells: Sequence[str], columns: Sequence[Column]) -> None:
@@ -77,18 +76,14 @@ class Header:
         self._empty = dict.fromkeys(self.places, "")
 
     def is_repeated(self, cells: Sequence[str]) -> bool:
-        """Tell whether a row is this header again, as where two files were joined."""
+        """Tell whether a row repeats this header, as in concatenated files."""
         return cells[1:] == self._cells[1:] and _key(cells[0]) == _key(self._cells[0])
 
     def read(self, cells: Sequence[str]) -> dict[str, str]:
-        """Return a row by the names of its columns; one that the table lacks reads as empty.
-
-        Raises:
-            BadLine: Its cells do not stand under the headings, or one is damaged.
-        """
+        """Return a row by column name, with "" for absent columns; raise `BadLine` if it is misaligned or corrupt."""
         beyond = self._width
         if len(cells) > len(self._cells) and beyond - 1 not in self.places.values():
-            beyond -= 1  # half a cell may have slid into a column that nobody reads
+            beyond -= 1  # a split cell may have spilled into an ignored column
         if any(map(str.strip, cells[beyond:])):
             raise BadLine(
                 "it has more cells than the header; give every column a heading, and put a cell that holds the "

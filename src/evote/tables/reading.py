@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From the bytes of a file to the rows under its header.
+"""Reading the rows of a CSV or `.xlsx` file.
 
 Spec: BOX-1, MAN-16
 """
@@ -30,16 +30,16 @@ _OTHER_FORMATS: Final = (b"\xd0\xcf\x11\xe0", b"%PDF", b"{\\rtf", b"\x1f\x8b")
 def read_rows(
     data: bytes, columns: Sequence[Column], faults: Faults, limit: int
 ) -> Iterator[tuple[int, dict[str, str]]]:
-    """Yield the number and the cells, by column, of every line that has the right shape.
+    """Yield the line number and the cells, by column name, of every well-formed row.
 
     Args:
         data: CSV or `.xlsx`; untrusted.
-        columns: What is read.
-        faults: Takes the lines of another shape.
-        limit: Greatest size in bytes.
+        columns: The columns to read.
+        faults: Collects the malformed rows.
+        limit: Maximum size in bytes.
 
     Raises:
-        ParameterError: It is too long, cannot be read, or lacks a column.
+        ParameterError: The file is too large, is unreadable, or lacks a column.
     """
     if len(data) > limit:
         raise faults.error(Phrase("the file exceeds the limit of {size} MiB", size=limit >> 20))
@@ -63,7 +63,7 @@ def _fit(header: Header) -> tuple[int, int]:
 
 
 def _find_header(rows: Rows, columns: Sequence[Column]) -> Header:
-    """Read up to the header; without one, return the row that is most like it."""
+    """Read up to the header; if there is none, return the closest match."""
     best = Header(1, [], columns)
     for line, cells in islice(rows, _TITLE_LINES):
         best = max(best, Header(line, cells, columns), key=_fit)
@@ -120,7 +120,7 @@ def _text(data: bytes, faults: Faults) -> str:
 
 
 def _in_text(text: str, columns: Sequence[Column], faults: Faults) -> tuple[Header, Rows]:
-    """Find the header with each separator. Each line is tried as its beginning: a title may open a quotation."""
+    """Find the header and separator. Parsing restarts at each line, since a title may have an unclosed quote."""
     lines = io.StringIO(text)
     top = [line[:_LONGEST_HEADER] for line in islice(lines, _TITLE_LINES)]
 
@@ -156,7 +156,7 @@ def _rows_below(header: Header, lines: Iterable[str], separator: str, faults: Fa
 
 
 def _holds_a_row(cells: Sequence[str], separator: str, header: Header) -> bool:
-    """Tell whether two stray quotation marks have made one cell of all that lies between them."""
+    """Tell whether two stray quotation marks have merged several rows into one cell."""
     read = header.places.values()
     return any(
         (cell if place in read else cell.partition("\n")[2]).count(separator) >= len(read) - 1

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sheets of an `.xlsx` workbook as rows of text: the one door to openpyxl."""
+"""Reading `.xlsx` sheets as rows of text; the only module that uses openpyxl."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from evote.phrases import Phrase
 from evote.tables.faults import Faults
 
 Rows = Iterator[tuple[int, list[str]]]
-"""Number of the line, and its cells."""
+"""Line numbers and cells."""
 MOST_COLUMNS: Final = 256
-_MOST_ROWS: Final = 1 << 20  # of the format
+_MOST_ROWS: Final = 1 << 20  # the format's limit
 _MOST_SHEETS: Final = 100
 _EXACT: Final = 10**15  # spreadsheets keep fifteen digits
-_PACKED: Final = 100  # times smaller at most; real tables are ten to thirty
+_PACKED: Final = 100  # maximum compression ratio; real tables reach 10 to 30
 _NOT_COMPUTED: Final = re.compile(rb'(?<!t="str")><f\b[^<]*</f>(<v ?/>|<v></v>)?</c>')
 _FORMAT: Final = re.compile(r'"([^"]*)"|\\(.)|[_*].|\[[^]]*\]|([-+ ()/])|(.)')
 UNREADABLE: Final = Phrase(
@@ -31,11 +31,7 @@ UNREADABLE: Final = Phrase(
 
 
 def sheets_of(data: bytes, faults: Faults, limit: int) -> dict[str, Rows]:
-    """Return the visible sheets by name.
-
-    Raises:
-        ParameterError: It is not a workbook, or larger than the limit once it is unpacked.
-    """
+    """Return the visible sheets by name; raise `ParameterError` if the workbook is invalid or unpacks too large."""
     from openpyxl import load_workbook
 
     with _reading(faults), ZipFile(io.BytesIO(data)) as archive:
@@ -59,9 +55,9 @@ def sheets_of(data: bytes, faults: Faults, limit: int) -> dict[str, Rows]:
 
 @contextmanager
 def _reading(faults: Faults) -> Iterator[None]:
-    """Turn what the library makes of hostile bytes into one refusal; it reads from memory alone."""
+    """Blame any parsing error on the file: it is read from memory, so no I/O can fail."""
     try:
-        with warnings.catch_warnings(action="ignore"):  # of styles and extensions that it passes over
+        with warnings.catch_warnings(action="ignore"):  # about unsupported styles and extensions
             yield
     except (MemoryError, ImportError):
         raise
@@ -70,7 +66,7 @@ def _reading(faults: Faults) -> Iterator[None]:
 
 
 def _rows(sheet: Any, faults: Faults) -> Rows:
-    sheet.reset_dimensions()  # programs state them wrongly, and rows would be lost
+    sheet.reset_dimensions()  # some programs write wrong dimensions, which would lose rows
     rows = sheet.iter_rows()
     for line in range(1, _MOST_ROWS + 2):
         with _reading(faults):
@@ -97,7 +93,7 @@ def _text(cell: Any) -> str:
 
 
 def _as_shown(number: int, form: str) -> str:
-    """Write a number as the formats of postcodes, phones and ids show it; with any other format, plainly."""
+    """Apply a zero-padded format, as used for postcodes, phone numbers and ids; ignore other formats."""
     parts = _FORMAT.findall(form.partition(";")[0]) if form != "General" else []
     if not re.fullmatch("0[0#]+", places := "".join(part[3] for part in parts)):
         return str(number)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""CSV in which a spreadsheet takes no text for a formula."""
+"""Writing CSV that is safe from formula injection."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a ballot box's database must do.
+"""Conformance tests for a `BoxStore`.
 
 Spec: BOX-4, BOX-9, BAL-4
 """
@@ -51,7 +51,7 @@ class BoxStoreSuite:
     """
 
     def test_an_empty_box_is_empty(self, box: BoxStore) -> None:
-        """Nothing is made up."""
+        """A new box has the default state and no ballots."""
         require_equal(box.state(), BoxState(), "The state of a box that was never used.")
         require_equal((box.count(), list(box.digests()), list(box.sealed_heads())), (0, [], []), "Empty.")
         require_equal(box.sealed([_digest("x")]), [], "No sealed ballot is there.")
@@ -70,7 +70,7 @@ class BoxStoreSuite:
         require_equal(sum(at_once(tries)), 1, "Of several at once exactly one replaces the state.")
 
     def test_a_ballot_is_put_once(self, box: BoxStore) -> None:
-        """Neither its key nor its square comes twice."""
+        """A duplicate key or square is refused."""
         box.set_state(BoxState(), _STATE)
         require_equal(_put(box, "a"), "stored", "A new ballot is stored.")
         require_equal(_put(box, "a"), "copy", "The same ballot is a copy.")
@@ -81,20 +81,20 @@ class BoxStoreSuite:
         require_equal(box.count(), 1, "One ballot is there.")
 
     def test_a_ballot_under_an_old_slot_key_is_not_put(self, box: BoxStore) -> None:
-        """The box's state says which key is the right one; without a state there is none."""
+        """Only the slot key named in the box's state is accepted."""
         require_equal(_put(box, "a"), "stale", "A box without a state takes nothing.")
         box.set_state(BoxState(), _STATE)
         require_equal(_put(box, "a", b"old key."), "stale", "Another slot key is stale.")
         require_equal(box.count(), 0, "Nothing was stored.")
 
     def test_of_many_copies_at_once_one_is_put(self, box: BoxStore) -> None:
-        """Threads stand for processes."""
+        """Threads stand in for concurrent processes."""
         box.set_state(BoxState(), _STATE)
         results = at_once([partial(_put, box, "a") for _ in range(8)])
         require_equal(sorted(results), ["copy"] * 7 + ["stored"], "Exactly one copy is stored.")
 
     def test_published_ballots_are_added_and_copies_of_them_refused(self, box: BoxStore) -> None:
-        """Adding is idempotent; the sealed ones stay until the slot turns."""
+        """Adding is idempotent, and the sealed copies stay until `turn`."""
         _open_with(box, "a", "b", "c")
         two = sorted((_published("a"), _published("b")), key=lambda one: one.digest)
         for _ in range(2):
@@ -113,7 +113,7 @@ class BoxStoreSuite:
         require_equal(box.count(), 3, "None is lost and none doubled.")
 
     def test_the_slot_turns_in_one_step(self, box: BoxStore) -> None:
-        """State and sealed ballots together, or nothing."""
+        """The state and the sealed ballots change atomically."""
         _open_with(box, "a", "b")
         newer = replace(_STATE, slot_key=b"next key", published_until=20)
         require(not box.turn(BoxState(), newer, []), "With another old state nothing is done.")
@@ -124,7 +124,7 @@ class BoxStoreSuite:
         require_equal(list(box.sealed_heads()), [rest[0].head], "The rest, and nothing else.")
 
     def test_some_sealed_ballots_are_forgotten(self, box: BoxStore) -> None:
-        """Where the box offers that; others remove them when the slot turns."""
+        """Applies only to a box with `forget`; others remove them in `turn`."""
         if not isinstance(box, ForgettingBox):
             return
         _open_with(box, "a", "b", "c")
@@ -134,7 +134,7 @@ class BoxStoreSuite:
         require_equal(box.state(), _STATE, "The state stays.")
 
     def test_many_ballots_come_in_key_order(self, box: BoxStore) -> None:
-        """However they arrived."""
+        """The order of arrival has no effect."""
         box.set_state(BoxState(), _STATE)
         ballots = sorted((_published(str(i)) for i in range(_MANY)), key=lambda one: one.digest)
         for start in range(0, _MANY, 100):
@@ -148,7 +148,7 @@ class BoxStoreSuite:
         require_equal(box.count(), _MANY + 20, "The count of both.")
 
     def test_rebuilding_erases_the_slots_and_nothing_else(self, box: BoxStore) -> None:
-        """And uniqueness still holds."""
+        """Copies are still refused afterwards."""
         box.set_state(BoxState(), _STATE)
         box.add([_published("a", 7)])
         box.rebuild()
@@ -161,7 +161,7 @@ class BoxStoreSuite:
         twins = [_published("a"), replace(_published("b"), square=_published("a").square)]
         try:
             box.add(twins)
-        except OSError:  # StorageError, of whatever database
+        except OSError:  # any adapter's StorageError
             pass
         else:
             raise AssertionError("Two published ballots with one square must be refused.")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a register must do.
+"""Conformance tests for a `RegisterStore`.
 
 Spec: BOX-3, BOX-6, BOX-7
 """
@@ -43,7 +43,7 @@ class RegisterStoreSuite:
     """
 
     def test_an_empty_register_knows_nobody(self, register: RegisterStore) -> None:
-        """Nothing is made up."""
+        """A new register has no salt, voters or marks."""
         require_equal(register.roll_salt(), b"", "A register without a roll has no salt.")
         require_equal(list(register.voters()), [], "A register without a roll has no voters.")
         require_equal(register.rights("ada"), {}, "Nobody has a right before a roll is there.")
@@ -51,7 +51,7 @@ class RegisterStoreSuite:
         require_equal(register.marks(), [], "An empty register has no marks.")
 
     def test_the_roll_comes_back_in_the_order_of_code_points(self, register: RegisterStore) -> None:
-        """Every voter, name, section, unit and weight."""
+        """Names, sections, units and weights are preserved."""
         register.import_roll(_ROLL, _SALT)
         require_equal(register.roll_salt(), _SALT, "The salt comes back.")
         expected = sorted(_ROLL, key=lambda voter: voter.id)
@@ -80,7 +80,7 @@ class RegisterStoreSuite:
         require(not register.untouched(), "Somebody is connected.")
 
     def test_units_are_assigned_by_section(self, register: RegisterStore) -> None:
-        """Of the unit's own contest only."""
+        """Other contests are unaffected."""
         register.import_roll(_ROLL, _SALT)
         register.assign_units(
             [Unit.make(id="new", contest="board", sections=("north", "south"), merge_into="")]
@@ -89,7 +89,7 @@ class RegisterStoreSuite:
         require_equal(units, {"board": "new", "council": "council-unit"}, "Units after the assignment.")
 
     def test_who_connects_is_in_progress(self, register: RegisterStore) -> None:
-        """Once, and never back."""
+        """Repeated calls and unknown ids have no effect."""
         register.import_roll(_ROLL, _SALT)
         register.connect("ada", "board", _MINUTE)
         register.connect("ada", "board", 2 * _MINUTE)
@@ -126,7 +126,7 @@ class RegisterStoreSuite:
         require_equal(register.in_flight(), [], "The ticket is erased.")
 
     def test_a_released_voter_is_still_connected(self, register: RegisterStore) -> None:
-        """And can vote."""
+        """They can still vote."""
         register.import_roll(_ROLL, _SALT)
         register.reserve("ada", "board", _TICKET, _MINUTE)
         register.release("ada", "board", _TICKET)
@@ -138,7 +138,7 @@ class RegisterStoreSuite:
         require(register.reserve("ada", "board", _OTHER_TICKET, _MINUTE), "The voter can vote.")
 
     def test_nobody_else_is_marked(self, register: RegisterStore) -> None:
-        """Whatever the ids hold."""
+        """Ids are matched exactly, whatever they contain."""
         register.import_roll(_ROLL, _SALT)
         hostile = _ROLL[3].id
         require(register.reserve(hostile, "board", _TICKET, _MINUTE), "An id is a text like any other.")
@@ -149,14 +149,14 @@ class RegisterStoreSuite:
         require_equal([one.voter for one in register.in_flight()], [hostile], "One voter is marked.")
 
     def test_of_many_reservations_at_once_one_succeeds(self, register: RegisterStore) -> None:
-        """Threads stand for processes."""
+        """Threads stand in for concurrent processes."""
         register.import_roll(_ROLL, _SALT)
         tries = [partial(register.reserve, "ada", "council", bytes([i]) * 32, _MINUTE) for i in range(8)]
         require_equal(sum(at_once(tries)), 1, "Of several reservations at once exactly one succeeds.")
         require_equal(len(register.in_flight()), 1, "One ticket is there.")
 
     def test_marks_are_counted_by_contest_unit_and_hour(self, register: RegisterStore) -> None:
-        """With their weights; a mark in flight counts."""
+        """Weights are summed, and marks in flight are included."""
         register.import_roll(_ROLL, _SALT)
         for voter, minute in (("ada", _MINUTE), ("Bea", _HOUR - _MINUTE), ("zoé", _HOUR)):
             register.reserve(voter, "council", _TICKET, minute)
@@ -183,7 +183,7 @@ class RegisterStoreSuite:
         )
 
     def test_rebuilding_loses_nothing(self, register: RegisterStore) -> None:
-        """And it works afterwards."""
+        """Marks still prevent a second vote afterwards."""
         register.import_roll(_ROLL, _SALT)
         register.reserve("ada", "council", _TICKET, _MINUTE)
         register.confirm("ada", "council", _TICKET)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the suites ask for: a sentence for whoever writes an adapter; `python -O` does not silence it."""
+"""Assertions for the adapter suites that also work under `python -O`."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ T = TypeVar("T")
 
 
 def require(what: bool, sentence: str) -> None:
-    """Fail with a sentence unless something holds."""
+    """Fail with a message unless the condition holds."""
     if not what:
         raise AssertionError(sentence)
 
 
 def require_equal(found: object, expected: object, sentence: str) -> None:
-    """Fail with a sentence and both values unless they are equal."""
+    """Fail with a message and both values unless they are equal."""
     if found != expected:
         raise AssertionError(f"{sentence}\nexpected: {expected!r}\nfound:    {found!r}")
 
@@ -35,6 +35,6 @@ def require_refusal(action: Callable[[], object], error: type[EvoteError], check
 
 
 def at_once(actions: Sequence[Callable[[], T]]) -> list[T]:
-    """Run actions in threads of their own, all at once; return what each returned."""
+    """Run each action in its own thread, concurrently, and return the results."""
     with ThreadPoolExecutor(len(actions)) as pool:
         return [future.result() for future in [pool.submit(action) for action in actions]]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A small web API over a ballot box: an ASGI application to be served or mounted; the extra `evote[web]`.
+"""The ballot box's web API, an ASGI application to serve or mount. Requires `evote[web]`.
 
 Spec: WEB
 """

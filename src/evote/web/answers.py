@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the web API takes and answers, typed; the OpenAPI document is made from it.
+"""Request and response models, from which the OpenAPI document is generated.
 
 Spec: WEB-1, WEB-6
 """
@@ -48,7 +48,7 @@ class Refused(Part):
 
 
 class ElectionAnswer(Part):
-    """What everybody may know without reading the manifest. Times are POSIX seconds."""
+    """A public summary of the election. Times are POSIX seconds."""
 
     model_config = _shown(
         id=_ELECTION,
@@ -90,7 +90,7 @@ class VoterAnswer(Part):
 
 
 class SlotQuestion(Part):
-    """For which contest."""
+    """The contest for which a slot is requested."""
 
     model_config = _shown(contest="cspm-2")
 
@@ -98,9 +98,9 @@ class SlotQuestion(Part):
 
 
 class SlotAnswer(Part):
-    """Where the voter's ballot is counted: what the device encrypts for.
+    """The unit and weight for which the device encrypts the voter's ballot.
 
-    The last four show that it is the voter's own place (WGT-4). An election of version 1 has none of them.
+    The last four fields prove the voter's entry on the roll (WGT-4); version 1 elections omit them.
     """
 
     model_config = _shown(
@@ -125,7 +125,7 @@ class SlotAnswer(Part):
 
 
 class ReceiptAnswer(Part):
-    """A receipt: to be checked by the device before anything of it is shown."""
+    """A receipt, which the device must verify before showing it."""
 
     model_config = _shown(
         reference=_REFERENCE,
@@ -149,7 +149,7 @@ class ReferenceQuestion(Part):
 
 
 class ReferenceAnswer(Part):
-    """Two verdicts, apart: the signature's and the ballot's presence. What is not known is empty or -1."""
+    """Separate verdicts on the signature and the ballot's presence. Unknown values are empty or -1."""
 
     model_config = _shown(
         signature=True,
@@ -183,7 +183,7 @@ class ReferenceAnswer(Part):
 
 
 class FoundAnswer(Part):
-    """A published ballot with the code that was asked for."""
+    """A published ballot with the requested code."""
 
     contest: str
     unit: str
@@ -193,7 +193,7 @@ class FoundAnswer(Part):
 
 
 class CodeAnswer(Part):
-    """Every published ballot with a code: a label, never evidence."""
+    """The published ballots with a given code. A code is only a label and proves nothing."""
 
     model_config = _shown(
         code=_CODE,
@@ -213,7 +213,7 @@ class CodeAnswer(Part):
 
 
 class HourAnswer(Part):
-    """Votes in the hour that begins then."""
+    """Votes in the hour from `start`."""
 
     start: Time
     voted: Count
@@ -284,7 +284,7 @@ _REFUSALS: Final[Mapping[int, tuple[str, str, str, str]]] = {
 
 
 def refusals(*statuses: int) -> dict[int | str, dict[str, Any]]:
-    """Return the OpenAPI entries of refusals; those of the border and of a failing service can come anywhere."""
+    """Return the OpenAPI entries for these error statuses and those that any route can return."""
     found: dict[int | str, dict[str, Any]] = {}
     for status in sorted({*statuses, 408, 413, 500, 503}):
         description, error, check, message = _REFUSALS[status]
@@ -296,20 +296,20 @@ def refusals(*statuses: int) -> dict[int | str, dict[str, Any]]:
 
 
 def text_answer(media_type: str, description: str, example: str) -> dict[int | str, dict[str, Any]]:
-    """Return the OpenAPI entry of an answer that is not a JSON object of ours."""
+    """Return the OpenAPI entry of a text response."""
     content = {media_type: {"schema": {"type": "string"}, "example": example}}
     return {200: {"description": description, "content": content}}
 
 
 def question(kind: type[Part]) -> dict[str, Any]:
-    """Return the OpenAPI entry of a body that is read from its JSON."""
+    """Return the OpenAPI entry of a JSON request body."""
     return _body(kind.model_json_schema(mode="serialization"))
 
 
 def ballot_body() -> dict[str, Any]:
-    """Return the OpenAPI entry of a ballot: its canonical bytes, in the order of the canonical form."""
+    """Return the OpenAPI entry of a ballot in canonical form."""
     schema = Ballot.model_json_schema(mode="serialization")
-    schema["properties"]["proof"] = schema.pop("$defs")["BallotProof"]  # a reference would lead nowhere
+    schema["properties"]["proof"] = schema.pop("$defs")["BallotProof"]  # a $ref would not resolve
     schema["properties"]["election"] = {"type": "string", "pattern": _DIGEST}
     schema["required"] = list(schema["properties"])
     schema["examples"] = [

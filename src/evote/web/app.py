@@ -80,7 +80,7 @@ def create_app(
         version=version("evote"),
         lifespan=(lambda _: publishing(box)) if sequencer else None,
         openapi_url=f"{_PREFIX}/openapi.json",
-        docs_url=None,  # pages that load programs from another site
+        docs_url=None,  # these pages load third-party scripts
         redoc_url=None,
         redirect_slashes=False,
         generate_unique_id_function=lambda route: route.name,
@@ -95,7 +95,7 @@ def create_app(
 
 
 def _add_border(app: FastAPI, body_seconds: float) -> None:
-    """Limit what comes in, and give every error the same form."""
+    """Add the request limits and uniform error responses."""
     app.add_exception_handler(EvoteError, answer_error)
     app.add_exception_handler(HTTPException, answer_http)
     app.add_exception_handler(RequestValidationError, answer_invalid)

@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The border of the web API: what comes in is bounded in size and time, what goes out has its headers.
-
-Pure ASGI: nothing of a request reaches the application before its body is there as a whole.
+"""ASGI middleware that limits the size and duration of requests and adds response headers.
 
 Spec: WEB-2, WEB-3, WEB-6, WEB-7
 """
@@ -64,13 +62,11 @@ class Guard:
 
 
 class BodyLimits:
-    """Takes in the whole body, within a size and a time, before the application is called.
+    """Reads the whole body, within size and time limits, before calling the application.
 
     Args:
-        app: What is called with the body.
-        default: Greatest size of a body, in bytes.
-        longer: Greatest sizes of the paths that end in these texts.
-        seconds: Time for the whole body.
+        default: Maximum body size in bytes.
+        longer: Other maximum sizes, by path suffix.
 
     Spec: WEB-2, WEB-3
     """
@@ -106,12 +102,7 @@ class BodyLimits:
         await self._app(scope, replay, send)
 
     async def _read(self, scope: Scope, receive: Receive, limit: int) -> bytes | None:
-        """Return the body, or None if the client went away.
-
-        Raises:
-            BodyTooLarge: By what it declares, or by what has come (WEB-2).
-            BodyTooSlow: WEB-3.
-        """
+        """Return the body, or None on disconnection; raise `BodyTooLarge` (WEB-2) or `BodyTooSlow` (WEB-3)."""
         declared = Headers(scope=scope).get("content-length", "")
         if declared.isascii() and declared.isdigit() and int(declared[:20]) > limit:
             raise BodyTooLarge
@@ -132,7 +123,7 @@ class BodyLimits:
 
 
 async def _refuse(error: RequestRefused, scope: Scope, receive: Receive, send: Send) -> None:
-    """Answer at once, and let a client that is still sending finish: cut off, it would not see the answer."""
+    """Respond at once, then drain the request: a client cut off while sending would miss the response."""
     found = answer(error)
     await send({"type": "http.response.start", "status": found.status_code, "headers": found.raw_headers})
     await send({"type": "http.response.body", "body": bytes(found.body), "more_body": True})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A server that runs out of file descriptors says so once: asyncio writes a traceback for each waiting connection.
+"""Reporting a lack of file descriptors once, instead of asyncio's traceback per waiting connection.
 
 Spec: BOX-20
 """
@@ -17,7 +17,7 @@ from evote.box.stores.troubles import tell_operator
 
 @contextmanager
 def told_once() -> Iterator[None]:
-    """Tell the operator the cause; leaves a loop alone that has a handler of its own, or is not asyncio's."""
+    """Install the exception handler, unless the loop already has one or is not an asyncio loop."""
     try:
         loop = asyncio.get_running_loop()
     except RuntimeError:

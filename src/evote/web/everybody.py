@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Paths of everybody: the election, a receipt asked for again, references, codes, turnout.
+"""Routes that need no voter sign-in: election, receipts, references, codes and turnout.
 
 Spec: WEB-1, WEB-5
 """
@@ -37,7 +37,7 @@ CodeText = Annotated[str, Path(max_length=40, examples=["DJJK-XMZX-XEQE"])]
 
 @router.get("/election", responses=refusals())
 async def election(service: Here) -> ElectionAnswer:
-    """Return what the election has come to, its hours in force, and which contests are suspended."""
+    """Return the election's phase, current timetable and suspended contests."""
     public = await service.election()
     manifest, hours = public.manifest, public.timetable
     return ElectionAnswer.make(
@@ -64,7 +64,7 @@ async def receipt(service: Here, body: Body) -> ReceiptAnswer:
 
 @router.post("/reference", responses=refusals(400, 415), openapi_extra=question(ReferenceQuestion))
 async def check_reference(service: Here, body: Body) -> ReferenceAnswer:
-    """Check a reference: two verdicts, apart. It stands in the body, so that it gets into no log of addresses."""
+    """Check a reference's signature and its ballot's presence. It is sent in the body to stay out of access logs."""
     text = ReferenceQuestion.from_edited_text(body).reference
     verdict = await service.look_up(service.box.check_reference, text)
     if not await service.is_public(record=True):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Files: what a device needs, and the record, byte for byte, for those who may read it.
+"""Routes that serve the files a voting device needs, and the record.
 
 Spec: WEB-5, WEB-7
 """
@@ -69,7 +69,7 @@ async def keys(service: Here, request: Request) -> Response:
 
 
 def _document(request: Request, document: Document) -> Response:
-    """Return the canonical bytes, which are those of the record, under their digest."""
+    """Return a document's canonical bytes, with their digest as the ETag."""
     data = document.to_bytes()
     tag = f'"{encode_base64url(hashlib.sha256(data).digest())}"'
     headers = {"ETag": tag, "Cache-Control": _ASK_AGAIN}
@@ -95,8 +95,7 @@ def _document(request: Request, document: Document) -> Response:
 async def record_file(service: Here, request: Request, name: RecordName) -> Response:
     """Return a file of the record.
 
-    What was fixed by the sealing or an amendment is for everybody; all else is for the sealed audience, and for
-    everybody once the vote is closed.
+    Sealed files and amendments are public. The rest is limited to the sealed audience until the vote is closed.
     """
     election = await service.election()
     if not is_known_file(election, name):
@@ -114,7 +113,7 @@ async def record_file(service: Here, request: Request, name: RecordName) -> Resp
 
 
 def _open(record: RecordFolder, name: str) -> tuple[BinaryIO, int]:
-    """Open a file that may have been taken away since its name was looked at."""
+    """Open a record file, allowing for a partial tile that has since been replaced."""
     try:
         file = open_plain(record.path / name)
     except WrongFile:
@@ -126,7 +125,7 @@ def _open(record: RecordFolder, name: str) -> tuple[BinaryIO, int]:
 
 
 def _earlier_tile(record: RecordFolder, name: str) -> bytes:
-    """Return a partial tile for a reader with an earlier checkpoint, as C2SP tlog-tiles asks; nothing if it is none."""
+    """Rebuild a partial tile of an earlier checkpoint, as C2SP tlog-tiles requires; empty if there is none."""
     wide = widened(name, Checkpoint.from_text(record.head().decode() + "\n").size)
     return b"" if wide == name else narrowed(record.bytes_of(wide, MAX_ENTRY_BUNDLE_BYTES), wide, name)
 
@@ -138,7 +137,7 @@ def _chunks(file: BinaryIO) -> Iterator[bytes]:
 
 
 def _caching(name: str) -> str:
-    """Say how long a public file may be kept: a full tile or bundle never changes."""
+    """Return a public file's Cache-Control value; full tiles and bundles never change."""
     if name.startswith(("tile/", "ballots/")) and ".p/" not in name:
         return _KEEP
     return "no-store" if name == CHECKPOINT else _ASK_AGAIN

@@ -49,7 +49,7 @@ class NotFound(RequestRefused):
 
 
 class MethodNotAllowed(RequestRefused):
-    """The path is there, but not for this method."""
+    """The path does not support this method."""
 
     status = HTTPStatus.METHOD_NOT_ALLOWED
     sentence = "This address does not take this method."
@@ -63,7 +63,7 @@ class WrongMediaType(RequestRefused):
 
 
 class BodyTooLarge(RequestRefused):
-    """The body is longer than this path takes."""
+    """The body exceeds this path's limit."""
 
     status = HTTPStatus.REQUEST_ENTITY_TOO_LARGE
     rule = "WEB-2"
@@ -105,7 +105,7 @@ class BureauOnly(RequestRefused):
 
 
 class Unavailable(RequestRefused):
-    """The box cannot answer now: a database or a file cannot be used, or it is being written."""
+    """A database or file is temporarily unavailable or being written."""
 
     status = HTTPStatus.SERVICE_UNAVAILABLE
     rule = "WEB-6"
@@ -127,7 +127,7 @@ _STATUSES: Final[tuple[tuple[type[EvoteError], int], ...]] = (
     (NotOpen, HTTPStatus.FORBIDDEN),
     (AlreadyVoted, HTTPStatus.CONFLICT),
     (InvalidBallot, HTTPStatus.UNPROCESSABLE_ENTITY),
-    (EncodingError, HTTPStatus.BAD_REQUEST),  # of the request: what the box raises is sorted out before
+    (EncodingError, HTTPStatus.BAD_REQUEST),  # from the request; the box's own are converted earlier
     (ParameterError, HTTPStatus.BAD_REQUEST),
 )
 _OF_STATUS: Final = {
@@ -136,7 +136,7 @@ _OF_STATUS: Final = {
 
 
 def answer(error: EvoteError) -> JSONResponse:
-    """Answer an error in the one form; one that nobody foresaw is `ServiceFailed`.
+    """Return the JSON response for an error; an unexpected one becomes `ServiceFailed`.
 
     Spec: WEB-6
     """
@@ -154,12 +154,12 @@ def _response(error: EvoteError, status: int, headers: dict[str, str]) -> JSONRe
 
 
 async def answer_error(_: Request, error: Exception) -> JSONResponse:
-    """Answer an error of this library."""
+    """Handle an error of this library."""
     return answer(error if isinstance(error, EvoteError) else ServiceFailed())
 
 
 async def answer_http(_: Request, error: Exception) -> JSONResponse:
-    """Answer an error of the framework or of a hook: its status and headers, never its text."""
+    """Handle an HTTP error from the framework or a hook, keeping its status and headers but not its text."""
     if not isinstance(error, HTTPException):
         return answer(ServiceFailed())
     status = HTTPStatus(error.status_code)
@@ -172,5 +172,5 @@ async def answer_http(_: Request, error: Exception) -> JSONResponse:
 
 
 async def answer_invalid(_: Request, __: Exception) -> JSONResponse:
-    """Answer a path that the framework could not read."""
+    """Handle a request that failed the framework's validation."""
     return answer(RequestRefused())

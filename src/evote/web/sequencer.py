@@ -45,7 +45,7 @@ async def publishing(box: BallotBox, *, every: float = 10.0) -> AsyncIterator[No
 
 
 async def _publish(box: BallotBox, every: float) -> None:
-    """Publish what is due again and again; an error is logged when it comes and when it changes."""
+    """Publish due ballots in a loop, logging an error only when it appears or changes."""
     said, clock = "", ClockWatch()
     while True:
         clock.look()

@@ -47,16 +47,7 @@ _SECONDS_BETWEEN_LOOKS: Final = 0.25
 
 @dataclass
 class Service:
-    """The box behind the web API.
-
-    Attributes:
-        box: The ballot box.
-        authenticate: Returns the voter's id or raises.
-        bureau: Returns the bureau member's id or raises; None refuses everybody.
-        host: The host of references' addresses.
-        record: The record's folder, or None where something else serves it.
-        threads: How many casts and other calls of voters are at work at once.
-    """
+    """The box and the settings described in `create_app`."""
 
     box: BallotBox = field(repr=False)
     authenticate: Hook
@@ -72,17 +63,10 @@ class Service:
         self._lookups = CapacityLimiter(_LOOKUPS_AT_ONCE)
 
     async def ask(self, call: Callable[..., _Result], *arguments: object, absent: str = "") -> _Result:
-        """Call the box in a worker thread; a call that has begun is finished whatever the client does.
+        """Call the box in a worker thread; once started, the call completes even if the client disconnects.
 
-        Args:
-            call: A method of the box.
-            arguments: Its arguments.
-            absent: The check of a StateError that means: there is none.
-
-        Raises:
-            NotEligible, NotOpen, AlreadyVoted, InvalidBallot: As the box says.
-            NotFound: A StateError with the check `absent`.
-            Unavailable: Any other error of this library; it is logged without its sentence (WEB-6).
+        `VOTING_ERRORS` pass through. A `StateError` whose check is `absent` becomes `NotFound`. Other library errors
+        become `Unavailable`, and only storage errors are logged with their message (WEB-6).
         """
         return await self._run(partial(call, *arguments), self._voters, absent)
 
@@ -123,11 +107,9 @@ class Service:
         return await self.ask(lambda: self.box.phase)
 
     async def is_public(self, *, record: bool) -> bool:
-        """Tell whether box and counters are open to everybody.
+        """Tell whether the record (if `record`) or the turnout is public.
 
-        Args:
-            record: Whether the sealed audience may open them before the vote is closed; it does so for the
-                record, not for turnout.
+        Both are after closing; the record is public from the start if the sealed audience says so.
 
         Spec: WEB-5
         """
@@ -136,11 +118,7 @@ class Service:
         return await self.phase() in (Phase.CLOSED, Phase.TALLIED)
 
     async def verify_bureau(self, request: Request) -> None:
-        """Check that the request comes from a member of the bureau.
-
-        Raises:
-            BureauOnly: There is no hook, or it names nobody (WEB-5), or raises what it likes.
-        """
+        """Raise `BureauOnly` unless the bureau hook names a member (WEB-5); the hook's own errors propagate."""
         if self.bureau is None:
             raise BureauOnly
         await self.identify(self.bureau, request, BureauOnly)
@@ -154,7 +132,7 @@ class Service:
             found = await run_sync(hook, request, limiter=self._voters)
             if inspect.isawaitable(found):
                 found = await found
-        if found and not isinstance(found, str):  # not guessed: 401 or True would become a voter
+        if found and not isinstance(found, str):  # no coercion: 401 or True would become a voter
             sentence = f"A sign-in hook returned {type(found).__name__}; return the id as text: str(user.id)."
             tell_operator(sentence)
             raise ServiceFailed(sentence) if nobody is NotSignedIn else nobody
@@ -163,11 +141,7 @@ class Service:
         return found
 
     def folder(self) -> RecordFolder:
-        """Return the record.
-
-        Raises:
-            NotFound: Something else serves it.
-        """
+        """Return the record, or raise `NotFound` if this application does not serve it."""
         if self.record is None:
             raise NotFound
         return RecordFolder(self.record)
@@ -185,11 +159,11 @@ def verify_same_voter(voter: str, named: str | None) -> None:
     """Check that the signed-in voter is the one the page was made for. Use it in your own views too.
 
     Args:
-        voter: Who is signed in.
+        voter: The signed-in voter's id.
         named: The header `Evote-Voter` of the request, or None.
 
     Raises:
-        AnotherVoter: It names somebody else (WEB-9).
+        AnotherVoter: The header names somebody else (WEB-9).
 
     Spec: WEB-9
     """
@@ -210,7 +184,7 @@ async def _voter(
 
 
 async def _body(request: Request) -> bytes:
-    """Return the body; one that a form of another site can send is refused."""
+    """Return the body, requiring the JSON media type, which a cross-site form cannot send."""
     kind = request.headers.get("content-type", "").partition(";")[0].strip().lower()
     if kind != "application/json":
         raise WrongMediaType

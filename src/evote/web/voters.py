@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Paths of voters: status, slot, ballot, attendance proof. Every one asks the integrator's hook who it is.
+"""Voters' routes, all authenticated by the integrator's hook: status, slot, ballot and attendance note.
 
 Spec: WEB-1, WEB-4
 """
@@ -43,9 +43,9 @@ async def status(service: Here, voter: Voter) -> VoterAnswer:
     response_model_exclude_none=True,
 )
 async def slot(service: Here, voter: Voter, body: Body) -> SlotAnswer:
-    """Return where the voter's ballot is counted, and what shows it.
+    """Return the unit and weight of the voter's ballot, with their proof.
 
-    While the vote is open, they are «in progress» from now on.
+    While the vote is open, this marks the voter as «in progress».
     """
     contest = SlotQuestion.from_edited_text(body).contest
     found = await service.ask(service.box.slot, voter, contest)
@@ -54,7 +54,7 @@ async def slot(service: Here, voter: Voter, body: Body) -> SlotAnswer:
 
 @router.post("/ballot", responses=refusals(400, 401, 403, 409, 412, 415, 422), openapi_extra=ballot_body())
 async def cast(service: Here, voter: Voter, body: Body) -> ReceiptAnswer:
-    """Take the voter's ballot: its canonical bytes. All or nothing, and final.
+    """Cast the voter's ballot, given as canonical bytes. The cast is atomic and final.
 
     The same bytes sent again give the same receipt.
     """
@@ -74,13 +74,13 @@ async def cast(service: Here, voter: Voter, body: Body) -> ReceiptAnswer:
     response_class=Response,
 )
 async def attendance(service: Here, voter: Voter, contest: ContestId) -> Response:
-    """Return a note, signed by the register's key, that the voter has voted; it says nothing of a ballot."""
+    """Return a note, signed by the register's key, that the voter has voted; it reveals nothing about the ballot."""
     note = await service.ask(service.box.attendance_note, voter, contest, absent="BOX-7")
     return PlainTextResponse(note)
 
 
 def receipt_answer(receipt: Receipt, host: str) -> ReceiptAnswer:
-    """Return a receipt as it is answered."""
+    """Convert a receipt to its response model."""
     return ReceiptAnswer.make(
         reference=str(receipt.reference),
         code=receipt.code,

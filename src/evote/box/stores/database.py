@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One database of the two: an SQLite file or a PostgreSQL database, through SQLAlchemy Core.
+"""Access to an SQLite or PostgreSQL database through SQLAlchemy Core.
 
-In SQLite there is no `rowid`, no write-ahead log, freed pages are overwritten and `rebuild` writes all pages
-again. In PostgreSQL `rebuild` writes every table again, so that neither place nor transaction of a row tells when
-it came.
+To hide the order of arrival, SQLite runs without `rowid` or a write-ahead log and overwrites freed pages. In both
+databases `rebuild` rewrites everything, so that neither a row's position nor its transaction id dates it.
 
 Spec: BOX-2, BOX-10
 """
@@ -55,11 +54,9 @@ CODE_POINTS: Final = Text().with_variant(TEXT(collation="C"), _POSTGRESQL)
 
 
 class Database:
-    """The base of `SqlRegister` and `SqlBox`; safe for several threads and processes.
+    """The base of `SqlRegister` and `SqlBox`; safe across threads and processes.
 
-    Attributes:
-        engine: How it is reached; private.
-        name: What messages call it; no secret.
+    `engine` is private; `name` holds no secret and appears in messages.
     """
 
     _kind: ClassVar[str]  # tells a register from a box
@@ -79,7 +76,7 @@ class Database:
         """
         self.engine = engine
         self._owner = owner
-        self._counted_in = ""  # of which server and database the guard has counted
+        self._counted_in = ""  # the server and database that the guard last counted
         self._is_postgresql = engine.dialect.name == _POSTGRESQL
         self._path = None if self._is_postgresql else Path(engine.url.database or "")
         self.name = printable(self._path or engine.url.database or self._kind)
@@ -103,7 +100,7 @@ class Database:
     def _configure(self, connection: Any, _: object) -> None:
         """Make every commit durable, and leave as few traces as the database can."""
         if isinstance(connection, sqlite3.Connection):
-            connection.isolation_level = None  # transactions begin where `transaction` says so
+            connection.isolation_level = None  # `transaction` issues BEGIN itself
         try:
             cursor = connection.cursor()
             for setting in postgresql.SESSION if self._is_postgresql else sqlite.SESSION:
@@ -112,14 +109,14 @@ class Database:
             if self._is_postgresql:
                 connection.commit()
         except BaseException:
-            connection.close()  # no pool knows it yet
+            connection.close()  # it is not in the pool yet
             raise
 
     def _prepare(self, *, create: bool) -> None:
         if self._path is not None:
             self._make_file(self._path, create=create)
         with self.transaction() as connection:
-            if self._is_postgresql:  # two processes at once
+            if self._is_postgresql:  # two processes may start at once
                 connection.execute(text(f"SELECT pg_advisory_xact_lock({_LOCK + 1})"))
             if inspect(connection).has_table(_KIND.name):
                 found = [tuple(row) for row in connection.execute(select(_KIND)).all()]
@@ -203,11 +200,9 @@ class Database:
 
     @contextmanager
     def transaction(self) -> Iterator[Connection]:
-        """Hold a connection for writing; commit at the end, or undo everything on any exception.
+        """Yield a connection for writing; commit at the end, or roll back on any exception.
 
-        Raises:
-            StorageError: The database fails, or is held by another process for a minute. Whether a commit
-                that failed was done is not known.
+        Raises `StorageError` on failure or after a minute's wait for a lock. A failed commit may have taken effect.
         """
         with self._trouble(), self._write_lock(), self.engine.connect() as connection:
             if not self._is_postgresql:
@@ -219,9 +214,9 @@ class Database:
                 self._mark.renew()
 
     def _verify_kept(self, connection: Connection) -> bool:
-        """Return whether the database holds what it should; the guard counts if others may have written it.
+        """Run the guard if others may have written to the database; return whether its contents are trusted.
 
-        A new connection may lead to another server, or to one that was started over a restored folder.
+        A new connection may reach a different server, or one restarted from a backup.
         """
         is_known = self._mark.is_right() if self._path is not None else _KNOWN in connection.info
         if not is_known and self._guard is not None:
@@ -241,7 +236,7 @@ class Database:
             )
 
     def _write_lock(self) -> AbstractContextManager[None]:
-        """Wait for one's turn to write: SQLite's own waiting is neither fair nor quick."""
+        """Queue writers on a lock file, because SQLite's busy handler is slow and unfair."""
         return nullcontext() if self._path is None else hold_lock(self._lock)
 
     @property
@@ -262,7 +257,7 @@ class Database:
             return
         with self._trouble(), self.engine.connect() as connection:
             connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY"))
-            connection.execute(select(1))  # the first query fixes the moment
+            connection.execute(select(1))  # the first query takes the snapshot
             yield self._trouble()(lambda: int(connection.execute(self._counted).scalar_one()))
 
     def write(self, statement: Executable) -> int:
@@ -282,11 +277,7 @@ class Database:
 
     @contextmanager
     def alone(self) -> Iterator[None]:
-        """Take an exclusive lock across machines. SQLite needs none, since only one machine has the file.
-
-        Raises:
-            StorageError: Another one held it for a minute, or the database fails.
-        """
+        """Take an exclusive lock across machines, waiting up to a minute. A local SQLite file needs none."""
         if not self._is_postgresql:
             yield
             return
@@ -306,7 +297,7 @@ class Database:
         or a restart, visible rows may not have reached the standby yet, so this waits for them too.
 
         Raises:
-            StorageError: One took a minute, or the database fails.
+            StorageError: A transaction took a minute, or the database fails.
         """
         if self._is_postgresql:
             with self.transaction() as connection:
@@ -317,16 +308,15 @@ class Database:
                 postgresql.write_something(connection)
 
     def wait_for_copy(self) -> None:
-        """Wait until the standby, if there is one, has everything that can be read here; nobody waits for this."""
+        """Wait, without blocking others, until any standby has everything visible here."""
         if self._is_postgresql:
             with self.transaction() as connection:
                 postgresql.write_something(connection)
 
     def _rewrite(self, *, on_disk: bool = False) -> None:
-        """Write everything again in key order; the order of arrival is gone.
+        """Rewrite everything in key order to erase the order of arrival.
 
-        Args:
-            on_disk: Let SQLite's copy be a temporary file, where it may be large and is public.
+        `on_disk` lets SQLite use a temporary file; set it only for large, public data.
 
         Spec: BOX-10
         """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From the URL of a database to its engine.
+"""Database URLs and engines.
 
 Spec: BOX-2
 """
@@ -24,7 +24,7 @@ _FILE_CONNECTIONS: Final = 40  # an SQLite file has no limit of its own
 
 
 def read_url(url: str) -> URL:
-    """Read a database URL.
+    """Parse a database URL.
 
     Args:
         url: `sqlite:///relative.db` (to the working folder), `sqlite:////absolute.db` or
@@ -54,12 +54,7 @@ def sqlite_url(path: Path) -> URL:
 
 
 def connect(url: URL) -> Engine:
-    """Make the engine of a database.
-
-    Raises:
-        ParameterError: `EVOTE_CONNECTIONS` is not a number (BOX-2).
-        StorageError: The driver is not installed (BOX-2).
-    """
+    """Create an engine; fails if `EVOTE_CONNECTIONS` is invalid or the driver is not installed (BOX-2)."""
     is_file = url.get_backend_name() == _SQLITE
     try:
         return create_engine(
@@ -68,7 +63,7 @@ def connect(url: URL) -> Engine:
             pool_size=_FILE_CONNECTIONS if is_file else postgresql.most_connections(),
             max_overflow=0,
             pool_timeout=_WAIT_SECONDS,
-            pool_use_lifo=is_file,  # the connection that wrote last still has its pages
+            pool_use_lifo=is_file,  # the last connection used has a warm cache
             pool_pre_ping=not is_file,  # the server may have been replaced by its standby
         )
     except ImportError:

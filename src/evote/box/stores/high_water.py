@@ -31,39 +31,21 @@ class HighWater:
         self._path = private / _FILE
 
     def read(self) -> int:
-        """Return the number; 0 before the first.
-
-        Raises:
-            StorageError: The file is damaged, or cannot be read (BOX-4).
-        """
+        """Return the count, initially 0; raise `StorageError` if the file is damaged (BOX-4)."""
         with self._held(writing=False) as file:
             return self._number(file)
 
     def add(self) -> None:
-        """Count one more ballot, which is in the box.
-
-        Raises:
-            StorageError: It cannot be written.
-        """
+        """Count a ballot that has just been stored."""
         self._change(lambda most: most + 1)
 
     def note(self, ballots: int) -> None:
-        """Write a number, if it is a greater one.
-
-        Raises:
-            StorageError: It cannot be written.
-        """
+        """Raise the count to `ballots` if it is lower."""
         if ballots > self.read():
             self._change(lambda most: max(most, ballots))
 
     def verify(self, count: Callable[[], int]) -> None:
-        """Check that there are as many ballots as there were.
-
-        Args:
-            count: Counts them; called after the number was read.
-
-        Raises:
-            StateError: There are fewer: a backup was restored (BOX-4).
+        """Read the counter, then call `count`; raise `StateError` if ballots have disappeared.
 
         Spec: BOX-4
         """
@@ -84,7 +66,7 @@ class HighWater:
 
     @contextmanager
     def _held(self, *, writing: bool) -> Iterator[int | None]:
-        """Open the file, for one at a time; None if it is missing."""
+        """Open and lock the file; yield None if it is missing."""
         try:
             file = open_owned(self._path) if writing else os.open(self._path, os.O_RDONLY)
         except FileNotFoundError:
@@ -113,7 +95,7 @@ def verify_not_fewer(most: int, now: int) -> None:
 
 
 def restored(reason: Phrase) -> StateError:
-    """Return the refusal to go on over a restored backup."""
+    """Return the error for a suspected restore from backup."""
     return StateError(
         "The service refuses to continue: {reason}. Was a backup restored? Restore the latest register, box "
         "and election folder.",

@@ -24,9 +24,9 @@ _REMOTE: Final = re.compile(
 
 @lru_cache(64)
 def warn_if_remote(folder: Path) -> None:
-    """Say once that a folder is on a network file system, where the system tells (Linux does)."""
+    """Warn once if a folder is on a network file system (Linux only)."""
     kind = ""
-    with suppress(OSError):  # it does not tell
+    with suppress(OSError):  # no mount table on this system
         place, depth = folder.resolve(), 0
         for line in MOUNTS.read_bytes().splitlines():
             _, point, system = line.split(b" ")[:3]

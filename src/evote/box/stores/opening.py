@@ -22,11 +22,7 @@ from evote.files import read_document, write_durably
 
 
 def save_places(private: Path, register: str, box: str, spare: str) -> None:
-    """Write where the stores of an election are.
-
-    Raises:
-        ParameterError: A URL is not supported, or both are one database (BOX-2).
-        StorageError: The file cannot be written.
+    """Save the locations of the stores; raise `ParameterError` for an unsupported URL.
 
     Spec: BOX-2
     """
@@ -37,7 +33,7 @@ def save_places(private: Path, register: str, box: str, spare: str) -> None:
 
 
 def read_places(private: Path, given: Places) -> Places:
-    """Complete what is given by what is configured, and that by SQLite files in the private folder.
+    """Fill in missing locations from `stores.json`, or else with SQLite files in the private folder.
 
     Raises:
         ParameterError: A URL is not supported, or both are one database (BOX-2).
@@ -63,7 +59,7 @@ def read_places(private: Path, given: Places) -> Places:
 
 
 def _database_of(where: object) -> tuple[object, ...] | None:
-    """Return what tells databases apart; None for an adapter, whose business it is."""
+    """Return a database's identity; None for an adapter, which must ensure separation itself."""
     url = where.url if isinstance(where, Engine) else read_url(where) if isinstance(where, str) else None
     if url is None:
         return None
@@ -77,23 +73,15 @@ def _engine(where: str | Engine) -> Engine:
         return connect(read_url(where))
     if where.echo:
         raise ParameterError("An engine that echoes its statements would log who voted how.", check="BOX-2")
-    where.dispose()  # connections that were made before have other settings
+    where.dispose()  # existing connections lack our settings
     return where
 
 
 def open_register(where: str | Engine | RegisterStore, owner: str, *, create: bool) -> RegisterStore:
-    """Open the register of an election folder.
-
-    Raises:
-        StorageError: It cannot be opened, or is empty and `create` is not said (BOX-2).
-    """
+    """Open the register; an empty database is refused unless `create` is set (BOX-2)."""
     return SqlRegister(_engine(where), owner, create=create) if isinstance(where, str | Engine) else where
 
 
 def open_box(where: str | Engine | BoxStore, owner: str, *, create: bool) -> BoxStore:
-    """Open the box of an election folder.
-
-    Raises:
-        StorageError: It cannot be opened, or is empty and `create` is not said (BOX-2).
-    """
+    """Open the box; an empty database is refused unless `create` is set (BOX-2)."""
     return SqlBox(_engine(where), owner, create=create) if isinstance(where, str | Engine) else where

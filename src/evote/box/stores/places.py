@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the two stores of an election are.
+"""The locations of an election's two stores.
 
 Spec: BOX-2
 """
@@ -22,7 +22,7 @@ from evote.errors import StateError
 from evote.files import read_bounded, write_durably
 from evote.owner import protect
 
-if TYPE_CHECKING:  # a command that opens no database starts without it
+if TYPE_CHECKING:  # commands that open no database need not load SQLAlchemy
     from sqlalchemy import Engine
 
 PLACES_FILE: Final = "stores.json"
@@ -31,7 +31,7 @@ _MAX_URL: Final = 2000
 
 
 class StoresFile(Document):
-    """`private/stores.json`: where register and box are, if they are not SQLite files beside it; secret."""
+    """`private/stores.json`: the locations of register and box, if not the default SQLite files; secret."""
 
     type: Literal["evote/stores"] = "evote/stores"
     version: Literal[1] = 1
@@ -45,7 +45,7 @@ class Places:
     """The locations of the two stores; secret if a URL contains a password.
 
     Attributes:
-        register: Database URL, an engine for this database alone, or an adapter; "" for what is configured.
+        register: Database URL, an engine for this database alone, or an adapter; "" for the configured one.
         box: Likewise.
         spare: A folder on another disk for a second copy of the slot key; "" for none.
     """
@@ -61,10 +61,9 @@ def places_configured(private: Path) -> bool:
 
 
 def private_folder(directory: Path) -> Path:
-    """Return the private folder of an office, closed to others.
+    """Return the office's private folder, restricted to its owner.
 
-    Raises:
-        StateError: There is none: this is a record, a trustee's copy, or a mistyped name (BOX-12).
+    Raises `StateError` if there is none, as for a record, a trustee's copy or a mistyped path (BOX-12).
 
     Spec: ANS-5
     """

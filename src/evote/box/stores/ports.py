@@ -35,9 +35,7 @@ class Entitlement:
     """A voter's right to one ballot.
 
     Attributes:
-        slot: Contest, section, unit and weight.
-        state: Whether the voter is connected or has voted.
-        in_flight: A cast was begun and is not finished.
+        in_flight: A cast has begun but not finished.
         voted_at: Minute of the mark in POSIX seconds; 0 without one.
     """
 
@@ -119,7 +117,7 @@ class RegisterStore(Protocol):
         """Return the marks that carry a ticket."""
 
     def marks(self) -> list[MarkCount]:
-        """Count the marks, tickets or not, by contest, unit and hour."""
+        """Count the marks, with or without a ticket, by contest, unit and hour."""
 
     def confirmed(self) -> int:
         """Count the marks without a ticket: for each of them a ballot is in the box."""
@@ -128,10 +126,10 @@ class RegisterStore(Protocol):
         """Return a contest's attendance list in ascending order of voter ids."""
 
     def connected(self) -> int:
-        """Return how many are IN_PROGRESS."""
+        """Count the entitlements in state IN_PROGRESS."""
 
     def untouched(self) -> bool:
-        """Tell whether everybody is NONE."""
+        """Tell whether every entitlement is in state NONE."""
 
     def alone(self) -> AbstractContextManager[None]:
         """Take an exclusive lock across machines. May do nothing if only one machine can reach the store."""
@@ -154,10 +152,10 @@ class SealedBallot:
     """An unpublished ballot, which cannot be read or identified without the slot key.
 
     Attributes:
-        key: Names it under the slot key.
-        square: Names its c^2 under the slot key.
+        key: HMAC of its digest under the slot key.
+        square: HMAC of the digest of its c^2 under the slot key.
         slot: The time at which it is published.
-        sealed: Square digest and bytes of the ballot, under the slot key.
+        sealed: Square digest and bytes of the ballot, encrypted with the slot key.
     """
 
     key: bytes
@@ -167,7 +165,7 @@ class SealedBallot:
 
     @property
     def head(self) -> SealedHead:
-        """What `sealed_heads` gives of this ballot."""
+        """The ballot's entry in `sealed_heads`."""
         return SealedHead(self.key, self.slot, self.sealed[:NONCE_BYTES])
 
 
@@ -204,7 +202,7 @@ class BoxState:
     Attributes:
         slot_key: Mark of the slot key that seals the ballots.
         closed_until: The last publication time whose slot takes no more ballots; -1 before the first.
-        published_until: The last publication time that is done; -1 before the first.
+        published_until: The last completed publication time; -1 before the first.
         log_size: Number of entries of the log when it was last written.
         log_root: Its root then.
     """
@@ -235,14 +233,14 @@ class BoxStore(Protocol):
         """Store a ballot.
 
         Args:
-            ballot: Sealed.
+            ballot: The sealed ballot.
             digest: SHA-256 of its bytes, to be compared with those published, not to be stored.
             square: Digest of its c^2, likewise.
             slot_key: Mark of the key that sealed it.
 
         Returns:
-            "copy" if `key` or `square` is there, or a published ballot has this digest or square; "stale" if
-            the box's state names another slot key; then nothing was stored.
+            "copy" if `key` or `square` is taken, or a published ballot has this digest or square; "stale" if
+            the box's state names another slot key. In both cases nothing is stored.
         """
 
     def sealed(self, keys: Sequence[bytes]) -> list[SealedBallot]:

@@ -34,10 +34,10 @@ SESSION: Final = (
     "SET plan_cache_mode = force_custom_plan",  # a plan made for an empty table would read all of a full one
     "SET jit = off",
     """SELECT set_config(name, least(32, max_val::int)::text, false) FROM pg_settings
-        WHERE name = 'backend_flush_after'""",  # pages go to the disk as they come, not in a heap before a commit
+        WHERE name = 'backend_flush_after'""",  # flush pages steadily, not all at once before a commit
 )
-"""What every new connection is told."""
-SILENCE: Final = {  # seconds, but for the last: milliseconds
+"""Settings for every new connection."""
+SILENCE: Final = {  # in seconds, except tcp_user_timeout (milliseconds)
     "connect_timeout": 5,
     "keepalives": 1,
     "keepalives_idle": 3,
@@ -45,7 +45,7 @@ SILENCE: Final = {  # seconds, but for the last: milliseconds
     "keepalives_count": 2,
     "tcp_user_timeout": 6000,
 }
-"""What libpq must be told, so that a server whose machine is gone is given up within seconds."""
+"""libpq options that detect an unreachable server within seconds."""
 _NONE_LEFT: Final = re.compile(
     "too many (clients|connections)|connection slots|trop de (clients|connexions)|emplacements de connexion"
 )
@@ -55,11 +55,7 @@ _answered: Final[dict[tuple[str, str], float]] = {}
 
 
 def most_connections() -> int:
-    """Return how many connections a process keeps to each database.
-
-    Raises:
-        ParameterError: The setting is not such a number (BOX-2).
-    """
+    """Return the pool size per process and database; raise `ParameterError` for an invalid setting (BOX-2)."""
     given = os.environ.get(SETTING) or str(_CONNECTIONS)
     if not (given.isascii() and given.isdigit() and _FEWEST <= int(given) <= 1000):
         raise ParameterError(
@@ -72,7 +68,7 @@ def most_connections() -> int:
 
 
 def is_full(reason: str) -> bool:
-    """Tell whether a server refused a connection because it has too many; it says so in its own language."""
+    """Tell whether a server's error, in English or French, means that it has too many connections."""
     return bool(_NONE_LEFT.search(reason))
 
 
@@ -101,13 +97,9 @@ def watch_connections(engine: Engine) -> None:
 
 
 def commit(connection: Connection, name: str) -> bool:
-    """Commit; return False if the server warns: somebody cancelled its wait for the standby.
+    """Commit; return False on a warning, which means that the wait for the standby was cancelled.
 
-    The server then says that it has committed, though what was written may be lost with it.
-
-    Args:
-        connection: With a transaction.
-        name: What messages call the database.
+    The server still reports success in that case, although a failover could lose the data.
     """
     warnings = connection.info.get(_WARNINGS, [])
     warnings.clear()
@@ -125,7 +117,7 @@ def give_back(connection: Connection, lock: int) -> None:
             is_free = bool(connection.execute(text(f"SELECT pg_advisory_unlock({lock})")).scalar_one())
     finally:
         if not is_free:
-            connection.invalidate()  # a closed one has unlocked
+            connection.invalidate()  # closing the session releases the lock
         connection.close()
 
 
@@ -136,9 +128,9 @@ def identity(connection: Connection) -> str:
 
 
 def wait_for_writers(connection: Connection, tables: Iterable[str]) -> bool:
-    """Wait until no other transaction has written one of the tables and is under way; return False after a minute.
+    """Wait for other transactions that wrote to these tables to end; return False after a minute.
 
-    A lock on the tables would wait for every vacuum, too, and keep all who write behind it.
+    A table lock would also wait for vacuums, and block all writers meanwhile.
     """
     names = ", ".join(f"'{table}'::regclass::oid" for table in tables)
     writers = text(
@@ -162,7 +154,7 @@ def write_something(connection: Connection) -> None:
 def replace_rows(connection: Connection, table: Table, rows: Sequence[Mapping[str, object]]) -> None:
     """Replace all rows of a table keyed by bytes, without being slowed by previously deleted rows."""
     (key,) = table.primary_key
-    for scan in ("seqscan", "bitmapscan"):  # they read the pages of deleted rows; the index knows better
+    for scan in ("seqscan", "bitmapscan"):  # unlike an index scan, these read deleted rows
         connection.execute(text(f"SET LOCAL enable_{scan} = off"))
     connection.execute(table.delete().where(key >= b""))
     names = table.columns.keys()
@@ -174,7 +166,7 @@ def replace_rows(connection: Connection, table: Table, rows: Sequence[Mapping[st
 
 
 def rewrite(connection: Connection, table: Table) -> None:
-    """Write a table again in key order, into new files; its name and grants stay."""
+    """Rewrite a table in key order into new files, keeping its name and grants."""
     name, keys = table.name, ", ".join(column.name for column in table.primary_key)
     for statement in (
         f"CREATE TEMPORARY TABLE {name}_old ON COMMIT DROP AS SELECT * FROM {name}",  # noqa: S608 - names of our own

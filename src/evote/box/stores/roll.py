@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The electoral roll, and how it is committed to by counting unit.
+"""The electoral roll and its commitments per counting unit.
 
 Spec: BOX-1, ATT-1, ATT-2
 """
@@ -59,7 +59,7 @@ class Roll:
 
         Args:
             salt: The roll salt; secret.
-            minutes: (contest, voter) -> when they voted; whoever is not there did not.
+            minutes: (contest, voter) -> time of voting, for those who voted.
 
         Spec: ATT-1, ATT-7
         """
@@ -91,10 +91,7 @@ class Roll:
 
 
 def voter_salt(salt: bytes, contest: str, voter: str) -> bytes:
-    """Return a voter's salt in a contest, 32 bytes; it says nothing of any other one.
-
-    Args:
-        salt: The roll salt; secret, shown to nobody.
+    """Derive a voter's 32-byte salt for a contest from the secret roll salt; it reveals no other salt.
 
     Spec: ATT-1
     """

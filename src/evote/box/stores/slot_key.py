@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The slot key: what ties voters, sealed ballots and published ballots together, until it is destroyed.
+"""The slot key: the only link between voters, sealed ballots and published ballots.
 
-Under it a ballot is sealed until it is published, and the tickets of unfinished casts are made. It is kept in files
-outside both databases, their archives and their backups, and is replaced after every publication: from then on
-nobody, with whatever copies of the databases, can tell which sealed ballot became which published one.
+It encrypts unpublished ballots and derives the tickets of unfinished casts. It is kept outside both databases, their
+archives and their backups, and is replaced after every publication. After that, no copy of the databases can show which
+sealed ballot became which published one.
 
 Spec: BOX-4, BOX-15
 """
@@ -36,17 +36,13 @@ _DIGEST_BYTES: Final = 32
 
 @dataclass(frozen=True, slots=True)
 class SlotKey:
-    """One slot key; secret.
-
-    Attributes:
-        key: 32 random bytes.
-    """
+    """A secret key of 32 random bytes."""
 
     key: bytes = field(repr=False)
 
     @classmethod
     def generate(cls) -> Self:
-        """Draw a new key."""
+        """Generate a random key."""
         return cls(secrets.token_bytes(_KEY_BYTES))
 
     def _derive(self, purpose: bytes, data: bytes = b"") -> bytes:
@@ -54,7 +50,7 @@ class SlotKey:
 
     @property
     def mark(self) -> bytes:
-        """Tells slot keys apart: 8 bytes, public."""
+        """The key's public 8-byte identifier."""
         return hashlib.sha256(b"evote/v1/slot-key" + self.key).digest()[:_MARK_BYTES]
 
     def name(self, digest: bytes) -> bytes:
@@ -62,19 +58,11 @@ class SlotKey:
         return self._derive(b"ballot", digest)
 
     def ticket(self, head: SealedHead) -> bytes:
-        """Return the ticket of a cast: of this ballot, sealed by this cast and by no other.
-
-        A second cast of the same bytes has another nonce, so that its ticket never fits the first one's ballot.
-        """
+        """Return the ticket of one cast; casting the same bytes again gives a new nonce and so a new ticket."""
         return self._derive(b"ticket", head.key + head.nonce)
 
     def seal(self, body: bytes, square: bytes, slot: int) -> SealedBallot:
-        """Seal a ballot.
-
-        Args:
-            body: Its canonical bytes.
-            square: Digest of c^2 mod n^2, 32 bytes.
-            slot: The time at which it is published.
+        """Encrypt a ballot's canonical bytes and 32-byte square digest, for publication at time `slot`.
 
         Spec: BOX-4
         """
@@ -83,10 +71,7 @@ class SlotKey:
         return SealedBallot(name, self._derive(b"square", square), slot, sealed)
 
     def open(self, ballot: SealedBallot) -> tuple[bytes, bytes]:
-        """Return square digest and bytes of a sealed ballot.
-
-        Raises:
-            StateError: It was altered (BOX-4).
+        """Return a sealed ballot's square digest and bytes; raise `StateError` if it was altered.
 
         Spec: BOX-4
         """
@@ -98,15 +83,10 @@ class SlotKey:
 
 
 class SlotKeyFiles:
-    """The slot key on disk: `slot.key`, and `slot.key.next` while it is being replaced, in each folder.
+    """The slot key on disk: `slot.key`, plus `slot.key.next` during replacement, in each folder.
 
-    The box's state says which key is the right one; whatever a crash leaves, `settle` finds it.
-
-    A spare folder is one that `mark_spare` has marked; while its mark is not to be seen (the disk is away), it is
-    left out, never made.
-
-    Args:
-        spare: A folder on another disk, or None.
+    The box's state identifies the valid key, and `settle` recovers it after a crash. The spare folder, on another disk,
+    is never created here; it is skipped while the marker written by `mark_spare` is not visible.
 
     Spec: BOX-15
     """
@@ -117,42 +97,37 @@ class SlotKeyFiles:
 
     @property
     def _folders(self) -> tuple[Path, ...]:
-        with suppress(CouldNotCheck):  # people vote without the spare disk; the integrity check says so
+        with suppress(CouldNotCheck):  # vote on without the spare; the integrity check reports it
             if self._spare is not None and not self.spare_is_away:
                 return self._private, self._spare
         return (self._private,)
 
     @property
     def spare_is_away(self) -> bool:
-        """Whether a spare folder is named and cannot be seen: an old key may lie there."""
+        """Whether the spare folder is configured but unavailable; it may still hold an old key."""
         return self._spare is not None and not is_file(self._spare / SPARE_MARK)
 
     def current(self) -> SlotKey:
-        """Return the key in `slot.key`; whether it is the box's own, the box's state says.
-
-        Raises:
-            StateError: There is none (BOX-15).
-        """
+        """Return the key in `slot.key`, not checked against the box; raise `StateError` if it is missing (BOX-15)."""
         if (key := self.find()) is None:
             raise _missing()
         return key
 
     def find(self) -> SlotKey | None:
-        """Return the key in `slot.key`, or None: then `settle` may find it where a crash left it."""
+        """Return the key in `slot.key`, or None; after a crash, `settle` may still recover it."""
         return next(filter(None, (_read(path) for path in _paths(self._folders, FILE))), None)
 
     def prepare(self, key: SlotKey | None = None) -> SlotKey:
-        """Put a new key durably beside the current one, which stays until `settle`; by default a fresh one."""
+        """Write the next key (a fresh one by default); the current key stays until `settle`."""
         key = key or SlotKey.generate()
         for path in _paths(self._folders, _NEXT):
             _write(path, key)
         return key
 
     def settle(self, mark: bytes) -> None:
-        """Make the key with this mark the only one; erase every other.
+        """Keep the key with this mark and erase all others.
 
-        Raises:
-            StateError: It is not there: the ballots in the box cannot be read without it (BOX-15).
+        Raises `StateError` if it is missing, since the sealed ballots cannot be read without it (BOX-15).
         """
         folders = self._folders
         found = {path: _read(path) for path in _paths(folders, FILE, _NEXT)}
@@ -181,7 +156,7 @@ def _paths(folders: Sequence[Path], *names: str) -> Iterator[Path]:
 
 
 def _erase_unfinished(folders: Sequence[Path]) -> None:
-    """Erase what a crash left of writing a key."""
+    """Erase temporary key files left by a crash."""
     for folder in folders:
         for path in paths_in(folder, f".{FILE}*.tmp", leftovers=True):
             _remove(path)
@@ -207,11 +182,7 @@ def _missing() -> StateError:
 
 
 def mark_spare(folder: Path) -> None:
-    """Mark a folder that exists as one for spare copies of the slot key.
-
-    Raises:
-        StorageError: It does not exist, or cannot be written (BOX-15).
-    """
+    """Mark an existing folder as the place for spare copies of the slot key (BOX-15)."""
     if not is_folder(folder):
         raise WrongFile(
             "{folder} is not a folder; create it first.", folder=printable(folder), check="BOX-15"
@@ -231,7 +202,7 @@ def _read(path: Path) -> SlotKey | None:
 
 
 def _erase(path: Path) -> None:
-    """Overwrite a key where it lies, as far as the file system does that."""
+    """Overwrite a key in place, as far as the file system allows."""
     try:
         if exists(path):
             with path.open("r+b") as file:

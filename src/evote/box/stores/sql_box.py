@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The ballot box's database: it holds no voter, no time of arrival and no order.
+"""The ballot box's database, which holds no voters and no time or order of arrival.
 
-A ballot that is not published is stored sealed, under names that only the slot key can make; a published one by
-its digest. All that a row tells of its arrival is the publication slot, which is erased at closing.
+Unpublished ballots are encrypted and named with the slot key; published ones are stored by digest. The only trace of
+arrival is the publication slot, which is erased at closing.
 
 Spec: BOX-4, BAL-4
 """
@@ -40,7 +40,7 @@ from evote.box.stores.database import Database
 from evote.box.stores.ports import NONCE_BYTES, BoxState, PublishedBallot, PutResult, SealedBallot, SealedHead
 from evote.box.stores.postgresql import replace_rows
 
-_PAGE: Final = 128  # rows: few enough for whoever wants to write an SQLite file meanwhile, on a cold disk too
+_PAGE: Final = 128  # rows: few enough not to hold up SQLite writers, even with a cold cache
 _TABLES: Final = MetaData()
 _SEALED: Final = Table(
     "sealed",
@@ -119,7 +119,7 @@ class SqlBox(Database):
         done = connection.execute(update(_STATE).where(*unchanged).values(**asdict(new)))
         return done.rowcount == 1
 
-    # Ballots that are not published
+    # Unpublished ballots
 
     def put(self, ballot: SealedBallot, digest: bytes, square: bytes, slot_key: bytes) -> PutResult:
         is_published = exists().where(or_(_PUBLISHED.c.digest == digest, _PUBLISHED.c.square == square))
@@ -151,7 +151,7 @@ class SqlBox(Database):
             {"digest": one.digest, "square": one.square, "slot": one.slot, "body": one.body}
             for one in ballots
         ]
-        there = [_PUBLISHED.c.digest]  # any other conflict must not pass unseen
+        there = [_PUBLISHED.c.digest]  # any other conflict must raise
         with self.transaction() as connection:
             connection.execute(self._insert(_PUBLISHED).on_conflict_do_nothing(index_elements=there), rows)
 

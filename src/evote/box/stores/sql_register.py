@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The register: who may vote where, and who has voted. It never holds anything of a ballot.
+"""The register: who may vote in which contest, and who has voted. It holds no ballot data.
 
-While a vote is being recorded, a ticket stands beside the voter's mark: an HMAC under the slot key, which lives
-outside both stores and is replaced after every publication. It is erased within the same cast, and exists so
-that an interrupted cast can be finished or undone.
+During a cast, the voter's mark carries a ticket so that an interrupted cast can be finished or undone. The same cast
+erases it. It is an HMAC under the slot key, which is kept outside both stores and replaced after every publication.
 
 Spec: BOX-3, BOX-6
 """
@@ -45,7 +44,7 @@ from evote.manifest import Unit
 from evote.record.ballot import Slot
 
 _HOUR: Final = 3600
-_STRETCH: Final = 8192  # rights that are counted within a few milliseconds
+_STRETCH: Final = 8192  # rows that can be counted in a few milliseconds
 _TABLES: Final = MetaData()
 _VOTERS: Final = Table(
     "voters",
@@ -186,7 +185,7 @@ class SqlRegister(Database):
         return [MarkCount(*key, voters[key], weight[key]) for key in sorted(voters)]
 
     def _stretches(self) -> Iterator[ColumnElement[bool]]:
-        """Yield conditions that divide the rights among them: nobody writes an SQLite file while it is read."""
+        """Yield conditions that split the table into short ranges, because reading an SQLite file blocks writers."""
         key = _RIGHTS.primary_key.columns
         following = select(*key).order_by(*key).offset(_STRETCH).limit(1)
         rest: ColumnElement[bool] = true()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""SQLite files that somebody else replaces or writes while they are in use.
+"""Detecting that an SQLite file was replaced or modified while in use.
 
 Spec: BOX-2, BOX-4
 """
@@ -26,15 +26,12 @@ SESSION: Final = (
     "PRAGMA temp_store=MEMORY",
     "PRAGMA trusted_schema=OFF",
 )
-"""What every new connection is told."""
+"""Settings for every new connection."""
 _FILE: Final = "evote_file"
 
 
 def follow_file(engine: Engine, path: Path) -> None:
-    """Reconnect when the file that a connection has open is replaced.
-
-    SQLite would go on writing the old one, which has no name any more.
-    """
+    """Reconnect when the database file is replaced; SQLite would keep writing to the unlinked one."""
 
     @event.listens_for(engine, "do_connect")
     def note(_: object, record: Any, __: object, ___: object) -> None:
@@ -43,7 +40,7 @@ def follow_file(engine: Engine, path: Path) -> None:
     @event.listens_for(engine, "checkout")
     def compare(_: object, record: Any, __: object) -> None:
         now = _identity(path)
-        if record.info.setdefault(_FILE, now) != now:  # an engine with a `creator` has noted nothing
+        if record.info.setdefault(_FILE, now) != now:  # unset if the engine has a `creator`
             raise DisconnectionError
 
 
@@ -64,22 +61,19 @@ class FileMark:
         return f"{found.st_dev} {found.st_ino} {found.st_size} {found.st_mtime_ns}\n".encode()
 
     def is_right(self) -> bool:
-        """Tell whether nobody else has written the file since."""
+        """Tell whether the file is unchanged since the service last wrote to it."""
         return self._lock.read_bytes() == self._now()
 
     def renew(self) -> None:
         """Save the current metadata. If the disk is full, the file counts as written by others."""
-        with suppress(OSError):  # the next writer counts
+        with suppress(OSError):  # the next writer will recount
             self._lock.write_bytes(self._now())
 
 
 def private_file(path: Path) -> None:
-    """Make a file that nobody else reads, if it is missing.
+    """Create an owner-only file if it is missing.
 
-    One that is there is not opened: closing it would drop the locks that SQLite holds on it in this process.
-
-    Raises:
-        OSError: It cannot be made.
+    An existing file is not opened, because closing it would drop this process's SQLite locks.
     """
     if not is_file(path):
         os.close(open_owned(path))

@@ -19,12 +19,12 @@ log = logging.getLogger("evote.box")
 _SECONDS: Final = 60.0
 _LOOK: Final = 0.25
 _LOCK: Final = threading.Lock()
-_LEAP: Final = 30.0  # seconds: more than what keeps a clock right changes at once
+_LEAP: Final = 30.0  # seconds: more than a normal clock synchronisation step
 _told: dict[str, float] = {}
 
 
 def tell_operator(trouble: object) -> None:
-    """Log a trouble, unless the same one was logged within the last minute."""
+    """Log a problem, unless it was already logged in the last minute."""
     sentence, now = str(trouble), time.monotonic()
     with _LOCK:
         if now - _told.get(sentence, float("-inf")) < _SECONDS:
@@ -36,14 +36,14 @@ def tell_operator(trouble: object) -> None:
 
 
 class _Deadlines:
-    """Blocks that should end soon. One thread looks at all: to start one for each commit would slow every cast."""
+    """Deadlines watched by a single thread; a thread per commit would slow every cast."""
 
     def __init__(self) -> None:
         self.waiting: dict[object, tuple[float, object]] = {}
         self._thread: threading.Thread | None = None
 
     def add(self, block: object, seconds: float, trouble: object) -> None:
-        with _LOCK, suppress(RuntimeError):  # no thread is left: the block matters more
+        with _LOCK, suppress(RuntimeError):  # out of threads: run the block unwatched
             self.waiting[block] = time.monotonic() + seconds, trouble
             if self._thread is None or not self._thread.is_alive():
                 self._thread = threading.Thread(target=self._watch, daemon=True)
@@ -65,7 +65,7 @@ _deadlines: Final = _Deadlines()
 
 @contextmanager
 def told_after(seconds: float, trouble: object) -> Iterator[None]:
-    """Log a trouble if this block takes longer."""
+    """Log `trouble` if the block takes longer than `seconds`."""
     _deadlines.add(block := object(), seconds, trouble)
     try:
         yield
@@ -84,7 +84,7 @@ class ClockWatch:
         return time.time() - time.monotonic()
 
     def look(self) -> None:
-        """Log a leap since the last look."""
+        """Log any clock jump since the last call."""
         offset = self._now()
         if abs(leap := offset - self._offset) > _LEAP:
             tell_operator(

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The ballots in the box, sealed or published, as casting and publication see them.
+"""Access to the sealed and published ballots in the box.
 
 Spec: BOX-4, BOX-9
 """
@@ -45,7 +45,7 @@ class StoredBallot:
 
 @dataclass(frozen=True, slots=True)
 class Resealed:
-    """What stays in the box, under the next slot key: name under the present one -> the ballot."""
+    """The next slot key and the remaining ballots sealed under it, indexed by their current names."""
 
     key: SlotKey
     ballots: dict[bytes, SealedBallot] = field(repr=False)
@@ -53,12 +53,9 @@ class Resealed:
 
 @dataclass(eq=False)
 class Urn:
-    """The box's store together with the slot key.
+    """The box's store and its slot key. Reading an altered sealed ballot raises `StateError` (BOX-4).
 
-    Attributes:
-        store: The box's database.
-        keys: The slot key's files.
-        pause: Sleeps for the given seconds between batches, to make room for casts.
+    `pause` sleeps for the given seconds between batches to let casts run.
     """
 
     store: BoxStore
@@ -83,7 +80,7 @@ class Urn:
         key = self.keys.current()
         found = self.store.sealed([key.name(digest)])
         if found and isinstance(self.store, CopiedStore):
-            self.store.wait_for_copy()  # it is to be seen, but a standby may not have it yet
+            self.store.wait_for_copy()  # visible here, but perhaps not yet on the standby
         return StoredBallot(found[0].slot, key.open(found[0])[1]) if found else None
 
     # Under the exclusive lock
@@ -94,11 +91,7 @@ class Urn:
         return not mark or (key is not None and key.mark == mark)
 
     def settle(self) -> None:
-        """Make the slot key that the box's state names the only one.
-
-        Raises:
-            StateError: It is gone (BOX-6).
-        """
+        """Keep only the slot key that the box's state names; raise `StateError` if it is missing (BOX-15)."""
         if mark := self.store.state().slot_key:
             self.keys.settle(mark)
 
@@ -110,14 +103,7 @@ class Urn:
         return {key.ticket(head) for head in self.store.sealed_heads()}
 
     def sealed(self, known: AbstractSet[bytes] = frozenset()) -> Iterator[tuple[bytes, PublishedBallot]]:
-        """Yield the name and contents of every sealed ballot, keeping only the names in memory.
-
-        Args:
-            known: Names of those that are left out.
-
-        Raises:
-            StateError: One was altered (BOX-4).
-        """
+        """Yield the name and contents of each sealed ballot not named in `known`, keeping only names in memory."""
         yield from self._opened([head.key for head in self.store.sealed_heads() if head.key not in known])
 
     def _opened(
@@ -134,11 +120,7 @@ class Urn:
             yield from (names[one.key] for one in self.store.sealed(some))
 
     def open(self, names: Sequence[bytes]) -> list[PublishedBallot]:
-        """Open some sealed ballots, in the order of their names.
-
-        Raises:
-            StateError: One was altered or is gone (BOX-4).
-        """
+        """Decrypt sealed ballots in the order given; raise `StateError` if one is altered or missing (BOX-4)."""
         key = self.keys.current()
         found = {one.key: one for one in self.store.sealed(names)}
         opened = []
@@ -151,10 +133,9 @@ class Urn:
         return opened
 
     def close_slots(self, until: int) -> None:
-        """Take no more ballots for the slots up to a time; none is being cast.
+        """Close the slots up to `until` to new ballots. No cast may be running.
 
-        Raises:
-            StateError: Another machine has written the box meanwhile (BOX-4).
+        Raises `StateError` if another machine has written to the box (BOX-4).
 
         Spec: BOX-9
         """
@@ -163,28 +144,13 @@ class Urn:
             raise _written_by_another()
 
     def due(self, until: int, *, pausing: bool = True) -> dict[bytes, bytes]:
-        """Return digest and name of every sealed ballot of the slots up to a time.
-
-        Args:
-            until: That time.
-            pausing: Whether casts go on.
-
-        Raises:
-            StateError: One was altered (BOX-4).
-        """
+        """Return digest -> name for the sealed ballots due by `until`; `pausing` leaves time for casts."""
         keys = (head.key for head in self.store.sealed_heads() if head.slot <= until)
         names = [name for some in self._batches(keys, _RUN, pausing=pausing) for name in some]
         return {ballot.digest: name for name, ballot in self._opened(names, pausing=pausing)}
 
     def add(self, due: Mapping[bytes, bytes], *, pausing: bool = True) -> None:
-        """Add ballots that are in the log to the published ones, in the order of their digests.
-
-        Args:
-            due: Digest and name of each.
-            pausing: Whether casts go on.
-
-        Raises:
-            StateError: One was altered (BOX-4).
+        """Store logged ballots (digest -> name) as published, in digest order.
 
         Spec: BOX-9
         """
@@ -192,9 +158,9 @@ class Urn:
             self.store.add(self.open([due[digest] for digest in some]))
 
     def forget(self, names: Collection[bytes]) -> None:
-        """Remove the sealed form of published ballots, some at a time, in the order of their names; casts go on.
+        """Remove the sealed copies of published ballots, in batches sorted by name, while voting continues.
 
-        The casts of these ballots are settled.
+        Their casts must already be settled.
 
         Spec: BOX-9
         """
@@ -204,14 +170,9 @@ class Urn:
             self.store.forget(some)
 
     def reseal(self, published: AbstractSet[bytes], done: Resealed | None = None) -> Resealed:
-        """Seal what stays under the next slot key, so that `turn` has less to do; casts go on.
+        """Seal the ballots not named in `published` under the next key while voting continues, to shorten `turn`.
 
-        Args:
-            published: Names of ballots that do not stay.
-            done: What was sealed before; by default nothing, and a new key is drawn.
-
-        Raises:
-            StateError: A ballot was altered (BOX-4).
+        Continues from `done` if it is given, and otherwise generates the key.
         """
         done = done or Resealed(SlotKey.generate(), {})
         names = [head.key for head in self.store.sealed_heads() if head.key not in published]
@@ -222,19 +183,17 @@ class Urn:
     def turn(
         self, published: AbstractSet[bytes], until: int, head: Checkpoint, ready: Resealed | None = None
     ) -> None:
-        """Forget the sealed form of published ballots, and replace the slot key; none is being cast.
+        """Drop the sealed copies of published ballots, reseal the rest under a new key, and erase the old key.
 
-        Ballots that stay are sealed again under the next key; then the old one is erased. Can be interrupted
-        anywhere and done again.
+        No cast may be running. Safe to repeat after an interruption.
 
         Args:
-            published: Names of sealed ballots that are in the log and among the published ones.
-            until: The last publication time that is done.
-            head: The log's checkpoint.
-            ready: What `reseal` has done before.
+            published: Names of sealed ballots that are both logged and stored as published.
+            until: The last completed publication time.
+            ready: An earlier result of `reseal`.
 
         Raises:
-            StateError: Another machine has written the box meanwhile (BOX-4).
+            StateError: Another machine has written to the box (BOX-4).
 
         Spec: BOX-9
         """
@@ -247,10 +206,9 @@ class Urn:
         self.keys.settle(rest.key.mark)
 
     def begin_anew(self) -> None:
-        """Forget the log of an election that is sealed again: its opening may have been interrupted; the box is empty.
+        """Reset an empty box for a resealed election, since an interrupted opening may have set its state.
 
-        Raises:
-            StateError: Another machine has written the box meanwhile (BOX-4).
+        Raises `StateError` if another machine has written to the box (BOX-4).
 
         Spec: BOX-12
         """
@@ -258,10 +216,7 @@ class Urn:
             raise _written_by_another()
 
     def finish(self, head: Checkpoint) -> None:
-        """After closing, with every ballot published: erase slots, traces of arrival, and the slot key.
-
-        Raises:
-            StateError: A ballot is not published (BOX-9).
+        """After closing, erase slots, traces of arrival and the slot key. Every ballot must be published (BOX-9).
 
         Spec: BOX-10
         """
@@ -281,7 +236,7 @@ class Urn:
     def _batches(
         self, items: Iterable[bytes], size: int = _AT_ONCE, *, pausing: bool = False
     ) -> Iterator[Sequence[bytes]]:
-        """Yield some items at a time; with pauses, where casts go on."""
+        """Yield items in batches, optionally pausing for casts after each."""
         rest = iter(items)
         for first in rest:
             with self.breathing(pausing=pausing):
@@ -304,7 +259,7 @@ def sharing_python() -> Iterator[None]:
     try:
         yield
     finally:
-        if usual > _TURN:  # else another thread has set it, and sets it back
+        if usual > _TURN:  # otherwise another thread lowered it and will restore it
             sys.setswitchinterval(usual)
 
 
