@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Acts that wait for the bureau's signatures: `acts/` next to the record, and the signatures in `inbox/`.
+"""Pending acts in `acts/`, and the bureau's signatures of them in `inbox/`.
 
 A proposal and its signatures travel as files between the office and the machines of the trustees.
 
@@ -53,22 +53,18 @@ AnyAct = TypeVar("AnyAct", bound=SignedAct)
 
 
 def amendment_name(number: int) -> str:
-    """Return the name under which an amendment waits."""
+    """Return the name of a pending amendment."""
     return f"amend-{number}"
 
 
 def act_name(name: str) -> Phrase:
-    """Return the display name of an act.
-
-    Args:
-        name: Its file name, without the extension.
-    """
+    """Return the display name of an act, given its file stem."""
     number = amendment_number(name)
     return Phrase("amendment {amendment}", amendment=number) if number else _NAMES[name]
 
 
 def amendment_number(name: str) -> int:
-    """Return the number of an amendment from the name under which it waits; 0 for another act."""
+    """Return the number in a pending amendment's name; 0 for other acts."""
     found = _AMENDMENT.fullmatch(name)
     return int(found[1]) if found else 0
 
@@ -95,12 +91,11 @@ def _rank(name: str) -> tuple[int, int]:
 
 @dataclass(slots=True)
 class Signing:
-    """An act with the signatures that have come so far.
+    """An act with the valid signatures received so far.
 
     Attributes:
-        act: With every right signature.
         need: Who is still needed; false for a lawful quorum.
-        refused: One sentence for each signature that is invalid.
+        refused: One message per invalid signature.
     """
 
     act: SignedAct
@@ -109,11 +104,7 @@ class Signing:
 
 
 class ActsFolder:
-    """The acts of an election folder that wait for signatures.
-
-    Args:
-        directory: The election folder, or a copy of it on a trustee's machine; what it holds is untrusted.
-    """
+    """The pending acts in an election folder or a trustee's copy; the contents are untrusted."""
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
@@ -121,14 +112,10 @@ class ActsFolder:
         self._acts = directory / "acts"
         self._proposed = RecordFolder(self._acts / "proposed")
 
-    # What waits
+    # Pending acts
 
     def path(self, name: str) -> Path:
-        """Return the file of a pending act.
-
-        Raises:
-            ParameterError: No act has this name (ACT-8).
-        """
+        """Return the file of a pending act; raise ParameterError for an unknown name (ACT-8)."""
         if not _is_act(name):
             raise ParameterError(
                 "There is no act {name}; choose seal, open, amend-1, close or minutes.",
@@ -142,7 +129,7 @@ class ActsFolder:
         return is_file(self.path(name))
 
     def proposed(self) -> tuple[str, ...]:
-        """Return the names of all acts that are proposed and not in force, in the order of an election."""
+        """Return the names of the pending acts, in procedural order."""
         known = [path.stem for path in paths_in(self._acts, "*.json") if _is_act(path.stem)]
         return tuple(name for name in sorted(known, key=_rank) if not self.is_in_force(name))
 
@@ -151,11 +138,7 @@ class ActsFolder:
         return self.has(name) and self.read_any(name).signed_bytes() == act.signed_bytes()
 
     def verify_still_waits(self, name: str, act: SignedAct) -> None:
-        """Check that the pending act is still this one.
-
-        Raises:
-            StateError: It is not (ACT-8).
-        """
+        """Raise StateError if the pending act has changed (ACT-8)."""
         if not self.still_waits(name, act):
             raise StateError(
                 "The act has changed since it was shown, so nothing was signed; read it again.", check="ACT-8"
@@ -172,22 +155,11 @@ class ActsFolder:
         return self.record.has(layout.amendment_path(number) if number else f"{name}.json")
 
     def read(self, name: str, kind: type[AnyAct]) -> AnyAct:
-        """Read a pending act.
-
-        Raises:
-            StorageError: It is not there, or cannot be read.
-            EncodingError: It is not an act of this kind (ENC).
-        """
+        """Read a pending act."""
         return read_document(self.path(name), kind)
 
     def read_any(self, name: str) -> SignedAct:
-        """Read a pending act, of whatever kind its name says.
-
-        Raises:
-            StateError: No act of this name waits (ACT-8).
-            StorageError: It cannot be read.
-            EncodingError: It is not an act of this kind (ENC).
-        """
+        """Read a pending act of any kind; raise StateError if there is none (ACT-8)."""
         if not self.has(name):
             raise StateError("No act {name} is waiting for signatures here.", name=name, check="ACT-8")
         return self.read(name, Amendment if amendment_number(name) else _KINDS[name])
@@ -197,13 +169,7 @@ class ActsFolder:
         return self.proposed_election()[0] if name == SEAL else self.record.election()
 
     def proposed_election(self) -> tuple[PublicElection, Drill]:
-        """Read the pending seal with manifest, keys and drill as they are proposed.
-
-        Raises:
-            StorageError: A file is missing or cannot be read.
-            EncodingError: A file is not canonical (ENC).
-            VerificationError: The seal names other files (ACT-1).
-        """
+        """Read the pending seal with its manifest and keys, which must match it (ACT-1), and its drill."""
         folder = self._proposed
         manifest = folder.read(layout.MANIFEST, Manifest)
         keys, drill = folder.read(layout.KEYS, KeyRecord), folder.read(layout.DRILL, Drill)
@@ -217,19 +183,13 @@ class ActsFolder:
         Args:
             act: Without signatures.
             documents: For a seal, the documents it refers to that are not yet in the record, by file name.
-
-        Raises:
-            StorageError: It cannot be written.
         """
         for file, document in (documents or {}).items():
             self._proposed.write(file, document)
         write_durably(self.path(name), act.to_bytes())
 
     def renew(self, name: str, make: Callable[[int], AnyAct], moment: int) -> AnyAct:
-        """Make an act dated `moment`, or the first later second at which it differs from all withdrawn proposals.
-
-        Args:
-            make: Builds the act for a given time.
+        """Call `make` with the first second from `moment` on at which the act differs from all withdrawn proposals.
 
         Raises:
             VerificationError: The log of operations is damaged (EVT-1).
@@ -247,10 +207,7 @@ class ActsFolder:
         return name != SEAL and withdrawal(name, self.read_any(name)) in self._withdrawn()
 
     def verify_not_withdrawn(self, name: str) -> None:
-        """Check that the pending act was not withdrawn.
-
-        Raises:
-            StateError: It was (ACT-11).
+        """Raise StateError if the pending act was withdrawn.
 
         Spec: ACT-11
         """
@@ -263,7 +220,7 @@ class ActsFolder:
             )
 
     def _withdrawn(self) -> set[str]:
-        """Return what the operations say of acts that were withdrawn: the office's own, and those published."""
+        """Return the details of all withdrawal events, private and published."""
         return {
             event.detail
             for home in (ElectionFolder(self.directory).private, self.record.path)
@@ -272,16 +229,9 @@ class ActsFolder:
         }
 
     def look(self, name: str, keys: KeyRecord) -> Signing:
-        """Return the pending act with the signatures that have come so far; nothing is written.
+        """Return the pending act with the signatures received so far, without writing anything.
 
-        An act with a lawful quorum takes no more: it stays the same, whatever comes later.
-
-        Args:
-            keys: Verified.
-
-        Raises:
-            StateError: No such act waits (ACT-8).
-            StorageError: It cannot be read.
+        An act that has a lawful quorum takes no more signatures, so its bytes stay fixed. `keys` must be verified.
 
         Spec: ACT-8
         """
@@ -304,11 +254,7 @@ class ActsFolder:
         return Signing(act, describe_need(keys, act.signers), refused)
 
     def collect(self, name: str, keys: KeyRecord) -> Signing:
-        """Take the signatures that trustees have posted into the pending act; see `look`.
-
-        Raises:
-            StateError: No such act waits (ACT-8).
-            StorageError: It cannot be read or written.
+        """Save the posted signatures into the pending act; see `look`.
 
         Spec: ACT-8
         """
@@ -321,8 +267,8 @@ class ActsFolder:
         """Return the pending act once a lawful quorum has signed it.
 
         Raises:
-            StateError: Not yet; the sentence names who is still needed, and what signature was refused (ACT-8); it was
-                withdrawn (ACT-11).
+            StateError: It lacks a quorum (ACT-8; the message lists missing and refused signatures) or was withdrawn
+                (ACT-11).
 
         Spec: ACT-8, ACT-11
         """
@@ -347,11 +293,7 @@ class ActsFolder:
         return bool(self.look(name, keys).act.signatures)
 
     def clear(self, name: str) -> None:
-        """Remove a proposal and its signatures once it is in force or withdrawn. Safe to repeat.
-
-        Raises:
-            StorageError: A file cannot be removed.
-        """
+        """Remove a proposal and its signatures once it is in force or withdrawn. Safe to repeat."""
         for folder in filter(is_folder, paths_in(self.directory / INBOX)):
             remove_file(folder / signature_file(name))
         remove_file(self.path(name))
@@ -362,13 +304,7 @@ class ActsFolder:
     # The trustees
 
     def posted(self, name: str, trustee: str) -> ActSignature | None:
-        """Return the signature that a trustee has posted, unverified; None if there is none.
-
-        Raises:
-            ParameterError: It is filed under another trustee's name (ACT-8).
-            EncodingError: It is not a signature of an act (ENC).
-            StorageError: It cannot be read.
-        """
+        """Return a trustee's posted signature, unverified, or None; refuse one filed under another name (ACT-8)."""
         path = self.signature_path(name, trustee)
         if not is_file(path):
             return None
@@ -378,11 +314,7 @@ class ActsFolder:
         return found
 
     def post_signature(self, name: str, signature: ActSignature) -> Path:
-        """Post a trustee's signature of an act, and return its file.
-
-        Raises:
-            StorageError: It cannot be written (EXC-1).
-        """
+        """Post a trustee's signature of an act and return its file (EXC-1)."""
         return post(self.directory, signature.trustee, signature_file(name), signature)
 
     def signature_path(self, name: str, trustee: str) -> Path:

@@ -27,7 +27,7 @@ from evote.manifest import Witness
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
 
-_ATTEMPTS: Final = 3  # another one asks the same witness at the same time
+_ATTEMPTS: Final = 3  # another process may be asking the same witness
 _SIZE: Final = re.compile(rb"(0|[1-9][0-9]{0,15})\n?")
 _REASONS: Final = {
     400: Phrase("it does not understand the checkpoint"),
@@ -48,10 +48,9 @@ class Reply:
     """The outcome of asking one witness.
 
     Attributes:
-        name: Of the witness.
         line: Its verified cosignature, or "".
-        ahead: How many entries it says it has cosigned, where that is more than the checkpoint has; else 0.
-        conflict: Whether it says that what it has cosigned is of another history.
+        ahead: The size it claims to have cosigned, if larger than the checkpoint's; else 0.
+        conflict: Whether it claims to have cosigned another history.
         failure: Why there is no line, in one sentence.
     """
 
@@ -69,13 +68,10 @@ def _unanswered(name: str, sentence: LiteralString, /, **values: object) -> Repl
 def ask_witness(
     witness: Witness, note: bytes, checkpoint: Checkpoint, prove: Prover, seconds: float
 ) -> Reply:
-    """Ask one witness for its cosignature of a checkpoint.
+    """Ask an untrusted witness to cosign a checkpoint.
 
     Args:
-        witness: Of the manifest; what it answers is not trusted.
         note: The checkpoint with the log's signature.
-        checkpoint: What the note says.
-        prove: Gives the proofs of growth.
         seconds: How long to wait for each part of an answer.
 
     Spec: WIT-7
@@ -86,7 +82,7 @@ def ask_witness(
             body = Submission(old, tuple(prove(old)), note).to_bytes()
             url = witness.url.rstrip("/") + ADD_CHECKPOINT
             answer = ask_server(url, MAX_NOTE_BYTES, seconds, body)
-        except EvoteError as error:  # a failure is no verdict
+        except EvoteError as error:  # a failed request proves nothing
             return _unanswered(key.name, "{name}: {reason}", reason=error)
         if answer.status == 200:
             lines = answer.body.decode("utf-8", "replace").split("\n")
@@ -107,7 +103,7 @@ def ask_witness(
         old = named
     else:
         return _unanswered(key.name, "{name}: it is busy with other requests; try again.")
-    same_size = answer.status == 422 and old == checkpoint.size  # no proof was sent that could be wrong
+    same_size = answer.status == 422 and old == checkpoint.size  # no proof was sent, so the roots differ
     reason = _REASONS.get(
         409 if same_size else answer.status, Phrase("it returned status {status}", status=answer.status)
     )
@@ -128,11 +124,11 @@ def ask_witnesses(
     witnesses: Sequence[Witness],
     seconds: float,
 ) -> list[Reply]:
-    """Ask several witnesses at once, each in a thread of its own; one that hangs is left behind.
+    """Ask several witnesses in parallel threads, abandoning any that hangs.
 
     Args:
         path: The checkpoint to be cosigned: `checkpoint` or `checkpoints/close`.
-        witnesses: Those who have an address.
+        witnesses: Each must have a URL.
         seconds: How long to wait for each part of an answer; twice as long for everything.
 
     Raises:

@@ -17,15 +17,11 @@ from evote.board.tiles import BALLOT_LENGTH_BYTES, MAX_BALLOT_BYTES, ballots_pat
 from evote.errors import BoardInconsistency, CouldNotCheck, EncodingError, EvoteError, WrongFile
 from evote.files import open_plain
 
-_SECONDS: Final = 60  # a web server that says nothing for so long is gone
+_SECONDS: Final = 60  # timeout for a silent web server
 
 
 def open_file(source: Path | str, path: str) -> BinaryIO:
-    """Open a file of the record in a folder, or under an address that begins with http:// or https://.
-
-    Raises:
-        StorageError: The file is missing or cannot be read.
-    """
+    """Open a record's file from a folder or an http(s) address."""
     if isinstance(source, Path) or not source.startswith(("http://", "https://")):
         return open_plain(Path(source, path))
     address = source.rstrip("/")
@@ -47,14 +43,14 @@ def read_ballots(
     """Yield the ballots of a bundle, each compared with the digest that its entry names.
 
     Args:
-        source: Where the record is; untrusted.
-        width: How many entries it holds.
-        skip: How many at its beginning are passed over.
-        digests: Of the following ballots, to the end of the bundle; b"" for an entry that is not a ballot.
+        source: The record's folder or address; untrusted.
+        width: Number of entries in the bundle.
+        skip: Number of leading entries to skip.
+        digests: One per remaining entry; b"" if it is not a ballot.
 
     Raises:
         EncodingError: The bundle is malformed (BRD-12).
-        BoardInconsistency: It is missing, or a ballot is not what its entry names (BRD-12).
+        BoardInconsistency: It is missing, or a ballot does not match its entry (BRD-12).
 
     Spec: BRD-12
     """

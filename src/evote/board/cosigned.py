@@ -28,7 +28,6 @@ class Cosigned:
     """Who cosigned a checkpoint.
 
     Attributes:
-        path: The file.
         present: Names of the manifest's witnesses that cosigned it, in order.
         missing: Names of the others.
         quorum: How many are needed; 0 where the manifest names no witnesses.
@@ -64,17 +63,16 @@ class Cosigned:
 def count_cosignatures(record: RecordFolder, manifest: Manifest, path: str) -> Cosigned:
     """Verify and count the manifest's witnesses' cosignatures in a checkpoint file.
 
-    The log's signature, and what the checkpoint says of the log, are verified elsewhere.
+    The log's own signature, size and root are verified elsewhere.
 
     Args:
         record: Untrusted.
-        manifest: Names the witnesses.
         path: `checkpoint` or `checkpoints/close`.
 
     Raises:
         VerificationError: The file is missing (REC-2).
         EncodingError: Not a signed note (BRD-4).
-        InvalidSignature: A witness's line is wrong, or there twice (WIT-3).
+        InvalidSignature: A witness's line is invalid or repeated (WIT-3).
 
     Spec: WIT-3
     """
@@ -89,12 +87,9 @@ def count_cosignatures(record: RecordFolder, manifest: Manifest, path: str) -> C
 
 
 def verify_cosigned(record: RecordFolder, manifest: Manifest) -> None:
-    """Check that the closing checkpoint carries the quorum of cosignatures that the manifest asks for.
+    """Raise VerificationError unless the closing checkpoint has the manifest's quorum of cosignatures.
 
-    Raises:
-        VerificationError: It does not (ACT-6), or the file is missing (REC-2).
-        EncodingError: Not a signed note (BRD-4).
-        InvalidSignature: A witness's line is wrong (WIT-3).
+    Also raises as `count_cosignatures` (REC-2, BRD-4, WIT-3).
 
     Spec: ACT-6
     """
@@ -111,23 +106,13 @@ def verify_cosigned(record: RecordFolder, manifest: Manifest) -> None:
 def merge_cosignatures(
     record: RecordFolder, manifest: Manifest, private: Path, lines: Iterable[str]
 ) -> tuple[str, ...]:
-    """Add each cosignature to whichever of the record's checkpoints it signs.
+    """Add untrusted cosignature lines to the office's checkpoints that they sign; return the files changed.
 
-    Lines of unknown keys, over another text, or of witnesses who have cosigned that checkpoint change nothing.
-    When the record is ended, `checkpoints/close` is committed to and stays as it is.
-
-    Args:
-        record: The office's own record.
-        manifest: Names the witnesses.
-        private: The private folder next to the record.
-        lines: From anywhere.
-
-    Returns:
-        The files to which something was added.
+    Lines from unknown keys, over another text or from witnesses already present are ignored. Once the record has ended,
+    `checkpoints/close` is committed to and never changes.
 
     Raises:
-        VerificationError: A checkpoint cannot be read (REC-2), or carries a wrong cosignature (WIT-3).
-        StorageError: It cannot be written.
+        VerificationError: A checkpoint cannot be read (REC-2), or carries an invalid cosignature (WIT-3).
 
     Spec: WIT-8
     """
@@ -143,7 +128,7 @@ def merge_cosignatures(
 
 
 def checkpoint_files(record: RecordFolder) -> list[str]:
-    """Return the record's checkpoints that may be cosigned, the one that counts first."""
+    """Return the checkpoints that may still be cosigned, the closing checkpoint first."""
     closed = record.has(layout.CLOSING_CHECKPOINT) and not record.has(layout.END)
     return [layout.CLOSING_CHECKPOINT, CHECKPOINT] if closed else [CHECKPOINT]
 
@@ -151,21 +136,11 @@ def checkpoint_files(record: RecordFolder) -> list[str]:
 def import_cosignatures(
     record: RecordFolder, manifest: Manifest, private: Path, data: bytes
 ) -> tuple[str, ...]:
-    """Add the cosignatures of a file that a witness sent.
-
-    Args:
-        record: The office's own record.
-        manifest: Names the witnesses.
-        private: The private folder next to the record.
-        data: Notes, or bare signature lines; untrusted.
-
-    Returns:
-        The files to which something was added; none if all of it was there.
+    """Merge a witness's untrusted file of notes or bare signature lines; return the files changed.
 
     Raises:
         EncodingError: Not text (BRD-4).
-        InvalidSignature: No line is a cosignature, by a witness of the manifest, of a checkpoint of this record
-            (WIT-8).
+        InvalidSignature: No line is a known witness's cosignature of one of this record's checkpoints (WIT-8).
         VerificationError: As in `merge_cosignatures`.
 
     Spec: WIT-8

@@ -34,7 +34,7 @@ class CosignResult:
     """The outcome of asking the manifest's witnesses.
 
     Attributes:
-        cosigned: Who has cosigned the checkpoint that counts: `checkpoints/close` once there is one.
+        cosigned: For `checkpoints/close` while it may be cosigned, otherwise for `checkpoint`.
         failures: One sentence for each witness that was asked and did not cosign.
         others: Names of witnesses that say they have cosigned more, or another history.
     """
@@ -47,14 +47,11 @@ class CosignResult:
 def cosign_published(
     record: RecordFolder, election: PublicElection, private: Path, *, seconds: float = SECONDS
 ) -> CosignResult:
-    """Ask the witnesses who have not cosigned what is published, and add what they give to the record.
+    """Request the missing cosignatures and add them to the office's record; safe to repeat.
 
-    `checkpoints/close` first, once there is one, then `checkpoint`. Whatever goes wrong is told in the result and
-    stops nothing; the call can be repeated at any time. Without witnesses in the manifest it does nothing.
+    `checkpoints/close` goes before `checkpoint`. Refusals are reported in the result instead of being raised.
 
     Args:
-        record: The office's own record.
-        private: The private folder next to the record.
         seconds: Timeout for each part of a witness's answer; twice this in total.
 
     Spec: WIT-7, WIT-8
@@ -90,7 +87,7 @@ def cosign_record(witness: Witness, record: RecordFolder, election: PublicElecti
         record: Untrusted.
 
     Returns:
-        A note, or two, of checkpoint text and cosignature: to be given to the bureau.
+        One or two cosigned notes for the bureau.
 
     Raises:
         BoardInconsistency: The record does not continue what the witness has cosigned (BRD-15).
@@ -130,18 +127,17 @@ def cosign_record(witness: Witness, record: RecordFolder, election: PublicElecti
 def verify_newest(
     record: RecordFolder, election: PublicElection, private: Path, *, seconds: float = SECONDS
 ) -> None:
-    """Refuse to go on if a witness has cosigned more than is published here, or another history.
+    """Refuse to continue if a witness has cosigned a longer or different log.
 
-    To be called when a sequencer starts, not at every cast. Witnesses that do not answer stop nothing. A witness that
-    is known to be wrong is named, a line each, in `distrusted-witnesses` of the private folder.
+    Call this when a sequencer starts, not at every cast. Witnesses are ignored if they do not answer or are listed, one
+    per line, in `private/distrusted-witnesses`.
 
     Args:
         record: The office's own record; the vote is open or closed.
-        private: The private folder next to the record.
         seconds: Timeout for each part of a witness's answer; twice this in total.
 
     Raises:
-        StateError: A witness says it has (BRD-18).
+        StateError: A witness reports such a log (BRD-18).
         VerificationError: The checkpoint is missing or not the log's (REC-2, BRD-6).
 
     Spec: BRD-18

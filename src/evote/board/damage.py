@@ -35,7 +35,7 @@ EVIDENCE: Final = "evidence"
 
 
 def damaged(path: Path) -> StateError:
-    """Return the refusal to go on over a damaged file."""
+    """Return the error for a damaged file."""
     name = printable(path)
     return StateError(
         "{path} is damaged or missing, so nothing can be added; replace it with a good copy.",
@@ -72,7 +72,7 @@ def sound_entries(folder: Path, number: int, leaves: Sequence[bytes]) -> list[En
 
 
 def sound_ballots(folder: Path, number: int, entries: Sequence[Entry]) -> list[bytes] | None:
-    """Return the ballots of a bundle, if they are those of its entries."""
+    """Return the ballots of a bundle, if they match its entries."""
     digests = [entry.ballot_digest for entry in entries]
     with suppress(*REFUSALS):
         return list(read_ballots(folder, number, len(entries), 0, digests))
@@ -80,11 +80,7 @@ def sound_ballots(folder: Path, number: int, entries: Sequence[Entry]) -> list[b
 
 
 def sound_bundles(folder: Path, number: int, leaves: Sequence[bytes]) -> tuple[bytes, bytes]:
-    """Return the bytes of a bundle of entries and of its bundle of ballots.
-
-    Raises:
-        StateError: One is not what the leaf hashes say (ANS-4).
-    """
+    """Return an entry bundle and its ballot bundle; raise StateError unless they match the leaves (ANS-4)."""
     if (entries := sound_entries(folder, number, leaves)) is None:
         raise damaged(folder / entries_path(number, len(leaves)))
     if (ballots := sound_ballots(folder, number, entries)) is None:

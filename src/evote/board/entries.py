@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lines that the log holds, and the order in which they may follow each other.
+"""Log entries and their permitted order.
 
 Spec: BRD-8, BRD-9
 """
@@ -78,7 +78,7 @@ class Entry:
 
 
 BALLOT_LINE: Final = f"evote/{Kind.BALLOT}/v1 ".encode()
-"""How the line of a ballot begins."""
+"""The prefix of a ballot entry."""
 _KINDS: Final = {f"evote/{kind}/v1".encode(): kind for kind in Kind}
 _REST_BYTES: Final = 1 + 43 + 1  # space, digest, LF
 
@@ -114,15 +114,9 @@ _STEPS: Final = _ADVANCES | {
 
 
 def phase_after(phase: LogPhase, kind: Kind, *, failure: type[EvoteError]) -> LogPhase:
-    """Return the phase that an entry leads to.
+    """Return the phase after an entry, or raise `failure` if the entry is out of order.
 
-    Args:
-        phase: Where the log is.
-        kind: The entry that comes next.
-        failure: The class to raise: the caller's mistake on writing, an inconsistency on reading.
-
-    Raises:
-        EvoteError: `failure`, where this kind cannot follow (BRD-9).
+    That is the caller's mistake when writing, but an inconsistency when reading.
 
     Spec: BRD-9
     """

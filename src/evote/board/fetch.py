@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Asking a server that nobody trusts: http and https only, no redirects, bounded in size and time.
+"""Requests to untrusted servers: http(s) only, no redirects, bounded in size and time.
 
 Spec: WIT-7, WIT-9
 """
@@ -23,12 +23,12 @@ _CHUNK: Final = 1 << 16
 
 class _NoRedirect(urllib.request.HTTPRedirectHandler):
     def redirect_request(self, *_: Any) -> None:
-        """Follow nothing: the answer is the redirection itself."""
+        """Never follow a redirect."""
 
 
 @dataclass(frozen=True, slots=True)
 class WebAnswer:
-    """What a server answered, whatever its status."""
+    """An HTTP response with any status."""
 
     status: int
     content_type: str
@@ -53,13 +53,12 @@ def ask_server(url: str, limit: int, seconds: float, body: bytes | None = None) 
     """Send one request and read the answer.
 
     Args:
-        url: http or https.
         limit: Maximum size of an answer in bytes.
-        seconds: After each part of an answer, how long to wait for the next; the body as a whole has as long.
+        seconds: Timeout for each read, and for the body as a whole.
         body: Sent by POST; None for GET.
 
     Raises:
-        StorageError: No answer, a longer one, or not http(s).
+        StorageError: No answer, an oversized one, or not http(s).
 
     Spec: WIT-7
     """
@@ -107,6 +106,6 @@ def _read(answer: IO[bytes], limit: int, seconds: float) -> bytes:
             raise ParameterError("its answer exceeds the limit of {limit} bytes", limit=limit)
         if time.monotonic() > deadline:
             raise ParameterError("its answer is too slow")
-    if getattr(answer, "length", None):  # bytes that were announced and did not come
+    if getattr(answer, "length", None):  # fewer bytes arrived than announced
         raise ParameterError("its answer is truncated")
     return data

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The inbox of an election folder: what trustees post, each in a folder of their own.
+"""The inbox of an election folder, with one subfolder per trustee.
 
 Spec: EXC-1
 """
@@ -32,19 +32,9 @@ def share_name(unit: str) -> str:
 
 
 def post(directory: Path, trustee: str, name: str, document: Document) -> Path:
-    """Post a trustee's document, replacing any earlier one of the same name.
+    """Atomically write or replace a trustee's document and return its path; symlinked folders are refused.
 
-    Args:
-        directory: The election folder, or another one with the same shape for what is posted.
-        trustee: Who posts it.
-        name: Name of the file.
-        document: What it holds.
-
-    Returns:
-        The file.
-
-    Raises:
-        StorageError: It cannot be written; the earlier one is still there. Or a link would lead it elsewhere.
+    `directory` may be any folder with the same inbox layout.
 
     Spec: EXC-1
     """

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The log of operations: kept event by event outside the record, and published with it.
+"""The log of operations, kept outside the record and published with it.
 
-The service's own copy is the source; what it holds enters record and log whenever the log takes events. Every
-step can be interrupted and done again.
+The private copy is authoritative, and is published whenever the log accepts events. Every step is safe to repeat after
+a crash.
 
 Spec: EVT
 """
@@ -23,12 +23,12 @@ from evote.files import hold_lock, read_bounded, read_document, remove_temporary
 from evote.record import layout
 from evote.record.events import MINUTE, ChainEnd, Event, Operation
 
-if TYPE_CHECKING:  # needs a POSIX lock, and readers do without
+if TYPE_CHECKING:  # needs a POSIX lock, which readers do not
     from evote.board.writer import LogWriter
 
 SERVICE: Final = "service"  # the actor where no person is named
 _NAME: Final = re.compile(r"([1-9][0-9]{0,5})\.json", re.ASCII)
-_RESERVED: Final = 1000  # the last places are for what the bureau does
+_RESERVED: Final = 1000  # the last events are reserved for the bureau's acts
 _ACTS: Final = (
     "sealed",
     "opened",
@@ -43,15 +43,11 @@ _TAKES_EVENTS: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
 
 
 def read_chain(folder: Path) -> Iterator[tuple[Event, bytes]]:
-    """Yield every event of a folder with its bytes, in order; what is yielded follows what came before.
-
-    Args:
-        folder: Holds `1.json`, `2.json`, …; untrusted. One that does not exist holds no event.
+    """Yield each event of an untrusted folder with its bytes, checking the chain; a missing folder has none.
 
     Raises:
-        VerificationError: An event is missing or does not follow (EVT-1).
+        VerificationError: An event is missing or out of sequence (EVT-1).
         EncodingError: A file is not an event (ENC).
-        StorageError: A file cannot be read.
 
     Spec: EVT-1
     """
@@ -65,11 +61,7 @@ def read_chain(folder: Path) -> Iterator[tuple[Event, bytes]]:
 
 
 def _count(folder: Path) -> int:
-    """Return how many events a folder holds.
-
-    Raises:
-        VerificationError: Some are missing (EVT-1).
-    """
+    """Count a folder's events; raise VerificationError if there is a gap (EVT-1)."""
     names = (entry.name for entry in entries_of(folder))
     numbers = {int(found[1]) for name in names if (found := _NAME.fullmatch(name))}
     if missing := next((place for place in range(1, len(numbers) + 1) if place not in numbers), 0):
@@ -81,30 +73,19 @@ def _count(folder: Path) -> int:
 
 
 class Journal:
-    """The operations on one election folder, in `private/events/<n>.json`; safe among threads and processes.
-
-    Attributes:
-        folder: Where the events are.
-    """
+    """The operations on one election folder, in `private/events/<n>.json`; safe among threads and processes."""
 
     def __init__(self, private: Path) -> None:
         self.folder = private / layout.EVENTS
         self._lock = private / "events.lock"
 
     def events(self) -> Iterator[Event]:
-        """Yield every event, in order.
-
-        Raises:
-            StateError: One is missing, damaged or does not follow (EVT-1).
-        """
+        """Yield every event in order; raise StateError if the chain is broken (EVT-1)."""
         for event, _ in self.chain():
             yield event
 
     def chain(self) -> Iterator[tuple[Event, bytes]]:
-        """Yield every event with its bytes, in order.
-
-        Raises:
-            StateError: One is missing, damaged or does not follow (EVT-1).
+        """Yield every event with its bytes; raise StateError if the chain is broken.
 
         Spec: EVT-1
         """
@@ -123,23 +104,18 @@ class Journal:
         detail: str = "",
         once: bool = False,
     ) -> Event:
-        """Add an event, durably: after a crash at any moment it is there as a whole or not at all.
+        """Append an event atomically and durably, and return it.
 
         Args:
-            operation: What is done.
-            actor: Who does it; published. Never a voter.
-            now: POSIX seconds; the event has the minute, and never an earlier one than the event before.
+            actor: Published; never a voter.
+            now: POSIX seconds; recorded to the minute, and never before the previous event.
             reason: Why, in the actor's words; published.
-            detail: What more there is to say; published. Never a voter, a ballot, or a number of one contest.
-            once: If there is an event of this operation and detail already, return it and add none.
-
-        Returns:
-            The event.
+            detail: Published; never a voter, a ballot or a per-contest figure.
+            once: Return an existing event with this operation and detail instead of adding another.
 
         Raises:
             StateError: The journal is damaged (EVT-1), or full (EVT-2).
             EncodingError: A text is too long or holds a control character (ENC-5).
-            StorageError: The event cannot be written.
 
         Spec: EVT-1, EVT-2
         """
@@ -168,7 +144,7 @@ class Journal:
             return event
 
     def _end(self) -> ChainEnd:
-        """Return what the next event must follow; looks at the last two events alone."""
+        """Return the end of the chain, checking only the last two events."""
         try:
             number = _count(self.folder)
             if number == 0:
@@ -194,18 +170,12 @@ def _broken(error: EvoteError) -> StateError:
 
 
 def publish_events(record: RecordFolder, journal: Journal, log: LogWriter) -> int:
-    """Publish the journal's new events to the record and the log. Safe to repeat after a crash.
+    """Publish the journal's new events and return their number. Safe to repeat after a crash.
 
-    Args:
-        record: The record that the log is of.
-        log: Open for writing. Before the seal and after the end it takes no events, and nothing is done.
-
-    Returns:
-        How many events entered the log.
+    Nothing is published before the seal or after the end.
 
     Raises:
-        StateError: The log holds other events than the journal, or the journal is damaged (EVT-1).
-        StorageError: A file cannot be written.
+        StateError: The journal is damaged or does not match the log (EVT-1).
 
     Spec: EVT-3
     """

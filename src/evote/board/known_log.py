@@ -19,9 +19,10 @@ _ANOTHER_LOG: Final = ("BRD-3", "BRD-15")
 
 
 class KnownLog:
-    """The leaf hashes of a log, and its entries that are not ballots; safe among threads.
+    """A thread-safe cache of a log's leaf hashes and non-ballot entries.
 
-    It holds 32 bytes for each entry, and 7 more once a code was looked for.
+    It takes 32 bytes per entry, and 7 more after a search by code. On a damaged log, methods raise as
+    `LogReader.entries`.
     """
 
     def __init__(self) -> None:
@@ -34,11 +35,7 @@ class KnownLog:
         self._acts: list[Entry] = []
 
     def find(self, log: LogReader, leaf: bytes) -> int:
-        """Return the place of a leaf hash in a log, or -1.
-
-        Raises:
-            EncodingError, BoardInconsistency: The log is damaged; see `LogReader.entries`.
-        """
+        """Return the index of a leaf hash, or -1."""
         with self._lock:
             self._follow(log)
             return next(places_of(leaf, self._leaves), -1)
@@ -46,15 +43,7 @@ class KnownLog:
     def find_code(
         self, log: LogReader, code: bytes, code_of: Callable[[bytes], bytes]
     ) -> list[tuple[int, bytes]]:
-        """Return place and leaf hash of every entry with a code.
-
-        Args:
-            code: As `code_of` gives it.
-            code_of: Leaf hash -> its code; always the same function.
-
-        Raises:
-            EncodingError, BoardInconsistency: The log is damaged; see `LogReader.entries`.
-        """
+        """Return the index and leaf hash of every entry with this code; `code_of` must be the same on every call."""
         with self._lock:
             self._follow(log)
             for place in range(len(self._codes) // len(code), self._prefix.size):
@@ -65,17 +54,13 @@ class KnownLog:
         return bytes(self._leaves[place * HASH_BYTES : (place + 1) * HASH_BYTES])
 
     def acts(self, log: LogReader) -> list[Entry]:
-        """Return every entry of a log that is not a ballot.
-
-        Raises:
-            EncodingError, BoardInconsistency: The log is damaged; see `LogReader.entries`.
-        """
+        """Return every entry of a log that is not a ballot."""
         with self._lock:
             self._follow(log)
             return list(self._acts)
 
     def _follow(self, log: LogReader) -> None:
-        """Verify what has come since the last time; all of it, if it is another log."""
+        """Verify the new entries, or all of them if the log was replaced."""
         if (log.checkpoint.size, log.checkpoint.root) == (self._prefix.size, self._prefix.root):
             return
         try:
@@ -92,13 +77,13 @@ class KnownLog:
             leaves += b"".join(bundle.leaves)
             acts += [entry for entry in bundle.entries if entry.kind != Kind.BALLOT]
             prefix = LogPrefix(bundle.end, bundle.root, bundle.phase)
-        self._leaves += leaves  # only now it is established
+        self._leaves += leaves  # verified only once the loop has finished
         self._acts += acts
         self._prefix = prefix
 
 
 def places_of(item: bytes, row: bytes | bytearray) -> Iterator[int]:
-    """Yield every place of an item in a row of items of its length."""
+    """Yield every index of an item in a concatenation of items of the same length."""
     at = row.find(item)
     while at >= 0:
         if at % len(item) == 0:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the writer of a log keeps outside the record: its state and its lock.
+"""The log writer's state and lock, kept outside the record.
 
 Spec: BRD-16, BRD-17
 """

@@ -188,19 +188,18 @@ def check_reference_in(
 
     Args:
         folder: The record; untrusted.
-        election: Its seal, manifest, keys and amendments, compared with the election id that the voter was told.
+        election: Checked against the election id that the voter was given.
         text: The reference as pasted; untrusted.
         now: POSIX seconds; tells pending from missing.
-        known: What was verified of this record's log before, where several references are checked.
+        known: A cache, for checking several references.
 
     Raises:
         StorageError: There is no log here, or it cannot be read.
-        EncodingError, VerificationError: The log is damaged or an amendment is invalid (ACT-7), so that neither
-            found nor missing can be said.
+        EncodingError, VerificationError: The log is damaged or an amendment is invalid (ACT-7).
 
     Spec: REF-1 to REF-4, REF-7
     """
-    _ = election.reference_keys  # wrong amendments are the record's fault, not the reference's
+    _ = election.reference_keys  # blame invalid amendments on the record, not the reference
     try:
         reference = Reference.parse(text)
     except EncodingError:
@@ -218,12 +217,12 @@ def check_reference_in(
     section = ""
     if index >= 0:
         section = _ballot_at(log, election, index, reference.leaf_hash).section
-    else:  # nobody is accused on unverified tiles, and nothing is pending once the vote is closed
+    else:  # verify the log before reporting a missing ballot; nothing is pending after the closing
         acts = _verify_amended(log, election, known)
         closed = any(entry.kind == Kind.CLOSE for entry in acts)
         late = closed or (now > reference.publish_by and _date_of(folder, acts) > reference.publish_by)
         presence = "missing" if late else "pending"
-        if found.key.withdrawn == "stolen":  # whoever has the key makes such references
+        if found.key.withdrawn == "stolen":  # the thief could have forged it
             presence = "unknown"
     return ReferenceVerdict(
         signature=True,
@@ -265,11 +264,7 @@ def _find_signed(
 
 
 def _verify_amended(log: LogReader, election: PublicElection, known: KnownLog | None) -> list[Entry]:
-    """Verify the whole log, compare its amendments with those at hand, and return which acts it holds.
-
-    Raises:
-        EncodingError, BoardInconsistency: The log is damaged, or names other amendments (ACT-7).
-    """
+    """Verify the whole log and its list of amendments (ACT-7), and return its non-ballot entries."""
     acts = (known or KnownLog()).acts(log)
     amended = [entry.digest for entry in acts if entry.kind == Kind.AMEND]
     if amended != [one.digest() for one in election.amendments]:
@@ -282,12 +277,12 @@ def _verify_amended(log: LogReader, election: PublicElection, known: KnownLog | 
 def find_code_in(
     folder: RecordFolder, election: PublicElection, code: str, known: KnownLog | None = None
 ) -> tuple[FoundBallot, ...]:
-    """Return every published ballot with a short code; a label, never evidence.
+    """Return every published ballot with this short code. A code is a label, never evidence.
 
     Args:
         folder: The record; untrusted.
-        code: As people write it.
-        known: What was verified of this record's log before.
+        code: As typed.
+        known: A cache, for several searches.
 
     Raises:
         ParameterError: Not a code (REF-5).
@@ -308,7 +303,7 @@ def find_code_in(
 def _matches(
     log: LogReader, code: bytes, code_of: Callable[[bytes], bytes], known: KnownLog | None
 ) -> list[tuple[int, bytes]]:
-    """Return place and leaf hash of every entry with a code."""
+    """Return the index and leaf hash of every entry with this code."""
     if known:
         with suppress(*_DAMAGED):
             return known.find_code(log, code, code_of)
@@ -319,7 +314,7 @@ def _matches(
 
 
 def _place_of(log: LogReader, leaf: bytes, known: KnownLog | None) -> int:
-    """Return the place of a leaf hash, or -1."""
+    """Return the index of a leaf hash, or -1."""
     if known:
         with suppress(*_DAMAGED):
             return known.find(log, leaf)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Comparing a checkpoint that was saved with the one that is published now, from a folder or over the web.
+"""Comparing a saved checkpoint with the published one, in a folder or over the web.
 
 Spec: WIT-9, BRD-15
 """
@@ -29,28 +29,19 @@ from evote.record.acts import Seal
 _SECONDS = 10.0
 _SHORTER = ".shorter-"
 Fetch = Callable[[str, int], bytes]
-"""(path in the record, greatest size) -> bytes; raises StorageError."""
+"""(path in the record, size limit) -> bytes; raises StorageError."""
 
 
 @dataclass(frozen=True, slots=True)
 class Watch:
-    """What a comparison found.
-
-    Attributes:
-        saved: The checkpoint that was saved before; None at the first run.
-        current: The one that is published now, which is saved now.
-    """
+    """The previously saved checkpoint (None on the first run) and the published one that replaced it."""
 
     saved: Checkpoint | None
     current: Checkpoint
 
 
 def open_place(place: str) -> Fetch:
-    """Return a function that reads a record's files from a folder or an http(s) address.
-
-    Args:
-        place: Folder or address; what it holds is untrusted.
-    """
+    """Return a function that reads a record's untrusted files from a folder or an http(s) address."""
     if not place.startswith(("http://", "https://")):
         return lambda path, limit: read_bounded(Path(place) / path, limit)
     base, asked = place.rstrip("/"), set[str]()
@@ -83,22 +74,22 @@ def sealed_log_key(fetch: Fetch) -> NoteKey:
 
 
 def watch_log(fetch: Fetch, key: NoteKey, saved_file: Path) -> Watch:
-    """Verify that the published log continues the checkpoint that was saved, then save the published one.
+    """Verify that the published log extends the saved checkpoint, then save the new one.
 
-    If it does not, the saved file stays as it is and the published note is kept beside it, as `<file>.conflict`,
-    then `.conflict-2` and so on. A shorter one may be a stale copy: it is kept until a longer log shows what it is.
+    On a conflict the saved file is unchanged, and the published note goes to `<file>.conflict`, `.conflict-2` and so
+    on. A shorter checkpoint may be stale, so it is kept until it can be checked against a longer log.
 
     Args:
         fetch: From `open_place`.
-        key: The log's key, pinned by who watches.
+        key: The log's key, pinned by the caller.
         saved_file: Holds the checkpoint note of the last run; made at the first one.
 
     Raises:
-        CouldNotCheck: A file cannot be read or written; the place does not answer, or shows a shorter log.
+        CouldNotCheck: A file cannot be read or written; the source does not answer, or shows a shorter log.
         EncodingError: Not a checkpoint (BRD-4, BRD-7).
-        InvalidSignature: The log's key did not sign it, or not the saved one (BRD-6).
-        BoardInconsistency: Another history (BRD-15): both notes are kept. Tiles that do not give
-            the published root (BRD-3, BRD-10): nothing can be said.
+        InvalidSignature: Either checkpoint is not signed by the log's key (BRD-6).
+        BoardInconsistency: Another history (BRD-15), or tiles that do not match the published root, which is
+            inconclusive (BRD-3, BRD-10).
 
     Spec: WIT-9
     """
@@ -131,7 +122,7 @@ def watch_log(fetch: Fetch, key: NoteKey, saved_file: Path) -> Watch:
 
 
 def _conflict(saved_file: Path, size: int, known: bytes, other: bytes) -> BoardInconsistency:
-    """Keep the notes of two histories under names that no other conflict has."""
+    """Save two conflicting notes under unique names and return the error."""
     names = (f"{saved_file.name}.conflict" + (f"-{number}" if number > 1 else "") for number in count(1))
     path = next(one for one in map(saved_file.with_name, names) if not exists(one) or holds(one, other))
     beside = path.with_name(f"{path.name}.saved")
@@ -168,7 +159,7 @@ def _read_saved(path: Path, key: NoteKey) -> Checkpoint:
 
 
 def _continues(saved: Checkpoint, current: Checkpoint, fetch: Fetch) -> bool:
-    """Tell whether the log continues a checkpoint that is not longer."""
+    """Tell whether the log extends a checkpoint of at most its size."""
     root = current.root
     if current.size > saved.size:
         nodes = tile_nodes(current.size, cache(lambda path: fetch(path, TILE_BYTES)))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reading a log that nobody trusts: bundle by bundle, every file accounted for.
+"""Reading and verifying an untrusted log, bundle by bundle.
 
 Spec: BRD
 """
@@ -51,7 +51,7 @@ from evote.record.acts import BallotsHead
 
 @dataclass(frozen=True, slots=True)
 class LogItem:
-    """An entry, its place in the log, and the ballot's bytes where it is a ballot."""
+    """An entry with its index and, for a ballot, its bytes."""
 
     index: int
     entry: Entry
@@ -63,10 +63,9 @@ class Bundle:
     """The entries stored in one file.
 
     Attributes:
-        number: Of the file.
         width: How many entries the file holds.
         first: Index in the log of the first one in `entries`.
-        entries: Those of the file that were asked for.
+        entries: The requested entries of the file.
         leaves: Their leaf hashes.
         root: Root of the log up to the last of them.
         phase: The log's phase after the last of them.
@@ -117,7 +116,7 @@ def read_checkpoint(path: Path | str, key: NoteKey) -> Checkpoint:
         StorageError: The file cannot be read.
         EncodingError: Not a checkpoint (BRD-4, BRD-7).
         InvalidSignature: Not signed by the log (BRD-6).
-        BoardInconsistency: Of another log (BRD-7).
+        BoardInconsistency: From another log (BRD-7).
     """
     path = Path(path)
     if not (note := read_bounded(path, MAX_NOTE_BYTES)):
@@ -144,10 +143,10 @@ class LogReader:
             key: The log's key, pinned by the seal.
 
         Raises:
-            StorageError: There is no checkpoint that can be read.
+            StorageError: The checkpoint cannot be read.
             EncodingError: The checkpoint is malformed (BRD-4, BRD-7).
             InvalidSignature: It is not signed by the log (BRD-6).
-            BoardInconsistency: It is of another log (BRD-7).
+            BoardInconsistency: It is from another log (BRD-7).
         """
         self.folder = Path(folder)
         self.checkpoint = read_checkpoint(self.folder / CHECKPOINT, key)
@@ -168,7 +167,7 @@ class LogReader:
 
         Raises:
             EncodingError: A bundle or an entry is malformed (BRD-8, BRD-11, BRD-12).
-            BoardInconsistency: As `entries`; or a ballot is not what its entry names (BRD-12).
+            BoardInconsistency: As `entries`; or a ballot does not match its entry (BRD-12).
         """
         for bundle in self.bundles():
             digests = [entry.ballot_digest for entry in bundle.entries]
@@ -346,13 +345,13 @@ class LogReader:
         return BallotsHead.make(size=size, root=self.root_at(size))
 
     def verify_extends(self, earlier: Checkpoint) -> None:
-        """Verify that this log continues the one that an earlier checkpoint describes.
+        """Verify that this log extends an earlier checkpoint.
 
         Args:
             earlier: A checkpoint with a verified signature of the same log.
 
         Raises:
-            BoardInconsistency: Of another log, truncated since, or a second history (BRD-15).
+            BoardInconsistency: A different log, a truncated log or a second history (BRD-15).
 
         Spec: BRD-15
         """

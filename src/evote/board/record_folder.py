@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An election on disk: its record, with every file typed and bounded, and the folder around it.
+"""The record and the election folder on disk; every read is typed and bounded.
 
 Spec: REC
 """
@@ -51,7 +51,7 @@ class RecordFolder:
         self.path = Path(path)
 
     def has(self, name: str) -> bool:
-        """Tell whether a file is there."""
+        """Tell whether a file exists."""
         return is_file(self.path / name)
 
     def bytes_of(self, name: str, limit: int = MAX_FILE_BYTES) -> bytes:
@@ -123,7 +123,7 @@ class RecordFolder:
         )
 
     def _is_passing(self, name: str, head: bytes) -> bool:
-        """Tell whether this is the office's own record, and a file is of its log at another size."""
+        """Tell whether this is the office's record and the file belongs to its log at another size."""
         size = Checkpoint.from_text(head.decode() + "\n").size
         return (
             is_log_name(name) and not is_log_path(name, size) and ElectionFolder(self.path.parent).is_office
@@ -199,11 +199,9 @@ class RecordFolder:
 
 
 class ElectionFolder:
-    """Where things are in an election folder: the office's own, or a trustee's copy.
+    """The layout of an election folder, the office's or a trustee's copy.
 
     Attributes:
-        path: The folder.
-        record: What is published.
         private: Keys, stores and the state of the log; a copy has none.
         professions: The lists' statements, until they are sealed.
     """
@@ -230,7 +228,7 @@ class ElectionFolder:
 
 
 def counted_beside(directory: Path, manifest: Manifest) -> RecordFolder | None:
-    """Return the folder of a count whose log cannot be written; None until all of it is there.
+    """Return the folder of a count made while the log was unwritable; None until it is complete.
 
     Spec: RES-5
     """
@@ -239,11 +237,7 @@ def counted_beside(directory: Path, manifest: Manifest) -> RecordFolder | None:
 
 
 def log_key(election: PublicElection) -> NoteKey:
-    """Return the log's key as the seal pins it.
-
-    Raises:
-        VerificationError: It has another name than the manifest's origin (ACT-1).
-    """
+    """Return the log key pinned by the seal; it must be named after the origin (ACT-1)."""
     key = NoteKey.from_text(election.seal.log_key)
     if key.name != election.manifest.origin:
         raise VerificationError(

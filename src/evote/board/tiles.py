@@ -80,7 +80,7 @@ def width_at(level: int, number: int, size: int) -> int:
 
 
 def log_paths(size: int) -> Iterator[str]:
-    """Yield the path of every file that a log of `size` entries consists of, and no other.
+    """Yield the path of every file in a log of `size` entries.
 
     Spec: BRD-14
     """
@@ -112,16 +112,12 @@ def partial_paths(size: int) -> Iterator[str]:
 
 
 def is_log_name(path: str) -> bool:
-    """Tell whether a path has the form of those of tiles and bundles, whatever the size of the log."""
+    """Tell whether a path names a tile or bundle in a log of any size."""
     return _PATH.fullmatch(path) is not None
 
 
 def place_of(path: str) -> tuple[int, int, int]:
-    """Return level, number and width of the tile or bundle of a path, which may begin anywhere.
-
-    Raises:
-        ParameterError: It is not such a path (BRD-14).
-    """
+    """Return the level, number and width at the end of a tile or bundle path, or raise ParameterError (BRD-14)."""
     match = re.search(rf"(?:^|/){_PATH.pattern}\Z", path, re.ASCII)
     if not match:
         raise ParameterError("{path} is not the path of a tile or bundle.", path=path, check="BRD-14")
@@ -130,7 +126,7 @@ def place_of(path: str) -> tuple[int, int, int]:
 
 
 def is_log_path(path: str, size: int) -> bool:
-    """Tell whether a path under `LOG_FOLDERS` is one of those of a log of `size` entries.
+    """Tell whether a path under `LOG_FOLDERS` belongs to a log of `size` entries.
 
     Spec: BRD-14
     """
@@ -194,11 +190,10 @@ class TileEdge:
 
     @classmethod
     def load(cls, size: int, read: Callable[[str], bytes], within: int = 0) -> Self:
-        """Read the edge of a log of `size` entries; in a longer log its root says whether it is the right one.
+        """Read the edge of a log of `size` entries; if the log has grown, the caller must check the edge's root.
 
         Args:
             size: From a state that is trusted, or from a checkpoint.
-            read: Gives the bytes of a path.
             within: The size of the log whose tiles are read, if it has grown since.
 
         Raises:
@@ -253,15 +248,7 @@ class TileEdge:
 
 
 def tile_nodes(size: int, read: Callable[[str], bytes]) -> NodeSource:
-    """Serve the complete subtrees of a log of `size` entries from its tiles.
-
-    Args:
-        size: From a checkpoint.
-        read: Gives the bytes of a path, or raises.
-
-    Raises:
-        BoardInconsistency: (by the result) A tile has the wrong size (BRD-10).
-    """
+    """Return a node source over the tiles of a log of `size` entries; it refuses wrongly sized tiles (BRD-10)."""
 
     def node(height: int, index: int) -> bytes:
         level, rise = divmod(height, _TILE_HEIGHT)
@@ -280,10 +267,7 @@ def pack_entries(lines: Sequence[bytes]) -> bytes:
 
 
 def unpack_entries(data: bytes, width: int) -> list[bytes]:
-    """Read an entry bundle of exactly `width` entries; untrusted.
-
-    Raises:
-        EncodingError: Another number of entries, or bytes left over (BRD-11).
+    """Parse an untrusted entry bundle; raise EncodingError unless it holds exactly `width` entries.
 
     Spec: BRD-11
     """
@@ -309,7 +293,7 @@ def pack_ballot(ballot: bytes) -> bytes:
 
 
 def widened(path: str, size: int) -> str:
-    """Return the file that begins with a partial tile or entry bundle of an earlier size; any other path as it is.
+    """Return the path that a partial tile or entry bundle has grown into at `size`; other paths are unchanged.
 
     Spec: BRD-14
     """
@@ -323,7 +307,7 @@ def widened(path: str, size: int) -> str:
 
 
 def narrowed(data: bytes, wide: str, path: str) -> bytes:
-    """Cut the partial tile or entry bundle of a path out of the bytes of a wider one."""
+    """Extract the partial tile or entry bundle `path` from the bytes of a wider one."""
     width = place_of(path)[2]
     if path.startswith("tile/entries/"):
         return pack_entries(unpack_entries(data, place_of(wide)[2])[:width])

@@ -57,7 +57,7 @@ class WitnessedLog(Part):
 
 
 class WitnessState(Document):
-    """`witness.json`: everything that a witness has to remember.
+    """`witness.json`: a witness's persistent state.
 
     Spec: WIT-6
     """
@@ -69,7 +69,7 @@ class WitnessState(Document):
     logs: Annotated[tuple[WitnessedLog, ...], Field(max_length=1000)]
 
     def of_origin(self, origin: str) -> WitnessedLog | None:
-        """Return what was cosigned of a log."""
+        """Return the state of one log, if it was ever cosigned."""
         return next((log for log in self.logs if NoteKey.from_text(log.key).name == origin), None)
 
     def with_log(self, log: WitnessedLog) -> Self:
@@ -80,11 +80,7 @@ class WitnessState(Document):
 
 
 class Witness:
-    """A witness and its folder. Safe for several threads and processes on one machine.
-
-    Attributes:
-        key: The witness's public key.
-    """
+    """A witness and its folder. Safe for several threads and processes on one machine."""
 
     def __init__(
         self, folder: Path, logs: Sequence[NoteKey] = (), clock: Callable[[], float] = time.time
@@ -93,7 +89,7 @@ class Witness:
 
         Args:
             folder: Made by `create`.
-            logs: Keys of the logs that are witnessed, one an origin.
+            logs: Keys of the witnessed logs, one per origin.
 
         Raises:
             StorageError: The folder holds no key, or cannot be read.
@@ -141,12 +137,12 @@ class Witness:
         return self._signer.witness_key
 
     def cosigned(self, origin: str) -> WitnessedLog | None:
-        """Return the last that was cosigned of a log."""
+        """Return a log's last cosigned state, if any."""
         with self._alone():
             return self._read_state().of_origin(origin)
 
     def add_checkpoint(self, request: bytes) -> WitnessAnswer:
-        """Judge a submission and cosign it if it continues what was cosigned before.
+        """Cosign a submission if it extends the last cosigned checkpoint.
 
         Args:
             request: Untrusted; at most `MAX_REQUEST_BYTES`.
@@ -180,7 +176,7 @@ class Witness:
                     notes = last.note, own_signature(submission.note, key)
                     if checkpoint.size == known.size:
                         self._keep(CONFLICTS, notes)
-                    elif refusal.status == 422:  # another history, or a wrong proof: the log's tiles tell
+                    elif refusal.status == 422:  # a fork or a bad proof; the log's tiles show which
                         self._keep(UNPROVEN, notes)
                 return refusal
             if checkpoint != known:
@@ -203,7 +199,7 @@ class Witness:
             ) from None
 
     def _keep(self, kind: str, notes: Sequence[bytes]) -> None:
-        """Keep two histories of one log, each signed by it: the evidence against the holder of its key."""
+        """Save two conflicting signed notes as evidence against the holder of the log's key."""
         folder = self._folder / kind
         if len(paths_in(folder)) >= _MAX_CONFLICTS:
             return

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A witness on the web: an ASGI application with one address, `POST add-checkpoint`.
+"""A witness as an ASGI application with one route, `POST add-checkpoint`.
 
 Spec: WIT-5
 """
@@ -21,13 +21,13 @@ _SECONDS_TO_SEND: Final = 10.0
 
 
 class WitnessApp:
-    """Serves a witness by ASGI; any path that ends in `/add-checkpoint`."""
+    """Serves a witness at any path that ends in `/add-checkpoint`."""
 
     def __init__(self, witness: Witness) -> None:
         self._witness = witness
 
     async def __call__(self, scope: Message, receive: Receive, send: Send) -> None:
-        """Answer one request, or follow the server's start and end."""
+        """Handle a request or the server's lifespan events."""
         if scope["type"] == "lifespan":
             await _live(receive, send)
         elif scope["type"] == "http":
@@ -46,7 +46,7 @@ class WitnessApp:
             return WitnessAnswer(413, "The request is too long.\n")
         try:
             return await asyncio.to_thread(self._witness.add_checkpoint, body)
-        except EvoteError:  # the disk, or the state: its holder sees it at the next start
+        except EvoteError:  # a disk or state error; the operator sees it at the next start
             return WitnessAnswer(500, "The witness cannot work now; nothing was cosigned.\n")
 
 

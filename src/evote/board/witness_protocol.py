@@ -26,7 +26,7 @@ _OLD: Final = re.compile(r"old (0|[1-9][0-9]{0,15})", re.ASCII)
 
 @dataclass(frozen=True, slots=True)
 class WitnessAnswer:
-    """What a witness answers: an HTTP status and a body."""
+    """A witness's HTTP response."""
 
     status: int
     body: str
@@ -51,11 +51,7 @@ class Submission:
 
     @classmethod
     def from_bytes(cls, data: bytes) -> Self:
-        """Read the body of a request; untrusted.
-
-        Raises:
-            EncodingError: Another form (WIT-4).
-        """
+        """Parse an untrusted request body; raise EncodingError if it is malformed (WIT-4)."""
         head, blank, note = data.partition(b"\n\n")
         lines = head.decode("ascii", "replace").split("\n")
         old = _OLD.fullmatch(lines[0])
@@ -73,11 +69,11 @@ class Submission:
 def judge_growth(
     submission: Submission, checkpoint: Checkpoint, known: Checkpoint | None
 ) -> WitnessAnswer | None:
-    """Return the refusal of a checkpoint whose log signed it, or None if it may be cosigned.
+    """Return the refusal of a checkpoint, or None if it may be cosigned.
 
     Args:
         submission: Gives old size and proof; untrusted.
-        checkpoint: What the note says, signed by the log.
+        checkpoint: From the note, with the log's signature verified.
         known: The last one that was cosigned, or None.
 
     Spec: WIT-5
@@ -97,7 +93,7 @@ def judge_growth(
 
 
 def own_signature(note: bytes, key: NoteKey) -> bytes:
-    """Return a verified note with the one signature line of its key."""
+    """Strip a verified note of all signatures but this key's."""
     text, lines = split_note(note)
     mine = next(line for line in lines if parse_signature(line)[:2] == (key.name, key.id))
     return f"{text}\n{mine}\n".encode()

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Writing the log: one sequencer at a time, and every step can be interrupted and done again.
+"""Writing the log, one sequencer at a time. Every step is safe to repeat after a crash.
 
-The order is what makes it safe: tiles and bundles, then the state (compare and set), then the signature,
-then the checkpoint, then the removal of partial tiles that the checkpoint no longer needs. A root is
-signed only after the state that holds it is durable, so that no size is ever signed with two roots.
+Safety depends on the order: tiles and bundles, then the state (compare and set), then the signature, then the
+checkpoint, then the removal of partial tiles that the checkpoint no longer needs. A root is signed only after the state
+that holds it is durable, so that no size is ever signed with two roots.
 
 Spec: BRD-16, BRD-17, BRD-18
 """
@@ -87,8 +87,8 @@ class LogWriter:
             witnessed_size: The greatest size that any witness knows.
 
         Raises:
-            StateError: Another process has the lock (BRD-17); there is no log yet, the state is older than
-                what was published, or the tiles are not those of the state (BRD-18).
+            StateError: Another process has the lock (BRD-17); there is no log yet, the state is older than what was
+                published, or the tiles do not match the state (BRD-18).
             StorageError: A file cannot be read or written.
             EncodingError: State or checkpoint are damaged.
             InvalidSignature: The published checkpoint is not signed by this key (BRD-6).
@@ -97,7 +97,7 @@ class LogWriter:
         self.folder = folder
         self.signer = signer
         self._state_path = private / STATE_FILE
-        self._tidy_at: int | None = None  # the size at which the folders held the log's files and no other
+        self._tidy_at: int | None = None  # last size known to have no leftover files
         self._lock = take_lock(private)
         try:
             self._state = self._read_state()
@@ -180,7 +180,7 @@ class LogWriter:
             The checkpoint that is published now.
 
         Raises:
-            ParameterError: A ballot is not what its entry names, or too long (BRD-12).
+            ParameterError: A ballot does not match its entry or is too long (BRD-12).
             StateError: An entry cannot follow (BRD-9), other entries are at this place (BRD-16), or the
                 state was changed by somebody else (BRD-17); the last bundles are damaged (ANS-4).
             StorageError: A file cannot be written; open the log again.
@@ -196,7 +196,7 @@ class LogWriter:
         for entry, _ in new:
             phase = phase_after(phase, entry.kind, failure=StateError)
         if new:
-            tidy_at, self._tidy_at = self._tidy_at, None  # unless every file is written
+            tidy_at, self._tidy_at = self._tidy_at, None  # stays None if a write fails
             edge = self._write_bundles(new)
             self._set_state(edge, phase)
             self._tidy_at = tidy_at
@@ -274,7 +274,7 @@ class LogWriter:
         self._state, self._edge = state, edge
 
     def _publish(self) -> None:
-        """Sign the state, publish the checkpoint, remove what it does not need."""
+        """Sign and publish the checkpoint, then remove obsolete files."""
         if self._published != self.checkpoint:
             with checkpoint_lock(self._state_path.parent):  # somebody may be adding cosignatures
                 self._write(CHECKPOINT, self.signed_checkpoint())
@@ -286,7 +286,7 @@ class LogWriter:
         self._tidy_at = self.size
 
     def _leftovers(self) -> Iterator[Path]:
-        """Yield what the log does not need: partial files of the size before, and whatever a crash has left."""
+        """Yield obsolete partial files and anything left by a crash."""
         if self._tidy_at is not None:
             yield from (
                 self.folder / name for name in {*partial_paths(self._tidy_at)} - {*partial_paths(self.size)}
@@ -299,7 +299,7 @@ class LogWriter:
                     yield path
 
     def _verify_published(self, witnessed_size: int) -> Checkpoint | None:
-        """Refuse a state that is older than what was published, or of another history."""
+        """Refuse a state that is behind the published log or conflicts with it."""
         if witnessed_size > self.size:
             raise _restored(
                 "witnesses have seen {known} entries, but the state has {size}",

@@ -63,7 +63,7 @@ class WitnessSigner(NamedSigner):
             time: POSIX seconds, 1 to 2^63 - 1.
 
         Raises:
-            ParameterError: No such time (WIT-2).
+            ParameterError: The time is out of range (WIT-2).
 
         Spec: WIT-2
         """
@@ -108,11 +108,11 @@ def read_cosignatures(note: bytes, keys: Sequence[WitnessKey]) -> dict[WitnessKe
         keys: The witnesses that count; lines of others are ignored.
 
     Returns:
-        For each witness that cosigned, the time of it.
+        The timestamp of each witness's cosignature.
 
     Raises:
         EncodingError: Not a signed note (BRD-4).
-        InvalidSignature: A known witness's line does not verify, or is there twice (WIT-3).
+        InvalidSignature: A known witness's line does not verify, or is repeated (WIT-3).
 
     Spec: WIT-3
     """
@@ -149,16 +149,15 @@ def select_cosignatures(text: str, lines: Iterable[str], keys: Sequence[WitnessK
 
 
 def add_cosignatures(note: bytes, lines: Iterable[str], keys: Sequence[WitnessKey]) -> bytes:
-    """Add verified cosignatures to a note; every line that it has stays, and no witness comes twice.
+    """Add valid cosignatures to a note, at most one per witness, keeping its existing lines.
 
     Args:
         note: A signed checkpoint; its known cosignatures are verified first.
-        lines: From anywhere; see `select_cosignatures`.
-        keys: The witnesses that count.
+        lines: Untrusted; see `select_cosignatures`.
 
     Raises:
         EncodingError: Not a signed note, or it would become too long for one (BRD-4).
-        InvalidSignature: A cosignature that the note has is wrong (WIT-3).
+        InvalidSignature: An existing cosignature is invalid (WIT-3).
 
     Spec: WIT-3
     """

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Powers of H: by a table for a process that encrypts many ballots, by a chain of squares for a single one.
 
-Both do the same work whatever the exponent is: as many multiplications as it has digits, the digit 0 included.
-Which table entry is read depends on the digit, so caches can still see something; see limitations.md.
+Both do the same work whatever the exponent is: as many multiplications as it has digits, the digit 0 included. Which
+table entry is read depends on the digit, which leaves a cache side channel; see limitations.md.
 
 Spec: SEL (cost)
 """
@@ -24,7 +24,7 @@ PowerOfBase = Callable[[mpz], mpz]
 _DIGIT: Final = 8  # bits of a table's digit: the exponent's own bytes
 _CHAIN_DIGIT: Final = 5  # bits of a chain's digit
 _BATCH_EXCESS: Final = 152  # bits that a batch's random factor and size add to a response
-_PLAIN_POWERS: Final = 32  # what a table costs to build
+_PLAIN_POWERS: Final = 32  # building a table costs this many plain powers
 
 
 class FixedBase:
@@ -35,7 +35,6 @@ class FixedBase:
 
     Args:
         base: A unit in (0, n^2).
-        n: The modulus.
         bits: The longest exponent that the table serves; longer ones fall back to plain exponentiation.
     """
 
@@ -92,7 +91,6 @@ class SquareChain:
 
     Args:
         base: A unit in (0, n^2).
-        n: The modulus.
         bits: The longest exponent that it serves; longer ones fall back to plain exponentiation.
     """
 
@@ -127,7 +125,7 @@ def plain_power(key: PublicKey) -> PowerOfBase:
 
 
 def chain_power(key: PublicKey) -> PowerOfBase:
-    """Return powers of H by a chain of squares: no table, right for one ballot on one device."""
+    """Return powers of H by a chain of squares, which suits a single ballot."""
     return SquareChain(key.base, key.n, key.parameters.response_bits)
 
 
@@ -135,8 +133,8 @@ def chain_power(key: PublicKey) -> PowerOfBase:
 def base_table(key: PublicKey) -> PowerOfBase:
     """Return powers of H by a table, built at the first call and kept for this process.
 
-    Right for a process that encrypts or verifies many ballots. At 3072 bits the table takes 60 MB and about as
-    long as 20 ballots without it; it serves responses and the exponent of a batch.
+    This suits a process that encrypts or verifies many ballots. At 3072 bits the table takes 60 MB and about as long as
+    20 ballots without it; it serves responses and the exponent of a batch.
     """
     return FixedBase(key.base, key.n, key.parameters.response_bits + _BATCH_EXCESS)
 
@@ -145,7 +143,7 @@ def base_table(key: PublicKey) -> PowerOfBase:
 def service_power(key: PublicKey) -> PowerOfBase:
     """Return powers of H for a service that may verify one ballot or thousands.
 
-    The first few are plain; once a process has asked for more, it builds the table.
+    The first few use plain exponentiation; later ones use the table.
     """
     powers = plain_power(key)
     asked = count(1)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The group that ballots live in: units modulo n squared, with the bases that everybody derives.
+"""The ciphertext group, units modulo n^2, and its publicly derived bases.
 
-Nothing here is read from a file but n itself.
+Only n is read from a file.
 
 Spec: KEY-1, KEY-2
 """
@@ -22,7 +22,6 @@ class PublicKey:
     """A Paillier public key with g = 1 + n.
 
     Attributes:
-        parameters: The sizes.
         n: The modulus, odd, exactly `parameters.modulus_bits` bits; not trusted before its certificate
             was verified (MOD).
 
@@ -34,12 +33,12 @@ class PublicKey:
 
     @cached_property
     def square(self) -> mpz:
-        """N squared."""
+        """The ciphertext modulus n^2."""
         return self.n * self.n
 
     @cached_property
     def root_base(self) -> mpz:
-        """H = -x^2 mod n, x derived from n: the base of nonces."""
+        """The base of nonces, h = -x^2 mod n, with x derived from n."""
         x = hash_to_unit(self.n, self.parameters.number_bytes, b"h", 0)
         return -x * x % self.n
 
@@ -50,7 +49,7 @@ class PublicKey:
 
     @cached_property
     def n_bytes(self) -> bytes:
-        """N as |n|/8 bytes."""
+        """The modulus as |n|/8 bytes."""
         return encode_number(self.n, self.parameters.number_bytes)
 
     def message_power(self, exponent: mpz) -> mpz:
@@ -66,11 +65,11 @@ class PublicKey:
         return encode_number(value, self.parameters.ciphertext_bytes)
 
     def read_number(self, data: bytes) -> mpz:
-        """Read |n|/8 bytes; the range is the caller's to check."""
+        """Read |n|/8 bytes; the caller checks the range."""
         return decode_number(data, self.parameters.number_bytes)
 
     def read_ciphertext(self, data: bytes) -> mpz:
-        """Read |n|/4 bytes; the range is the caller's to check."""
+        """Read |n|/4 bytes; the caller checks the range."""
         return decode_number(data, self.parameters.ciphertext_bytes)
 
 
@@ -84,7 +83,6 @@ def verification_base(key: PublicKey, clearing: int) -> mpz:
     """Return v = x^(2 Delta) mod n with x derived from n: the base of commitments to key shares.
 
     Args:
-        key: The public key.
         clearing: Delta, the factorial of the largest group's size.
 
     Spec: KEY-2

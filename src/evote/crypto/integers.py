@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The only use of gmpy2: fixed-width integer encoding, arithmetic modulo n, secret randomness.
 
-Numbers are `mpz` from here inwards. Exponents that are secret go through `secret_power`, which runs in
-time that depends on the length of the exponent only.
+Numbers are `mpz` internally. Secret exponents go through `secret_power`, whose timing depends only on their length.
 
 Spec: PAR-3
 """
@@ -71,11 +70,7 @@ def encode_number(value: mpz, width: int) -> bytes:
 
 
 def decode_number(data: bytes, width: int) -> mpz:
-    """Read an integer of exactly `width` big-endian bytes.
-
-    Raises:
-        EncodingError: Another width (PAR-3).
-    """
+    """Read exactly `width` big-endian bytes; raise EncodingError for any other length (PAR-3)."""
     if len(data) != width:
         raise EncodingError(
             "A number has {length} bytes instead of {width}.", length=len(data), width=width, check="PAR-3"
@@ -101,11 +96,7 @@ def secret_power(base: mpz, exponent: mpz, modulus: mpz) -> mpz:
 
 
 def inverse(value: mpz, modulus: mpz) -> mpz:
-    """Return the inverse of a unit.
-
-    Raises:
-        ParameterError: The value is not a unit; says nothing about its factors.
-    """
+    """Return the inverse of a unit; otherwise raise a ParameterError that reveals no factor."""
     try:
         return gmpy2.invert(value, modulus)
     except ZeroDivisionError:

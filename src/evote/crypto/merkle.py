@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The Merkle tree of RFC 6962: roots, proofs of inclusion and of growth.
 
-Proofs are made by the recursive definitions and verified by the iterative algorithms of RFC 9162, so that
-one mistake cannot be on both sides.
+Proofs are made by the recursive definitions and verified by the iterative algorithms of RFC 9162, so that the two sides
+cannot share a bug.
 
 Spec: BRD-1, BRD-2, BRD-3
 """
@@ -39,12 +39,12 @@ def node_hash(left: bytes, right: bytes) -> bytes:
 
 
 def fold_level(hashes: Sequence[bytes]) -> list[bytes]:
-    """Hash neighbours in pairs; the last one of an odd number has no parent here."""
+    """Hash neighbours in pairs, dropping an unpaired last hash."""
     return [node_hash(hashes[i], hashes[i + 1]) for i in range(0, len(hashes) - 1, 2)]
 
 
 def list_nodes(hashes: Sequence[bytes]) -> NodeSource:
-    """Serve the nodes of a tree whose leaf hashes are in memory."""
+    """Return a node source over leaf hashes in memory."""
     levels = [list(hashes)]
     while len(levels[-1]) > 1:
         levels.append(fold_level(levels[-1]))
@@ -152,7 +152,7 @@ def consistency_proof(hashes: Sequence[bytes], old: int) -> list[bytes]:
     """Return the proof that the tree over leaf hashes continues that of its first `old` leaves.
 
     Raises:
-        ParameterError: More than there are (BRD-3).
+        ParameterError: `old` is out of range (BRD-3).
 
     Spec: BRD-3
     """
@@ -172,8 +172,7 @@ def verify_inclusion(index: int, size: int, leaf: bytes, proof: Sequence[bytes],
     """Verify that a leaf is at `index` of the tree with `size` leaves and this root (RFC 9162, 2.1.3.2).
 
     Args:
-        index: Place of the leaf, from 0.
-        size: Number of leaves of the tree.
+        index: Counted from 0.
         leaf: Leaf hash, 32 bytes.
         proof: Untrusted hashes, bottom first.
         root: From a checkpoint.
@@ -206,12 +205,7 @@ def verify_consistency(
 ) -> None:
     """Verify that a log only grew between two roots (RFC 9162, 2.1.4.2).
 
-    Args:
-        old_size: Number of leaves under `old_root`.
-        old_root: 32 bytes.
-        new_size: Number of leaves under `new_root`.
-        new_root: 32 bytes.
-        proof: Untrusted hashes; none if the old tree is empty or the sizes are equal.
+    Roots are 32 bytes. The untrusted proof is empty if the old tree is empty or the sizes are equal.
 
     Raises:
         BoardInconsistency: The second tree does not continue the first one (BRD-3).

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Products of many powers at once: buckets (Pippenger) for many bases, interleaved windows (Straus) for few.
 
-The exponents may have different lengths: at each position only those that reach it take part, and the length
-of the digits follows their number. So the low parts of long exponents share the buckets of the short ones.
+Exponents may differ in length. The digit width at each position depends on how many exponents reach it, so the low
+parts of long exponents share buckets with the short ones.
 
 Spec: SEL-5, DEC-5
 """
@@ -29,8 +29,8 @@ class ProductPlan:
 
     Attributes:
         windows: (position, width) of each digit, lowest first, of the exponents that go into buckets.
-        longest: Exponents of more bits than this go by interleaved windows.
-        multiplications: How many it takes, squarings among them.
+        longest: Exponents with more bits use interleaved windows.
+        multiplications: The cost, including squarings.
     """
 
     windows: tuple[tuple[int, int], ...]
@@ -39,11 +39,11 @@ class ProductPlan:
 
 
 def plan_product(lengths: Sequence[int]) -> ProductPlan:
-    """Return the cheapest way for exponents of these lengths in bits.
+    """Return the cheapest plan for exponents of these bit lengths.
 
-    Considered are buckets for all, interleaved windows for all, and buckets for the shorter exponents where
-    the lengths fall into classes. This is the cost model: what the documentation calls the floor is this count
-    times the time of one multiplication.
+    The candidates are buckets for all, interleaved windows for all, and buckets for the shorter exponents where the
+    lengths fall into classes. This is the cost model: what the documentation calls the floor is this count times the
+    time of one multiplication.
     """
     ordered = sorted(length for length in lengths if length)
     steps = [i for i in range(1, len(ordered)) if ordered[i] - ordered[i - 1] > _CLASS_GAP]
@@ -77,7 +77,7 @@ def multi_power(bases: Sequence[mpz], exponents: Sequence[mpz], residues: Residu
         residues: The modulus, and how to multiply.
 
     Raises:
-        ParameterError: A base is not a unit (modulo n squared; another modulus does not look).
+        ParameterError: A base is not a unit (only checked modulo n^2).
     """
     plan = plan_product([exponent.bit_length() for exponent in exponents])
     short: list[tuple[mpz, int]] = []
@@ -86,7 +86,7 @@ def multi_power(bases: Sequence[mpz], exponents: Sequence[mpz], residues: Residu
     for (lifted, _), exponent in zip(halves, exponents, strict=True):
         side = short if exponent.bit_length() <= plan.longest else long
         side.append((lifted, int(exponent)))
-    rest = residues.rest(halves, exponents)  # first: it refuses what is no unit
+    rest = residues.rest(halves, exponents)  # first, because it refuses non-units
     product = residues.multiply(
         _by_buckets(short, residues, plan.windows), _by_sliding_windows(long, residues)
     )

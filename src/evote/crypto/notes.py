@@ -72,11 +72,7 @@ class NamedKey:
 
     @classmethod
     def from_text(cls, text: str) -> Self:
-        """Read the published form of a key of this kind; untrusted.
-
-        Raises:
-            EncodingError: Not the one text of such a key (BRD-5).
-        """
+        """Parse an untrusted published key; raise EncodingError unless it is canonical and of this kind (BRD-5)."""
         parts = text.split("+", 2) if len(text) <= _MAX_KEY_TEXT else []  # base64 may hold "+" itself
         try:
             name, _, encoded = parts
@@ -169,13 +165,7 @@ def sign_note(text: str, signers: Sequence[NoteSigner]) -> bytes:
 
 
 def split_note(data: bytes) -> tuple[str, list[str]]:
-    """Return the text of a note and its signature lines; nothing is verified.
-
-    Args:
-        data: Untrusted.
-
-    Raises:
-        EncodingError: Not a signed note (BRD-4).
+    """Split an untrusted note into text and unverified signature lines; raise EncodingError if it is malformed.
 
     Spec: BRD-4
     """
@@ -222,7 +212,7 @@ def open_note(data: bytes, keys: Sequence[NoteKey]) -> str:
 
     Raises:
         EncodingError: Not a signed note (BRD-4).
-        InvalidSignature: A known key's signature is wrong or there twice, or no known key signed (BRD-6).
+        InvalidSignature: A known key's signature is invalid or repeated, or no known key signed (BRD-6).
 
     Spec: BRD-4, BRD-6
     """

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The only use of `phe`: Paillier on plain integers, with an explicit nonce.
 
-Only raw integers pass. Its number classes are left outside: reading a ciphertext from one re-randomises it,
-floats carry a public exponent, plaintexts not below n and a nonce of 0 are accepted.
+Its number classes are avoided: they re-randomise a ciphertext when it is read, expose the exponent of floats, and
+accept plaintexts of n or more and a nonce of 0.
 
 Spec: KEY-1
 """
@@ -20,7 +20,6 @@ def encrypt_integer(key: PublicKey, plaintext: mpz, nonce: mpz) -> mpz:
     """Encrypt an integer with a given nonce: (1 + m n) r^n mod n^2.
 
     Args:
-        key: The public key.
         plaintext: m in [0, n).
         nonce: r, a unit in (0, n); secret.
 

@@ -47,13 +47,7 @@ def _candidates(bits: int) -> Iterator[mpz]:
 
 
 def safe_prime(bits: int) -> mpz:
-    """Return a random prime p of exactly `bits` bits with (p - 1)/2 prime; its top two bits are set.
-
-    Args:
-        bits: At least 64.
-
-    Returns:
-        p; secret.
+    """Return a secret random safe prime of exactly `bits` bits (at least 64), with its top two bits set.
 
     Spec: KEY-1
     """
@@ -68,14 +62,11 @@ def safe_prime(bits: int) -> mpz:
 
 
 def safe_prime_pair(bits: int, progress: Callable[[], None] | None = None) -> tuple[mpz, mpz]:
-    """Return two different safe primes of `bits` bits, searched by two threads at once.
+    """Return two different secret safe primes, searching in two threads.
 
     Args:
         bits: Length of each; their product has exactly 2 * bits bits.
         progress: Called about twice a second while the search lasts.
-
-    Returns:
-        (p, q); secret.
 
     Spec: KEY-1
     """

@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Two ways to multiply: modulo any number, and modulo n squared in halves.
 
-A number modulo n^2 is held as (x0, x1) with x = x0 + x1 n. A product takes three products and two reductions
-of the half size instead of one product and one reduction of the full size. A base x of a power is brought
-down further, to x0 alone: x = x0 (1 + n x1/x0), and the second factors of all bases together are one number,
-1 + n sum of k x1/x0 for exponents k. What runs thousands of times (`gather`, `weigh`, `rest`) is written out
-as one loop for each way.
+A number modulo n^2 is held as (x0, x1) with x = x0 + x1 n. A product takes three products and two reductions at half
+size instead of one product and one reduction at full size. A base x of a power is reduced further, to x0 alone: x = x0
+(1 + n x1/x0), and the second factors of all bases together are one number, 1 + n sum of k x1/x0 for exponents k. The
+hot loops (`gather`, `weigh`, `rest`) are inlined in each class.
 
 Spec: SEL-5 (cost)
 """
@@ -23,25 +22,21 @@ Halves = tuple[mpz, mpz]
 
 
 class Residues(ABC, Generic[Element]):
-    """Multiplication of units modulo some number, on elements in a form of its own."""
+    """Modular multiplication of units in an internal representation."""
 
     one: Element
 
     @abstractmethod
     def lift(self, base: mpz) -> Halves:
-        """Return the part of a base in (0, modulus) that is multiplied, and what is left of it."""
+        """Split a base in (0, modulus) into the part that is multiplied and the rest."""
 
     @abstractmethod
     def rest(self, halves: Iterable[Halves], exponents: Iterable[mpz]) -> Element:
-        """Return the product of (base / lifted base)^exponent.
-
-        Raises:
-            ParameterError: A base is not a unit, where that can be seen here.
-        """
+        """Return the product of (base / lifted base)^exponent; raise ParameterError if a non-unit is detected."""
 
     @abstractmethod
     def enter(self, lifted: mpz) -> Element:
-        """Bring a lifted base into the form of elements."""
+        """Convert a lifted base to an element."""
 
     @abstractmethod
     def join(self, element: Element) -> mpz:
@@ -57,7 +52,7 @@ class Residues(ABC, Generic[Element]):
 
     @abstractmethod
     def gather(self, lifted: Sequence[mpz], digits: Iterable[int], size: int) -> list[Element | None]:
-        """Return, for each digit in [1, size), the product of the lifted bases that have it; None for none."""
+        """Return the product of the lifted bases for each digit in [1, size); None for an unused digit."""
 
     @abstractmethod
     def weigh(self, buckets: Sequence[Element | None]) -> Element:
@@ -65,14 +60,14 @@ class Residues(ABC, Generic[Element]):
 
 
 class PlainResidues(Residues[mpz]):
-    """Units modulo any modulus, as they are."""
+    """Units modulo any modulus, as plain integers."""
 
     def __init__(self, modulus: mpz) -> None:
         self._modulus = modulus
         self.one = mpz(1)
 
     def lift(self, base: mpz) -> Halves:
-        """Return the base itself, and nothing left."""
+        """Return (base, 0)."""
         return base, mpz(0)
 
     def rest(self, halves: Iterable[Halves], exponents: Iterable[mpz]) -> mpz:
@@ -130,11 +125,7 @@ class SquareResidues(Residues[Halves]):
         return x0, x1
 
     def rest(self, halves: Iterable[Halves], exponents: Iterable[mpz]) -> Halves:
-        """Return 1 + n sum of k x1/x0: one fraction for all, and one inversion.
-
-        Raises:
-            ParameterError: A base is not a unit.
-        """
+        """Return 1 + n sum of k x1/x0 with a single inversion; raise ParameterError for a non-unit."""
         n = self._n
         numerator, denominator = mpz(0), mpz(1)
         for (x0, x1), exponent in zip(halves, exponents, strict=True):

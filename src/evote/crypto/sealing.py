@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A secret at rest under a code: Argon2id, then ChaCha20-Poly1305.
+"""Encryption of a secret under a code: Argon2id, then ChaCha20-Poly1305.
 
 Spec: KEY-9
 """
@@ -60,9 +60,9 @@ class SealedBox:
 
     Attributes:
         salt: 16 bytes.
-        memory_kib: See `SealingCost`; so are `passes` and `lanes`.
+        memory_kib: See `SealingCost`, also for `passes` and `lanes`.
         nonce: 12 bytes.
-        ciphertext: The secret's length and 16 bytes more.
+        ciphertext: 16 bytes longer than the secret.
     """
 
     salt: bytes
@@ -79,7 +79,7 @@ class SealedBox:
 
 
 def _code_bytes(code: str) -> bytes:
-    """Return the bytes of a code such that keyboards and forms of Unicode make no difference."""
+    """Normalise a code so that keyboards and Unicode forms make no difference."""
     if len(code) > _MAX_CODE_LENGTH:
         raise ValueError
     return unicodedata.normalize("NFKC", code).strip().encode()
@@ -139,12 +139,9 @@ def unseal(box: SealedBox, code: str, associated: bytes) -> bytes:
     """Open a sealed secret.
 
     Args:
-        box: Untrusted; its cost is bounded before any memory is taken.
+        box: Untrusted; its cost is bounded before any memory is allocated.
         code: As typed; secret.
         associated: The same bytes as on sealing.
-
-    Returns:
-        The secret.
 
     Raises:
         StateError: Wrong code, altered or out-of-bounds box, or other associated bytes (KEY-9).

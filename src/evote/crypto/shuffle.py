@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An order that a seed determines, every order equally likely.
+"""An unbiased shuffle determined by a seed.
 
 Spec: LOT-4
 """
@@ -16,9 +16,8 @@ _RANGE: Final = 1 << 256
 def derived_order(seed: bytes, count: int) -> tuple[int, ...]:
     """Return the numbers from 0 to count - 1 in the order that a seed determines.
 
-    The shuffle of Fisher and Yates: place i, from the last down to 1, changes with place j, uniform in [0, i].
-    j comes from a counter hashed with the seed; a hash beyond the greatest multiple of i + 1 is left out, so that
-    no place is likelier than another.
+    This is a Fisher-Yates shuffle: each index i, from the last down to 1, is swapped with a uniform j in [0, i]. j
+    comes from hashing the seed with a counter, with rejection sampling to avoid modulo bias.
 
     Args:
         seed: Any bytes; 32 uniform ones make every order equally likely.

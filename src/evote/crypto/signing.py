@@ -30,7 +30,7 @@ from evote.phrases import Phrase
 KEY_BYTES: Final = 32
 SIGNATURE_BYTES: Final = 64
 ED25519: Final = b"\x01"  # the signature type of C2SP signed notes
-COSIGNATURE: Final = b"\x04"  # that of C2SP cosignatures, by the same algorithm over a timestamped text
+COSIGNATURE: Final = b"\x04"  # the type of C2SP cosignatures: Ed25519 over a timestamped text
 _FIELD: Final = 2**255 - 19
 _EIGHTH: Final = 0x5FC536D880238B13933C6D305ACDFD5F098EFF289F4C345B027B2C28F95E826
 _SMALL_ORDER: Final = frozenset({0, 1, _FIELD - 1, _EIGHTH, _FIELD - _EIGHTH})
@@ -41,7 +41,7 @@ _MAX_FILE = 1024
 
 
 class SigningKey:
-    """An Ed25519 signing key; secret, and its `repr` shows nothing of it."""
+    """A secret Ed25519 signing key; `repr` shows only the public key."""
 
     __slots__ = ("_key", "public")
 
@@ -58,11 +58,7 @@ class SigningKey:
 
     @classmethod
     def from_seed(cls, seed: bytes) -> Self:
-        """Make the key of a 32-byte secret seed.
-
-        Raises:
-            ParameterError: Not 32 bytes (BRD-5).
-        """
+        """Derive the key from a secret seed; raise ParameterError unless it has 32 bytes (BRD-5)."""
         if len(seed) != KEY_BYTES:
             raise ParameterError("A signing seed is {size} bytes.", size=KEY_BYTES, check="BRD-5")
         return cls(Ed25519PrivateKey.from_private_bytes(seed))
@@ -80,9 +76,9 @@ class SigningKey:
 
 
 def is_public_key(data: bytes) -> bool:
-    """Tell whether bytes can be an Ed25519 public key: 32 bytes, one encoding, no point of small order.
+    """Tell whether bytes can be an Ed25519 public key: 32 bytes, canonical and not of small order.
 
-    Under a key of small order anybody can sign, and one signature fits many messages; OpenSSL takes such keys.
+    Under a key of small order anybody can sign, and one signature fits many messages; OpenSSL accepts such keys.
 
     Spec: ENC-4
     """
@@ -102,8 +98,7 @@ def verify_signature(
     """Verify an Ed25519 signature.
 
     Args:
-        public: From `is_public_key`, pinned elsewhere.
-        message: What must have been signed.
+        public: Checked by `is_public_key` and pinned elsewhere.
         signature: 64 bytes, untrusted.
         check: Identifier of the rule that asks for this signature.
         subject: File or person concerned.
@@ -124,11 +119,7 @@ def verify_signature(
 
 
 def decode_base64(text: str) -> bytes:
-    """Read standard base64 with padding, strictly: one text for each byte string.
-
-    Raises:
-        EncodingError: Anything that encoding the bytes again does not give back (BRD-4).
-    """
+    """Decode standard padded base64; raise EncodingError unless it is canonical (BRD-4)."""
     try:
         data = base64.b64decode(text, validate=True)
     except (binascii.Error, ValueError):
@@ -152,7 +143,7 @@ def is_key_name(name: str) -> bool:
 
 
 def key_id(name: str, public: bytes, kind: bytes = ED25519) -> bytes:
-    """Return the 4 bytes that tell keys of a signed note apart; they identify, they do not authenticate.
+    """Return the 4-byte id of a note key, which identifies it but does not authenticate it.
 
     Spec: BRD-5, WIT-1
     """

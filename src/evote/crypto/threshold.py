@@ -17,12 +17,11 @@ Quorum = Mapping[int, Mapping[int, mpz]]
 
 
 def combine_shares(quorum: Quorum, clearing: int, n: mpz) -> mpz:
-    """Return W, the product of X_gi^(2 lambda_gi) over all groups: X^(4 Delta^2 d) for right shares.
+    """Return W, the product of X_gi^(2 lambda_gi) over all groups: X^(4 Delta^2 d) for valid shares.
 
     Args:
         quorum: As many shares of each group as its threshold; units modulo n.
         clearing: Delta.
-        n: The modulus.
     """
     result = mpz(1)
     for shares in quorum.values():

@@ -58,9 +58,8 @@ def hash_to_unit(modulus: mpz, width: int, label: bytes, index: int) -> mpz:
 
     Args:
         modulus: n, odd, `width` bytes.
-        width: Bytes of n.
         label: What the unit is for.
-        index: Which of them, in [0, 2^32).
+        index: In [0, 2^32).
 
     Returns:
         A unit in (0, n), within 2^-128 of uniform.

@@ -11,7 +11,7 @@ from typing import Final
 
 from evote.errors import EncodingError
 
-_TO_BASE64: Final = bytes.maketrans(b"-_+/=", b"+/!!!")  # what is foreign to base64url stays foreign
+_TO_BASE64: Final = bytes.maketrans(b"-_+/=", b"+/!!!")  # keep +, / and = invalid
 _FROM_BASE64: Final = bytes.maketrans(b"+/", b"-_")
 
 
@@ -21,10 +21,10 @@ def encode_base64url(data: bytes) -> str:
 
 
 def decode_base64url(text: str) -> bytes:
-    """Read base64url without padding; the inverse of `encode_base64url` and of nothing else.
+    """Decode unpadded base64url, accepting only the canonical form.
 
     Raises:
-        EncodingError: Foreign characters, padding, white space, or unused bits that are not zero (ENC-3).
+        EncodingError: Invalid characters, padding, white space, or unused bits that are not zero (ENC-3).
     """
     try:
         base64 = text.encode("ascii").translate(_TO_BASE64)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which characters a text may hold: the same in every program, whatever version of Unicode it knows.
+"""The characters allowed in text, independent of the Unicode version.
 
 Spec: ENC-4
 """
@@ -18,7 +18,7 @@ SPACES: Final = "20 A0 1680 2000-200A 202F 205F 3000"
 
 
 def _one_of(table: str) -> re.Pattern[str]:
-    """Return a pattern of one character of a table's ranges."""
+    """Return a pattern that matches one character in a table's ranges."""
     ranges = (entry.partition("-") for entry in table.split())
     parts = (f"\\U{int(first, 16):08X}-\\U{int(last or first, 16):08X}" for first, _, last in ranges)
     return re.compile(f"[{''.join(parts)}]")
@@ -37,7 +37,7 @@ def is_visible(text: str) -> bool:
 
 
 def is_one_word(text: str) -> bool:
-    """Tell whether a text holds neither such a character nor a space.
+    """Tell whether a text is free of hidden characters and spaces.
 
     Spec: BRD-5
     """

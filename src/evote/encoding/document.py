@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Base classes of all published objects: typed, frozen, with exactly one encoding each.
 
-Reading is: size limit, strict parse, typed frozen object, encode again, compare the bytes.
+Reading checks the size, parses strictly, then re-encodes the object and compares the bytes.
 
 Spec: ENC-1, ENC-5
 """
@@ -65,7 +65,7 @@ _COUNTLESS: Final = 10_000
 
 
 def _place(steps: Sequence[int | str]) -> Phrase:
-    """Name a place as people do: «contest 1, list 2, «name»»; items are counted from 1."""
+    """Describe a location such as "contest 1, list 2, 'name'", counting from 1."""
     parts: list[Phrase] = []
     for key, following in zip(steps, (*steps[1:], ""), strict=True):
         if isinstance(key, int):
@@ -81,11 +81,11 @@ def _place(steps: Sequence[int | str]) -> Phrase:
 
 def _sentence(kind: str, error: ValidationError) -> Phrase:
     """Describe each validation error and its location; `kind` is "" if the reader knows what is being read."""
-    if error.error_count() > _COUNTLESS:  # to look at each would take memory a hundred times the data's
+    if error.error_count() > _COUNTLESS:  # listing them would take 100 times the input's memory
         return Phrase("{kind}: not a valid object.", kind=kind or error.title)
     problems = error.errors(include_url=False, include_input=False)
     places = [one["loc"] for one in problems]
-    problems = [  # a list of which every item is wrong is not too short as well
+    problems = [  # do not call a list too short because its items are invalid
         one
         for one in problems
         if one["type"] != "too_short"
@@ -236,15 +236,15 @@ class Document(Part):
             raise
         except (ValueError, RecursionError):
             raise EncodingError("{kind}: not a valid object.", kind=cls.__name__, check="ENC-5") from None
-        if document.to_bytes() != data:  # what was read can be written: an error here is the machine's
+        if document.to_bytes() != data:  # parsed data always encodes, so an exception is a machine fault
             raise EncodingError("{kind}: not in canonical form.", kind=cls.__name__, check="ENC-1")
         return document
 
 
 def _later_fields(part: Part) -> Iterator[tuple[str, bool]]:
-    """Yield every field that version 2 adds, here and below, and whether it is there.
+    """Recursively yield each version 2 field and whether it is set.
 
-    Such a field is None by default, which has no bytes: it is left out.
+    These fields default to None, which is omitted from the encoding.
     """
     for name, field in type(part).model_fields.items():
         value = getattr(part, name)
@@ -257,7 +257,7 @@ def _later_fields(part: Part) -> Iterator[tuple[str, bool]]:
 
 
 def _verify_version(document: Document) -> None:
-    """Refuse an object of version 1 with a field of version 2, and one of version 2 without.
+    """Require the version 2 fields in version 2, and refuse them in version 1.
 
     Spec: ENC-5
     """

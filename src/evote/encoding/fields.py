@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The kinds of values that published objects are made of.
+"""Field types of published objects.
 
 Spec: ENC-2, ENC-3, ENC-4
 """
@@ -16,7 +16,7 @@ from evote.encoding.characters import is_visible
 from evote.errors import ParameterError
 
 _MAX_COUNT = (1 << 53) - 1
-_END_OF_9990 = 253_118_303_999  # calendars end with 9999: every zone can tell it, and two years later too
+_END_OF_9990 = 253_118_303_999  # calendars end at 9999; leave room for any time zone and two more years
 
 
 def _bytes_from_text(value: object) -> object:
@@ -30,13 +30,13 @@ def _visible(text: str) -> str:
 
 
 def _visible_lines(text: str) -> str:
-    """Refuse the same characters in a text of several lines; line feeds alone separate them."""
+    """Refuse hidden characters other than line feeds."""
     _visible(text.replace("\n", ""))
     return text
 
 
 def _time_from_text(value: object) -> object:
-    """Let people write hours as ISO 8601 with an offset; canonical bytes hold POSIX seconds."""
+    """Accept ISO 8601 times with an offset; the canonical form is POSIX seconds."""
     if not isinstance(value, str | datetime):
         return value
     try:

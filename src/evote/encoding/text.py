@@ -24,26 +24,17 @@ _MARKS: Final = re.compile("[\u00ad\u200b\u200e\u200f\u202a\u202c\u202d\u2060\uf
 
 
 def decode_text(data: bytes) -> str:
-    """Return a text without byte order mark, with one kind of line end.
+    """Decode text, dropping any byte order mark and normalising line endings.
 
     Raises:
         UnicodeDecodeError: The encoding cannot be detected.
     """
-    text = data.decode(encoding_of(data)).lstrip("\ufeff").removesuffix("\x1a")  # DOS ends files so
+    text = data.decode(encoding_of(data)).lstrip("\ufeff").removesuffix("\x1a")  # DOS end-of-file mark
     return text.replace("\r\r\n", "\n").replace("\r\n", "\n").replace("\r", "\n")
 
 
 def text_of(data: bytes, name: str, check: str) -> str:
-    """Return the text of a file.
-
-    Args:
-        data: Untrusted.
-        name: What messages call the file.
-        check: The rule that asks for it.
-
-    Raises:
-        ParameterError: The encoding cannot be detected.
-    """
+    """Decode the untrusted file `name`; raise ParameterError citing `check` if its encoding is unknown."""
     try:
         return decode_text(data)
     except UnicodeDecodeError as error:
@@ -56,12 +47,12 @@ def text_of(data: bytes, name: str, check: str) -> str:
 
 
 def encoding_of(data: bytes) -> str:
-    """Return the name of a text's encoding; «utf-8» if none fits."""
+    """Detect a text's encoding, defaulting to "utf-8"."""
     if data.startswith((BOM_UTF32_BE, BOM_UTF32_LE)):
         return "utf-32"
     if data.startswith((BOM_UTF16_BE, BOM_UTF16_LE)):
         return "utf-16"
-    even, odd = data[0:4:2], data[1:4:2]  # without a mark, UTF-16 shows in the zeros beside its first letters
+    even, odd = data[0:4:2], data[1:4:2]  # without a BOM, zero bytes reveal UTF-16
     if odd == b"\0\0" and all(even):
         return "utf-16-le"
     if even == b"\0\0" and all(odd):
@@ -92,7 +83,7 @@ def _likelihood(piece: str) -> int:
 
 
 def without_marks(text: str) -> str:
-    """Return a text with composed accents, and without the invisible marks that copying brings along."""
+    """Compose accents and remove the invisible marks left by copying and pasting."""
     return text if text.isascii() else unicodedata.normalize("NFC", _MARKS.sub("", text))
 
 

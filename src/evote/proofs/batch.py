@@ -36,13 +36,13 @@ def find_invalid(
     accepts: Callable[[Sequence[T]], bool],
     verify: Callable[[T], None],
 ) -> dict[int, InvalidProof]:
-    """Return the index and error of every item that does not hold; empty if all do.
+    """Return the index and error of every invalid item.
 
     Args:
         items: Statements with untrusted proofs, all fixed before this call.
         check: Everything about one item but its equations; raises InvalidProof.
         accepts: The batch test of the equations of several items.
-        verify: The equations of one item; raises InvalidProof. The rule; the batch is its test.
+        verify: The authoritative check of one item's equations; raises InvalidProof.
     """
     invalid: dict[int, InvalidProof] = {}
     sound: list[int] = []

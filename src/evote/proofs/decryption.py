@@ -46,7 +46,7 @@ class Position:
 
 @dataclass(frozen=True, slots=True)
 class DecryptionContext:
-    """Where a share is made: one value of one tally or of one drill.
+    """The tally or drill value that a share is bound to.
 
     Attributes:
         domain: Separates tally and drill.
@@ -61,14 +61,11 @@ class DecryptionContext:
 
 @dataclass(frozen=True, slots=True)
 class DecryptionStatement:
-    """What the proof is about.
+    """The public inputs of a decryption proof.
 
     Attributes:
-        key: The public key.
         clearing: Delta.
         share_bits: Bound of key shares in bits.
-        position: Whose share.
-        context: The value X, and where it comes from.
         share: X_gi, the smaller of +-X^(2 Delta s) mod n; untrusted.
     """
 
@@ -112,7 +109,6 @@ def compute_decryption_share(key: PublicKey, clearing: int, value: mpz, key_shar
     """Return the smaller of +-X^(2 Delta s) mod n.
 
     Args:
-        key: The public key.
         clearing: Delta.
         value: X in (0, n), a unit.
         key_share: s; secret.
@@ -140,7 +136,6 @@ def prove_decryption(
     """Prove that a decryption share was made with the committed key share.
 
     Args:
-        statement: What is proved.
         key_share: s; secret.
         randomness: The operating system's source.
 
@@ -178,7 +173,7 @@ def check_decryption_ranges(statement: DecryptionStatement, proof: DecryptionPro
 
 
 def verify_decryption(statement: DecryptionStatement, proof: DecryptionProof) -> None:
-    """Check one decryption share; return silently if it is the right one.
+    """Verify one decryption share.
 
     Args:
         statement: Context rebuilt by the caller; the share in it untrusted.
@@ -200,7 +195,7 @@ def _verify_equations(item: DecryptionItem) -> None:
     statement, proof = item
     key, n = statement.key, statement.key.n
     e = decryption_challenge(statement, proof.value_commitment, proof.key_commitment)
-    # DEC-3. (X^(4 Delta))^z = t1 (X_gi^2)^e but for a factor of small order
+    # DEC-3. (X^(4 Delta))^z = t1 (X_gi^2)^e up to a factor of small order
     left = power(statement.context.value, 4 * statement.clearing * proof.response, n)
     right = proof.value_commitment * power(statement.share, 2 * e, n) % n
     if not agree(left, right, n):
@@ -215,7 +210,7 @@ def _verify_equations(item: DecryptionItem) -> None:
 def find_invalid_decryptions(
     items: Sequence[DecryptionItem], randomness: RandomBits = random_bits
 ) -> dict[int, InvalidProof]:
-    """Verify many shares at once and return the index and error of each one that does not hold.
+    """Verify shares in a batch and return the index and error of each invalid one.
 
     Args:
         items: Statements of one key and one Delta, with untrusted proofs.
@@ -232,7 +227,7 @@ def find_invalid_decryptions(
 
 
 def _batch_holds(items: Sequence[DecryptionItem], randomness: RandomBits) -> bool:
-    """Test the product of all equations, each to a random power; equal bases are brought together."""
+    """Test the product of all equations, each raised to a random power, merging equal bases."""
     first = items[0][0]
     key, n, bits = first.key, first.key.n, first.key.parameters.batch_bits
     left: defaultdict[mpz, mpz] = defaultdict(mpz)

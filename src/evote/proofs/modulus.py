@@ -54,7 +54,7 @@ def _root_challenges(key: PublicKey) -> list[mpz]:
 
 
 def _units_with_symbol(key: PublicKey, label: bytes, symbol: int) -> Iterator[mpz]:
-    """Yield the derived units of a label that have this Jacobi symbol; a square modulo n has none with -1."""
+    """Yield the derived units of a label that have this Jacobi symbol; none has -1 if n is a perfect square."""
     for index in count():
         value = hash_to_unit(key.n, key.parameters.number_bytes, label, index)
         if jacobi(value, key.n) == symbol:
@@ -66,10 +66,9 @@ def _square_challenges(key: PublicKey) -> list[mpz]:
 
 
 def _passes_as_prime(key: PublicKey) -> bool:
-    """Tell whether Euler's criterion holds for one non-square: always for a prime n, never for a right modulus.
+    """Tell whether Euler's criterion holds for one non-square: always for a prime n, never for a valid modulus.
 
-    Args:
-        key: Its n is no perfect square.
+    n must not be a perfect square.
 
     Spec: MOD-2
     """
@@ -78,29 +77,20 @@ def _passes_as_prime(key: PublicKey) -> bool:
 
 
 def prove_modulus(key: PublicKey, p: mpz, q: mpz) -> ModulusCertificate:
-    """Make the certificate of n = p q.
-
-    Args:
-        key: The public key.
-        p: A safe prime; secret.
-        q: Another; secret.
+    """Make the certificate of n = p q from its secret safe primes.
 
     Spec: MOD-P1, MOD-P2
     """
     order = (p - 1) * (q - 1)
     root_exponent = inverse(key.n, order)
-    square_exponent = (order // 4 + 1) // 2  # of a square: its root that is a square itself
+    square_exponent = (order // 4 + 1) // 2  # gives the square root that is itself a square
     roots = [secret_power(y, root_exponent, key.n) for y in _root_challenges(key)]
     squares = [y if jacobi(y, p) == 1 else key.n - y for y in _square_challenges(key)]
     return ModulusCertificate(tuple(roots), tuple(secret_power(y, square_exponent, key.n) for y in squares))
 
 
 def verify_modulus(key: PublicKey, certificate: ModulusCertificate) -> None:
-    """Check that n is fit for elections; return silently if so.
-
-    Args:
-        key: The public key; untrusted.
-        certificate: Untrusted.
+    """Verify an untrusted modulus against its untrusted certificate.
 
     Raises:
         InvalidProof: Not proven; `check` is the step, MOD-1 to MOD-8.
@@ -120,10 +110,10 @@ def verify_modulus(key: PublicKey, certificate: ModulusCertificate) -> None:
         raise InvalidProof("The modulus is prime.", check="MOD-2")
     if gcd(n, primorial(MOD_TRIAL_BOUND)) != 1:
         raise InvalidProof("The modulus has a small prime factor.", check="MOD-4")
-    # MOD-5. The number of rounds is the verifier's, never the prover's.
+    # MOD-5. The verifier fixes the number of rounds, never the prover.
     if len(certificate.roots) != MOD_ROOTS or len(certificate.square_roots) != MOD_SQUARES:
         raise InvalidProof("The modulus certificate has the wrong number of rounds.", check="MOD-5")
-    # MOD-6. Every value a unit in its one form: 0 would satisfy some equations.
+    # MOD-6. Every value is a reduced unit: 0 would satisfy some equations.
     if not all(is_unit(value, n) for value in (*certificate.roots, *certificate.square_roots)):
         raise InvalidProof("The modulus certificate holds a value that is not a unit.", check="MOD-6")
     # MOD-7. n-th powers permute the units: gcd(n, phi(n)) = 1.

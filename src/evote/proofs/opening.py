@@ -5,7 +5,7 @@ Statement   ciphertext C of a unit, number of options, digit length b, total wei
 Witness     none: the opening (m, R) is the proof
 Relation    (1 + m n) R^n = C mod n^2, m < 2^(b options), the digits of m add up to the total weight
 
-A Paillier ciphertext has exactly one (m, R), so whoever sees it needs to trust nobody for the count.
+A Paillier ciphertext has exactly one (m, R), so the count can be checked without trusting anyone.
 
 Spec: OPN
 """
@@ -21,10 +21,9 @@ from evote.errors import InvalidProof
 
 @dataclass(frozen=True, slots=True)
 class OpeningStatement:
-    """What is opened.
+    """The sum to be opened.
 
     Attributes:
-        key: The public key.
         ciphertext: C in (0, n^2), a unit.
         options: Number of counters.
         digit_bits: Length b of one counter.
@@ -39,11 +38,7 @@ class OpeningStatement:
 
 
 def open_with_root(statement: OpeningStatement, root: mpz) -> mpz:
-    """Return m = ((C R^-n mod n^2) - 1) / n.
-
-    Args:
-        statement: What is opened.
-        root: R; untrusted.
+    """Return m = ((C R^-n mod n^2) - 1) / n for an untrusted root R.
 
     Raises:
         InvalidProof: R is not the nonce of this ciphertext (OPN-2).

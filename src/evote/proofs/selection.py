@@ -31,13 +31,10 @@ _DOMAIN = "evote/v1/selection"
 
 @dataclass(frozen=True, slots=True)
 class SelectionStatement:
-    """What the proof is about; rebuilt by the verifier from manifest and keys, never read from the ballot.
+    """The public inputs; the verifier rebuilds them from manifest and keys instead of trusting the ballot.
 
     Attributes:
-        key: The public key.
         election: Election id, 32 bytes.
-        contest: Contest id.
-        unit: Counting unit id.
         weight: Weight of the vote, in [1, 2^64).
         options: Number of options L + 1, at least 2.
         digit_bits: Length b of one counter, at least 1.
@@ -75,7 +72,7 @@ class SelectionProof:
 
 @dataclass(frozen=True, slots=True)
 class SelectionWitness:
-    """What only the voter's device knows.
+    """The secrets known only to the voter's device.
 
     Attributes:
         option: j in [0, L].
@@ -116,12 +113,10 @@ def selection_challenge(statement: SelectionStatement, commitments: Sequence[mpz
 def prove_selection(
     statement: SelectionStatement, witness: SelectionWitness, powers: PowerOfBase, randomness: RandomBits
 ) -> SelectionProof:
-    """Prove that the ciphertext encrypts one of the options, without saying which.
+    """Prove that the ciphertext encrypts one of the options, without revealing which.
 
     Args:
-        statement: What is proved.
         witness: Secret.
-        powers: Powers of H.
         randomness: The operating system's source; each call must be fresh.
 
     Raises:
@@ -151,7 +146,7 @@ def prove_selection(
         # P3. The challenge fixes the true branch's share.
         total = selection_challenge(statement, commitments)
         challenges[j] = (total - sum(challenges)) % (mpz(1) << sizes.challenge_bits)
-        # P4. Respond; a response that is too long would tell the branch, so all starts again with fresh values.
+        # P4. Respond. An overlong response would reveal the branch, so restart with fresh values.
         masks[j] += challenges[j] * alpha
         if masks[j].bit_length() <= sizes.response_bits:
             return SelectionProof(commitments, tuple(challenges), tuple(masks))
@@ -193,9 +188,9 @@ def check_selection_ranges(statement: SelectionStatement, proof: SelectionProof)
 
 
 def verify_selection(statement: SelectionStatement, proof: SelectionProof) -> None:
-    """Check one proof by its own equations; return silently if it proves the statement.
+    """Verify one proof without batching.
 
-    The reference that the batch is measured against. Not constant time; handles no secret.
+    This is the reference for the batch test. Not constant time; handles no secret.
 
     Args:
         statement: Rebuilt by the caller.
@@ -220,7 +215,7 @@ def _check_units(statement: SelectionStatement, proof: SelectionProof) -> None:
 
 
 def _verify_equations(item: SelectionItem) -> None:
-    """SEL-2. Units. SEL-4. H^z = a (c g^-m)^e for every option, but for a factor of small order, an n-th power."""
+    """Check units (SEL-2) and each H^z = a (c g^-m)^e, up to a factor of small order, an n-th power (SEL-4)."""
     statement, proof = item
     key, modulus = statement.key, statement.key.square
     _check_units(statement, proof)
@@ -234,7 +229,7 @@ def _verify_equations(item: SelectionItem) -> None:
 def find_invalid_selections(
     items: Sequence[SelectionItem], randomness: RandomBits = random_bits, powers: PowerOfBase | None = None
 ) -> dict[int, InvalidProof]:
-    """Verify many proofs at once and return the index and error of each one that does not hold.
+    """Verify proofs in a batch and return the index and error of each invalid one.
 
     Args:
         items: Statements of one key, with untrusted proofs; all fixed before this call.
@@ -265,7 +260,7 @@ def verify_selections(
         powers: Likewise; a service that verifies ballot after ballot gives `base_table(key)`.
 
     Raises:
-        InvalidProof: The first one that does not hold.
+        InvalidProof: The first invalid proof.
 
     Spec: SEL-5
     """
@@ -300,7 +295,7 @@ def _batch_holds(
         exponents.append(combined)
     try:
         product_of_powers = multi_power(bases, exponents, SquareResidues(key.n))
-    except ParameterError:  # not all of them are units
+    except ParameterError:  # a base is not a unit
         return False
     left = (powers or plain_power(key))(response)
     right = product_of_powers * key.message_power(-message) % key.square

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Frozen types of every published file, and of the reference: the list of formats. No input or output.
+"""Frozen types for every published file and for the ballot reference. No I/O.
 
 Spec: REC
 """

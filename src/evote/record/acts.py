@@ -28,7 +28,7 @@ from evote.record.turnout import ContestTurnout
 
 
 class Seal(SignedAct):
-    """`seal.json`: the election id is the SHA-256 of its bytes, signatures and all."""
+    """`seal.json`: the election id is the SHA-256 of its bytes, including signatures."""
 
     type: Literal["evote/seal"] = "evote/seal"
     version: Literal[1] = 1
@@ -66,7 +66,7 @@ class Opening(RegisterAct):
 
 
 class UnitMarks(UnitCommitment):
-    """Attendance marks of one unit; the root is over who of its roll has voted."""
+    """The attendance marks of one unit; the root commits to who voted."""
 
 
 class BallotsHead(Part):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is kept after an election: the contents list of the bundle, the sealed roll, and what was destroyed when.
+"""Archive formats: the list of contents, the sealed roll and the record of destruction.
 
 Spec: ARC
 """
@@ -30,7 +30,7 @@ class ArchivedFile(Part):
 
 
 class Archive(Document):
-    """`contents.json`: every other file of the bundle, signed by one of the service's keys if it is at hand."""
+    """`contents.json`: every other file of the bundle, signed by one of the service's keys if available."""
 
     max_bytes: ClassVar[int] = 256 << 20
 
@@ -49,14 +49,14 @@ class Archive(Document):
 
 
 class RollLock(Part):
-    """The key of the sealed roll, under the code of one person."""
+    """The sealed roll's key, encrypted under one person's code."""
 
     holder: Text
     sealed: SealedSecret
 
 
 class SealedRoll(Document):
-    """`sealed/roll.json`: who can open `sealed/roll.bin`; any one of them."""
+    """`sealed/roll.json`: the holders who can each open `sealed/roll.bin`."""
 
     type: Literal["evote/sealed-roll"] = "evote/sealed-roll"
     version: Literal[1] = 1
@@ -65,7 +65,7 @@ class SealedRoll(Document):
 
     @staticmethod
     def associated(election: bytes, what: Literal["key", "list"]) -> bytes:
-        """Return the public bytes that key and list are sealed with."""
+        """Return the associated data for sealing the key or the list."""
         return framed_digest("evote/v1/sealed-roll", (election, what.encode()))
 
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who is on the roll and who has voted: lines of the bureau's list, their two commitments, a voter's proof.
+"""The attendance list, its roll and attendance commitments, and a voter's proof.
 
-None of this is in the record but the roots.
+Only the roots are published.
 
 Spec: ATT
 """
@@ -30,10 +30,7 @@ class AttendanceLine:
     """One voter's right to vote in one contest, and their mark; secret.
 
     Attributes:
-        voter: Id as on the roll.
         name: Display name; not part of any commitment.
-        contest: Contest id.
-        section: Section id.
         weight: Weight of the vote, at least 1.
         minute: When the voter voted, in POSIX seconds to the minute, or 0. The time is not committed to.
         salt: The voter's salt in this contest, 32 bytes.
@@ -64,7 +61,7 @@ class AttendanceLine:
 
 
 def roll_entry(unit: str, voter: str, section: str, weight: int, salt: bytes) -> bytes:
-    """Return a voter's entry on the roll of a unit: 32 bytes that say nothing without the salt.
+    """Return a voter's entry on the roll of a unit: 32 bytes that reveal nothing without the salt.
 
     Spec: ATT-2
     """
@@ -73,11 +70,7 @@ def roll_entry(unit: str, voter: str, section: str, weight: int, salt: bytes) ->
 
 
 def attendance_mark(election: bytes, unit: str, voter: str, salt: bytes, *, voted: bool) -> bytes:
-    """Return a voter's mark: 32 bytes that say nothing without the salt.
-
-    Args:
-        unit: The unit that counts the voter's section.
-        voted: Whether they have voted; the time is not committed to.
+    """Return a voter's mark: 32 bytes that reveal nothing without the salt and do not cover the voting time.
 
     Spec: ATT-3
     """
@@ -113,22 +106,13 @@ class AttendanceProof(Document):
 
 
 class UnitTrees:
-    """The two trees of a counting unit: who is on its roll and, place by place, who has voted.
-
-    Attributes:
-        unit: Unit id.
-        lines: The voters, in the order of their places.
-        entries: Their entries on the roll, likewise.
+    """A unit's roll and attendance Merkle trees; `lines` and `entries` are in their shared leaf order.
 
     Spec: ATT-2, ATT-3
     """
 
     def __init__(self, unit: str, lines: Iterable[AttendanceLine]) -> None:
-        """Put voters into their places.
-
-        Args:
-            lines: Its voters, in any order.
-        """
+        """Sort the voters by roll entry."""
         entries = sorted(((line.entry(unit), line) for line in lines), key=itemgetter(0))
         self.unit = unit
         self.lines = tuple(line for _, line in entries)
@@ -151,7 +135,7 @@ class UnitTrees:
         return Counter(line.weight for line in self.lines if line.voted)
 
     def marks(self, election: bytes) -> list[bytes]:
-        """Return all marks, at the places of the roll."""
+        """Return all marks, in roll order."""
         return [line.mark(election, self.unit) for line in self.lines]
 
     def attendance_leaves(self, election: bytes) -> list[bytes]:
@@ -189,11 +173,7 @@ class UnitTrees:
 
 
 def unit_trees(election: Election, lines: Iterable[AttendanceLine]) -> dict[str, UnitTrees]:
-    """Return the trees of every unit of a plan, in its order.
-
-    Args:
-        election: Draft or manifest; gives the plan.
-        lines: The whole roll; untrusted.
+    """Build the trees of every unit, in plan order, from the whole untrusted roll.
 
     Raises:
         VerificationError: A line names a contest or section that no unit counts (ATT-8).

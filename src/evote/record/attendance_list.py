@@ -39,10 +39,7 @@ def write_attendance_list(lines: Iterable[AttendanceLine]) -> bytes:
 
 
 def read_attendance_list(data: bytes) -> tuple[AttendanceLine, ...]:
-    """Read a list.
-
-    Args:
-        data: CSV in UTF-8, at most 1 GiB; untrusted.
+    """Parse an untrusted list: UTF-8 CSV of at most 1 GiB.
 
     Raises:
         EncodingError: Not an attendance list; the message names the first bad line (ATT-7).

@@ -19,12 +19,7 @@ FIRST_LINE: Final = "evote/attendance/v1"
 
 
 class AttendanceNote(Part):
-    """A statement that a voter has voted.
-
-    Attributes:
-        contest: Contest id.
-        voter: Id as on the roll.
-        minute: POSIX seconds, to the minute, at which they voted.
+    """A statement that a voter has voted; `minute` is in POSIX seconds, to the minute.
 
     Spec: ATT-12
     """
@@ -41,30 +36,21 @@ class AttendanceNote(Part):
         )
 
     def sign(self, election: PublicElection, signer: NoteSigner) -> bytes:
-        """Return the signed note.
-
-        Args:
-            election: The election in which they voted.
-            signer: The register's key; secret.
-        """
+        """Return the note signed with the register's secret key."""
         return sign_note(self.to_text(election), [signer])
 
     @classmethod
     def from_note(cls, data: bytes, election: PublicElection) -> Self:
-        """Verify a note and read it.
-
-        Args:
-            data: Untrusted.
-            election: With the register's key.
+        """Verify and parse an untrusted note.
 
         Raises:
             EncodingError: Not a note (BRD-4).
             InvalidSignature: Not signed by the register of this election (BRD-6).
-            VerificationError: Signed, but no note of attendance in this election (ATT-12).
+            VerificationError: Signed, but not an attendance note for this election (ATT-12).
         """
         text = open_note(data, [NoteKey.from_text(election.seal.register_key)])
         *_, contest, voter, minute = ("", "", *text.removesuffix("\n").split("\n"))
-        with suppress(ValueError):  # no such contest, or no such value
+        with suppress(ValueError):  # unknown contest or invalid value
             known = election.manifest.contest(contest).id
             note = cls.make(contest=known, voter=voter, minute=int(minute))
             if note.to_text(election) == text:

@@ -16,7 +16,7 @@ from evote.errors import EncodingError
 from evote.params import MAX_OPTIONS
 from evote.proofs.selection import SelectionProof
 
-_MOST_COMMAS: Final = 3 * MAX_OPTIONS + 6  # between 8 fields, 3 of the proof, and its moves
+_MOST_COMMAS: Final = 3 * MAX_OPTIONS + 6  # between 8 fields, 3 proof fields and their values
 Moves = Annotated[tuple[Bytes, ...], Field(min_length=2, max_length=MAX_OPTIONS)]
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an amendment can change: reference key, hours, software, suspension. Nothing else, and no ballot is touched.
+"""The only amendable terms: reference key, times, software and suspension. Ballots are never affected.
 
 Spec: ACT-7, AMD
 """

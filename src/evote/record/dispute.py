@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a voter hands over when a ballot is missing: reference, ballot and checkpoints, and no secret.
+"""A voter's complaint about a missing ballot; it holds no secret.
 
 Spec: REF-9
 """

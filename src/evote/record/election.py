@@ -32,7 +32,7 @@ class PublicElection:
         seal: `seal.json`.
         manifest: `manifest.json` as sealed.
         keys: `keys.json`.
-        amendments: `amendments/<n>.json`, in order; verified by `in_force` and whatever rests on it.
+        amendments: `amendments/<n>.json`, in order; verified by `in_force` and the properties that use it.
 
     Spec: ACT-1, ACT-7
     """
@@ -68,7 +68,7 @@ class PublicElection:
         Raises:
             VerificationError: An amendment has the wrong election or number (ACT-7), conflicts with the terms before
                 it (ACT-7, AMD-1 to AMD-3), or was not signed by a lawful quorum (ACT-8).
-            InvalidSignature: A signature of it does not verify (ACT-8).
+            InvalidSignature: A signature does not verify (ACT-8).
             EncodingError: The seal's reference key is not the text of a note key (BRD-5).
 
         Spec: ACT-7, AMD
@@ -136,7 +136,7 @@ class PublicElection:
 
     @cached_property
     def _places(self) -> dict[tuple[str, str], tuple[int, int, Container[int]]]:
-        """(contest, unit) -> number of options, bits of a counter, what a ballot can weigh."""
+        """(contest, unit) -> number of options, bits per counter, allowed weights."""
         manifest = self.manifest
         contests = {one.id: (one.options, manifest.digit_bits(one.id)) for one in manifest.contests}
         weights = {one.unit: one.possible_weights for one in manifest.roll}
@@ -183,11 +183,7 @@ class PublicElection:
 
 
 def election_id(given: bytes | str) -> bytes:
-    """Return an election id that is given as bytes, or as it is printed.
-
-    Raises:
-        ParameterError: A text that is neither empty nor 64 hexadecimal digits (ACT-1).
-    """
+    """Parse an election id given as bytes, 64 hexadecimal digits or ""; otherwise raise ParameterError (ACT-1)."""
     if not isinstance(given, str):
         return given
     digits = "".join(given.split())

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Details of operations: English in the record, the same for everybody; in the reader's language when they are read.
+"""Translation of event details, which the record always holds in English.
 
 Spec: EVT-2
 """
@@ -83,12 +83,7 @@ _READINGS: Final[dict[str, _Reader]] = {
 
 
 def read_detail(detail: str, hour: TimeFormat) -> Phrase | str:
-    """Return an operation's detail as a translatable text, or unchanged if the software did not write it.
-
-    Args:
-        detail: From an event.
-        hour: Formats POSIX seconds for display.
-    """
+    """Return an operation's detail as a translatable text, or unchanged if the software did not write it."""
     for pattern, reading in _READINGS.items():
         if found := re.fullmatch(pattern, detail):
             return reading(found, hour)

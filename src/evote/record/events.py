@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Operations on the system, each in a file that names the one before.
+"""The hash chain of operations, one file per event.
 
 Spec: EVT
 """
@@ -36,7 +36,7 @@ Operation = Literal[
 
 
 class Event(Document):
-    """`events/<n>.json`: who did what on the system, in which minute, and why. Published: it tells nothing of voters.
+    """`events/<n>.json`: who did what, in which minute and why. It is published and reveals nothing about voters.
 
     Spec: EVT-1, EVT-2
     """
@@ -55,11 +55,7 @@ class Event(Document):
 
 
 def withdrawal(name: str, act: SignedAct) -> str:
-    """Return the detail of the event that withdraws an act; it identifies the proposal.
-
-    Args:
-        name: Name of the proposal, such as `amend-2`.
-        act: The act; its signatures do not matter.
+    """Return the event detail that withdraws a proposal such as `amend-2`, whatever its signatures.
 
     Spec: ACT-11
     """
@@ -68,23 +64,14 @@ def withdrawal(name: str, act: SignedAct) -> str:
 
 @dataclass(frozen=True, slots=True)
 class ChainEnd:
-    """The last event of a chain; the default is the empty chain.
-
-    Attributes:
-        number: Of the last event.
-        digest: SHA-256 of its bytes.
-        time: Its minute.
-    """
+    """The number, SHA-256 and time of a chain's last event; the default is the empty chain."""
 
     number: int = 0
     digest: bytes = bytes(32)
     time: int = 0
 
     def after(self, event: Event) -> ChainEnd:
-        """Return the end of the chain with one more event.
-
-        Raises:
-            VerificationError: The event does not follow (EVT-1).
+        """Extend the chain by one event; raise VerificationError if it is out of sequence.
 
         Spec: EVT-1
         """

@@ -29,12 +29,7 @@ from evote.record.changes import (
 
 @dataclass(frozen=True, slots=True)
 class ReferenceKey:
-    """A current or former key for signing ballot references.
-
-    Attributes:
-        key: The public key.
-        withdrawn: Why it was withdrawn; "" for the one in use.
-    """
+    """A key for ballot references; `withdrawn` is the cause of its withdrawal, or "" while it is in use."""
 
     key: NoteKey
     withdrawn: Cause | Literal[""]
@@ -46,11 +41,9 @@ class InForce:
 
     Attributes:
         reference_keys: The keys of ballot references, the one in use last.
-        timetable: The hours.
         publication_times: When ballots are published: the sealed times, every earlier end of grace, and the end
             of grace in force; ascending.
-        software: What the service must run.
-        suspended: Ids of the contests in which no ballot is taken.
+        suspended: Ids of the suspended contests.
 
     Spec: AMD-4
     """
@@ -82,8 +75,7 @@ class InForce:
             act: Untrusted; its number, election and signatures are not checked.
 
         Raises:
-            VerificationError: It cannot follow what holds now (ACT-7 a key, AMD-1 hours, AMD-2 software, AMD-3 a
-                suspension).
+            VerificationError: It conflicts with the current terms.
 
         Spec: ACT-7, AMD-1 to AMD-3
         """
@@ -157,7 +149,7 @@ class InForce:
 def _chosen(
     named: tuple[str, ...], possible: list[str], manifest: Manifest, otherwise: Phrase
 ) -> frozenset[str]:
-    """Return the contests that a change is about: those named, else all possible ones."""
+    """Return the contests that a change names, or all possible ones if it names none."""
     order = [one.id for one in manifest.contests]
     for contest in named:
         if contest not in order:

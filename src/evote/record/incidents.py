@@ -24,20 +24,19 @@ from evote.record.election import PublicElection
 
 @dataclass(frozen=True, slots=True)
 class Incident:
-    """One departure from the planned course.
+    """A departure from the plan.
 
     Attributes:
-        what: What it was: "resealed", or what an amendment changed.
-        number: Of the amendment; 0 for a re-sealing.
-        time: POSIX seconds of the act; -1 for a re-sealing, whose minute stands in the log of operations.
-        reason: The bureau's, in its own words; untrusted text.
+        what: "resealed", or what an amendment changed.
+        number: The amendment's number; 0 for a re-sealing.
+        time: POSIX seconds of the act; -1 for a re-sealing, whose time is in the log of operations.
+        reason: The bureau's own words; untrusted.
         contests: Ids of the contests concerned, in the manifest's order.
-        before: What held before, in one word or text: the superseded election id (hexadecimal), the withdrawn key,
-            release and digest of the software; "" for hours and suspensions.
-        after: What holds since, likewise.
+        before: The previous election id (hexadecimal), key, or software release and digest; "" for other changes.
+        after: The new value.
         cause: Why a reference key was withdrawn: "lost" or "stolen"; else "".
-        hours_before: The hours until then, where they changed.
-        hours_after: The hours since.
+        hours_before: The previous timetable, if it changed.
+        hours_after: The new timetable.
     """
 
     what: What | Literal["resealed"]
@@ -54,13 +53,9 @@ class Incident:
 
 @dataclass(frozen=True, slots=True)
 class Suspension:
-    """A time in which a contest was suspended.
+    """A period during which a contest was suspended; `reason` is untrusted.
 
-    Attributes:
-        contest: Contest id.
-        since: POSIX seconds of the act.
-        until: Of the act that resumed it; -1 if none did before the vote closed.
-        reason: Of the suspension; untrusted text.
+    Times are the POSIX seconds of the acts; `until` is -1 if the contest was never resumed.
     """
 
     contest: str
@@ -70,7 +65,7 @@ class Suspension:
 
 
 def incidents(election: PublicElection) -> tuple[Incident, ...]:
-    """List what departed from the planned course, in order: a re-sealing first, then amendments.
+    """List the incidents in order: any re-sealing, then the amendments.
 
     Raises:
         VerificationError: An amendment is invalid (ACT-7, AMD-1 to AMD-3).
@@ -81,7 +76,7 @@ def incidents(election: PublicElection) -> tuple[Incident, ...]:
 
 
 def incidents_of(election: PublicElection, contest: str) -> tuple[Incident, ...]:
-    """List what concerns one contest; raises as `incidents`.
+    """List the incidents of one contest; raises as `incidents`.
 
     Spec: AMD-5
     """
@@ -112,7 +107,7 @@ def _incidents(election: PublicElection) -> Iterator[Incident]:
 
 
 def suspensions(election: PublicElection, contest: str = "") -> tuple[Suspension, ...]:
-    """List when each contest, or one alone, was suspended, in the order in which that began; raises as `incidents`.
+    """List the suspensions of one contest or of all, in starting order; raises as `incidents`.
 
     Spec: AMD-5
     """

@@ -23,11 +23,9 @@ from evote.record.keys import KeyRecord, ProvenShare, TrusteeRecord
 
 @dataclass(frozen=True)
 class KeyShare:
-    """A key share in its holder's hands, checked against the commitments.
+    """An unsealed key share, checked against the commitments.
 
     Attributes:
-        position: Place in the policy with the verification key.
-        trustee: The holder as published.
         secret: s in [0, 2^B); secret.
         signing_key: Signs the trustee's acts; secret.
     """
@@ -58,7 +56,7 @@ def prove_share(
 
 
 def verify_own_share(keys: KeyRecord, share: KeyShare) -> None:
-    """Check that a share is of this key (KEY-8)."""
+    """Raise StateError unless the share belongs to this key (KEY-8)."""
     if share.trustee not in keys.trustees:
         raise StateError(
             "The key share belongs to another election.", check="KEY-8", subject=share.trustee.id

@@ -248,12 +248,12 @@ class SealedSecret(Part):
 
     @classmethod
     def of(cls, box: SealedBox) -> SealedSecret:
-        """Return a sealed box as it is stored."""
+        """Convert a sealed box to its stored form."""
         return cls.make(**asdict(box))
 
     @property
     def box(self) -> SealedBox:
-        """The same, to be unsealed."""
+        """The box to pass to `unseal`."""
         return SealedBox(**dict(self))
 
 
@@ -280,7 +280,7 @@ class KeyShareFile(Document):
 
 
 class KeyShareSecret(Document):
-    """What is sealed in a share file."""
+    """The secret contents of a share file."""
 
     type: Literal["evote/key-share-secret"] = "evote/key-share-secret"
     version: Literal[1] = 1

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Names of the files of a record, and what each of them holds.
+"""The file names of a record.
 
 Spec: REC-1
 """
@@ -19,7 +19,7 @@ MINUTES: Final = "minutes.json"
 END: Final = "end.json"
 README: Final = "README.txt"
 CLOSING_CHECKPOINT: Final = "checkpoints/close"
-OPENED: Final = "opened"  # no part of a record, but a folder beside it: what was opened without its log
+OPENED: Final = "opened"  # next to the record, not in it: a count made without the log
 SET_UP_FILES: Final = (MANIFEST, KEYS, DRILL)
 EVENTS: Final = "events"
 AMENDMENTS: Final = "amendments"

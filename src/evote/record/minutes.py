@@ -18,7 +18,7 @@ from evote.record.turnout import MAX_CELLS, TurnoutCell
 
 
 class Ratio(Part):
-    """An exact fraction, not reduced; with 0 below there is none."""
+    """An exact, unreduced fraction; undefined if the denominator is 0."""
 
     numerator: Count
     denominator: Count
@@ -42,9 +42,9 @@ class KeyHolder(Part):
 
 
 class IncidentEntry(Part):
-    """What departed from the planned course until the closing; `number` and `time` are 0 for a re-sealing.
+    """An incident before the closing; `number` and `time` are 0 for a re-sealing.
 
-    What exactly changed is in `amendments/<number>.json`, or in the seal.
+    The details are in `amendments/<number>.json` or the seal.
     """
 
     what: What | Literal["resealed"]

@@ -28,31 +28,26 @@ _GROUPS: Final = {
 
 
 def role_name(role: str) -> Phrase | str:
-    """Return a role's name for people."""
+    """Return a role's display name."""
     return _ROLES.get(role, role)
 
 
 def group_name(group: KeyGroup) -> Phrase | str:
-    """Return what a group of trustees is called, from the roles in it; else its identifier."""
+    """Return a group's display name based on its roles, or else its id."""
     roles = frozenset(one.role for one in group.trustees if one.role != "substitute")
     return _GROUPS.get(roles, group.id)
 
 
 def holders_at(group: KeyGroup, index: int) -> tuple[TrusteeRecord, ...]:
-    """Return who holds one share: the delegate first, then substitutes."""
+    """Return the holders of one share, substitutes last."""
     found = [one for one in group.trustees if one.index == index]
     return tuple(sorted(found, key=lambda one: one.role == "substitute"))
 
 
 def describe_need(keys: KeyRecord, given: Collection[str], absent: Collection[str] = ()) -> Phrase:
-    """Say who is still needed: «2 more of the delegates: Claire Petit (or Jean Noël), …».
+    """Describe who is still needed; the phrase is empty (false) once there is a lawful quorum.
 
-    Args:
-        given: Ids of the trustees who have given a share, or signed.
-        absent: Ids of trustees who cannot; they are not proposed.
-
-    Returns:
-        An empty (false) phrase once there is a lawful quorum.
+    `given` holds the ids of trustees who have given a share or signed; those in `absent` are not suggested.
     """
     missing = keys.still_needed(given)
     parts = (
@@ -95,13 +90,7 @@ def _with_substitutes(able: list[TrusteeRecord]) -> Phrase | str:
 def describe_replacements(
     keys: KeyRecord, trustee: str, given: Collection[str], absent: Collection[str] = ()
 ) -> Phrase:
-    """Say who can stand in for a trustee whose share is missing or faulty.
-
-    Args:
-        trustee: Whose share it is.
-        given: Ids of those who have given a share already.
-        absent: Ids of trustees who cannot; they are not proposed.
-    """
+    """Describe who can replace a trustee whose share is missing or faulty; see `describe_need`."""
     position, _ = keys.trustee(trustee)
     group = keys.groups[position.group - 1]
     names = _candidates(group, given, {trustee, *absent}, position.member)
@@ -111,18 +100,13 @@ def describe_replacements(
 
 
 def is_wanted(keys: KeyRecord, trustee: TrusteeRecord, given: Collection[str]) -> bool:
-    """Tell whether a trustee's share or signature would bring a quorum nearer.
-
-    Args:
-        trustee: Who.
-        given: Ids of those who have given theirs.
-    """
+    """Tell whether a trustee's share or signature would bring those in `given` closer to a quorum."""
     before, after = keys.still_needed(given), keys.still_needed([*given, trustee.id])
     return before != after
 
 
 def names_at(keys: KeyRecord, places: Iterable[tuple[int, int]]) -> str:
-    """Return the names of who holds these positions, without substitutes."""
+    """Return the names of these positions' holders, without substitutes."""
     return ", ".join(
         trustee.name
         for g, member in places

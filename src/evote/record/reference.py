@@ -40,7 +40,7 @@ class Reference:
         contest_number: Place of the contest in the manifest, from 0.
         leaf_hash: RFC 6962 hash of the ballot's log entry, 32 bytes.
         publish_by: POSIX seconds by which the ballot is in the published log.
-        signature: Ed25519 signature of the note that all this stands for, 64 bytes.
+        signature: Ed25519 signature of the equivalent note, 64 bytes.
 
     Spec: REF-1
     """
@@ -106,12 +106,9 @@ def _compact(text: str) -> str:
 
 
 def is_incomplete(text: str) -> bool:
-    """Tell whether a text, ignoring a leading label or address, looks like a truncated reference.
+    """Tell whether untrusted text, after any label or address, looks like a reference truncated at any point.
 
     Where it was cut is not known.
-
-    Args:
-        text: Untrusted.
 
     Spec: REF-1
     """
@@ -156,36 +153,27 @@ def sign_reference(
 
 
 def current_reference_key(election: PublicElection) -> NoteKey:
-    """Return the key that signs references now.
-
-    Raises:
-        VerificationError: An amendment is invalid (ACT-7).
-    """
+    """Return the current reference key; the amendments must be valid (ACT-7)."""
     return election.reference_keys[-1].key
 
 
 @dataclass(frozen=True, slots=True)
 class SignedReference:
-    """What a reference with a valid signature says.
-
-    Attributes:
-        contest: Contest id.
-        key: The key that signed, and why it was withdrawn since, if it was.
-    """
+    """The contest id and signing key of a verified reference."""
 
     contest: str
     key: ReferenceKey
 
 
 def verify_reference(election: PublicElection, reference: Reference) -> SignedReference:
-    """Check a reference's signature, by the reference key in use or by one that was withdrawn.
+    """Verify a reference's signature under the current key or a withdrawn one.
 
     Args:
         election: Pinned by the id that the bureau announced, or by the device.
         reference: Untrusted.
 
     Returns:
-        The contest, and which key signed: after a theft a signature alone shows nothing (REF-4).
+        The contest, and which key signed: after a theft a signature alone proves nothing (REF-4).
 
     Raises:
         VerificationError: Another election, key or contest (REF-2); an amendment is invalid (ACT-7).
@@ -226,7 +214,7 @@ def code_bits(election_id: bytes, leaf_hash: bytes) -> bytes:
 
 
 def bits_of_code(code: str) -> bytes:
-    """Return the bits of a short code, as `parse_code` returns it."""
+    """Return the bits of a code normalised by `parse_code`."""
     number = 0
     for symbol in code.replace("-", "")[:11]:
         number = number << 5 | _ALPHABET.index(symbol)
@@ -253,7 +241,7 @@ def parse_code(text: str) -> str:
 def _check_symbol(digits: list[int]) -> int:
     """Return the sum of alpha^(i+1) d_i over GF(32) = GF(2)[x]/(x^5 + x^2 + 1).
 
-    Finds every single wrong symbol and every exchange of two.
+    It detects any single wrong symbol and any transposition.
     """
     total = 0
     for digit in reversed(digits):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Signatures of the bureau: an act is an object that trustees sign, and a lawful quorum makes it the bureau's own.
+"""The trustees' signatures of acts; a lawful quorum signs for the bureau.
 
 Spec: ACT-8
 """
@@ -25,7 +25,7 @@ class TrusteeSignature(Part):
 
 
 class SignedAct(Document):
-    """An act of the bureau; without signatures it is a proposal, or an act of a test.
+    """An act of the bureau; only proposals and test acts may be unsigned.
 
     Spec: ACT-8
     """
@@ -45,7 +45,7 @@ class SignedAct(Document):
         return framed_digest("evote/v1/act", (self.replace(signatures=()).to_bytes(),))
 
     def with_signatures(self, *signatures: TrusteeSignature) -> Self:
-        """Return this act with more signatures, in the order of trustees' ids; a trustee has one."""
+        """Return this act with more signatures, one per trustee, sorted by id."""
         known = {one.trustee: one for one in (*signatures, *self.signatures)}
         return self.replace(signatures=tuple(known[name] for name in sorted(known)))
 
@@ -66,7 +66,7 @@ class ActSignature(Document):
         """Check the signature and return it in the form used in the act.
 
         Raises:
-            VerificationError: It is of another act, or of somebody who is not a trustee (ACT-8).
+            VerificationError: Another act, or an unknown trustee (ACT-8).
             InvalidSignature: It does not verify (ACT-8).
 
         Spec: ACT-8
@@ -83,15 +83,7 @@ class ActSignature(Document):
 
 
 def verify_trustee_signature(keys: KeyRecord, message: bytes, one: TrusteeSignature) -> None:
-    """Check one signature of an act.
-
-    Args:
-        message: `signed_bytes` of the act.
-        one: Untrusted.
-
-    Raises:
-        VerificationError: Nobody of the bureau has this id (ACT-8).
-        InvalidSignature: It does not verify (ACT-8).
+    """Check that an untrusted signature of an act's `signed_bytes` is valid and comes from a trustee.
 
     Spec: ACT-8
     """
@@ -108,14 +100,10 @@ def verify_trustee_signature(keys: KeyRecord, message: bytes, one: TrusteeSignat
 
 
 def verify_signed_act(keys: KeyRecord, act: SignedAct, mode: Mode) -> None:
-    """Check that different trustees who are a lawful quorum have signed an act, and that no signature is wrong.
-
-    Args:
-        act: Untrusted.
-        mode: In mode TEST an act may have no signatures at all.
+    """Check all signatures of an untrusted act and require a lawful quorum; in mode TEST it may be unsigned.
 
     Raises:
-        VerificationError: Somebody who is not a trustee, a repeated signer, or out of order; no lawful quorum (ACT-8).
+        VerificationError: Unknown, repeated or unsorted signers, or no lawful quorum (ACT-8).
         InvalidSignature: A signature does not verify (ACT-8).
 
     Spec: ACT-8
@@ -125,7 +113,7 @@ def verify_signed_act(keys: KeyRecord, act: SignedAct, mode: Mode) -> None:
     message = act.signed_bytes()
     for one in act.signatures:
         verify_trustee_signature(keys, message, one)
-    if list(act.signers) != sorted(set(act.signers)):  # else the same signatures would make several seals
+    if list(act.signers) != sorted(set(act.signers)):  # reordering would give another election id
         raise VerificationError(
             "The signatures of the act must be sorted by trustee id, without repeats.", check="ACT-8"
         )

@@ -30,7 +30,7 @@ class ShareStatement(Document):
 
 
 class ShareCheck(ShareStatement):
-    """`checked.json`: at this time the share was opened and was the committed one."""
+    """`checked.json`: the share was opened at this time and matched its commitment."""
 
     type: Literal["evote/share-check"] = "evote/share-check"
 
@@ -49,11 +49,7 @@ Statement = TypeVar("Statement", bound=ShareStatement)
 
 
 def sign_statement(bare: Statement, key: SigningKey) -> Statement:
-    """Return a statement with its signature.
-
-    Args:
-        bare: The statement; its signature is empty.
-        key: The trustee's; secret.
+    """Sign an unsigned statement with the trustee's secret key.
 
     Spec: KEY-10, KEY-12
     """
@@ -61,16 +57,7 @@ def sign_statement(bare: Statement, key: SigningKey) -> Statement:
 
 
 def verify_statement(keys: KeyRecord, election: bytes, statement: ShareStatement, *, check: str) -> None:
-    """Check that a trustee of this election signed a statement of it.
-
-    Args:
-        keys: The election's key record.
-        statement: Untrusted.
-        check: The rule that asks for it, KEY-10 or KEY-12.
-
-    Raises:
-        VerificationError: Another election, or nobody of the bureau (`check`).
-        InvalidSignature: The signature does not verify (`check`).
+    """Check that an untrusted statement is for this election and signed by a trustee; errors cite `check`.
 
     Spec: KEY-10, KEY-12
     """

@@ -14,7 +14,7 @@ from evote.manifest import Method
 from evote.record.keys import ProvenShare
 
 Machine = Literal["own", "common"]
-"""Whether a trustee decrypted on a machine of their own, or on one that serves several."""
+"""Whether a trustee decrypted on their own machine or a shared one."""
 
 Units = Annotated[tuple[Identifier, ...], Field(min_length=1, max_length=1000)]
 
@@ -79,7 +79,7 @@ class Claim(Part):
 
 
 class SeatStep(Part):
-    """How one seat beyond the quotient was given: every list's average, or remainder, and what decided."""
+    """The award of one seat beyond the quotient: each list's average or remainder, and the deciding rule."""
 
     seat: Count
     claims: tuple[Claim, ...]
@@ -110,7 +110,7 @@ class UnionVotes(Part):
 class SeatsRecord(Document):
     """`seats/<contest>.json`: votes cast / seats is the quotient, never rounded.
 
-    `lots` is the order that a drawing gave to lists that were equal, `drawing` the digest of that drawing.
+    `lots` is the drawn order of the tied lists, and `drawing` is that drawing's digest.
     """
 
     max_bytes: ClassVar[int] = 16 << 20

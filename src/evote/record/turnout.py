@@ -13,13 +13,13 @@ from evote.encoding import Count, Field, Identifier, Part, Time
 
 HOUR: Final = 3600
 MAX_CELLS: Final = 400
-"""Maximum number of cells of a contest: a longer vote is told in steps of several hours."""
+"""Maximum cells per contest; a longer vote is reported in steps of several hours."""
 
 FullHour = Annotated[Time, Field(multiple_of=HOUR)]
 
 
 class TurnoutCell(Part):
-    """How many voters voted from `start` until before `end`, both full hours."""
+    """The number of voters in [`start`, `end`), both on the hour."""
 
     start: FullHour
     end: FullHour
@@ -27,19 +27,14 @@ class TurnoutCell(Part):
 
 
 class ContestTurnout(Part):
-    """When the voters of a contest voted: cells that follow each other without a gap."""
+    """A contest's turnout, in consecutive cells."""
 
     contest: Identifier
     cells: Annotated[tuple[TurnoutCell, ...], Field(min_length=1, max_length=MAX_CELLS)]
 
 
 def turnout_span(opened: int, closed: int, grace_ends: int) -> tuple[int, int]:
-    """Return the first and last full hour of the period for which a closing reports turnout.
-
-    Args:
-        opened: When the vote was opened.
-        closed: When it was closed, not earlier.
-        grace_ends: Hour after which no ballot is taken.
+    """Return the start and end, on the hour, of the period that turnout covers; requires `opened <= closed`.
 
     Spec: ACT-9
     """
@@ -73,7 +68,7 @@ def merge_hours(marks: Mapping[int, int], span: tuple[int, int], minimum: int) -
             until = min(start + place * step, end)
             cells.append((begun, until, waiting))
             begun, waiting = until, 0
-    if begun < end:  # too few since the last cell: they belong to it
+    if begun < end:  # merge the undersized remainder into the last cell
         first, _, before = cells.pop() if cells else (start, end, 0)
         cells.append((first, end, before + waiting))
     return tuple(TurnoutCell.make(start=one, end=two, voters=number) for one, two, number in cells)

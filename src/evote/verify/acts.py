@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Seal, opening, closing, amendments: signed by register and bureau, at the sealed hours, as many marks as ballots.
+"""Checks of the seal, opening, closing and amendments: signatures, times, and marks against ballots.
 
 Spec: ACT
 """
@@ -25,14 +25,10 @@ from evote.verify.work.ballots import UnitTally
 
 
 def verify_seal(election: PublicElection, *, signed: bool = True) -> None:
-    """Check the seal's own fields: three different keys under their names, and a reason where it replaces another.
-
-    Args:
-        election: With its seal, untrusted.
-        signed: Whether the bureau must have signed it; False for a proposal.
+    """Check an untrusted seal's keys, its reason if it replaces another and, if `signed`, the bureau's signatures.
 
     Raises:
-        VerificationError: They are not (ACT-1); no lawful quorum has signed (ACT-8).
+        VerificationError: Misnamed or repeated keys, or a missing reason (ACT-1); no lawful quorum (ACT-8).
         InvalidSignature: A signature of a trustee does not verify (ACT-8).
         EncodingError: A key is not the text of a note key (BRD-5).
 
@@ -52,11 +48,7 @@ def verify_seal(election: PublicElection, *, signed: bool = True) -> None:
 
 
 def verify_bureau(election: PublicElection, act: SignedAct) -> None:
-    """Check that the bureau has signed an act; in a test election it may be unsigned.
-
-    Raises:
-        VerificationError: No lawful quorum, or a signer who is not a trustee, or a repeated signer (ACT-8).
-        InvalidSignature: A signature does not verify (ACT-8).
+    """Check that a lawful quorum signed an act; in a test election it may be unsigned.
 
     Spec: ACT-8
     """
@@ -79,15 +71,7 @@ def _verify_register_act(
 
 
 def verify_opening_act(election: PublicElection, act: Opening, *, signed: bool = True) -> None:
-    """Check that `open.json` belongs to this election, is signed by register and bureau, and is not too early.
-
-    Args:
-        act: Untrusted.
-        signed: Whether the bureau must have signed it; False for a proposal.
-
-    Raises:
-        VerificationError: Another election, a wrong time (ACT-2); no lawful quorum has signed (ACT-8).
-        InvalidSignature: Not signed by the register's key (ACT-2), or not by a trustee who is named (ACT-8).
+    """Check the election, time and signatures of an untrusted `open.json`; `signed` is False for a proposal.
 
     Spec: ACT-2, ACT-8
     """
@@ -97,16 +81,9 @@ def verify_opening_act(election: PublicElection, act: Opening, *, signed: bool =
 
 
 def verify_closing_form(election: PublicElection, act: Closing, *, signed: bool = True) -> None:
-    """Check what can be said of `close.json` without the ballots: signatures, hour, units, marks within the roll.
+    """Run the checks of an untrusted `close.json` that need no ballots: signatures, time, marks and turnout.
 
-    Args:
-        act: Untrusted.
-        signed: Whether the bureau must have signed it; False for a proposal.
-
-    Raises:
-        VerificationError: Another election, hour or shape; more marks than the roll has voters (ACT-3); no lawful
-            quorum has signed (ACT-8); turnout by hour that is not that of the marks, or tells of too few (ACT-9).
-        InvalidSignature: Not signed by the register's key (ACT-3), or not by a trustee who is named (ACT-8).
+    `signed` is False for a proposal.
 
     Spec: ACT-3, ACT-8, ACT-9
     """
@@ -137,21 +114,20 @@ def verify_closing_act(
     *,
     signed: bool = True,
 ) -> None:
-    """Check `close.json`: signatures and hour, shape, and as many ballots as attendance marks.
+    """Check the form of `close.json`, and that its attendance marks match the ballots.
 
     Args:
         opening: `open.json`, if it could be read.
         act: Untrusted.
-        ballots: The log up to its last ballot; None if log or ballots are wrong, which is found elsewhere.
-        tallies: What the verified ballots of each unit add up to.
-        signed: Whether the bureau must have signed it; False for a proposal.
+        ballots: The log up to its last ballot; None if an earlier step found the log or a ballot invalid.
+        signed: False for a proposal.
 
     Raises:
         VerificationError: As `verify_closing_form`; closed before it was opened (ACT-3); turnout
             outside the hours (ACT-9).
         InvalidSignature: As `verify_closing_form`.
-        BoardInconsistency: The log has other ballots than those that were closed (ACT-10).
-        TallyMismatch: Marks and ballots of a unit differ (ACT-4), or those of some weight (WGT-3).
+        BoardInconsistency: The log's ballots do not match the closing (ACT-10).
+        TallyMismatch: A unit's marks and ballots differ in total (ACT-4) or for one weight (WGT-3).
 
     Spec: ACT-3, ACT-4, ACT-8 to ACT-10, WGT-3
     """
@@ -187,11 +163,7 @@ def verify_closing_act(
 
 
 def audit_bureau(election: PublicElection, acts: Mapping[str, SignedAct | None], step: Step) -> None:
-    """Check the bureau's signatures of the acts that could be read.
-
-    Args:
-        acts: File name -> act.
-        step: Receives the findings (ACT-8).
+    """Check the bureau's signatures on the acts that could be read, given by file name.
 
     Spec: ACT-8
     """
@@ -202,14 +174,7 @@ def audit_bureau(election: PublicElection, acts: Mapping[str, SignedAct | None],
 
 
 def verify_amendment_in_time(act: Amendment, logged: Container[Kind]) -> None:
-    """Check that an amendment does not come too late.
-
-    Args:
-        act: Untrusted.
-        logged: Kinds of the entries that stand before it in the log.
-
-    Raises:
-        VerificationError: It does (AMD-4).
+    """Refuse an untrusted amendment that comes too late, given the kinds of entry `logged` before it.
 
     Spec: AMD-4
     """
@@ -224,15 +189,9 @@ def verify_amendment_in_time(act: Amendment, logged: Container[Kind]) -> None:
 def audit_amendments(
     election: PublicElection, entries: Sequence[tuple[Kind, bytes]], step: Step
 ) -> PublicElection:
-    """Check every amendment, up to the first that is wrong.
+    """Return the election with its untrusted amendments cut off at the first invalid one (AMD-1 to AMD-4).
 
-    Args:
-        election: With its amendments, untrusted.
-        entries: Kind and digest of every entry of the log that is not a ballot, in order.
-        step: Receives the finding (ACT-7, AMD-1 to AMD-4).
-
-    Returns:
-        The election with only the amendments before that one, which are the ones in force.
+    `entries` holds the kind and digest of every non-ballot log entry, in order.
 
     Spec: ACT-7, AMD
     """
@@ -254,14 +213,7 @@ def audit_amendments(
 
 
 def verify_amendment_order(election: PublicElection, logged: Sequence[bytes]) -> None:
-    """Check that the log names the amendments in the order of their numbers.
-
-    Args:
-        election: With its amendments, untrusted.
-        logged: Digests of the `amend` entries, in the order of the log.
-
-    Raises:
-        BoardInconsistency: It does not (ACT-7).
+    """Raise BoardInconsistency unless the `logged` digests match the untrusted amendments, in order.
 
     Spec: ACT-7
     """

@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The verification of a record, step by step in the order of the specification.
+"""Verification of a record, in the order of the specification.
 
-Everything is recomputed from the record alone. A step that needs what an earlier one could not establish is
-not done; the earlier failure stands in the report.
+Everything is recomputed from the record alone. A step that depends on a failed one is skipped.
 
 Spec: the catalogue of checks in record.md
 """
@@ -163,12 +162,7 @@ def verify_closing(
 def examine(
     path: Path | str, until: Stage, means: Means, progress: Progress
 ) -> tuple[Report, AuditState | None]:
-    """Verify a record; return the report and what was established, or None where nothing could be read.
-
-    Args:
-        path: The record's folder; untrusted.
-        means: Likewise.
-        progress: Likewise.
+    """Verify an untrusted record; return the report and the audit state, or None if it stopped before the log.
 
     Spec: ANS-1
     """
@@ -179,7 +173,7 @@ def examine(
             state = _examine(report, folder, means, progress)
     except EvoteError:
         raise
-    except OSError as error:  # of the temporary folder, for one
+    except OSError as error:  # for example in the temporary folder
         raise CouldNotCheck("System error: {reason}.", reason=reason_of(error), check="ANS-1") from None
     if report.failures:
         verify_at_rest(folder, head, report)
@@ -196,9 +190,9 @@ def _examine(report: Report, folder: RecordFolder, means: Means, progress: Progr
     report.election = election.id.hex()
     state = AuditState(folder, replace(election, amendments=()), election, means)
     state.certificate = _certificate(state)
-    if not _audit_manifest(report, election):  # nothing that follows can be read without its rules
+    if not _audit_manifest(report, election):  # later steps rely on a valid manifest
         return None
-    if not _audit_keys(report, state):  # no share can be read with a key that is not the policy's
+    if not _audit_keys(report, state):  # shares cannot be checked against an invalid key
         return None
     log_is_whole = _audit_log(report, state, progress)
     _audit_acts(report, state)
@@ -214,10 +208,10 @@ def _examine(report: Report, folder: RecordFolder, means: Means, progress: Progr
 
 
 def _certificate(state: AuditState) -> Certificate | None:
-    """Return what this user has verified of this log before, where that counts."""
+    """Return this user's latest certificate for the log, if `means` trusts certificates."""
     means = state.means
     if means.trusting and means.certificates is not None:
-        with suppress(EvoteError, OSError):  # then everything is verified
+        with suppress(EvoteError, OSError):  # fall back to verifying everything
             return means.certificates.latest(state.election.id, state.folder.log(state.election))
     return None
 
@@ -226,7 +220,7 @@ def _read_election(folder: RecordFolder, step: Step) -> PublicElection | None:
     election = None
     with step.finding(layout.SEAL, "ACT-1"):
         found = folder.election()
-        verify_seal(found, signed=False)  # its signatures are looked at with those of the other acts
+        verify_seal(found, signed=False)  # signatures are checked in _audit_acts
         _ = found.manifest.sizes, found.keys.positions, found.keys.modulus_certificate  # names and widths
         election = found
     return election  # noqa: RET504 - None if the block above failed
@@ -241,7 +235,7 @@ def _audit_manifest(report: Report, election: PublicElection) -> bool:
 def _audit_keys(report: Report, state: AuditState) -> bool:
     election = state.election
     with report.step("The key is sound and follows the policy", "KEY MOD") as step, step.finding(layout.KEYS):
-        if state.certificate is None:  # else: the same keys, by the election id
+        if state.certificate is None:  # a certificate covers the keys through the election id
             verify_key_record(election.keys, election.manifest)
     if step.failures:
         return False
@@ -259,7 +253,7 @@ def _audit_keys(report: Report, state: AuditState) -> bool:
 
 
 def _audit_log(report: Report, state: AuditState, progress: Progress) -> bool:
-    """Read the log once; return whether it is whole."""
+    """Read the log once; return whether it is intact."""
     means, election = state.means, state.election
     with (
         report.step("The log is complete and signed", "BRD") as log_step,
@@ -269,7 +263,7 @@ def _audit_log(report: Report, state: AuditState, progress: Progress) -> bool:
         if reader is None:
             state.tallies = empty_tallies(election)
             return False
-        keeper = None if report.failures else means.certificates  # with a wrong drill nothing is certified
+        keeper = None if report.failures else means.certificates  # never certify after a failed drill
         kept = keeper.journal(election.id) if keeper else nullcontext(None)
         with kept as journal:
             log = LogAudit(
@@ -293,7 +287,7 @@ def _audit_log(report: Report, state: AuditState, progress: Progress) -> bool:
 
 
 def _audit_growth(report: Report, reader: LogReader, earlier: Checkpoint) -> None:
-    """Compare the very log that was verified with an older copy's checkpoint."""
+    """Check that the log just verified extends an older copy's checkpoint."""
     with report.step("The log has only grown since the older copy", "BRD-15") as step:
         step.count = reader.checkpoint.size - 1
         with step.finding("checkpoint"):
@@ -342,7 +336,7 @@ def _audit_files(report: Report, state: AuditState) -> None:
 
 
 def audit_count(report: Report, state: AuditState) -> None:
-    """Check what is published of the count: sums, shares, openings, seats and minutes; nothing without a closing.
+    """Check the published sums, shares, openings, seats and minutes; do nothing without a closing.
 
     Spec: SUM, SHR, RES, SEA, MIN-1
     """
@@ -380,7 +374,7 @@ def _audit_end(report: Report, state: AuditState) -> None:
 
 
 def _audit_stage(report: Report) -> None:
-    """Say that a record is under way, where more was asked for."""
+    """Report a finding if the record has not reached the requested stage."""
     if STAGES.index(report.stage) < STAGES.index(report.until) and not report.failures:
         with (
             report.step("The record has reached the requested stage", "END-1") as step,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The closing checkpoint: the log's own at the closing, and cosigned by the witnesses' quorum.
+"""Checks of the closing checkpoint and the witnesses' cosignatures.
 
 Spec: ACT-5, ACT-6
 """
@@ -19,7 +19,7 @@ from evote.verify.sums import ClosingPoint
 def audit_closing_checkpoint(
     folder: RecordFolder, election: PublicElection, point: ClosingPoint, report: Report, step: Step
 ) -> None:
-    """Check the closing checkpoint against the log, its cosignatures and, unless less was asked for, their number.
+    """Check the closing checkpoint and its cosignatures; a quorum is required from the stage "closed" on.
 
     Spec: ACT-5, ACT-6, WIT-3
     """
@@ -28,7 +28,7 @@ def audit_closing_checkpoint(
         if (saved.size, saved.root) != (point.size, point.root):
             raise VerificationError("The closing checkpoint does not match the log.", check="ACT-5")
     with step.finding(layout.CLOSING_CHECKPOINT, "ACT-6"):
-        # Counting refuses a wrong cosignature at any stage.
+        # An invalid cosignature is refused at any stage.
         found = count_cosignatures(folder, election.manifest, layout.CLOSING_CHECKPOINT)
         if report.until in ("closed", "end"):
             verify_cosigned(folder, election.manifest)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Findings that come from the state of a copy: it is being written, or a medium has emptied a file.
+"""Findings caused by a bad copy: one that is still being written, or has an empty file.
 
 Spec: ANS-1
 """
@@ -20,18 +20,13 @@ from evote.record import layout
 from evote.verify.report import Finding, Report
 
 _STRANGE: Final = ("REC-1", "BRD-14")
-"""The file should not be there at all."""
+"""Rules broken by a file that should not exist."""
 
 
 def verify_at_rest(folder: RecordFolder, head: bytes, report: Report) -> None:
-    """Give no verdict on a record that fails because it is being written.
+    """Raise CouldNotCheck if a record failed because it changed or the office is still publishing it.
 
-    Args:
-        head: Its checkpoint before it was read.
-        report: With findings.
-
-    Raises:
-        CouldNotCheck: It changed meanwhile; or it is the office's own, in the middle of a publication.
+    `head` is its checkpoint from before the verification.
     """
     if folder.head() != head:
         raise CouldNotCheck(

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Statements that key shares are destroyed, as the record holds them.
+"""Checks of published statements that key shares were destroyed.
 
 Spec: KEY-12
 """
@@ -15,10 +15,7 @@ from evote.verify.report import Step
 
 
 def audit_destructions(folder: RecordFolder, election: PublicElection, step: Step) -> tuple[str, ...]:
-    """Check every statement in the record; return the names of those whose shares are stated to be destroyed.
-
-    Args:
-        step: Receives the findings (KEY-12).
+    """Check every statement of destruction and return the names of the trustees with a valid one.
 
     Spec: KEY-12
     """

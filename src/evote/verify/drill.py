@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The drill: before sealing, the bureau opens units that nobody chose, with every required quorum.
+"""The drill: before sealing, every required quorum opens values that nobody chose.
 
 Spec: DRL
 """
@@ -33,7 +33,7 @@ def drill_seed(keys: KeyRecord, contributions: Sequence[DrillContribution]) -> b
         contributions: One from every position, in order of (group, member).
 
     Raises:
-        VerificationError: A position is missing, stands twice or out of order, or drilled another key (DRL-1).
+        VerificationError: A position is missing, is repeated or out of order, or drilled another key (DRL-1).
 
     Spec: DRL-1, DRL-2
     """
@@ -74,7 +74,7 @@ def required_quorums(keys: KeyRecord) -> Iterator[SelectedMembers]:
 def drill_items(
     keys: KeyRecord, shares: DrillShares, contexts: Sequence[DecryptionContext]
 ) -> list[DecryptionItem]:
-    """Return what has to be verified of one position's shares."""
+    """Return the statements and proofs of one position's shares."""
     position = keys.positions[shares.group, shares.member]
     return [one.item(keys, position, context) for context, one in zip(contexts, shares.values, strict=True)]
 
@@ -86,7 +86,7 @@ def verify_drill_shares(
 
     Raises:
         VerificationError: Shares of another drill (DRL-3).
-        InvalidProof: A share does not prove; `subject` is its position "group.member" (DEC-1 to DEC-4).
+        InvalidProof: A share is invalid; `subject` is its position "group.member" (DEC-1 to DEC-4).
 
     Spec: DRL-3
     """
@@ -148,7 +148,7 @@ def verify_drill_roots(
     """Check that every value has its root and that every required quorum gives it.
 
     Raises:
-        InvalidProof: DRL-4 a root is wrong, DRL-5 a quorum gives another; `subject` is the quorum.
+        InvalidProof: A root is invalid (DRL-4), or the quorum in `subject` gives a different one (DRL-5).
 
     Spec: DRL-4, DRL-5
     """

@@ -22,11 +22,9 @@ from evote.verify.state import AuditState
 
 
 def audit_events(report: Report, state: AuditState) -> None:
-    """Check the chain of events and their order in the log, and that no act came into force that was withdrawn.
+    """Check the chain of events against an intact log, and that no withdrawn act came into force.
 
-    Args:
-        report: Takes the step, its findings (EVT-1, ACT-11), and a note where there are alerts.
-        state: Of a record whose log is whole; takes what was withdrawn.
+    Also set `state.withdrawn` and note any alerts in the report.
 
     Spec: EVT-1, ACT-11
     """
@@ -52,7 +50,7 @@ def audit_events(report: Report, state: AuditState) -> None:
 
 
 def _acts(state: AuditState) -> Iterator[tuple[Kind, str, SignedAct]]:
-    """Yield the acts that have an entry of their own and can be withdrawn, with the names of their proposals."""
+    """Yield the kind, proposal name and act for each logged act that could have been withdrawn."""
     if state.opening is not None:
         yield Kind.OPEN, OPEN, state.opening
     for act in state.amended.amendments:
@@ -62,15 +60,7 @@ def _acts(state: AuditState) -> Iterator[tuple[Kind, str, SignedAct]]:
 
 
 def verify_not_withdrawn(name: str, act: SignedAct, withdrawn: Container[str]) -> None:
-    """Check that an act was not withdrawn before it came into force.
-
-    Args:
-        name: Of its proposal.
-        act: Untrusted.
-        withdrawn: What the events before it say of acts that were withdrawn.
-
-    Raises:
-        VerificationError: It was (ACT-11).
+    """Raise VerificationError if an untrusted act appears in `withdrawn`, the details of earlier withdrawal events.
 
     Spec: ACT-11
     """

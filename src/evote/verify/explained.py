@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The values that a check compares in a record: both sides of its equation, for one example.
+"""Both sides of a check's equation, for one example from a record.
 
-The example is the ballot, share or file that the report finds wrong, else the first one.
+The example is the ballot, share or file that failed the check, or else the first one.
 
 Spec: REC-6
 """
@@ -32,15 +32,7 @@ NamedValue = tuple[str, object]
 
 
 def values_seen(rule: str, report: Report, state: AuditState) -> Iterator[NamedValue]:
-    """Yield what a check compares; nothing for a rule without values of its own.
-
-    Args:
-        rule: Identifier, as `SEL-4`.
-        report: What was found; names the example.
-        state: What was established.
-
-    Raises:
-        EvoteError: The example cannot be read.
+    """Yield the values, if any, that a rule such as `SEL-4` compares; raise EvoteError if they are unreadable.
 
     Spec: REC-6
     """

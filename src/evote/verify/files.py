@@ -35,10 +35,7 @@ def file_digest(folder: RecordFolder, name: str) -> bytes:
 
 
 def verify_known_files(folder: RecordFolder, election: PublicElection, step: Step) -> None:
-    """Refuse every file that a record of this election cannot have; the reader of the log checks the log's own.
-
-    Raises:
-        VerificationError: REC-1, through `step`.
+    """Report every file that does not belong in this record; `LogReader` checks the log's files.
 
     Spec: REC-1
     """
@@ -56,11 +53,7 @@ def verify_known_files(folder: RecordFolder, election: PublicElection, step: Ste
 
 
 def is_known_file(election: PublicElection, name: str) -> bool:
-    """Tell whether a record of this election can have a file of this name; of the log's own, at some size.
-
-    Args:
-        election: Its manifest and keys give the names.
-        name: Untrusted.
+    """Tell whether an untrusted file name can occur in this election's record, at any log size.
 
     Spec: REC-1
     """
@@ -89,12 +82,7 @@ def _possible_files(election: PublicElection) -> Iterator[str]:
 def verify_entries(
     folder: RecordFolder, entries: Sequence[tuple[Kind, bytes]], step: Step, *, whole: bool
 ) -> None:
-    """Check that entries and files name each other, each once.
-
-    Args:
-        entries: Kind and digest of every entry that is not a ballot.
-        step: Receives the findings (REC-3).
-        whole: Whether what comes after the closing is looked at.
+    """Check that non-ballot entries and files match one to one; `whole` includes the tally and the end.
 
     Spec: REC-3
     """

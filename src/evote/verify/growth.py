@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A newer copy of a record against an older one: the log only grew, and what is new is right.
+"""Incremental verification of a record against an older copy.
 
 Spec: REC-8
 """
@@ -44,8 +44,8 @@ def audit_since(
         The report on the newer record. A log that did not grow from the older one is a finding (BRD-15).
 
     Raises:
-        StateError: There are no certificates to go by.
-        CouldNotCheck: The older copy cannot be read, or is the longer one and continues the other.
+        StateError: `means` has no certificates.
+        CouldNotCheck: The older copy cannot be read, or extends the newer one.
 
     Spec: REC-8, BRD-15
     """
@@ -58,7 +58,7 @@ def audit_since(
 def _checkpoint(older: RecordFolder, newer: RecordFolder) -> Checkpoint:
     """Return the older copy's checkpoint; a fault in that copy is never blamed on the newer one."""
     head = None
-    with suppress(*REFUSALS):  # the verification says so
+    with suppress(*REFUSALS):  # the audit reports it
         head = newer.log(newer.election()).checkpoint
     try:
         log = older.log(older.election())

@@ -16,7 +16,7 @@ from evote.record.keys import KeyRecord
 
 
 def verify_key_record(keys: KeyRecord, plan: Election) -> None:
-    """Check the key record of an election; return silently if the key is fit for it.
+    """Check that a key record is valid for an election. Only the drill shows that the key can decrypt.
 
     What this cannot show, that the key opens what it should, is shown by the drill.
 

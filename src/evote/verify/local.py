@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Verifying on this machine: its processes, and what this user has verified before."""
+"""Verification with local worker processes and this user's certificates."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from evote.verify.work.certificate import Certificates
 from evote.verify.work.engine import Engine
 from evote.verify.work.processes import Processes
 
-_WORTH_WORKERS = 1000  # entries; fewer are verified before a worker has started
+_WORTH_WORKERS = 1000  # entries; fewer take less time than starting a worker
 
 
 def free_cores() -> int:
@@ -29,7 +29,7 @@ def local_engine(workers: int | None) -> Iterator[Engine]:
         return
     try:
         pool = Processes(count)
-    except (OSError, ImportError):  # a machine without semaphores: one process does it all
+    except (OSError, ImportError):  # no semaphores on this machine: use one process
         yield Engine()
         return
     try:

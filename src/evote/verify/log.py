@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One pass over the log: entries and tiles here, ballots part by part wherever the engine has them verified.
+"""One pass over the log, checking entries and tiles here and handing the ballots to the engine in parts.
 
 Spec: BRD, BAL, SEL, SUM-1
 """
@@ -29,25 +29,19 @@ from evote.verify.work.engine import Engine, PartQueue
 from evote.verify.work.parts import BundlePart, LogPart, PartResult
 
 Progress = Callable[[str, int, int], None]
-"""Called with what is being done, how much of it is done, and how much there is."""
+"""Called with (what, done, total)."""
 
 
 @dataclass(slots=True)
 class LogAudit:
-    """A pass over a log, and what it has established.
+    """A pass over a log, and its results.
 
     Attributes:
-        election: What the ballots must belong to.
-        reader: The log.
-        engine: Who verifies the parts.
-        progress: Told about entries whose ballots are done.
-        certificates: Of this user.
-        certificate: What was verified before and is not read again.
-        journal: Keeps the parts that are done.
+        certificate: Covers a verified prefix, which is not read again.
+        journal: Saves finished parts.
         files: Entries that are not ballots.
-        tallies: What the ballots add up to.
-        resumed: How many parts an interrupted verification had done.
-        redone: How many parts a worker was lost for.
+        resumed: Number of parts reused from an interrupted run.
+        redone: Number of parts verified here after a worker failed.
     """
 
     election: PublicElection
@@ -80,7 +74,7 @@ class LogAudit:
                 self._take(*done, log_step)
             self._findings |= {one.index: one for one in self._squares.copies()}
         self.redone = queue.redone
-        for _, one in sorted(self._findings.items()):  # of a copy, it is said that it is one
+        for _, one in sorted(self._findings.items()):  # a duplicate is reported only as such
             ballot_step.fail(VerificationError(one.phrase, check=one.check, subject=f"ballot {one.index}"))
         self._conclude(clean=not log_step.failures and not ballot_step.failures)
 
@@ -94,7 +88,7 @@ class LogAudit:
         return next((one.index + 1 for one in self.files if one.kind == Kind.CLOSE), 0)
 
     def add_notes(self, report: Report) -> None:
-        """Note what this run took from earlier ones, what it found against them, and what it had to redo."""
+        """Note reused work, conflicts with earlier runs, and parts that had to be redone."""
         if self.certificate is not None:
             report.note(
                 "Keys, drill and the first {size} entries were verified before: your own certificate, root {root}.",
@@ -123,7 +117,7 @@ class LogAudit:
             )
 
     def _take_up(self, certificate: Certificate) -> None:
-        """Start from what was verified before."""
+        """Resume from a certificate."""
         for unit, tally in tallies_of(certificate.sums).items():
             self.tallies[unit].add(tally, self.election.key.square)
         self.files += certificate.entries
@@ -131,7 +125,7 @@ class LogAudit:
         self._last = certificate.prefix
 
     def _hand_out(self, queue: PartQueue, log_step: Step, ballot_step: Step) -> None:
-        """Read the entries, and hand out a part whenever enough of them stand together."""
+        """Read the entries and submit them in parts."""
         size, left = self.reader.checkpoint.size, self.journal.ends() if self.journal else {}
         usual = self.engine.part_entries(size - self._last.size)
         held: list[Bundle] = []
@@ -150,7 +144,7 @@ class LogAudit:
                 if bundle.end - first >= usual or bundle.end in (left.get(first), *left):
                     ready, held = held, []
                     self._submit(queue, ready, log_step)
-        except REFUSALS:  # what stands before the fault is verified all the same
+        except REFUSALS:  # still verify the entries before the fault
             if held:
                 self._submit(queue, held, log_step)
             raise
@@ -169,7 +163,7 @@ class LogAudit:
             self._take(*done, log_step)
 
     def _take(self, part: LogPart, root: bytes, result: PartResult, log_step: Step) -> None:
-        """Add what a part has shown."""
+        """Merge the result of a part."""
         self._parts.append(part_name(part.first, part.end, root))
         if result.error:
             check, subject, sentence = result.error
@@ -195,7 +189,7 @@ class LogAudit:
         if not clean:
             self.journal.forget()
             return
-        with suppress(EncodingError):  # of weights that no election can have, nothing is certified
+        with suppress(EncodingError):  # impossible weights are not certified
             self.journal.certify(
                 Certificate.make(
                     software=self.journal.certificates.software,

@@ -14,10 +14,9 @@ from evote.phrases import Phrase
 
 
 def tell_drawings(drawings: Sequence[Drawing]) -> Iterator[Phrase]:
-    """Yield how each drawing was made and what it decided, with what was read aloud, to be compared with paper.
+    """Describe each drawing, with the digests that were read aloud, for comparison with paper notes.
 
-    Args:
-        drawings: Of one purpose, in the order of their contests.
+    The drawings must share one purpose and be in contest order.
 
     Spec: LOT-8
     """

@@ -20,7 +20,7 @@ from evote.verify.sums import ClosingPoint
 
 @dataclass(frozen=True, slots=True)
 class Course:
-    """How an election went: its acts, its closing checkpoint and who opened the sums."""
+    """The acts, closing checkpoint and key holders that the minutes report."""
 
     opening: Opening
     closing: Closing
@@ -29,10 +29,7 @@ class Course:
 
 
 def derive_minutes(election: PublicElection, contest: Contest, course: Course, seats: SeatsRecord) -> Minutes:
-    """Return the minutes of a contest: every figure follows from the record.
-
-    Args:
-        course: Acts, closing checkpoint and key holders.
+    """Derive the minutes of a contest from the record.
 
     Spec: MIN-1
     """
@@ -80,7 +77,7 @@ def derive_minutes(election: PublicElection, contest: Contest, course: Course, s
 
 
 def key_holders(election: PublicElection, shares: Iterable[DecryptionShare]) -> tuple[KeyHolder, ...]:
-    """Return the trustees of these shares, in the policy's order; «common» if any of their shares is.
+    """Return the trustees of these shares in policy order, marked "common" if they ever used a shared machine.
 
     Spec: MIN-1, SHR-7
     """

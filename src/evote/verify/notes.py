@@ -32,11 +32,7 @@ _INCIDENTS: Final = {
 
 
 def add_notes(report: Report, state: AuditState) -> None:
-    """Note test settings, weak protection and departures from the plan.
-
-    Args:
-        report: Takes the notes; of a verification that got beyond manifest and keys.
-        state: What was established.
+    """Note test settings, weak protection and departures from the plan; manifest and keys must be verified.
 
     Spec: REC-6, LOT-8
     """
@@ -67,7 +63,7 @@ def add_notes(report: Report, state: AuditState) -> None:
 
 
 def _note_company(report: Report, manifest: Manifest) -> None:
-    """Note where few people vote together, so that what is published can tell how.
+    """Note groups so small that published results could reveal their votes.
 
     Spec: WGT
     """
@@ -89,7 +85,7 @@ def _note_company(report: Report, manifest: Manifest) -> None:
 
 
 def _note_clocks(report: Report, state: AuditState) -> None:
-    """Note where amendments and closing state other times than their order in the log (ACT-12)."""
+    """Note amendments and closings whose times contradict their order in the log (ACT-12)."""
     times = [one.time for one in state.election.amendments]
     if state.point is not None and state.closing is not None:
         times.insert(state.point.amendments, state.closing.time)

@@ -16,11 +16,7 @@ from evote.seats import Allocation, ListTally, allocate_seats, votes_of_unions
 
 
 def tied_lists(contest: Contest, counts: Sequence[int] | None) -> tuple[str, ...]:
-    """Return between which lists lots must be drawn, ascending; nothing where no tie needs it.
-
-    Args:
-        contest: A contest.
-        counts: Counts over all units, blank first; None if the contest is withheld.
+    """Return the sorted ids of the lists that must draw lots, if any; `counts` is as in `derive_seats`.
 
     Spec: SEA-6
     """
@@ -32,10 +28,7 @@ def tied_lists(contest: Contest, counts: Sequence[int] | None) -> tuple[str, ...
 
 
 def tie_subject(election: PublicElection, contest: Contest, tied: Sequence[str]) -> DrawingSubject:
-    """Return what a drawing between lists that are equal at the count is about.
-
-    Args:
-        tied: From `tied_lists`.
+    """Return the subject of a drawing between the lists from `tied_lists`.
 
     Spec: SEA-12
     """
@@ -51,16 +44,7 @@ def tie_subject(election: PublicElection, contest: Contest, tied: Sequence[str])
 def verify_tie_drawing(
     election: PublicElection, contest: Contest, counts: Sequence[int] | None, drawing: Drawing | None
 ) -> None:
-    """Check that lots were drawn exactly where a tie needs it, and as the drawing says.
-
-    Args:
-        counts: Counts over all units, blank first; None if the contest is withheld.
-        drawing: Untrusted; None if none was recorded.
-
-    Raises:
-        StateError: A tie needs a drawing of lots (SEA-6); `subject` names the lists.
-        TallyMismatch: Lots were drawn that no tie needed (SEA-8).
-        VerificationError: The drawing is of something else, or was not made as it says (LOT).
+    """Check that a valid drawing exists exactly when a tie needs one; it is untrusted. Raises as `derive_seats`.
 
     Spec: SEA-6, SEA-8, SEA-12
     """
@@ -91,8 +75,8 @@ def derive_seats(
 
     Raises:
         StateError: A tie needs a drawing of lots (SEA-6); `subject` names the lists.
-        TallyMismatch: Lots were drawn that no tie needed (SEA-8).
-        VerificationError: The drawing is of something else, or was not made as it says (LOT).
+        TallyMismatch: Lots were drawn without a tie (SEA-8).
+        VerificationError: The drawing is invalid or has another subject (LOT).
 
     Spec: SEA-1 to SEA-12
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is published after the closing, file by file against what the record gives.
+"""Checks of the files published after the closing.
 
 Spec: SUM, SHR, RES, SEA, MIN, END
 """
@@ -43,7 +43,7 @@ def audit_sums(folder: RecordFolder, sums: Mapping[str, Sum], step: Step) -> Non
 def audit_shares(
     folder: RecordFolder, election: PublicElection, sums: Mapping[str, Sum], step: Step
 ) -> tuple[KeyHolder, ...]:
-    """Verify every published decryption share in one batch; return who gave a right one, and on which machine.
+    """Verify all published decryption shares in one batch and return the holders of the valid ones.
 
     Every sum with ballots needs the shares of a lawful quorum, however it was opened.
 
@@ -122,10 +122,7 @@ def audit_outcomes(
 
 
 def expected_minutes(folder: RecordFolder, election: PublicElection) -> tuple[ContestMinutes, ...]:
-    """Return the minutes of all contests as the bureau's act names them, in the order of the manifest.
-
-    Raises:
-        VerificationError: A file is missing (REC-2).
+    """Return the digest of each contest's minutes, in manifest order; the files must exist (REC-2).
 
     Spec: MIN-2
     """
@@ -138,16 +135,9 @@ def expected_minutes(folder: RecordFolder, election: PublicElection) -> tuple[Co
 def verify_minutes_act(
     folder: RecordFolder, election: PublicElection, closing: Closing, act: MinutesAct, *, signed: bool = True
 ) -> None:
-    """Check `minutes.json`; return silently if it adopts the minutes of this record, after the closing.
+    """Check that an untrusted `minutes.json` adopts this record's minutes and does not predate the closing.
 
-    Args:
-        act: Untrusted.
-        signed: Whether the bureau must have signed it; False for a proposal.
-
-    Raises:
-        VerificationError: Another election or time (MIN-2); no lawful quorum has signed (ACT-8).
-        TallyMismatch: It names other minutes (MIN-2).
-        InvalidSignature: A signature of a trustee does not verify (ACT-8).
+    `signed` is False for a proposal.
 
     Spec: MIN-2, ACT-8
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a verification found.
+"""The report of a verification.
 
 Spec: REC-6
 """
@@ -153,12 +153,8 @@ class Report:
 
 
 def raise_first(report: Report) -> None:
-    """Raise what a report found first; return silently if the record is verified.
-
-    Raises:
-        VerificationError: The first finding, or the record has not reached the stage (END-1).
-    """
-    if report.failures and report.steps[-1].checks != "END-1":  # whose advice is for `evote verify` alone
+    """Raise VerificationError for a report's first finding, or if the stage was not reached (END-1)."""
+    if report.failures and report.steps[-1].checks != "END-1":  # its advice only suits `evote verify`
         first = report.failures[0]
         raise VerificationError(
             "{place}: {detail}",

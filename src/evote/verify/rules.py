@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The specification's own text of a rule.
+"""Looking up a rule in the specification.
 
 Spec: REC-6
 """
@@ -20,7 +20,7 @@ _LINK = re.compile(r"\[([^\]]+)\]\([^)]*\)")
 
 
 def _pages() -> Iterator[Traversable]:
-    """Yield the specification's pages: of the installed package, or of the sources beside it."""
+    """Yield the specification's pages from the installed package or the source tree."""
     installed = files("evote") / "specification"
     folder = installed if installed.is_dir() else Path(__file__).parents[3] / "docs" / "spec"
     if folder.is_dir():
@@ -35,13 +35,9 @@ def _specification() -> tuple[tuple[str, str], ...]:
 
 
 def rule_text(rule: str) -> str:
-    """Return what the specification says of a rule: section, paragraph or row, and the catalogue of checks.
+    """Return the specification's text for a rule such as `SEL-4`; raise ParameterError if it is unknown.
 
-    Args:
-        rule: Identifier, as `SEL-4`; or the beginning of several, as `SEL`, for their rows in the catalogue alone.
-
-    Raises:
-        ParameterError: There is no such rule.
+    A family such as `SEL` gives only its rows in the catalogue of checks.
 
     Spec: REC-6
     """
@@ -61,7 +57,7 @@ def rule_text(rule: str) -> str:
 
 
 def _parts(page: str, rule: str) -> Iterator[str]:
-    """Yield the section under a heading with the rule's name, its paragraph, or its row of a table."""
+    """Yield the section, paragraph or table row that defines a rule."""
     section = re.search(rf"^(##+) {rule} .*?(?=^##|\Z)", page, re.DOTALL | re.MULTILINE)
     paragraph = re.search(rf"^\*\*{rule} .*?(?=\n\n|\Z)", page, re.DOTALL | re.MULTILINE)
     for found in filter(None, (section, paragraph)):
@@ -72,7 +68,7 @@ def _parts(page: str, rule: str) -> Iterator[str]:
 
 
 def _rows(text: str, rule: str) -> Iterator[str]:
-    """Yield the rows of tables that are about a rule, or about any of a family."""
+    """Yield the table rows for a rule or a family of rules."""
     prefix, _, number = rule.partition("-")
     for row in re.findall(rf"^\| {prefix}-\d[^|]*\|.*$", text, re.MULTILINE):
         names = [int(one) for one in re.findall(rf"{prefix}-(\d+)", row.split("|")[1])]

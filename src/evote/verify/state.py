@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a record is verified, and what has been established of it so far.
+"""The resources and intermediate results of a verification.
 
 Spec: REC-6, REC-7
 """
@@ -39,10 +39,10 @@ class Means:
 
 @dataclass(slots=True)
 class AuditState:
-    """What has been established of a record so far, and with what means.
+    """The intermediate results of a verification.
 
-    `election` has the amendments that were found to be right; `amended` has them as they were read. `withdrawn` has
-    one item per event: its detail if it withdrew an act, otherwise "".
+    `election` has only the valid amendments; `amended` has all of them. `withdrawn` has one item per event: its detail
+    if it withdrew an act, otherwise "".
     """
 
     folder: RecordFolder
@@ -62,10 +62,7 @@ class AuditState:
     withdrawn: tuple[str, ...] = ()
 
     def verify_one_history(self) -> None:
-        """Refuse a log of which this user has verified another history before.
-
-        Raises:
-            BoardInconsistency: It is one (BRD-15).
+        """Raise BoardInconsistency if this user has verified a conflicting history of the log (BRD-15).
 
         Spec: REC-7
         """
@@ -77,7 +74,7 @@ class AuditState:
         return [digest for entry_kind, digest in self.entries if entry_kind == kind]
 
     def kinds_before(self, kind: Kind, digest: bytes = b"") -> list[Kind]:
-        """Return the kinds of the entries that stand before the first of a kind, and of a digest if one is given."""
+        """Return the kinds of the entries before the first one with this kind and, if given, this digest."""
         found: list[Kind] = []
         for entry_kind, entry_digest in self.entries:
             if entry_kind == kind and digest in (b"", entry_digest):

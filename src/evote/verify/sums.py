@@ -22,7 +22,7 @@ from evote.verify.work.ballots import UnitTally
 
 @dataclass(frozen=True, slots=True)
 class ClosingPoint:
-    """The closing checkpoint: the log's size and root right after `close`, and how many amendments it has by then."""
+    """The log's size, root and number of amendments just after `close`."""
 
     size: int
     root: bytes
@@ -33,10 +33,6 @@ def opened_groups(
     manifest: Manifest, contest: str, tallies: Mapping[str, UnitTally]
 ) -> tuple[tuple[Unit, ...], ...]:
     """Return the groups of units whose sums are opened; none if the contest is withheld.
-
-    Args:
-        manifest: As sealed.
-        tallies: What the verified ballots of each unit add up to.
 
     Spec: SUM-2, WGT-6
     """
@@ -49,10 +45,7 @@ def opened_groups(
 def expected_sums(
     election: PublicElection, closing: ClosingPoint, tallies: Mapping[str, UnitTally]
 ) -> dict[str, Sum]:
-    """Return every sum that the sealed plan opens: name of the group of units -> sum.
-
-    Args:
-        tallies: What the verified ballots of each unit add up to.
+    """Return the sums of verified ballots that the sealed plan opens, keyed by each group's first unit.
 
     Spec: SUM-1, SUM-2
     """
@@ -76,7 +69,7 @@ def expected_sums(
 
 
 def sum_context(election: PublicElection, total: Sum) -> DecryptionContext:
-    """Return where shares of a sum are made (FS-4)."""
+    """Return the decryption context of a sum (FS-4)."""
     key = election.key
     ciphertext = key.read_ciphertext(total.ciphertext)
     return tally_context(key, election.id, total.closing_size, total.closing_root, total.unit, ciphertext)
@@ -88,13 +81,10 @@ def needs_opening(total: Sum) -> bool:
 
 
 def share_item(election: PublicElection, total: Sum, posted: DecryptionShare) -> DecryptionItem:
-    """Check all of a posted share but its proof, and return what remains to be proved.
-
-    Args:
-        posted: Untrusted.
+    """Check an untrusted share except for its proof, and return the statement and proof to verify.
 
     Raises:
-        VerificationError: SHR-1 another election, closing or sum; SHR-2 nobody of the bureau.
+        VerificationError: SHR-1 another election, closing or sum; SHR-2 an unknown trustee.
         InvalidSignature: The trustee's signature does not verify (SHR-3).
         EncodingError: A number has the wrong width (PAR-3).
 
@@ -118,10 +108,7 @@ def share_item(election: PublicElection, total: Sum, posted: DecryptionShare) ->
 def find_invalid_shares(
     election: PublicElection, sums: Mapping[str, Sum], posted: Iterable[DecryptionShare]
 ) -> dict[tuple[str, str], VerificationError]:
-    """Return (unit, trustee) -> error of every posted share that is invalid.
-
-    Args:
-        posted: Untrusted.
+    """Verify untrusted shares and return (unit, trustee) -> error for the invalid ones.
 
     Spec: SHR-1 to SHR-4, DEC-5
     """
@@ -141,7 +128,7 @@ def find_invalid_shares(
             invalid[name] = VerificationError(error.phrase, check=error.check or "SHR-1")
     unproved = find_invalid_decryptions(items)
     invalid |= {names[index]: error for index, error in unproved.items()}
-    # Among the right ones alone: a wrong share shuts nobody out.
+    # Only valid shares count as duplicates, so an invalid one cannot displace another.
     taken: dict[tuple[str, int, int], str] = {}
     for index, ((unit, trustee), (statement, _)) in enumerate(zip(names, items, strict=True)):
         if index in unproved:
@@ -172,10 +159,7 @@ def opening_statement(election: PublicElection, total: Sum) -> OpeningStatement:
 
 
 def verify_result(election: PublicElection, total: Sum, result: Result) -> None:
-    """Check a published opening and its counts; return silently if they are those of the sum.
-
-    Args:
-        result: Untrusted.
+    """Check an untrusted opening and its counts against the sum.
 
     Raises:
         TallyMismatch: Another sum (RES-1), or counts other than the opening's (RES-2).

@@ -15,14 +15,9 @@ from evote.record.turnout import ContestTurnout, turnout_span
 
 
 def verify_turnout(manifest: Manifest, act: Closing) -> None:
-    """Check turnout by hour against the marks of the same closing; return silently if it is right.
+    """Check that untrusted hourly turnout has no gaps or undersized cells, and adds up to the marks.
 
-    Args:
-        manifest: Gives the contests and the sealed minimum.
-        act: Its marks name each unit of the plan once, in order; its turnout is untrusted.
-
-    Raises:
-        VerificationError: Other contests, a gap, too few voters in a cell, or another sum than the marks (ACT-9).
+    The marks must already name each unit once, in order.
 
     Spec: ACT-9
     """
@@ -59,14 +54,9 @@ def _verify_cells(turnout: ContestTurnout, minimum: int) -> None:
 
 
 def verify_turnout_span(hours: Timetable, opening: Opening, act: Closing) -> None:
-    """Check that turnout by hour is told from the hour of the opening to that of the closing.
+    """Check that hourly turnout runs from the opening to the closing, under the timetable in force.
 
-    Args:
-        hours: Those in force.
-        act: A closing whose turnout has the right shape, not earlier than the opening.
-
-    Raises:
-        VerificationError: It is not (ACT-9).
+    The closing must have passed `verify_turnout` and must not predate the opening.
 
     Spec: ACT-9
     """

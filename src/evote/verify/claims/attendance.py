@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checking who is committed to as having voted: a voter's own proof, and the bureau's whole list.
+"""Checks of a voter's attendance proof and of the bureau's attendance list.
 
-Neither is part of the record; the record has the roots.
+The record holds only their Merkle roots.
 
 Spec: ATT
 """
@@ -47,8 +47,8 @@ def read_closing(folder: RecordFolder, election: PublicElection) -> Closing:
 
     Raises:
         ParameterError: The manifest breaks a rule (MAN).
-        VerificationError: There is none (REC-2); not of this election or of another form (ACT-1, ACT-3); not where the
-            closing checkpoint says (ACT-5, REC-3).
+        VerificationError: The closing is missing (REC-2), malformed or from another election (ACT-1, ACT-3), or does
+            not match the closing checkpoint (ACT-5, REC-3).
         InvalidSignature: Not signed by the register's or the log's key (ACT-3, BRD-6).
         EncodingError: A file is not canonical (ENC, BRD).
         StorageError: The log cannot be read.
@@ -73,7 +73,7 @@ def read_closing(folder: RecordFolder, election: PublicElection) -> Closing:
 
 
 def verify_attendance(election: PublicElection, closing: Closing, proof: AttendanceProof) -> None:
-    """Check a voter's proof; return silently if it is right, whether it says «voted» or «not voted».
+    """Check a voter's proof that they did or did not vote.
 
     Args:
         election: Pinned by its id.
@@ -81,8 +81,8 @@ def verify_attendance(election: PublicElection, closing: Closing, proof: Attenda
         proof: Untrusted. The caller must check that it names the intended voter and contest.
 
     Raises:
-        VerificationError: Another election, or a contest and section that it does not have (ATT-4); not on the sealed
-            roll as it says (ATT-5); the closing says otherwise of this voter (ATT-6).
+        VerificationError: Wrong election, contest or section (ATT-4), or a mismatch with the sealed roll (ATT-5) or the
+            closing (ATT-6).
 
     Spec: ATT-4 to ATT-6
     """
@@ -121,14 +121,9 @@ def _of_unit(commitments: Iterable[UnitCommitment], unit: str, check: str) -> Un
 
 
 def verify_roll(manifest: Manifest, lines: Iterable[AttendanceLine]) -> None:
-    """Check that a list matches the sealed roll and has no duplicate voters; marks are ignored.
+    """Raise VerificationError unless an untrusted list is exactly the sealed roll; marks are ignored.
 
-    Args:
-        manifest: As sealed.
-        lines: The whole roll; untrusted.
-
-    Raises:
-        VerificationError: It is not (ATT-8); `subject` is the unit, the contest or the voter.
+    The error's `subject` is the unit, contest or voter.
 
     Spec: ATT-8
     """
@@ -143,11 +138,11 @@ def verify_attendance_list(
     Args:
         election: Pinned by its id.
         closing: As `read_closing` returns it.
-        lines: The whole roll, with who has voted; untrusted. Names and minutes are in no commitment.
+        lines: The whole roll; untrusted. No commitment covers names or voting times.
 
     Raises:
-        VerificationError: Not the sealed roll, or somebody is on it twice (ATT-8); not the marks of the closing
-            (ATT-9). `subject` is the unit, the contest or the voter.
+        VerificationError: Not the sealed roll, or a duplicate voter (ATT-8); not the marks of the closing (ATT-9).
+            `subject` is the unit, the contest or the voter.
 
     Spec: ATT-8, ATT-9
     """
@@ -175,7 +170,7 @@ def verify_attendance_list(
 
 
 def _verify_weights(commitment: UnitCommitment, weights: Counter[int]) -> None:
-    """Check that what is published of the weights is what the list says.
+    """Check that the published numbers of voters per weight match the list.
 
     Spec: WGT-5
     """
@@ -188,7 +183,7 @@ def _verify_weights(commitment: UnitCommitment, weights: Counter[int]) -> None:
 
 
 def _sealed_trees(manifest: Manifest, lines: tuple[AttendanceLine, ...]) -> dict[str, UnitTrees]:
-    """Return the trees of a list that is the sealed roll.
+    """Check a list against the sealed roll and return its trees.
 
     Spec: ATT-8
     """

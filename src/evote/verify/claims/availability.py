@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether the tally is still possible: which shares were shown to open since the sealing, and which are destroyed.
+"""Whether enough key shares remain for the tally.
 
 Spec: KEY-10, KEY-12
 """
@@ -14,7 +14,7 @@ from evote.record.keys import KeyRecord
 
 @dataclass(frozen=True, slots=True)
 class Availability:
-    """What the trustees' statements say of the shares.
+    """The state of the key shares, according to the trustees' statements.
 
     Attributes:
         checked: Trustee id -> POSIX seconds of their last statement that their share opens.
@@ -30,26 +30,21 @@ class Availability:
 
     @property
     def possible(self) -> bool:
-        """Whether shares of a lawful quorum are left."""
+        """Whether the remaining shares form a lawful quorum."""
         return not self.missing
 
     @property
     def shown(self) -> bool:
-        """Whether a lawful quorum of the shares that are left was shown to open since the sealing."""
+        """Whether a lawful quorum of the remaining shares has been checked since sealing."""
         return not self.unshown
 
 
 def share_availability(
     keys: KeyRecord, checked: Mapping[str, int], destroyed: Collection[str]
 ) -> Availability:
-    """Say from verified statements whether the tally is still possible.
+    """Work out from verified statements and a drilled key whether the tally is still possible.
 
-    A destroyed share of a delegate does not take the substitute's from them: it is another file.
-
-    Args:
-        keys: The election's key record, drilled before it was sealed.
-        checked: Trustee id -> time of a statement that verified (KEY-10).
-        destroyed: Ids of trustees whose statement of destruction verified (KEY-12).
+    Destroying a delegate's share does not affect the substitute's, which is a separate file.
 
     Spec: KEY-10, KEY-12
     """

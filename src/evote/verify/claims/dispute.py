@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Telling a made-up complaint from an altered box, offline, from a dispute file and a copy of the record.
+"""Offline settlement of a voter's complaint, from a dispute file and a copy of the record.
 
 Spec: REF-9
 """
@@ -37,13 +37,7 @@ SENTENCES: Final[dict[Ruling, Phrase]] = {
 
 @dataclass(frozen=True, slots=True)
 class Settlement:
-    """The outcome of a complaint.
-
-    Attributes:
-        finding: Who is right.
-        reasons: What was looked at, in sentences.
-        reference: What is said of the reference alone.
-    """
+    """The ruling on a complaint, its reasons, and the verdict on the reference alone."""
 
     finding: Ruling
     reasons: tuple[Phrase, ...]
@@ -53,17 +47,17 @@ class Settlement:
 def settle_dispute(
     folder: RecordFolder, election: PublicElection, dispute: Dispute, now: float
 ) -> Settlement:
-    """Say whether a complaint is made up, or the box altered.
+    """Decide whether a complaint is unfounded or the box was altered.
 
     Args:
-        folder: A copy of the record, as new as can be had; untrusted.
-        election: Its seal, manifest, keys and amendments, compared with the election id that the bureau announced.
-        dispute: What the voter handed over; untrusted.
+        folder: The latest available copy of the record; untrusted.
+        election: Checked against the election id that the bureau announced.
+        dispute: Untrusted.
 
     Raises:
-        VerificationError: The complaint is of another election (REF-9).
-        CouldNotCheck: It has seen a newer log than this copy (REF-9).
-        EvoteError: The record is damaged, so that nothing can be said.
+        VerificationError: The complaint is from another election (REF-9).
+        CouldNotCheck: This copy may be too old to decide (REF-9).
+        EvoteError: The record is damaged.
 
     Spec: REF-9
     """

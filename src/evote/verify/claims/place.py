@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether unit and weight that a service names are the voter's own, by their entry on the sealed roll.
+"""Checking the unit and weight that a service assigns to a voter against the sealed roll.
 
 Spec: WGT-4
 """
@@ -17,16 +17,10 @@ from evote.record.election import PublicElection
 
 
 def verify_place(election: PublicElection, slot: Slot) -> None:
-    """Check on the voter's device that a slot is an entry of the sealed roll; nothing is encrypted before.
+    """Raise VerificationError unless the service's untrusted slot is proved to be on the sealed roll.
 
-    The caller must check that `slot.voter` is the person voting.
-
-    Args:
-        election: Pinned by its id.
-        slot: Untrusted, as the service answered.
-
-    Raises:
-        VerificationError: It is not, or the service does not show it (WGT-4).
+    This runs on the voter's device before encryption. The caller must pin the election by its id and check that
+    `slot.voter` is the person voting.
 
     Spec: WGT-4
     """

@@ -26,7 +26,7 @@ from evote.verify.state import AuditState, Means
 
 
 def verify_proposed_seal(election: PublicElection, drill: Drill) -> None:
-    """Check a seal that is to be signed, with manifest, keys and drill as they are proposed.
+    """Check a proposed seal with its manifest, keys and drill.
 
     Args:
         election: Untrusted.
@@ -34,8 +34,8 @@ def verify_proposed_seal(election: PublicElection, drill: Drill) -> None:
 
     Raises:
         ParameterError: The manifest breaks a rule (MAN).
-        VerificationError: The seal does not belong to the three, or they are not fit (ACT-1, KEY, MOD, DRL); the
-            manifest is of version 1, for which no rule on weights and small rolls holds (ACT-1).
+        VerificationError: Manifest, keys or drill are invalid or do not match the seal (ACT-1, KEY, MOD, DRL); or the
+            manifest is version 1, which has no rules on weights and small rolls (ACT-1).
 
     Spec: ACT-1, ACT-8
     """
@@ -105,8 +105,8 @@ def verify_proposed_closing(
         The election.
 
     Raises:
-        VerificationError: The first finding; another election, hour or shape (ACT-3), turnout by hour (ACT-9).
-        BoardInconsistency: The log has other ballots than those that it closes (ACT-10).
+        VerificationError: The first finding; another election, or an invalid time, form (ACT-3) or turnout (ACT-9).
+        BoardInconsistency: The log's ballots do not match the closing (ACT-10).
         TallyMismatch: Ballots and marks of a unit differ (ACT-4).
         StateError: The vote is closed already (ACT-8).
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ballots: canonical bytes, known place, valid proof, no two alike; and the sums they add up to.
+"""Checking that ballots are canonical, known, proved and unique, and adding them up.
 
 Spec: BAL, SUM-1
 """
@@ -21,19 +21,19 @@ from evote.proofs.selection import SelectionItem, SelectionStatement, find_inval
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
 
-_BATCH_BYTES: Final = 80 << 20  # of ballots that are held for one batch: 5,000 of 11 options at 3072 bits
+_BATCH_BYTES: Final = 80 << 20  # 5,000 ballots of 11 options at 3072 bits
 _INDEX_BYTES: Final = 8
 _SQUARE_BYTES: Final = _INDEX_BYTES + 32
-_SQUARES_AT_ONCE: Final = 1 << 18  # of which copies are looked for in one pass
+_SQUARES_AT_ONCE: Final = 1 << 18  # per pass of the search for duplicates
 _SQUARES_IN_MEMORY: Final = 8 << 20  # bytes; more go to a file
 
 
 @dataclass(slots=True)
 class UnitTally:
-    """What the ballots of a unit add up to.
+    """The running total of a unit's ballots.
 
     Attributes:
-        weights: How many have which weight.
+        weights: Weight -> number of ballots.
         product: Product of c^weight modulo n^2.
     """
 
@@ -42,7 +42,7 @@ class UnitTally:
 
     @property
     def ballots(self) -> int:
-        """How many ballots."""
+        """The number of ballots."""
         return self.weights.total()
 
     @property
@@ -51,13 +51,13 @@ class UnitTally:
         return total_weight(self.weights)
 
     def add(self, other: UnitTally, modulus: mpz) -> None:
-        """Take in what other ballots of the unit add up to."""
+        """Add another tally of the same unit."""
         self.weights += other.weights
         self.product = self.product * other.product % modulus
 
 
 Tallies = dict[str, UnitTally]
-"""Unit id -> what its ballots add up to."""
+"""Tallies by unit id."""
 
 
 def empty_tallies(election: PublicElection) -> Tallies:
@@ -66,7 +66,7 @@ def empty_tallies(election: PublicElection) -> Tallies:
 
 
 def square_digest(election: PublicElection, ciphertext: mpz) -> bytes:
-    """Return the digest of c^2 mod n^2 under which a ballot is unique: a copy and n^2 - c have the same.
+    """Return the digest of c^2 mod n^2, which detects both a copy of c and n^2 - c.
 
     Spec: BAL-4
     """
@@ -76,7 +76,7 @@ def square_digest(election: PublicElection, ciphertext: mpz) -> bytes:
 
 @dataclass(frozen=True, slots=True)
 class BallotFinding:
-    """What is wrong with the ballot at a place in the log."""
+    """A failed check of the ballot at a log index."""
 
     index: int
     check: str
@@ -93,14 +93,9 @@ class BallotAuditor:
 
     Copies are found afterwards by `Squares`, which sees all ballots.
 
-    Args:
-        election: What the ballots must belong to.
-        batch_bytes: How many bytes of ballots make a batch.
-
     Attributes:
-        tallies: What the valid ballots add up to; complete after `finish`.
-        squares: Place and digest of the square of every ballot that could be read, as `Squares` takes them.
-        findings: What is wrong.
+        tallies: Totals of the valid ballots; complete after `finish`.
+        squares: Index and square digest of every readable ballot, for `Squares`.
     """
 
     def __init__(self, election: PublicElection, batch_bytes: int = _BATCH_BYTES) -> None:
@@ -112,11 +107,7 @@ class BallotAuditor:
         self.findings: list[BallotFinding] = []
 
     def add(self, index: int, data: bytes) -> None:
-        """Take one ballot.
-
-        Args:
-            index: Its place in the log.
-            data: Untrusted.
+        """Queue the untrusted ballot at a log index.
 
         Spec: BAL-1 to BAL-3
         """
@@ -134,7 +125,7 @@ class BallotAuditor:
             self.finish()
 
     def finish(self) -> None:
-        """Verify what is pending."""
+        """Verify the queued ballots."""
         pending, self._pending, self._held = self._pending, [], 0
         invalid = find_invalid_selections([item for _, item in pending])
         for place, (index, (statement, _)) in enumerate(pending):
@@ -153,7 +144,7 @@ class BallotAuditor:
 
 
 class Squares:
-    """The squares of all ballots, in memory while they are few and in a nameless file when they are many."""
+    """The square digests of all ballots, spilled to a temporary file when large."""
 
     def __init__(self, earlier: Callable[[], Iterable[bytes]] = tuple) -> None:
         self._earlier = earlier
@@ -167,7 +158,7 @@ class Squares:
         self._file.close()
 
     def add(self, squares: bytes) -> None:
-        """Take the squares of one part."""
+        """Add the squares of one part."""
         self._file.write(squares)
         self._lengths.append(len(squares))
 
@@ -178,11 +169,11 @@ class Squares:
             yield self._file.read(length)
 
     def copies(self) -> Iterator[BallotFinding]:
-        """Find ballots that are copies of earlier ones, in memory that does not grow with their number.
+        """Find duplicates of earlier ballots, in bounded memory.
 
         Spec: BAL-4
         """
-        if not any(self._lengths):  # nothing came to those that were compared before
+        if not any(self._lengths):  # no new ballots since the last comparison
             return
         passes = 1 + sum(map(len, self)) // _SQUARE_BYTES // _SQUARES_AT_ONCE
         for turn in range(passes):

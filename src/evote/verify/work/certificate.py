@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Certificates of this user's earlier verifications, so that nothing is verified twice.
 
-A certificate says: the entries and ballots of this log up to this size and root are right, and add up to this.
-It is authenticated by a key that never leaves the user's state folder: a certificate of anybody else, or of
-other software, is ignored.
+A certificate records that a log is valid up to a given size and root, and its tallies. It is authenticated by a key
+that never leaves the user's state folder. Certificates from other users or other software are ignored.
 
 Spec: REC-7
 """
@@ -45,7 +44,7 @@ from evote.verify.work.parts import LogPart, PartResult
 _KEY_FILE: Final = "certificate.key"
 _KEY_BYTES: Final = 32
 _MAC_BYTES: Final = 32
-_RUNNING: Final = "running"  # parts of a verification that has not come to its end
+_RUNNING: Final = "running"  # parts of an unfinished verification
 _PARTS: Final = "parts"
 _VERIFIED: Final = "verified"
 
@@ -58,17 +57,17 @@ def state_folder() -> Path:
     base = environ.get("XDG_STATE_HOME")
     try:
         return (Path(base) if base else Path.home() / ".local" / "state") / "evote"
-    except RuntimeError:  # a user without a home: a place that holds nothing, and takes nothing
+    except RuntimeError:  # no home folder: use a path that cannot be read or written
         return Path(os.devnull, "evote")
 
 
 def certificates_folder(election: bytes) -> Path:
-    """Return where this user's verifications of an election have left certificates, with digests of its ballots."""
+    """Return the folder of this user's certificates for an election; they include ballot digests."""
     return state_folder() / _VERIFIED / election.hex()
 
 
 class UnitSum(Part):
-    """What the ballots of one unit add up to."""
+    """The stored tally of one unit."""
 
     unit: Identifier
     weights: Weights
@@ -87,7 +86,7 @@ UnitSums = Annotated[tuple[UnitSum, ...], Field(max_length=1000)]
 
 
 class VerifiedPart(Document):
-    """A part of a log whose ballots are right."""
+    """A part of a log whose ballots are valid."""
 
     max_bytes: ClassVar[int] = 64 << 20
 
@@ -121,19 +120,19 @@ class Certificate(Document):
 
     @property
     def prefix(self) -> LogPrefix:
-        """What need not be read again."""
+        """The verified prefix."""
         return LogPrefix(self.size, self.root, self.phase)
 
 
 class History(NamedTuple):
-    """Size and root of a log that was verified, by whatever software."""
+    """The size and root of a log verified by any version of the software."""
 
     size: int
     root: bytes
 
 
 def unit_sums(tallies: Tallies, width: int) -> tuple[UnitSum, ...]:
-    """Return tallies as they are kept; `width` is |n|/4."""
+    """Convert tallies to their stored form; `width` is |n|/4."""
     return tuple(
         UnitSum.make(unit=unit, weights=count_weights(one.weights), product=encode_number(one.product, width))
         for unit, one in tallies.items()
@@ -141,7 +140,7 @@ def unit_sums(tallies: Tallies, width: int) -> tuple[UnitSum, ...]:
 
 
 def tallies_of(sums: Iterable[UnitSum]) -> Tallies:
-    """Return what was kept as tallies."""
+    """Convert stored sums to tallies."""
     return {
         one.unit: UnitTally(weight_counter(one.weights), mpz.from_bytes(one.product, "big")) for one in sums
     }
@@ -151,7 +150,7 @@ Kept = TypeVar("Kept", Certificate, VerifiedPart)
 
 
 def part_name(first: int, end: int, root: bytes) -> str:
-    """Return the name of a part's file: where it stands, and in which history."""
+    """Return a part's file name, which identifies its range and history."""
     return f"{first}-{end}-{root.hex()}"
 
 
@@ -195,10 +194,10 @@ class Certificates:
         return next((one for one in found if _root_at(reader, one.size) not in (None, one.root)), None)
 
     def verify_one_history(self, election: bytes, reader: LogReader) -> None:
-        """Refuse a log of which this user has verified another history.
+        """Refuse a log that conflicts with a history this user has verified.
 
         Raises:
-            BoardInconsistency: The log's key has signed two histories, and this is not the one seen before (BRD-15).
+            BoardInconsistency: The log's key has signed two histories (BRD-15).
 
         Spec: REC-7, BRD-15
         """
@@ -240,7 +239,7 @@ class Certificates:
         """Yield the squares of a certificate's ballots.
 
         Raises:
-            StorageError: They are gone or were altered; verify from the beginning.
+            CouldNotCheck: They are gone or were altered; verify from the beginning.
         """
         for name in certificate.parts:
             found = self._part(certificate, name)
@@ -252,14 +251,14 @@ class Certificates:
 
     @contextmanager
     def journal(self, election: bytes) -> Iterator[PartsDone | None]:
-        """Keep the parts of a verification while it runs; None if another one runs or nothing can be kept."""
+        """Yield a store for finished parts; None if another verification is running or nothing can be saved."""
         home = self.home(election)
         with ExitStack() as stack:
             try:
                 make_folder(home / _RUNNING, mode=0o700)
                 self._key()
                 alone = stack.enter_context(try_lock(home / "lock"))
-            except (OSError, ImportError):  # nothing can be written, or nothing can be locked here
+            except (OSError, ImportError):  # the folder cannot be written or locked
                 alone = False
             yield PartsDone(self, home) if alone else None
 
@@ -268,11 +267,7 @@ class Certificates:
         return self._folder / election.hex()
 
     def _key(self) -> bytes:
-        """Return the user's key, made at its first use; whole or not at all.
-
-        Raises:
-            StorageError: It cannot be read or created, or is not a key.
-        """
+        """Return the user's key, creating it atomically on first use."""
         path = self._folder / _KEY_FILE
         if not exists(path):
             fresh = path.with_name(f".{_KEY_FILE}.{secrets.token_hex(8)}")
@@ -318,7 +313,7 @@ class Certificates:
 
 @dataclass(frozen=True, slots=True)
 class PartsDone:
-    """The parts that a verification has done, kept so that it can be interrupted."""
+    """Finished parts, saved so that an interrupted verification can resume."""
 
     certificates: Certificates
     home: Path
@@ -333,12 +328,12 @@ class PartsDone:
         return found
 
     def find(self, election: bytes, first: int, end: int, root: bytes) -> VerifiedPart | None:
-        """Return a part that was done, if it is of this log."""
+        """Return the saved part with this range and root, if any."""
         return self.certificates.read_part(election, self.home / _RUNNING / part_name(first, end, root))
 
     def save(self, part: LogPart, root: bytes, result: PartResult) -> None:
-        """Keep a part whose ballots are right; one that cannot be kept is verified again another time."""
-        with suppress(OSError, EncodingError):  # of weights that no election can have, nothing is kept
+        """Save a valid part; if that fails, a later run verifies it again."""
+        with suppress(OSError, EncodingError):  # impossible weights are not saved
             sums = tuple(
                 UnitSum.make(unit=unit, weights=count_weights(Counter(weights)), product=product)
                 for unit, (weights, product) in result.tallies.items()
@@ -357,7 +352,7 @@ class PartsDone:
     def certify(self, certificate: Certificate, reader: LogReader) -> None:
         """Finish a verification: move its parts to its certificate, and remove the certificates it supersedes."""
         home = self.home
-        with suppress(OSError):  # then it is verified again another time
+        with suppress(OSError):  # a later run verifies it again
             make_folder(home / _PARTS, mode=0o700)
             for path in paths_in(home / _RUNNING, leftovers=True):
                 if path.name in certificate.parts:
@@ -377,7 +372,7 @@ class PartsDone:
                     remove_file(path)
 
     def forget(self) -> None:
-        """End a verification that found something wrong."""
+        """Discard the parts of a failed verification."""
         for path in paths_in(self.home / _RUNNING):
             remove_file(path)
 

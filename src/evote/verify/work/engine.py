@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who verifies the parts of a log: this process, processes of this machine, or a cluster.
+"""Distributing the parts of a log to this process, local workers or a cluster.
 
 Spec: SEL-5
 """
@@ -17,10 +17,10 @@ from evote.board.tiles import TILE_WIDTH
 from evote.software import software_digest
 from evote.verify.work.parts import LogPart, PartResult, verify_part
 
-_MOST_BUNDLES: Final = 16  # in one part: what a worker holds in memory
-_AHEAD: Final = 2  # parts that wait for each worker
+_MOST_BUNDLES: Final = 16  # per part; bounds a worker's memory
+_AHEAD: Final = 2  # parts queued per worker
 _MOST_WAITS: Final = 180  # half an hour for one part
-_PATIENCE: Final = 10  # seconds after which it is asked whether a worker is still there
+_PATIENCE: Final = 10  # seconds between checks that the workers are alive
 
 
 _own_software: Final = cache(software_digest)
@@ -68,13 +68,9 @@ class Engine:
 
 @dataclass(slots=True)
 class PartQueue:
-    """Hands out parts, a few ahead of the workers, and takes back what they found, in order.
+    """Queues parts for the workers and returns their results in order.
 
-    A worker that is lost, cannot read the record or has other software settles nothing: its part is verified here.
-
-    Attributes:
-        engine: Who works.
-        redone: How many parts were verified here for that reason.
+    If a worker dies, cannot read the record or runs other software, its part is verified here and counted in `redone`.
     """
 
     engine: Engine
@@ -82,7 +78,7 @@ class PartQueue:
     _waiting: deque[tuple[LogPart, bytes, Future[PartResult | None] | None]] = field(default_factory=deque)
 
     def submit(self, part: LogPart, root: bytes) -> Iterator[tuple[LogPart, bytes, PartResult]]:
-        """Hand out a part; yield those that must be done before more are handed out."""
+        """Submit a part, and yield results until the queue has room again."""
         future = None
         if self.engine.executor is not None:
             try:
@@ -95,7 +91,7 @@ class PartQueue:
             yield self._next()
 
     def drain(self) -> Iterator[tuple[LogPart, bytes, PartResult]]:
-        """Yield all that is left."""
+        """Yield the remaining results."""
         while self._waiting:
             yield self._next()
 

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A part of a log: the unit of work that any process, on this machine or another one, can verify alone.
+"""Parts of a log: units of work that any local or remote process can verify independently.
 
-A part goes out as plain data, with the digest of every ballot, and comes back as plain data. So whoever hands
-it out trusts the worker for its arithmetic, and nobody for the bytes.
+Parts and results are plain data. A part includes every ballot's digest, so the caller trusts the worker's arithmetic
+but not the source of the bytes.
 
 Spec: BAL, SEL-5, SUM-1
 """
@@ -33,10 +33,9 @@ class BundlePart:
     """The entries of one bundle that belong to a part.
 
     Attributes:
-        number: Of the bundle.
-        width: How many entries it holds.
+        width: Number of entries in the whole bundle.
         first: Index in the log of the first entry of the part.
-        digests: Of the ballots from there on; b"" for an entry that is not a ballot.
+        digests: Ballot digests from `first` on; b"" for other entries.
     """
 
     number: int
@@ -52,7 +51,6 @@ class LogPart:
     Attributes:
         source: Folder or address of the record.
         election: Election id, which pins manifest and keys.
-        bundles: The entries.
         known: Whether the ballots were verified before, so that only their bytes are compared.
     """
 
@@ -74,13 +72,12 @@ class LogPart:
 
 @dataclass(frozen=True, slots=True)
 class PartResult:
-    """What was found in a part.
+    """The result of verifying a part.
 
     Attributes:
-        findings: What is wrong with ballots.
         tallies: Unit id -> (ballots of each weight, product as |n|/4 bytes); only units that have ballots.
-        squares: Place and digest of the square of every ballot that could be read.
-        error: Why the bundles could not be read to their end: check, subject and sentence; () if they were.
+        squares: Index and square digest of every readable ballot.
+        error: Check, subject and message of the error that stopped reading, or ().
     """
 
     findings: tuple[BallotFinding, ...] = ()
@@ -105,7 +102,7 @@ def verify_part(part: LogPart) -> PartResult:
         election = read_election(part.source, part.election)
         auditor = BallotAuditor(election)
         error = _read(part, auditor)
-    except REFUSALS as failure:  # not the election that was asked for: this worker sees another record
+    except REFUSALS as failure:  # this worker sees a different record
         return PartResult(error=_described(failure, layout.SEAL))
     auditor.finish()
     tallies = {
@@ -117,7 +114,7 @@ def verify_part(part: LogPart) -> PartResult:
 
 
 def _read(part: LogPart, auditor: BallotAuditor) -> tuple[str, str, Phrase] | tuple[()]:
-    """Read the bundles and hand their ballots to the auditor; return what stopped it."""
+    """Feed the bundles' ballots to the auditor; return the error that stopped reading, if any."""
     try:
         for bundle in part.bundles:
             skip = bundle.first % TILE_WIDTH
@@ -136,11 +133,7 @@ def _described(failure: EvoteError, subject: str) -> tuple[str, str, Phrase]:
 
 @lru_cache(maxsize=4)
 def read_election(source: str, election_id: bytes) -> PublicElection:
-    """Read seal, manifest and keys, and keep them for the next part.
-
-    Raises:
-        EvoteError: They cannot be read, or are not those of this election.
-    """
+    """Read and cache the seal, manifest and keys, checking them against the election id."""
     election = PublicElection(
         _document(source, layout.SEAL, Seal),
         _document(source, layout.MANIFEST, Manifest),

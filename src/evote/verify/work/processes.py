@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Local worker processes for verification. Losing one costs only time.
 
-The system ends processes when memory is short. A pool of `concurrent.futures` is of no use from then on.
+The system kills processes when memory is short, which permanently breaks a `concurrent.futures` pool.
 
 Spec: SEL-5
 """
@@ -21,8 +21,8 @@ from multiprocessing import get_context, parent_process
 from pathlib import Path
 from typing import Any, Final, ParamSpec, TypeVar
 
-_ATTEMPTS: Final = 3  # what kills its process again and again is given up
-_FIRST_TO_GO: Final = "500"  # when memory is short, before the process that it works for
+_ATTEMPTS: Final = 3  # give up on a call that keeps killing its process
+_FIRST_TO_GO: Final = "500"  # when memory is short, workers are killed before their parent
 Arguments = ParamSpec("Arguments")
 T = TypeVar("T")
 
@@ -32,15 +32,13 @@ def _nothing() -> None:
 
 
 class Processes(Executor):
-    """An executor that outlives its processes.
+    """An executor that replaces dead processes.
 
-    A call whose process died is made again by a new one, three times at most; then its future has the exception
-    `BrokenProcessPool`.
+    A call whose process dies gets three attempts in all, then fails with `BrokenProcessPool`.
 
     Args:
-        count: How many there are.
-        lost: Called when some have died, in any thread; must not raise.
-        first: A pool to begin with.
+        lost: Called from any thread when processes die; must not raise.
+        first: The initial pool.
     """
 
     def __init__(
@@ -59,11 +57,7 @@ class Processes(Executor):
     def submit(
         self, call: Callable[Arguments, T], /, *args: Arguments.args, **kwargs: Arguments.kwargs
     ) -> Future[T]:
-        """Let a process make a call.
-
-        Raises:
-            RuntimeError: This executor, or the pool that it began with, was shut down.
-        """
+        """Schedule a call; raise RuntimeError if this executor or its initial pool was shut down."""
         outer: Future[T] = Future()
         self._submit(outer, _ATTEMPTS, partial(call, *args, **kwargs))
         return outer
@@ -81,7 +75,7 @@ class Processes(Executor):
     def _pass_on(
         self, outer: Future[Any], attempts: int, call: Callable[[], Any], inner: Future[Any]
     ) -> None:
-        """Hand on what came of a call. The pool calls this under its own lock, so that nothing here may wait."""
+        """Forward a call's outcome. This runs under the pool's lock and must not block."""
         error = None if inner.cancelled() else inner.exception()
         if isinstance(error, BrokenProcessPool) and attempts:
             try:
@@ -107,11 +101,7 @@ class Processes(Executor):
                 outer.set_exception(error)
 
     def kill(self, older: float = 0.0) -> None:
-        """End all processes, whatever they hang in; new ones make their calls again.
-
-        Args:
-            older: Do nothing if the pool was started less than this many seconds ago.
-        """
+        """Kill all processes, unless the pool is less than `older` seconds old; their calls are retried."""
         with self._lock:
             if time.monotonic() - self._began < older:
                 return
@@ -137,7 +127,7 @@ def _uninterrupted() -> Iterator[None]:
 
 
 def _serve_parent() -> None:
-    """Prepare a process: an interruption is its parent's to handle, and it ends with it, however that ends."""
+    """Make a worker ignore interrupts and exit whenever its parent does."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     with suppress(OSError):  # not Linux
         Path("/proc/self/oom_score_adj").write_text(_FIRST_TO_GO)
