@@ -50,7 +50,7 @@ export async function encryptBallot(election, slot, choice, { draw = drawNumber,
   const { contest, options, digitBits } = countingOf(election, slot);
   if (slot.voter || hasSeveralPlaces(election, slot)) await verifyPlace(election, slot);
   const option = ["blank", ...contest.lists.map((list) => list.id)].indexOf(choice);
-  require(option >= 0, "MAN-1", "There is no such choice.");
+  require(option >= 0, "MAN-1", `There is no such choice: give "blank" or the id of a list (${contest.lists.map((list) => list.id).join(", ")}).`);
   const { key, id } = election;
   const alpha = draw(key.exponentBits);
   const vote = key.messagePower(messageOf({ digitBits }, option));

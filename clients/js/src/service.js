@@ -7,7 +7,7 @@ import { cancellable } from "./cancel.js";
 import { CouldNotCheck, PASSING, Refused, ServiceError } from "./errors.js";
 
 export const ATTEMPTS = 4;
-/** Milliseconds of silence after which a request is abandoned. */
+/** Milliseconds of silence after which a service that has never answered is given up. */
 const TIMEOUT = 10_000;
 /** Milliseconds for a whole response, however steadily it arrives. */
 const DEADLINE = 60_000;
@@ -33,10 +33,10 @@ export class Service {
    * @param {typeof fetch} request
    * @param {number} [timeout]
    */
-  constructor(api, request, timeout = TIMEOUT) {
+  constructor(api, request, timeout) {
     this.#api = api.replace(/\/$/, "");
     this.#fetch = request;
-    this.#patience = { timeout, deadline: Math.max(timeout, DEADLINE) };
+    this.#patience = { timeout: timeout ?? TIMEOUT, onceHeard: timeout ?? DEADLINE, deadline: Math.max(timeout ?? 0, DEADLINE) };
   }
 
   /** Return a view of this service whose requests a signal can cancel. @param {AbortSignal} [signal] */
@@ -114,6 +114,7 @@ export class Service {
     const exchange = async () => {
       try {
         const answer = await this.#fetch(`${this.#api}/${path}`, { ...options, signal: waiting.signal });
+        this.#patience.timeout = Math.max(timeout, this.#patience.onceHeard); // it is there, and may get busy
         return { ok: answer.ok, status: answer.status, bytes: await bytesOf(answer, heard) };
       } catch (error) {
         if (error instanceof Refused || this.signal?.aborted) throw error;

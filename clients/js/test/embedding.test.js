@@ -79,6 +79,14 @@ test("a silent server takes ten seconds, and gets longer next time", async () =>
   assert.deepEqual(await timed(new Client(API, silent, { timeout: 2000 }).find(CODE)), [2, "Unreachable"]);
 });
 
+test("a server that has answered may be busy for a minute", async () => {
+  mock.timers.enable({ apis: ["setTimeout"] });
+  const answers = [() => new Response("{}"), silent];
+  const client = new Client(API, (...given) => answers.shift()(...given));
+  await client.find(CODE);
+  assert.deepEqual(await timed(client.find(CODE)), [60, "Unreachable"]);
+});
+
 test("a slow but steady response is given a minute", async () => {
   mock.timers.enable({ apis: ["setTimeout"] });
   const slow = (text) => (_, { signal }) => {
