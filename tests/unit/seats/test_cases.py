@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cases of `cases.md`, worked by hand: ties, caps, vacancies, no votes, averages and remainders."""
+"""The cases of `cases.md`: ties, caps, vacancies, no votes, averages and remainders."""
 
 from __future__ import annotations
 
 from itertools import count
 from pathlib import Path
+from typing import get_args
 
 import pytest
 
+from evote.manifest.model import Method
 from evote.seats import HIGHEST_AVERAGE, LARGEST_REMAINDER, ListTally, allocate_seats
 
 METHODS = {"A": HIGHEST_AVERAGE, "R": LARGEST_REMAINDER}
@@ -72,3 +74,9 @@ def test_there_are_cases_of_every_kind() -> None:
         assert {case["incomplete"] for case in kinds} >= {"vacant", "second"}
         assert any(not any(numbers(case["votes"])) for case in kinds)
         assert any(case["lots"] for case in kinds)
+
+
+@pytest.mark.parametrize("file", ["clients/js/src/kinds.js", "tools/verify_record.py"])
+def test_the_other_implementations_know_every_method(file: str) -> None:
+    text = (Path(__file__).parents[3] / file).read_text(encoding="utf-8")
+    assert all(method in text for method in get_args(Method))

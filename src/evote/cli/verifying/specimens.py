@@ -13,29 +13,27 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "merged": Phrase("A small counting unit was merged, and a contest with too few ballots was not opened."),
     "weighted": Phrase("Votes count once, twice or five times."),
     "weights-sealed": Phrase(
-        "Some votes count twice; the seal says how many voters have which weight, and a unit of few was merged."
+        "Some votes count twice; the seal says how many voters have which weight, and a small unit was merged."
     ),
     "witnessed": Phrase("Two of three witnesses have cosigned the closing."),
     "resealed": Phrase("The election was sealed again before it was opened."),
     "real": Phrase("An election in mode REAL, with keys of 2048 bits and a substitute who stood in."),
     "remainders": Phrase("Seats by largest remainder; a list with too few candidates left seats to others."),
-    "tied": Phrase("Two lists were equal, and lots decided."),
+    "tied": Phrase("Two lists were tied, and lots decided."),
     "long": Phrase("The log has more than 256 entries."),
     "amended": Phrase(
-        "The bureau put off the closing, accepted other software and suspended a contest for a while."
+        "The bureau postponed the closing, accepted other software and suspended a contest for a while."
     ),
     "nobody": Phrase("Nobody voted."),
     "under-way": Phrase("The vote is still open."),
     "stuffed": Phrase("The server put a ballot into the box that no voter cast."),
     "stuffed-beyond-the-roll": Phrase("There are more ballots and attendance marks than voters on the roll."),
-    "marked-abstainer": Phrase("The server marked somebody as having voted who cast no ballot."),
+    "marked-abstainer": Phrase("The server marked an abstainer as having voted."),
     "dropped-ballot": Phrase("The server left out a ballot that was cast."),
     "replaced-ballot": Phrase("The server replaced a ballot after the bureau had signed the closing."),
-    "reordered-ballots": Phrase(
-        "The server put the ballots into another order after the bureau had signed the closing."
-    ),
+    "reordered-ballots": Phrase("The server reordered the ballots after the bureau had signed the closing."),
     "swapped-names": Phrase(
-        "The names of two lists were swapped after the vote, and the election was sealed anew."
+        "The names of two lists were swapped after the vote, and the election was resealed."
     ),
     "moved-to-another-unit": Phrase("A ballot was moved to another counting unit."),
     "moved-to-another-contest": Phrase("A ballot was moved to another contest."),
@@ -49,7 +47,7 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     ),
     "two-votes": Phrase("A ballot holds two votes for a list and minus one blank vote."),
     "long-challenge": Phrase(
-        "A ballot holds the same, with a proof that is right but for a number that is too long."
+        "A ballot holds such votes too, with a proof that is valid except for an oversized number."
     ),
     "paired-errors": Phrase("The proofs of two ballots are wrong in a way that cancels out."),
     "no-unit": Phrase("A ballot holds a number that would destroy the sum."),
@@ -57,10 +55,10 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "other-json": Phrase("A ballot has a space that does not belong there."),
     "foreign-ballot": Phrase("A ballot of another election is in the box."),
     "another-closing": Phrase(
-        "The trustees were shown another log at the closing than the one that is published."
+        "The trustees were shown a log at the closing that differs from the published one."
     ),
     "cut-log": Phrase("An old head of the log hides all that came later."),
-    "foreign-log-key": Phrase("The log is signed with another key than the sealed one."),
+    "foreign-log-key": Phrase("The log is signed with a key other than the sealed one."),
     "altered-tile": Phrase("One bit of the log's hashes was changed."),
     "altered-entries": Phrase("One bit of the log's entries was changed."),
     "altered-ballots": Phrase("One bit of the ballots was changed."),
@@ -73,29 +71,29 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "changed-event": Phrase("An operation was ascribed to somebody else."),
     "opened-alone": Phrase("The server opened the vote without the bureau."),
     "closed-without-a-quorum": Phrase("Two delegates signed the closing without president or secretary."),
-    "signed-twice": Phrase("A delegate signed the closing twice, in the place of two."),
+    "signed-twice": Phrase("A delegate signed the closing twice, to count as two."),
     "unsigned-minutes": Phrase("Nobody signed the minutes."),
     "closed-early": Phrase("The vote was closed two hours early."),
-    "other-hours": Phrase("Turnout is told from an hour before the opening."),
-    "extended-alone": Phrase("The server put off the closing with the signature of the secretary alone."),
+    "other-hours": Phrase("Turnout is reported from an hour before the opening."),
+    "extended-alone": Phrase("The server postponed the closing with the signature of the secretary alone."),
     "withheld-amendment": Phrase("The bureau changed the hours, and the act is withheld."),
-    "late-amendment": Phrase("The closing was put off when the vote was closed already."),
+    "late-amendment": Phrase("The closing was postponed after the vote had closed."),
     "withdrawn-act": Phrase(
-        "The bureau took its closing back, and the server used the signatures all the same."
+        "The bureau withdrew its closing, and the server used the signatures all the same."
     ),
     "forged-destruction": Phrase("The server states in a trustee's name that their key share is destroyed."),
     "missing-cosignature": Phrase("One witness has cosigned the closing, and two must."),
     "forged-cosignature": Phrase("The server signed the closing in the name of a witness."),
     "other-sum": Phrase("A sum was opened in which a vote was moved from one list to another."),
-    "small-units": Phrase("Units with so few ballots were opened that it shows how people voted."),
+    "small-units": Phrase("Units were opened with so few ballots that they reveal how people voted."),
     "rare-weight-opened": Phrase(
-        "A unit was opened for itself in which a single voter has their weight, so that it can show how they voted."
+        "A unit was opened although one of its voters has a unique weight, which can reveal how they voted."
     ),
     "weight-of-nobody": Phrase(
         "The server told a voter a weight that nobody on the roll has, to find their vote in the sum."
     ),
-    "exchanged-weights": Phrase("Ballots have other weights than the voters who are marked."),
-    "rare-weight": Phrase("A single voter on the roll has their weight: it would show whose ballot it is."),
+    "exchanged-weights": Phrase("The weights of the ballots differ from those of the marked voters."),
+    "rare-weight": Phrase("One voter on the roll has a unique weight: it would show whose ballot it is."),
     "lone-voter": Phrase("A single voter votes in a unit of their own: it would show whether they voted."),
     "forged-share": Phrase("A trustee's decryption share is a wrong number."),
     "share-of-another-sum": Phrase("A trustee's decryption share is that of another sum."),
@@ -105,21 +103,19 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "other-opening": Phrase("The opening of a sum gives a vote to another list."),
     "other-counts": Phrase("The counts of a sum are not those of its opening."),
     "other-seats": Phrase("Seats were given to another list."),
-    "needless-lots": Phrase("Lots were drawn though no lists were equal."),
-    "crooked-lots": Phrase("The drawing of lots gives another order than the secrets that were drawn from."),
+    "needless-lots": Phrase("Lots were drawn though no lists were tied."),
+    "crooked-lots": Phrase("The drawing of lots states an order that does not follow from its secrets."),
     "other-minutes": Phrase("The minutes state a wrong number of voters on the roll."),
     "endless-minutes": Phrase("The minutes are two hundred thousand opening brackets."),
-    "other-minutes-adopted": Phrase("The bureau signed other minutes than those that are published."),
-    "moved-lists": Phrase("The lists stand in another order than the one that was drawn."),
+    "other-minutes-adopted": Phrase("The bureau signed minutes that differ from the published ones."),
+    "moved-lists": Phrase("The lists are not in the order that was drawn."),
     "small-factor": Phrase("The election key has a factor that everybody can find."),
     "no-blum-prime": Phrase("The election key is not made of two primes of the right kind."),
     "prime-power": Phrase("The election key is the square of a prime."),
-    "other-commitments": Phrase("The trustees hold shares of another key than the election's."),
+    "other-commitments": Phrase("The trustees hold shares of a key other than the election's."),
     "key-of-another-mode": Phrase("A test uses a key that was dealt for a real election."),
     "invented-drill": Phrase("The drill that shows that the key opens was never held."),
     "unfinished": Phrase("The record has no end, so that something could still be added."),
-    "another-election": Phrase(
-        "A right record, but of another election than the one that the bureau announced."
-    ),
+    "another-election": Phrase("A valid record, but not of the election that the bureau announced."),
 }
 """Name of a record -> what it shows."""
