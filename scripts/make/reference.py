@@ -31,6 +31,7 @@ FIRST = (
     "Draft",
 )
 RETURNED = (
+    "evote.tally.draws:DrawingTable",
     "evote.record.tally:SeatsRecord",
     "evote.record.tally:ListOutcome",
     "evote.board.lookup:ReferenceVerdict",

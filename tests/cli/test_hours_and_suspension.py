@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from evote.board.record_folder import RecordFolder
-from evote.cli.terminal.hour import hour_everywhere
+from evote.documents.acts import hour_everywhere
 from evote.languages import own_zone
 from evote.record.election import PublicElection
 from support.kills import SLOW, deaths
@@ -69,12 +69,12 @@ def test_the_vote_closes_later(at) -> None:
     before = election(folder).timetable
     closes = before.closes + 3600
     said = succeed("amend", "hours", folder, "--closes", local(closes), "--reason", "no network")
-    assert hour_everywhere(closes) in said
-    assert hour_everywhere(before.closes) in said
+    assert str(hour_everywhere(closes)) in said
+    assert str(hour_everywhere(before.closes)) in said
     assert "UTC" in said
     assert election(folder).timetable == before  # proposed, not in force
     said = succeed("amend", "apply", folder)
-    assert f"The vote closes {hour_everywhere(closes)}" in said
+    assert f"The vote closes {hour_everywhere(closes)!s}" in said
     now = election(folder).timetable
     assert (now.closes, now.grace_ends) == (closes, before.grace_ends + 3600)
     found = state(folder)
@@ -138,7 +138,7 @@ def test_an_hour_that_comes_twice_is_asked_for_again(at) -> None:
     for clear in (SUMMER, WINTER):
         said = succeed("amend", "hours", folder, "--closes", clear, "--reason", "r")
         assert hour_everywhere(int(datetime.fromisoformat(clear).timestamp())) in said
-    assert hour_everywhere(1_718_726_400) == "18 June 2024 18:00 CEST (2024-06-18 16:00 UTC)"
+    assert str(hour_everywhere(1_718_726_400)) == "18 June 2024 18:00 CEST (2024-06-18 16:00 UTC)"
 
 
 # Suspension

@@ -91,6 +91,9 @@ def test_a_real_election_follows_its_agenda(tmp_path, monkeypatch) -> None:
         assert (office.agenda().step, office.agenda().waits[0].missing) == ("sign", ("a", "b", "c"))
         for holder in visit("ab"):
             (act,) = holder.acts()
+            assert office.agenda().who == "trustees"
+            assert act.summary("fr").endswith(act.act.signed_bytes().hex(" ", 2))
+            assert "Act: " in act.summary()
             assert [(one.step, one.act) for one in holder.duties()] == [("sign", act.name)]
             with pytest.raises(StateError, match="has changed"):
                 holder.sign(
@@ -110,16 +113,29 @@ def test_a_real_election_follows_its_agenda(tmp_path, monkeypatch) -> None:
     files = do("deal_keys", CODES, tmp_path / "shares")
     for holder in visit("abcabc"):
         holder.drill()
+    assert office.agenda().who == "office"
     do("drill")
-    office.draw_by_hand("council", ["x", "y"], witnesses=["Holder a"])
+    table = office.drawing("council")
+    for name in "ab":
+        table.commit(name, "some words")
+    table.announce()
+    for name in "ab":
+        table.reveal(name, "some words")
+    assert office.finish_drawing("council").order == tuple(one.id for one in office.draft.contests[0].lists)
     signed("seal")
     office.import_roll({"voter_id": n, "name": 'A "B", C'} for n in range(11))
     assert [one.kind for one in office.agenda().waits] == ["sealing"]
     office.revise(office.draft.replace(title="Staff council"))
     assert signed("seal", reason="One voter was missing").manifest.title == "Staff council"
     assert office.agenda().done == {"roll", "order", "key", "contributions", "drill", "seal"}
+    assert Office.open(office.folder).signed
     signed("open_vote")
     office.suspend(reason="A mistake")
+    proposal = office.folder / "acts" / "amend-1.json"
+    whole = proposal.read_bytes()
+    proposal.write_bytes(whole[:20])  # a damaged proposal blocks nothing else
+    assert (office.agenda().step, office.agenda().waits[0].kind) == ("vote", "proposal")
+    proposal.write_bytes(whole)
     office.withdraw("amend-1")
     with pytest.raises(ParameterError, match="zone"):
         office.extend_vote(datetime.now(), reason="An outage")
@@ -140,14 +156,33 @@ def test_a_real_election_follows_its_agenda(tmp_path, monkeypatch) -> None:
     for holder in visit("bc"):
         with pytest.raises(StateError, match="closing root is not the one announced"):
             holder.decrypt(bytes(32))
-        holder.decrypt(root)
+        holder.decrypt(root.hex(" ", 2).upper())
+        assert not holder.duties()
     with pytest.raises(StateError, match="lots must be drawn"):
         do("count")
+    assert [(one.contest, set(one.lists)) for one in office.agenda().waits] == [("council", {"x", "y"})]
     office.draw_by_hand("council", ["y", "x"], witnesses=["Holder a"])
-    assert [one.elected for one in signed("count").seats["council"].lists] == [(), ("Three",)]
+    assert {one.list: one.elected for one in signed("count").seats["council"].lists} == {
+        "x": (),
+        "y": ("Three",),
+    }
+    (office.record / "checkpoints" / "close").unlink()
+    do("close_vote")  # writes it again
     assert office.agenda().step == "verify"
     verify_record(office.record)
     for holder in visit("a"):
         assert [one.step for one in holder.duties()] == ["destroy"]
         holder.destroy()
     assert not files["a"].exists()
+
+
+def test_a_wrong_shape_is_told_what_is_wanted() -> None:
+    with pytest.raises(ParameterError, match="list of names"):
+        Contest.of_lists("Council", {"X": "Bob"}, seats=1)
+    with pytest.raises(ParameterError, match="from id to name"):
+        KeyPolicy.of(["a", "b"], threshold=2)
+
+
+def test_any_name_gives_an_id() -> None:
+    contest = Contest.of_lists("Совет", {"Вместе": ["A"], "Très " * 20 + "long": ["B"]}, seats=1)
+    assert [one.id[:9] for one in (contest, *contest.lists)] == ["contest", "list-1", "tres-tres"]

@@ -9,9 +9,10 @@ import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say
-from evote.cli.terminal.describing import describe_act, name_contests
-from evote.cli.terminal.hour import Hour, hour_everywhere
+from evote.cli.terminal.dialogue import read_out
+from evote.cli.terminal.hour import Hour
 from evote.cli.terminal.options import Commands, actor_option, folder_argument
+from evote.documents.acts import describe_act, hour_everywhere, name_contests
 from evote.office.office import Office
 from evote.record.amendments import Amendment
 from evote.record.changes import (
@@ -39,7 +40,7 @@ def amend() -> None:
 def _say_proposed(directory: Path, act: Amendment) -> None:
     record = ElectionFolder(directory).record
     election = record.election()
-    describe_act(act, election, record)
+    read_out(describe_act(act, election, record))
     if election.manifest.mode == "TEST":
         say("In TEST mode no signature is needed: evote amend apply {directory}", directory=directory)
     say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
@@ -140,4 +141,4 @@ def _say_result(election: PublicElection, change: Change) -> None:
         case SuspendChange() | ResumeChange():
             suspended = election.in_force.suspended
             say("Now suspended:" if suspended else "No contest is suspended.")
-            name_contests(suspended)
+            read_out(name_contests(suspended))

@@ -15,9 +15,10 @@ from evote.box import BallotBox, Phase
 from evote.cli.service import say_cosigned
 from evote.cli.sessions.sealing import say_check_list
 from evote.cli.terminal.console import moment, say, say_digest
-from evote.cli.terminal.describing import saying_what_waits, tell_doubts, tell_hours, tell_minimum
-from evote.cli.terminal.dialogue import confirm
+from evote.cli.terminal.describing import saying_what_waits
+from evote.cli.terminal.dialogue import confirm, read_out
 from evote.cli.terminal.options import A_FOLDER, actor_option, folder_argument, signed_option
+from evote.documents.acts import describe_doubts, describe_hours, describe_minimum
 from evote.manifest import roll_digest
 from evote.manifest.candidates import namesakes
 from evote.manifest.company import name_unsure
@@ -104,7 +105,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
         items = Office(directory).check_list()
         say_check_list(items)
         raise SystemExit(0 if all(item.right for item in items) else 1)
-    tell_doubts(odd_hours(directory))
+    read_out(describe_doubts(odd_hours(directory)))
     with saying_what_waits(directory, SEAL):
         election = Office(directory, actor, signed).seal(reason=reason)
     manifest = election.manifest
@@ -121,9 +122,9 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
         contests=Phrase("{number} contest", "{number} contests", len(manifest.contests)),
         ballots=Phrase("{number} ballot", "{number} ballots", most),
     )
-    tell_hours(manifest)
-    tell_doubts(namesakes(manifest.contests))
-    tell_minimum(manifest)
+    read_out(describe_hours(manifest))
+    read_out(describe_doubts(namesakes(manifest.contests)))
+    read_out(describe_minimum(manifest))
     minimum = manifest.counting.minimum
     if unsure := name_unsure(manifest, manifest.roll, 4 * minimum):
         say("POSSIBLY NO RESULT if fewer than {minimum} of these vote: {few}.", minimum=minimum, few=unsure)

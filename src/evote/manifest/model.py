@@ -76,6 +76,10 @@ class Section(Part):
     name: Text
 
 
+def _id_from(name: str) -> str:
+    return "-".join(filter(str.isascii, plain_words(name)))[:64].rstrip("-")
+
+
 class Contest(Part):
     """A contest, in which each voter chooses a list or blank (option 0). Lists are in the order of `drawing`."""
 
@@ -107,17 +111,19 @@ class Contest(Part):
         Seats go by the highest average, ties by votes and then by lot; seats that a list cannot fill stay vacant.
         No ages are known, so the age ranks only number the candidates.
         """
+        if any(isinstance(people, str) for people in lists.values()):
+            raise ParameterError("Give the candidates of each list as a list of names.")
         ranks = count(1)
         made = [
             CandidateList.make(
-                id="-".join(plain_words(name)),
+                id=_id_from(name) or f"list-{number}",
                 name=name,
                 candidates=[{"name": one, "age_rank": next(ranks)} for one in people],
             )
-            for name, people in lists.items()
+            for number, (name, people) in enumerate(lists.items(), 1)
         ]
         rules = {"method": "highest-average", "tie_rule": ("most-votes", "lot"), "incomplete": "vacant"}
-        return cls.make(id="-".join(plain_words(title)), title=title, lists=made, seats=seats, **rules)
+        return cls.make(id=_id_from(title) or "contest", title=title, lists=made, seats=seats, **rules)
 
     @property
     def options(self) -> int:

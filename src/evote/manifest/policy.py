@@ -62,6 +62,8 @@ class KeyPolicy(Part):
     @classmethod
     def of(cls, trustees: Mapping[str, str], *, threshold: int) -> Self:
         """Make a single-group policy in which any `threshold` of the trustees (id -> name) can open the box."""
+        if not hasattr(trustees, "items"):
+            raise ParameterError("Give the trustees as a dictionary from id to name.")
         members = [
             {"index": index, "id": one, "name": name, "role": "trustee"}
             for index, (one, name) in enumerate(trustees.items(), 1)

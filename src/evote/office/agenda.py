@@ -18,7 +18,7 @@ from evote.board.acts_folder import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, act_
 from evote.board.cosigned import count_cosignatures
 from evote.board.inbox import inbox_folder, share_name
 from evote.board.log_state import STATE_FILE
-from evote.board.record_folder import ElectionFolder, counted_beside
+from evote.board.record_folder import ElectionFolder, RecordFolder, counted_beside
 from evote.board.tiles import CHECKPOINT
 from evote.box.consistency import verify_as_sealed
 from evote.box.phase import Phase, phase_of
@@ -68,14 +68,18 @@ class Wait:
 
     Attributes:
         kind: For programs: `roll`, `key`, `drill`, `lots`, `sealing`, `signatures`, `act`, `remarks`, `service`,
-            `closing`, `witnesses` or `decryption-shares`.
-        text: The same for people.
+            `proposal` (a damaged one), `closing`, `witnesses` or `decryption-shares`.
+        text: A description for people.
         missing: Ids of the trustees who can supply it, if trustees do.
+        contest: For `lots`, the id of the contest.
+        lists: For `lots`, the ids of the lists to draw.
     """
 
     kind: str
     text: Phrase
     missing: tuple[str, ...] = ()
+    contest: str = ""
+    lists: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +87,9 @@ class Agenda:
     """How far an election has come, what it waits for, and what comes next.
 
     Attributes:
-        step: What comes next: the name of a method of `Office` or `Trustee`, or `draw`, `vote` or `remarks`.
+        step: What comes next: `import_roll`, `deal_keys`, `drill`, `draw`, `seal`, `sign`, `open_vote`, `vote`,
+            `amend`, `close_vote`, `start_count`, `decrypt`, `count`, `remarks` (unfinished in a guided session), and
+            finally `verify`; or `write_minutes` if the log cannot be ended. Most are names of methods.
         command: The command that does it.
         waits: What is missing, in the order in which it is needed.
         done: Milestones reached, among `roll`, `order` (of the lists), `key`, `contributions` (to the drill),
@@ -99,8 +105,15 @@ class Agenda:
     phase: Phase = Phase.DRAFT
     session: Phrase | None = None
 
+    @property
+    def who(self) -> Literal["office", "trustees", "voters"]:
+        """Who takes the next step. The drill is for the trustees, twice, and then for the office."""
+        if self.step in ("sign", "decrypt") or self.missing("drill"):
+            return "trustees"
+        return "voters" if self.step == "vote" else "office"
+
     def missing(self, kind: str) -> tuple[str, ...]:
-        """Return the ids of the trustees who can end the waits of one kind."""
+        """Return the ids of the trustees who can supply what is missing, for one kind of wait."""
         return tuple(trustee for one in self.waits if one.kind == kind for trustee in one.missing)
 
 
@@ -164,7 +177,11 @@ def _set_up(folder: ElectionFolder) -> Agenda:
     if unordered and found.step == "seal":
         table = DrawingTable(folder.path, unordered[0].list_drawing(draft.origin))
         text = Phrase("the order of the lists of {contest}, to be drawn", contest=unordered[0].id)
-        found = Agenda("draw", next_step(folder.path, table), (Wait("lots", text),))
+        found = Agenda(
+            "draw",
+            next_step(folder.path, table),
+            (Wait("lots", text, (), table.subject.contest, table.subject.items),),
+        )
     return replace(found, done=done | {"roll"})
 
 
@@ -223,7 +240,7 @@ def _without_service(folder: ElectionFolder, phase: Phase) -> Agenda:
 
 def _after_the_vote(folder: ElectionFolder, *, ended: bool) -> Agenda:
     record, election = folder.record, folder.election()
-    if ended:
+    if ended and record.has(layout.CLOSING_CHECKPOINT):
         return Agenda("verify", Phrase("evote verify {record}", record=record.path), (), _up_to("end"))
     if not record.has(layout.CLOSING_CHECKPOINT):
         wait = Wait("closing", Phrase("the end of the closing, which was interrupted"))
@@ -242,14 +259,19 @@ def _after_the_vote(folder: ElectionFolder, *, ended: bool) -> Agenda:
     return replace(_decryption(folder, election) or _count(folder, election), done=_up_to("witnesses"))
 
 
+def published_sums(record: RecordFolder) -> list[Sum]:
+    """Return the record's sums, or none if one is damaged: starting the count again rewrites them."""
+    with suppress(*REFUSALS):
+        return [record.read(name, Sum) for name in record.names_in("sums")]
+    return []
+
+
 def _decryption(folder: ElectionFolder, election: PublicElection) -> Agenda | None:
-    sums, keys = list[Sum](), election.keys
-    with suppress(*REFUSALS):  # starting the count again rewrites a damaged sum
-        sums = [folder.record.read(name, Sum) for name in folder.record.names_in("sums")]
+    sums, keys = published_sums(folder.record), election.keys
     if not sums and not is_without_service(folder):
         return Agenda("start_count", Phrase("evote tally start {directory}"))
     wanted = [one for one in sums if needs_opening(one)]
-    given = [one.id for one in keys.trustees if _has_posted(folder.path, one.id, wanted)]
+    given = [one.id for one in keys.trustees if has_posted(folder.path, one.id, wanted)]
     if (wanted or not sums) and (need := describe_need(keys, given)):
         wait = Wait("decryption-shares", Phrase("decryption shares: {need}", need=need), _left(keys, given))
         return Agenda("decrypt", Phrase("evote tally decrypt {directory} --share FILE"), (wait,))
@@ -267,9 +289,8 @@ def _count(folder: ElectionFolder, election: PublicElection) -> Agenda:
 
 
 def _tie(tie: DrawingSubject) -> Wait:
-    return Wait(
-        "lots", Phrase("lots between {lists} of {contest}", lists=", ".join(tie.items), contest=tie.contest)
-    )
+    text = Phrase("lots between {lists} of {contest}", lists=", ".join(tie.items), contest=tie.contest)
+    return Wait("lots", text, (), tie.contest, tie.items)
 
 
 def _left(keys: KeyRecord, given: Collection[str]) -> tuple[str, ...]:
@@ -283,7 +304,7 @@ def _left(keys: KeyRecord, given: Collection[str]) -> tuple[str, ...]:
     )
 
 
-def _has_posted(directory: Path, trustee: str, wanted: Sequence[Sum]) -> bool:
+def has_posted(directory: Path, trustee: str, wanted: Sequence[Sum]) -> bool:
     """Tell whether a trustee seems to have posted a share of every sum; the count verifies the proofs."""
     posted = set()
     for path in paths_in(inbox_folder(directory, trustee), "[!.]*.json"):
@@ -300,7 +321,16 @@ def _with_acts(directory: Path, agenda: Agenda) -> Agenda:
     names = folder.proposed()
     if not names or any(one.kind in ("key", "drill") for one in agenda.waits):  # proposed with an earlier key
         return agenda
-    found = [_waiting_act(folder, name) for name in names]
+    pending = {}
+    for name in names:
+        try:
+            pending[name] = _waiting_act(folder, name)
+        except REFUSALS as error:  # it must not block the steps that can do without it
+            text = Phrase("a readable proposal for {act}. {reason}", act=act_name(name), reason=error)
+            agenda = replace(agenda, waits=(*agenda.waits, Wait("proposal", text)))
+    if not pending:
+        return agenda
+    names, found = tuple(pending), list(pending.values())
     if Remarks(directory).is_begun():
         wait = Wait("remarks", Phrase("observations typed but not yet in the minutes"))
         found.insert(0, (wait, agenda.session or agenda.command))

@@ -140,11 +140,7 @@ def pack_record(directory: Path, out: Path) -> None:
     """
     record = ElectionFolder(directory).record
     closed = record.read(layout.CLOSE, Closing).time
-    try:
-        make_folder(out.parent)
-        sink = _TarSink(out, "record", closed)
-    except OSError as error:
-        raise _cannot_write(error) from None
+    sink = _TarSink(out, "record", closed)
     with _whole_or_nothing(sink):
         for name, path in sorted(_plain_files(record.path)):
             sink.add(name, read_bounded(path, MAX_FILE_BYTES))
@@ -228,7 +224,11 @@ class _TarSink:
     def __init__(self, out: Path, top: str, time: int) -> None:
         self._out, self._part = out, out.with_name(f".{out.name}.part")
         self._top, self._time = top, time
-        self._file = self._part.open("wb")
+        try:
+            make_folder(out.parent)
+            self._file = self._part.open("wb")
+        except OSError as error:
+            raise _cannot_write(error) from None
         self._tar = tarfile.open(fileobj=self._file, mode="w", format=tarfile.USTAR_FORMAT)  # noqa: SIM115
 
     def add(self, name: str, data: bytes) -> None:

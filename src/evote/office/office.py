@@ -43,12 +43,13 @@ from evote.office.sealing import seal_election
 from evote.office.setup import Table, configure_stores, create_election_folder, import_roll, table_bytes
 from evote.office.trustee import Trustee
 from evote.phrases import Phrase
-from evote.record import changes
-from evote.record.acts import Closing, Opening
+from evote.record import changes, layout
+from evote.record.acts import Closing, Opening, Seal
 from evote.record.amendments import Amendment
 from evote.record.archive import Archive
 from evote.record.election import PublicElection
 from evote.software import software
+from evote.tally.draws import DrawingTable
 from evote.tally.remarks import Remarks
 from evote.tally.session import Outcome, finish_tally, start_tally
 from evote.verify.audit import VerifiedClosing, audit_record
@@ -88,6 +89,9 @@ class Office:
     signed: bool = False
     workers: int | None = 1
 
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "folder", Path(self.folder))
+
     @classmethod
     def create(cls, folder: Path | str, draft: Draft, **settings: Unpack[Settings]) -> Self:
         """Create the folder of a new election. `settings` are `actor`, `signed` and `workers`."""
@@ -97,8 +101,11 @@ class Office:
 
     @classmethod
     def open(cls, folder: Path | str, **settings: Unpack[Settings]) -> Self:
-        """Continue with an existing election."""
-        if not ElectionFolder(Path(folder)).is_sealed:
+        """Continue with an existing election. By default, a bureau that signed the seal goes on signing."""
+        found = ElectionFolder(Path(folder))
+        if found.is_sealed:
+            settings.setdefault("signed", bool(found.record.read(layout.SEAL, Seal).signatures))
+        else:
             read_draft(folder)
         return cls(Path(folder), **settings)
 
@@ -134,26 +141,36 @@ class Office:
     def import_roll(self, table: Table) -> Roll:
         """Replace the roll with a table: the path, bytes or text of a CSV or `.xlsx` file, or rows as dictionaries.
 
-        The columns are `voter_id`, `name` and, if there are several, `contests`. A bad row imports nothing (BOX-1).
+        The columns are `voter_id`, `name` and, if there are several, `contests`. A bad row imports nothing (BOX-1);
+        errors count the header as line 1.
         """
         return import_roll(self.folder, table, actor=self.actor)
 
     def import_lists(
         self, table: Table, *, namesakes: Callable[[Phrase], bool] = lambda _: False
     ) -> ImportedLists:
-        """Replace lists of candidates with a table. `namesakes` is asked whether two of one name are two people."""
+        """Replace lists of candidates with a table. `namesakes` decides whether a repeated name means two people."""
         return import_lists(self.folder, table_bytes(table, MAX_LISTS_BYTES), two_people=namesakes)
 
     def add_profession(self, contest: str, list_id: str, file: Path | str) -> Profession:
         """Attach a list's statement to voters (profession de foi); the seal covers its digest."""
         return bind_profession(self.folder, contest, list_id, file)
 
+    def drawing(self, contest: str) -> DrawingTable:
+        """Return the drawing by secrets that is due: all `commit`, then `announce`, then all `reveal`."""
+        return drawing_tables(self.folder, [contest])[0]
+
+    def finish_drawing(self, contest: str) -> Drawing:
+        """Derive the order from the revealed secrets, and apply it."""
+        drawing = self.drawing(contest).finish()
+        apply_drawing(self.folder, drawing)
+        return drawing
+
     def draw_by_hand(
         self, contest: str, order: Sequence[str], *, witnesses: Sequence[str], remark: str = ""
     ) -> Drawing:
         """Record list ids as drawn from a hat: their order before the sealing, or a tie at the count."""
-        (table,) = drawing_tables(self.folder, [contest])
-        drawing = table.draw_by_hand(order, witnesses, remark)
+        drawing = self.drawing(contest).draw_by_hand(order, witnesses, remark)
         apply_drawing(self.folder, drawing)
         return drawing
 
@@ -265,7 +282,7 @@ class Office:
         the next call ends the log. `remarks` are observations and complaints; None keeps those given before.
 
         Raises:
-            StateError: No quorum has decrypted yet (RES-3), or a tie must be drawn first (SEA-6).
+            StateError: No quorum has decrypted yet (RES-3), or a tie needs `draw_by_hand` first (SEA-6).
         """
         remarks = Remarks(self.folder).changed_to(remarks)
         with trusting_means(self.workers) as means:

@@ -9,10 +9,11 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Literal, Self
 
-from evote.board.acts_folder import MINUTES, SEAL, ActsFolder
+from evote.board.acts_folder import MINUTES, SEAL, ActsFolder, act_name
 from evote.board.inbox import CHECKED, DESTROYED, post
 from evote.board.record_folder import ElectionFolder
 from evote.disk import is_folder
+from evote.documents.acts import describe_act
 from evote.errors import StateError
 from evote.keys.acts import sign_act, verify_waiting
 from evote.keys.ceremony import is_key_dealt, read_keys, read_verified_keys, take_part_in_drill
@@ -20,8 +21,9 @@ from evote.keys.drill_progress import read_drill_progress
 from evote.keys.share_file import open_key_share, read_share_file
 from evote.keys.share_medium import begin_destruction, finish_destruction
 from evote.keys.statements import state_destruction, state_share_opens, verify_not_needed
+from evote.languages import Language, say_in
 from evote.manifest.draft import read_draft
-from evote.office.agenda import position_of
+from evote.office.agenda import has_posted, position_of, published_sums
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.election import PublicElection
@@ -35,21 +37,24 @@ from evote.verify.audit import VerifiedClosing, verify_closing
 from evote.verify.local import trusting_means
 from evote.verify.log import Progress
 from evote.verify.report import silent
+from evote.verify.sums import needs_opening
 
 
 @dataclass(frozen=True, slots=True)
 class Proposal:
-    """An act that waits for signatures, verified against the record. Show it to the holder before they sign.
+    """An act that waits for signatures, verified against the record. Show the holder its `summary` first.
 
     Attributes:
         name: `seal`, `open`, `amend-1`, `close` or `minutes`.
         act: What would be signed.
         election: For a seal, the election that it would seal.
+        lines: Sentences and digests that describe the act.
     """
 
     name: str
-    act: SignedAct
-    election: PublicElection
+    act: SignedAct = field(repr=False)
+    election: PublicElection = field(repr=False)
+    lines: tuple[Phrase | bytes, ...] = field(repr=False)
 
     @classmethod
     def read(
@@ -58,7 +63,14 @@ class Proposal:
         """Read and verify one act; this needs no share."""
         acts = ActsFolder(Path(folder))
         with trusting_means(workers) as means:
-            return cls(name, *verify_waiting(acts, name, time.time(), means=means, progress=progress))
+            act, election = verify_waiting(acts, name, time.time(), means=means, progress=progress)
+        return cls(name, act, election, tuple(describe_act(act, election, acts.record)))
+
+    def summary(self, language: Language = "en") -> str:
+        """Describe the act in `en` or `fr`, as the command line does."""
+        return "\n".join(
+            one.hex(" ", 2) if isinstance(one, bytes) else say_in(language, one) for one in self.lines
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +79,7 @@ class Duty:
 
     Attributes:
         step: The method of `Trustee` that does it.
-        text: The same for people.
+        text: A description for people.
         act: The name of the act to sign, if any.
     """
 
@@ -120,7 +132,11 @@ class Trustee:
 
     def duties(self) -> list[Duty]:
         """Say what is due from this holder now."""
-        return list(duties_of(self.folder, self._keys, self.person.id))
+        sums = published_sums(ElectionFolder(self.folder).record)
+        wanted = list(filter(needs_opening, sums))
+        decrypted = (sums and not wanted) or has_posted(self.out or self.folder, self.person.id, wanted)
+        due = duties_of(self.folder, self._keys, self.person.id)
+        return [one for one in due if not (decrypted and one.step == "decrypt")]
 
     def drill(self) -> tuple[bool, bool]:
         """Do what is due in the drill, and say for each of its two rounds whether it was done now."""
@@ -148,7 +164,7 @@ class Trustee:
 
     def decrypt(
         self,
-        closing: bytes | VerifiedClosing,
+        closing: bytes | str | VerifiedClosing,
         *,
         common_machine: bool = False,
         workers: int | None = 1,
@@ -156,13 +172,14 @@ class Trustee:
     ) -> int:
         """Decrypt this holder's part of every sum, and return the number of sums. A share opens one box only (SHR-5).
 
-        `closing` is the root that the bureau announced: the record is then verified and its ballots added up here.
-        A closing that this same program has verified serves too. `common_machine` lets trustees decrypt at the office
+        `closing` is the root that the bureau announced, as bytes or hex; the record is then verified and summed here.
+        A closing that this program has verified also works. `common_machine` lets trustees decrypt at the office
         in mode REAL; the minutes will say so.
         """
         if not isinstance(closing, VerifiedClosing):
-            announced, closing = closing, read_verified_closing(self.folder, workers, progress)
-            if closing.root != announced:
+            announced = "".join(closing.lower().split()) if isinstance(closing, str) else closing.hex()
+            closing = read_verified_closing(self.folder, workers, progress)
+            if closing.root.hex() != announced:
                 raise StateError(
                     "This record's closing root is not the one announced; nothing was decrypted.",
                     check="SHR-5",
@@ -212,7 +229,7 @@ def duties_of(directory: Path, keys: KeyRecord, trustee: str) -> Iterator[Duty]:
             yield Duty("drill", Phrase("the drill shares"))
     for name in acts.proposed():
         if acts.election_of(name).keys == keys and is_due(name):  # else proposed with an earlier key
-            yield Duty("sign", Phrase("to sign the act {name}", name=name), name)
+            yield Duty("sign", Phrase("to sign {act}", act=act_name(name)), name)
     if record.has(layout.CLOSING_CHECKPOINT) and not is_folder(record.path / "shares"):
         yield Duty("decrypt", Phrase("to decrypt your part of the counts"))
     if record.has(layout.END) or (acts.has(MINUTES) and not is_due(MINUTES)):

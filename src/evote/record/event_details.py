@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from contextlib import suppress
 from datetime import datetime
 from typing import Final
 
@@ -86,5 +87,6 @@ def read_detail(detail: str, hour: TimeFormat) -> Phrase | str:
     """Return an operation's detail as a translatable text, or unchanged if the software did not write it."""
     for pattern, reading in _READINGS.items():
         if found := re.fullmatch(pattern, detail):
-            return reading(found, hour)
+            with suppress(ValueError):  # a date that does not exist
+                return reading(found, hour)
     return detail

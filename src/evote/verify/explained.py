@@ -111,7 +111,8 @@ def _share(
     names = [one for one in state.folder.names_in("shares") if subject in one] if state.point else []
     if names:
         share = state.folder.read(names[0], DecryptionShare)
-        yield *share_item(state.election, _sums(state)[share.unit], share), ("share", names[0])
+        if total := _sums(state).get(share.unit):
+            yield *share_item(state.election, total, share), ("share", names[0])
 
 
 def _decryption(state: AuditState, subject: str) -> Iterator[NamedValue]:

@@ -35,3 +35,8 @@ def test_details_are_read_in_french(detail: str) -> None:
 @pytest.mark.parametrize("kind", AlertKind)
 def test_every_alert_has_its_words(kind: AlertKind) -> None:
     assert isinstance(read_detail(kind.value, str), Phrase)
+
+
+def test_a_date_that_does_not_exist_is_shown_as_it_is() -> None:
+    detail = "3 ballots, due 2024-13-01T00:00:00Z."
+    assert read_detail(detail, str) == detail

@@ -34,11 +34,12 @@ from evote.cli.sessions.signing import HERE, by_stick, turns
 from evote.cli.sessions.trustee import hold_trustee_session
 from evote.cli.sessions.visitors import Overtaken, Visitors
 from evote.cli.terminal.console import waiting
-from evote.cli.terminal.describing import describe_draft, tell_doubts
-from evote.cli.terminal.dialogue import Way, ask_path, confirm, offer, tell
+from evote.cli.terminal.describing import describe_draft
+from evote.cli.terminal.dialogue import Way, ask_path, confirm, offer, read_out, tell
 from evote.cli.terminal.holder import take_part
 from evote.cli.terminal.people import quorum_in_words
-from evote.errors import FaultyTrustee, ProtocolError
+from evote.documents.acts import describe_doubts
+from evote.errors import FaultyTrustee, ProtocolError, StateError
 from evote.keys.ceremony import (
     forget_drill_shares,
     read_keys,
@@ -99,6 +100,8 @@ class CeremonySession:
     def plan(self, agenda: Agenda) -> SessionPlan:
         """Return the steps for this agenda."""
         draft, done = self.office.draft, agenda.done
+        for wait in (one for one in agenda.waits if one.kind == "service"):
+            raise StateError("Still missing: {what}", what=wait.text)
         if "opening" in done:
             return draft, ()
         keys, due = key_here(self.office.folder), agenda.missing("drill")
@@ -117,7 +120,7 @@ class CeremonySession:
     def _look(self, draft: Draft, *, done: bool) -> GuidedStep:
         def look() -> None:
             describe_draft(draft)
-            tell_doubts([*odd_hours(self.office.folder), *namesakes(draft.contests)])
+            read_out(describe_doubts([*odd_hours(self.office.folder), *namesakes(draft.contests)]))
             if not confirm("Is all of this correct?"):
                 tell(
                     "Correct {path} with a text editor, then continue.", path=self.office.folder / DRAFT_FILE
@@ -140,7 +143,7 @@ class CeremonySession:
         """Return menu entries for the changes still possible before sealing."""
         return [
             (Phrase("Import another electoral roll"), self._import_roll),
-            (_NEW_KEY, partial(self._deal_anew, draft, read_keys(self.office.folder))),
+            (_NEW_KEY, partial(self._deal_anew, draft, key_here(self.office.folder))),
             *corrections(self.office.folder, [one.subject for one in draft.drawings], self.office.actor),
         ]
 
@@ -305,7 +308,7 @@ class CeremonySession:
             ways.append((Phrase("The holder named redoes their drill shares"), forget))
         offer("What now?", [*ways, (LATER, leave)])
 
-    def _deal_anew(self, draft: Draft, keys: KeyRecord) -> None:
+    def _deal_anew(self, draft: Draft, keys: KeyRecord | None) -> None:
         if confirm("Deal a new key? All share files for the old one will become useless."):
             self.looked_at = True
             deal_guided(self.office.folder, draft, self.visitors, self.office.actor, keys)

@@ -14,8 +14,18 @@ from evote.cli.sessions.guide import LATER, GuidedStep, leave
 from evote.cli.sessions.signing import with_signatures
 from evote.cli.sessions.visitors import Visitors
 from evote.cli.terminal.console import moment
-from evote.cli.terminal.describing import tell_doubts
-from evote.cli.terminal.dialogue import BACK, Way, ask, confirm, offer, read_aloud, show_command, tell
+from evote.cli.terminal.dialogue import (
+    BACK,
+    Way,
+    ask,
+    confirm,
+    offer,
+    read_aloud,
+    read_out,
+    show_command,
+    tell,
+)
+from evote.documents.acts import describe_doubts
 from evote.manifest import Draft
 from evote.office.agenda import Agenda
 from evote.office.checklist import CheckItem
@@ -31,7 +41,7 @@ def say_check_list(items: Iterable[CheckItem]) -> None:
             tell("  [ok]    {item}: {found}", item=item.name, found=item.found)
         else:
             tell("  [WRONG] {item}: {reason}", item=item.name, reason=item.failure)
-        tell_doubts(item.doubts)
+        read_out(describe_doubts(item.doubts))
 
 
 @dataclass(slots=True)
@@ -60,7 +70,7 @@ class Sealing:
         )
 
     def _list(self, draft: Draft, *, done: bool) -> GuidedStep:
-        def read_out() -> None:
+        def go_through() -> None:
             items = self.office.check_list()
             say_check_list(items)
             if not all(item.right for item in items):
@@ -78,7 +88,7 @@ class Sealing:
                 "software, empty box. Nothing is sealed until they are all correct."
             ),
             done=done,
-            perform=read_out,
+            perform=go_through,
             help=Phrase("Fix the items marked as wrong, then check the list again."),
         )
 

@@ -45,8 +45,7 @@ def say_json(answer: Mapping[str, object]) -> None:
 
 def spoken(digest: bytes) -> str:
     """Format a digest in groups of four for reading aloud."""
-    text = digest.hex()
-    return " ".join(text[start : start + 4] for start in range(0, len(text), 4))
+    return digest.hex(" ", -2)
 
 
 def say_digest(digest: bytes) -> None:

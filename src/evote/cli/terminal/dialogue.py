@@ -107,6 +107,12 @@ def tell_each(items: Iterable[Phrase | str]) -> None:
         tell("    {item}", item=item)
 
 
+def read_out(lines: Iterable[Phrase | bytes]) -> None:
+    """Print sentences and digests."""
+    for line in lines:
+        say_digest(line) if isinstance(line, bytes) else tell(line)
+
+
 def read_aloud(what: LiteralString | Phrase, digest: bytes, compare: LiteralString | Phrase) -> None:
     """Show a labelled fingerprint to read aloud, followed by instructions for comparing it."""
     tell("{what}, to be read aloud:", what=_phrase(what))

@@ -6,10 +6,8 @@ from __future__ import annotations
 import time
 from pathlib import Path
 
-from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import moment, progress_bar, say, waiting
-from evote.cli.terminal.describing import describe_act
-from evote.cli.terminal.dialogue import tell
+from evote.cli.terminal.dialogue import read_out, tell
 from evote.cli.terminal.people import named
 from evote.cli.terminal.reading import ask_code
 from evote.keys.share_file import read_share_file
@@ -35,7 +33,7 @@ def read_out_act(
         proposal = Proposal.read(directory, name, workers=workers, progress=progress)
     if introduction:
         tell(introduction)
-    describe_act(proposal.act, proposal.election, ElectionFolder(directory).record)
+    read_out(proposal.lines)
     return proposal
 
 

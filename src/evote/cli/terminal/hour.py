@@ -3,12 +3,11 @@
 
 from __future__ import annotations
 
-from datetime import UTC, datetime
+from datetime import datetime
 from typing import Any
 
 import click
 
-from evote.cli.terminal.console import moment
 from evote.cli.terminal.voice import spoken_text
 from evote.languages import odd_offset, own_zone
 from evote.notices import notice
@@ -41,8 +40,3 @@ class Hour(click.ParamType[int]):
                 ctx,
             )
         return int(found.timestamp())
-
-
-def hour_everywhere(seconds: int) -> str:
-    """Format POSIX seconds in both the display time zone and UTC, to avoid ambiguity."""
-    return f"{moment(seconds)} ({datetime.fromtimestamp(seconds, tz=UTC):%Y-%m-%d %H:%M} UTC)"

@@ -1,0 +1,232 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An act of the bureau in plain words, for those who sign it, on any front end."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from evote.board.record_folder import RecordFolder
+from evote.languages import hour_in_words
+from evote.manifest import CandidateList, Contest, Drawing, Manifest
+from evote.manifest.candidates import namesakes
+from evote.manifest.company import name_few
+from evote.phrases import Joined, Phrase, utc
+from evote.record import layout
+from evote.record.acts import Closing, MinutesAct, Opening, Seal
+from evote.record.amendments import Amendment
+from evote.record.changes import (
+    Change,
+    HoursChange,
+    ReferenceKeyChange,
+    ResumeChange,
+    SoftwareChange,
+    SuspendChange,
+)
+from evote.record.election import PublicElection
+from evote.record.in_force import InForce
+from evote.record.minutes import Minutes
+from evote.record.signatures import SignedAct
+from evote.software import software
+from evote.verify.lots import tell_drawings
+
+Lines = Iterator[Phrase | bytes]
+"""Sentences, and digests to compare aloud."""
+
+
+def describe_act(act: SignedAct, election: PublicElection, record: RecordFolder) -> Lines:
+    """Yield a verified act, its election (for a seal, the proposed one) and the digest to be signed."""
+    if isinstance(act, Seal):
+        yield from _describe_seal(act, election)
+    else:
+        manifest = election.manifest
+        yield Phrase(
+            "{event}, {title}, mode {mode}. Election id:",
+            event=manifest.event,
+            title=manifest.title,
+            mode=manifest.mode,
+        )
+        yield election.id
+    if isinstance(act, Opening):
+        yield Phrase("Act: the vote is opened, {time}.", time=hour_in_words(act.time))
+        yield Phrase("Ballot box and attendance list are empty: 0 ballots, 0 marks.")
+    elif isinstance(act, Closing):
+        yield from _describe_closing(act)
+    elif isinstance(act, MinutesAct):
+        yield from _describe_minutes(act, record)
+    elif isinstance(act, Amendment):
+        yield Phrase(
+            "Act: amendment {amendment}, {time}.", amendment=act.number, time=hour_in_words(act.time)
+        )
+        yield from _describe_change(election.in_force, election.verify_proposed(act), act.change)
+        yield Phrase("Reason: {reason}", reason=act.reason)
+    yield Phrase("What is signed, to compare aloud:")
+    yield act.signed_bytes()
+
+
+def _describe_seal(act: Seal, election: PublicElection) -> Lines:
+    manifest = election.manifest
+    yield Phrase(
+        "Act: {event}, {title}, is sealed. Mode {mode}, {parameters}.",
+        event=manifest.event,
+        title=manifest.title,
+        mode=manifest.mode,
+        parameters=manifest.parameters,
+    )
+    if act.supersedes:
+        yield Phrase(
+            "It replaces the seal {id}. Reason: {reason}",
+            id=act.supersedes[0][:4].hex(" ", 2),
+            reason=act.reason,
+        )
+    yield from describe_hours(manifest)
+    for contests, lists in by_lists(manifest.contests):
+        for contest in contests:
+            yield Phrase(
+                "  {contest}: {title}; seats: {seats}; voters on the roll: {voters}.",
+                contest=contest.id,
+                title=contest.title,
+                seats=contest.seats,
+                voters=manifest.voters_of(contest.id),
+            )
+        yield Phrase("Their lists, in the order of the ballot:")
+        for line in lists:
+            yield Phrase("  {line}", line=line)
+    yield from describe_doubts(namesakes(manifest.contests))
+    yield from describe_minimum(manifest)
+    yield from tell_drawings(manifest.drawings)
+    yield Phrase("Fingerprint of the public key, to compare aloud:")
+    yield act.keys
+    if software() != manifest.software:
+        yield Phrase("The software to be sealed is not the one running here; ask why before you sign.")
+
+
+def describe_hours(manifest: Manifest) -> Lines:
+    """Yield the voting times."""
+    hours = manifest.timetable
+    yield Phrase(
+        "Opens {opens}, closes {closes}, grace until {grace}.",
+        opens=hour_in_words(hours.opens),
+        closes=hour_in_words(hours.closes),
+        grace=hour_in_words(hours.grace_ends),
+    )
+
+
+def describe_doubts(doubts: Iterable[Phrase]) -> Lines:
+    """Warn about settings that are allowed but may be mistakes."""
+    for doubt in doubts:
+        yield Phrase("  [CHECK] {doubt}.", doubt=doubt)
+
+
+def describe_minimum(manifest: Manifest) -> Lines:
+    """Yield the minimum number of ballots per result, and where the signers waive that protection (WGT)."""
+    least = Phrase("{number} ballot", "{number} ballots", manifest.counting.minimum)
+    yield Phrase("Minimum for a result to be opened: {least}.", least=least)
+    if small := [one.id for one in manifest.contests if one.accept_small]:
+        yield Phrase(
+            "No minimum (accept_small), so the result may reveal how people voted: {contests}.",
+            contests=", ".join(small),
+        )
+    if few := name_few(manifest.counting.units, manifest.roll):
+        yield Phrase("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
+
+
+def by_lists(contests: Iterable[Contest]) -> Iterator[tuple[list[Contest], list[Phrase]]]:
+    """Yield each group of contests that share the same lists, with a line describing each list."""
+    groups: dict[tuple[CandidateList, ...], list[Contest]] = {}
+    for contest in contests:
+        groups.setdefault(contest.lists, []).append(contest)
+    for lists, found in groups.items():
+        yield (
+            found,
+            [
+                Phrase(
+                    "{place}. {list}: {candidates}",
+                    place=place,
+                    list=one.name,
+                    candidates=", ".join(candidate.name for candidate in one.candidates),
+                )
+                for place, one in enumerate(lists, 1)
+            ],
+        )
+
+
+def _describe_closing(act: Closing) -> Lines:
+    yield Phrase("Act: the vote is closed, {time}.", time=hour_in_words(act.time))
+    yield Phrase("Every unit has as many ballots as attendance marks:")
+    for marks in act.marks:
+        yield Phrase("  {unit}: {voters}", unit=marks.unit, voters=marks.voters)
+
+
+def _describe_minutes(act: MinutesAct, record: RecordFolder) -> Lines:
+    yield Phrase("Act: the minutes are adopted, {time}.", time=hour_in_words(act.time))
+    for one in act.minutes:
+        minutes = record.read(layout.minutes_path(one.contest), Minutes)
+        yield Phrase(
+            "  {contest}: {voters} of {registered} voted. Votes cast: {cast}. Blank: {blank}.",
+            contest=one.contest,
+            voters=minutes.voters,
+            registered=minutes.registered,
+            blank=minutes.outcome.blank,
+            cast=minutes.outcome.votes_cast,
+        )
+        outcomes = [
+            Phrase(
+                "{list}: {votes}, {seats}",
+                list=each.list,
+                votes=Phrase("{number} vote", "{number} votes", each.votes),
+                seats=Phrase("{number} seat", "{number} seats", each.seats),
+            )
+            for each in minutes.outcome.lists
+        ]
+        yield Phrase("    {lists}", lists=Joined("; ", outcomes))
+        if elected := [name for each in minutes.outcome.lists for name in each.elected]:
+            yield Phrase("    Elected: {names}.", names=", ".join(elected))
+    ties = [name for one in act.minutes if record.has(name := layout.lots_path(one.contest))]
+    yield from tell_drawings([record.read(name, Drawing) for name in ties])
+    if act.remarks:
+        yield Phrase("The bureau's observations:")
+        for line in act.remarks.split("\n"):
+            yield Phrase("  {line}", line=line)
+    else:
+        yield Phrase("The bureau's observations: none.")
+
+
+def _describe_change(before: InForce, after: InForce, change: Change) -> Lines:
+    match change:
+        case ReferenceKeyChange():
+            cause = Phrase("stolen") if change.cause == "stolen" else Phrase("lost")
+            yield Phrase("The ballot reference key is withdrawn as {cause}.", cause=cause)
+            yield Phrase("New key: {key}", key=change.key)
+            if change.cause == "stolen":
+                yield Phrase(
+                    "References signed by the old key are no longer evidence unless their ballots are in "
+                    "the published log."
+                )
+        case HoursChange():
+            yield Phrase("The vote closes later:   {hour}", hour=hour_everywhere(change.closes))
+            yield Phrase("              instead of {hour}", hour=hour_everywhere(before.timetable.closes))
+            yield Phrase("Connected voters may finish until {hour}", hour=hour_everywhere(change.grace_ends))
+        case SoftwareChange():
+            yield Phrase(
+                "The service runs different software: release {release}", release=change.software.release
+            )
+            yield change.software.digest
+            yield Phrase("instead of: release {release}", release=before.software.release)
+            yield before.software.digest
+        case SuspendChange():
+            yield Phrase("Voting is suspended until the bureau resumes it:")
+            yield from name_contests(after.suspended - before.suspended)
+        case ResumeChange():
+            yield Phrase("Voting resumes:")
+            yield from name_contests(before.suspended - after.suspended)
+
+
+def name_contests(contests: frozenset[str]) -> Lines:
+    """Yield contest ids, one per line."""
+    for contest in sorted(contests):
+        yield Phrase("  {contest}", contest=contest)
+
+
+def hour_everywhere(seconds: int) -> Phrase:
+    """Format POSIX seconds in both the display time zone and UTC, to avoid ambiguity."""
+    return Phrase("{local} ({utc})", local=hour_in_words(seconds), utc=utc(seconds))
