@@ -37,6 +37,12 @@ PEOPLE = {row["openid"]: row for row in csv.DictReader(io.StringIO(VOTERS))}
 PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True, "locale": "fr-FR"}
 LARGE = {"viewport": {"width": 1280, "height": 900}, "locale": "en-GB"}
 PATIENCE = 60.0
+QUICKLY = """import gc, runpy
+gc.set_threshold(20_000)
+from django.contrib.auth.hashers import PBKDF2PasswordHasher
+PBKDF2PasswordHasher.iterations = 1000
+runpy.run_module("{}", run_name="__main__")"""
+"""Runs a module as `python -m` does, without half a second for every password."""
 expect.set_options(timeout=PATIENCE * 1000)
 
 
@@ -87,7 +93,7 @@ def command(site: VotingSite, *words: str, **changed: str) -> subprocess.Complet
         **changed,
     }
     return subprocess.run(
-        [sys.executable, "-m", "django", *words],
+        [sys.executable, "-c", QUICKLY.format("django"), *words],
         cwd=EXAMPLES,
         env={**os.environ, **settings},
         capture_output=True,
@@ -108,7 +114,7 @@ def voting_site(
     environment = {**os.environ, "PORT": str(port), "PROVIDER_PORT": str(free_port()), **settings}
     said = (logs or folder) / f"said-{port}.log"
     with said.open("wb") as log:
-        command = [sys.executable, "-m", "voting_site.demo", str(folder)]
+        command = [sys.executable, "-c", QUICKLY.format("voting_site.demo"), str(folder)]
         server = subprocess.Popen(
             command, cwd=EXAMPLES, env=environment, stdout=log, stderr=subprocess.STDOUT
         )

@@ -149,6 +149,9 @@ def service_power(key: PublicKey) -> PowerOfBase:
     asked = count(1)
 
     def power_of_base(exponent: mpz) -> mpz:
-        return powers(exponent) if next(asked) <= _PLAIN_POWERS else base_table(key)(exponent)
+        nonlocal powers
+        if next(asked) == _PLAIN_POWERS + 1:  # one thread builds the table; the others do without meanwhile
+            powers = base_table(key)
+        return powers(exponent)
 
     return power_of_base

@@ -13,6 +13,7 @@ from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Final
 
 from evote.crypto.integers import mpz
@@ -53,6 +54,11 @@ def plan_product(lengths: Sequence[int]) -> ProductPlan:
     )
 
 
+@lru_cache(maxsize=1024)
+def _bucket_width(bases: int) -> int:
+    return min(range(1, _WIDEST + 1), key=lambda w: (bases + (2 << w)) / w)
+
+
 def _plan_split(short: Sequence[int], long: Sequence[int]) -> ProductPlan:
     """Plan buckets for the short exponents, given in ascending order, and interleaved windows for the long ones."""
     longest = short[-1] if short else 0
@@ -60,7 +66,7 @@ def _plan_split(short: Sequence[int], long: Sequence[int]) -> ProductPlan:
     position, cost = 0, longest + (long[-1] if long else 0)
     while position < longest:
         active = len(short) - bisect_right(short, position)
-        width = min(range(1, _WIDEST + 1), key=lambda w: (active + (2 << w)) / w)
+        width = _bucket_width(active)
         windows.append((position, width))
         position += width
         cost += active + (2 << width)
@@ -132,6 +138,7 @@ def _by_sliding_windows(powers: Sequence[tuple[mpz, int]], residues: Residues[El
     return result
 
 
+@lru_cache(maxsize=1024)
 def _sliding_width(length: int) -> int:
     return min(range(1, _WIDEST_SLIDING + 1), key=lambda w: _sliding_cost(length, w))
 

@@ -34,12 +34,13 @@ def small_primes() -> tuple[int, ...]:
 def _candidates(bits: int) -> Iterator[mpz]:
     """Yield p = 2p' + 1 of `bits` bits, top two bits set, from a random window; no small factor in p or p'."""
     start = mpz(secrets.randbits(bits - 1)) | (mpz(3) << (bits - 3)) | 1  # p', odd
-    flags = bytearray([1]) * _WINDOW  # flags[i] stands for p' = start + 2i
-    for prime in small_primes():
+    window = min(_WINDOW, bits * bits // 4)  # toy primes, below 1024 bits, repay less sieving
+    flags = bytearray([1]) * window  # flags[i] stands for p' = start + 2i
+    for prime in small_primes()[: window // 3]:
         half = (prime + 1) // 2  # inverse of 2
         for residue in (0, (prime - 1) // 2):  # p' = 0, or 2p' + 1 = 0
             first = int((residue - start) * half % prime)
-            flags[first::prime] = bytes(len(range(first, _WINDOW, prime)))
+            flags[first::prime] = bytes(len(range(first, window, prime)))
     index = flags.find(1)
     while index >= 0:
         yield 2 * (start + 2 * index) + 1

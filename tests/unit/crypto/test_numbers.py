@@ -356,7 +356,8 @@ def test_a_service_builds_its_table_once_it_is_worth_it(monkeypatch) -> None:
         assert powers(mpz(3)) == expected
     assert built == []
     assert powers(mpz(3)) == expected
-    assert built == [key]
+    assert powers(mpz(3)) == expected
+    assert built == [key]  # asked for once, or threads would each build their own
     assert 10 <= fixed_base._PLAIN_POWERS <= 100
     fixed_base.service_power.cache_clear()
 

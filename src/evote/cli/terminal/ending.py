@@ -94,6 +94,7 @@ def own_process() -> Iterator[None]:
             os.set_inheritable(descriptor, True)
             setattr(sys, name, os.fdopen(descriptor, "r" if name == "stdin" else "w", encoding="utf-8"))
     gc.freeze()  # loaded modules stay alive, and collecting at exit is wasted work
+    gc.set_threshold(20_000)  # loading a command creates many objects and little garbage
     try:
         yield
     except Exception:  # noqa: BLE001 - nobody foresaw it, and a report needs the traceback
