@@ -110,11 +110,11 @@ def test_the_evidence_of_a_fork_outlasts_upgrades_and_faults(before, monkeypatch
     for folder in ("e", "fork"):
         Step(f"integrity {folder} --reason {folder}").run()
     assert "ANOTHER" not in command("verify e/record --until open").out
-    with failing("record/tile", within="verify.certificate").armed() as faults:
+    with failing("record/tile", within="verify.work.certificate").armed() as faults:
         assert "ANOTHER" not in command("verify e/record --until open").out
     assert faults.struck
     monkeypatch.setattr(certificate, "software_digest", lambda: b"n" * 32)
-    with failing("state/verified", within="verify.certificate").armed():
+    with failing("state/verified", within="verify.work.certificate").armed():
         command("verify fork/record --until open")
     for _ in range(2):
         assert "ANOTHER HISTORY" in command("verify fork/record --until open").out

@@ -171,7 +171,7 @@ def test_what_freezes_midway_changes_no_verdict(world, expected, cluster, who) -
     assert any("verified here" in note for note in notes)
 
 
-LENIENT = "from evote.verify import ballots, engine; ballots.find_invalid_selections = lambda _: {}; "
+LENIENT = "from evote.verify.work import ballots, engine; ballots.find_invalid_selections = lambda _: {}; "
 PAUSED = """import distributed
 for one in distributed.Worker._instances:
     one.memory_manager.memory_pause_fraction = False

@@ -38,5 +38,8 @@ def test_a_voter_votes_and_checks_the_reference(site: VotingSite, browser, name:
             voter.reads("The signature is valid: the ballot is unaltered.")
         voter.visit("/scrutins/")
         voter.click("Sign out")
+        voter.reads(
+            "The vote is open day and night"
+        )  # WebKit does not wait for the form, and would cancel it
         voter.visit("/scrutins/")
         voter.heading("Sign in")

@@ -19,7 +19,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 from itertools import chain
 from pathlib import Path
-from typing import Any, BinaryIO
+from typing import Any
+from unittest.mock import patch
 
 from evote.ballot.qr import reference_url
 from evote.board.bundles import read_ballots
@@ -275,24 +276,14 @@ def entry_bundles(data: bytes) -> None:
     assert pack_entries(unpack_entries(data[1:], sum(data[:1]))) == data[1:]
 
 
-class OneFile:
-    """A record of one bundle."""
-
-    def __init__(self, data: bytes) -> None:
-        self._data = data
-
-    def open(self, _: str) -> BinaryIO:
-        """Open it, whatever it is called."""
-        return io.BytesIO(self._data)
-
-
 @target(lambda: [record()["ballots/000.p/" + width_of_log()]])
 def ballot_bundles(data: bytes) -> None:
     """A bundle of ballots: nothing but what its entries name."""
     width = int(width_of_log())
     lines = unpack_entries(record()["tile/entries/000.p/" + width_of_log()], width)
     digests = [Entry.from_bytes(line).ballot_digest for line in lines]
-    assert b"".join(map(pack_ballot, read_ballots(OneFile(data), 0, width, 0, digests))) == data
+    with patch("evote.board.bundles.open_file", lambda *_: io.BytesIO(data)):
+        assert b"".join(map(pack_ballot, read_ballots("", 0, width, 0, digests))) == data
 
 
 @target(lambda: [name.encode() for name in record() if name.startswith(("tile/", "ballots/"))])

@@ -253,7 +253,7 @@ def _verify_closing_hour(premises: Premises) -> None:
         raise NotOpen("It is not yet closing time.", check="ACT-3")
     if now < hours.grace_ends and (waiting := premises.register.connected()):
         raise StateError(
-            "Connected voters have {waiting} unfinished ballots; close after the grace period.",
+            "Votes still in progress: {waiting}; close after the grace period.",
             waiting=waiting,
             check="ACT-3",
         )

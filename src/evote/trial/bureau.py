@@ -3,9 +3,8 @@
 
 from __future__ import annotations
 
-import random
 from pathlib import Path
-from typing import Final
+from typing import Final, Protocol
 
 from evote.files import write_durably
 from evote.keys.codes import random_code
@@ -40,7 +39,17 @@ def hold_tally(folder: Path, progress: Progress = silent, workers: int | None = 
     return office.count()
 
 
-def plan_voters(draft: Draft, voters: int, source: random.Random) -> Plan:
+class Chance(Protocol):
+    """A seeded generator for synthetic choices; the caller brings it, so that no other module imports one."""
+
+    def randrange(self, stop: int, /) -> int:
+        """As in `random`."""
+
+    def choices(self, among: list[str], weights: list[float], /) -> list[str]:
+        """As in `random`."""
+
+
+def plan_voters(draft: Draft, voters: int, source: Chance) -> Plan:
     """Give every voter one CSPM college, and some of them CSN and CD."""
     colleges = [contest.id for contest in draft.contests if contest.id.startswith("cspm")]
     choices: dict[str, dict[str, str]] = {}
@@ -50,7 +59,7 @@ def plan_voters(draft: Draft, voters: int, source: random.Random) -> Plan:
     return Plan(choices)
 
 
-def _choose(draft: Draft, contest_id: str, source: random.Random) -> str:
+def _choose(draft: Draft, contest_id: str, source: Chance) -> str:
     ids = [one.id for one in draft.contest(contest_id).lists]
     weights = [1.0 / place for place in range(1, len(ids) + 1)]
     return str(source.choices([*ids, "blank"], [*weights, 0.3])[0])

@@ -188,7 +188,7 @@ def test_a_real_election_closes_at_its_hour(world_of: Callable[[Path], World], s
     world.clock.now = CLOSES - 1
     _refused(box, "close_vote", NotOpen, "ACT-3")
     world.clock.now = CLOSES
-    assert "1 ballots" in _refused(box, "close_vote", StateError, "ACT-3")
+    assert "in progress: 1;" in _refused(box, "close_vote", StateError, "ACT-3")
     box.cast("bea", ballot)
     _refused(box, "close_vote", StateError, "ACT-8")
     world.sign("close")
