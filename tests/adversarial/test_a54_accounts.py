@@ -10,6 +10,7 @@ import time
 from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from html import unescape
 from itertools import pairwise, product
 from pathlib import Path
@@ -30,7 +31,10 @@ ANNA, HUGO, LINA = (PEOPLE[name] for name in ("anna", "hugo", "lina"))
 def processes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[VotingSite, VotingSite]]:
     """Serve the same site by two processes."""
     folder = tmp_path_factory.mktemp("site") / "open"
-    with voting_site(folder, SECRET="shared") as one, voting_site(folder, SECRET="shared") as other:
+    with (
+        voting_site(folder, quick=False, SECRET="shared") as one,
+        voting_site(folder, SECRET="shared") as other,
+    ):
         yield one, other
 
 
@@ -179,6 +183,8 @@ def test_limits_hold_over_processes_and_lock_nobody_else_out(
     processes: tuple[VotingSite, VotingSite],
 ) -> None:
     begin_an_hour()
+    with closing(sqlite3.connect(processes[0].folder / "site.db", timeout=60)) as database, database:
+        database.execute("DELETE FROM accounts_trial")  # earlier tests may have run in this hour or the last
     before = codes_sent(processes, HUGO)
     colleagues = [Stranger(site, "198.51.100.7") for site in processes]
     for colleague in colleagues:
@@ -195,7 +201,7 @@ def test_limits_hold_over_processes_and_lock_nobody_else_out(
         thief.ask(HUGO["identifier"], HUGO["number"])
     hugo = Stranger(processes[1], "198.51.100.7")
     hugo.ask(HUGO["identifier"], HUGO["number"])
-    assert codes_sent(processes, HUGO) == 21
+    assert codes_sent(processes, HUGO) == before + 21
     (long,) = re.findall(rf"{re.escape(HUGO['phone'])}: \D*((?:\d{{4}} ?){{4}})\n", printed(processes))
     assert hugo.enters(long)
 

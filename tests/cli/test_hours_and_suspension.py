@@ -137,7 +137,7 @@ def test_an_hour_that_comes_twice_is_asked_for_again(at) -> None:
         assert "offset" in result.stderr
     for clear in (SUMMER, WINTER):
         said = succeed("amend", "hours", folder, "--closes", clear, "--reason", "r")
-        assert hour_everywhere(int(datetime.fromisoformat(clear).timestamp())) in said
+        assert str(hour_everywhere(int(datetime.fromisoformat(clear).timestamp()))) in said
     assert str(hour_everywhere(1_718_726_400)) == "18 June 2024 18:00 CEST (2024-06-18 16:00 UTC)"
 
 

@@ -10,7 +10,7 @@ import httpx
 import pytest
 
 from support.browsing import VotingSite, voting_site
-from support.webdriver import Driven, firefox, webkitgtk
+from support.webdriver import Driven, firefox, patiently, webkitgtk
 
 
 @pytest.fixture(scope="module")
@@ -38,8 +38,6 @@ def test_a_voter_votes_and_checks_the_reference(site: VotingSite, browser, name:
             voter.reads("The signature is valid: the ballot is unaltered.")
         voter.visit("/scrutins/")
         voter.click("Sign out")
-        voter.reads(
-            "The vote is open day and night"
-        )  # WebKit does not wait for the form, and would cancel it
+        patiently(lambda: voter.see("body:not(:has(#sign-out))"))  # WebKit would cancel the form
         voter.visit("/scrutins/")
         voter.heading("Sign in")

@@ -104,7 +104,7 @@ def command(site: VotingSite, *words: str, **changed: str) -> subprocess.Complet
 
 @contextmanager
 def voting_site(
-    folder: Path, *, opens_in: int = -60, logs: Path | None = None, **settings: str
+    folder: Path, *, opens_in: int = -60, logs: Path | None = None, quick: bool = True, **settings: str
 ) -> Iterator[VotingSite]:
     """Make an election with toy keys, and serve the site as an integrator who tries it does."""
     if not folder.exists():
@@ -114,7 +114,8 @@ def voting_site(
     environment = {**os.environ, "PORT": str(port), "PROVIDER_PORT": str(free_port()), **settings}
     said = (logs or folder) / f"said-{port}.log"
     with said.open("wb") as log:
-        command = [sys.executable, "-c", QUICKLY.format("voting_site.demo"), str(folder)]
+        program = ("-c", QUICKLY.format("voting_site.demo")) if quick else ("-m", "voting_site.demo")
+        command = [sys.executable, *program, str(folder)]
         server = subprocess.Popen(
             command, cwd=EXAMPLES, env=environment, stdout=log, stderr=subprocess.STDOUT
         )
