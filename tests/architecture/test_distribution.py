@@ -30,7 +30,7 @@ def build(folder: Path, mode: int, time: int) -> dict[str, bytes]:
         shutil.copyfile(ROOT / name, folder / name)
     for path in folder.rglob("*"):
         if path.is_file():
-            path.chmod(mode)
+            path.chmod(mode | path.stat().st_mode & 0o100)  # git keeps that bit
             os.utime(path, (time, time))
     environment = os.environ | {"SOURCE_DATE_EPOCH": "1800000000"}
     subprocess.run([sys.executable, "-m", "hatchling", "build"], cwd=folder, env=environment, check=True)
