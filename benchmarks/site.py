@@ -27,7 +27,6 @@ ROOT = Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(ROOT / "tests"), str(ROOT / "examples")]
 
 import httpx
-from voting_site.demo import HEADER, make_election
 
 from evote.ballot import Choice, encrypt_ballot
 from evote.board.record_folder import RecordFolder
@@ -37,6 +36,7 @@ from evote.record.ballot import Slot
 from evote.record.reference import Receipt, Reference
 from support.device import free_port
 from support.postgres import Servers, find_programs
+from voting_site.demo import HEADER, make_election
 
 CONTEST, GENERATORS, WORKERS = "cspm-1", 4, 2
 TEXTS = Path(os.environ.get("TEXTS", "/nowhere"))

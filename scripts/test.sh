@@ -1,13 +1,13 @@
 #!/bin/sh
 # Every check of the project on a fresh machine: style, types, import rules, tests. Arguments go to pytest.
-EXTRAS='.[dev]'
+EXTRAS='.[dev]' SITE=1
 (cd "$(dirname "$0")" && . ./parts/postgres.sh && . ./parts/browser.sh) & # what is missing is installed meanwhile
 . "$(dirname "$0")/parts/environment.sh"
 unset PYTHONDONTWRITEBYTECODE # the tests start a thousand processes: everything is compiled once for all
 PYTHONPYCACHEPREFIX=$("$VENV/bin/python" -c 'import sys; print(sys.prefix + "/compiled")')
 export PYTHONPYCACHEPREFIX PYDANTIC_DISABLE_PLUGINS=1 # none of them searches all packages for one
 "$VENV/bin/ruff" check .
-"$VENV/bin/ruff" format --check src tests benchmarks examples
+"$VENV/bin/ruff" format --check src site tests benchmarks examples
 "$VENV/bin/mypy"
 "$VENV/bin/lint-imports"
 wait

@@ -1,5 +1,5 @@
 #!/bin/sh
 # A voting site with an election that is open, on a fresh machine: makes the environment, the election, and serves both.
-EXTRAS='.[site]'
+EXTRAS=. SITE=1
 . "$(dirname "$0")/parts/environment.sh"
-PYTHONPATH=examples exec "$VENV/bin/python" -m voting_site.demo "$@"
+exec "$VENV/bin/evote-site" demo "$@"

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Source distribution and wheel into dist/: the same bytes from the same commit, wherever it is built.
+# The source distribution, and the wheels of library and site, into dist/: the same bytes from the same commit, wherever it is built.
 EXTRAS='.[release]'
 . "$(dirname "$0")/parts/environment.sh"
 if [ -n "$(git status --porcelain)" ]; then
@@ -10,4 +10,6 @@ SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
 export SOURCE_DATE_EPOCH
 rm -rf dist
 "$VENV/bin/python" -m hatchling build
+python=$(cd "$VENV" && pwd)/bin/python
+(cd site && "$python" -m hatchling build -t wheel -d ../dist)
 (cd dist && sha256sum -- *.whl *.tar.gz)

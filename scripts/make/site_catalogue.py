@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The French of the example's voting site: extract its texts, update `django.po`, compile `django.mo`.
+"""The French of the voting site: extract its texts, update `django.po`, compile `django.mo`.
 
     python scripts/make/site_catalogue.py          update and compile; print what lacks a translation
     python scripts/make/site_catalogue.py --check  change nothing; fail if a text lacks one, or a file would change
@@ -21,7 +21,7 @@ from django.conf import settings
 from django.utils.translation.template import templatize
 
 ROOT = Path(__file__).parents[2]
-SITE = ROOT / "examples" / "voting_site"
+SITE = ROOT / "site" / "voting_site"
 CATALOGUE = SITE / "locale" / "fr" / "LC_MESSAGES" / "django.po"
 KEYWORDS = {"_": None, "gettext": None, "gettext_lazy": None, "ngettext": (1, 2), "ngettext_lazy": (1, 2)}
 _LITERAL = r"""u?('(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*")"""

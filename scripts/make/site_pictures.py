@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Pictures of every page of the example's voting site: in French on a phone, in English on a large screen.
+"""Pictures of every page of the voting site: in French on a phone, in English on a large screen.
 
-    python scripts/make/site_pictures.py     write docs/pictures/voting-site/
+    python scripts/make/site_pictures.py           write docs/pictures/voting-site/
+    python scripts/make/site_pictures.py FOLDER    write them there, uncut and in full size, to look at
 
 Needs the extra `dev` and Chromium. Codes, references and times differ from run to run.
 """
@@ -9,55 +10,104 @@ Needs the extra `dev` and Chromium. Codes, references and times differ from run 
 from __future__ import annotations
 
 import io
+import random
 import sys
 import tempfile
+import time
 from pathlib import Path
+from unittest.mock import patch
 
 from PIL import Image
 
 ROOT = Path(__file__).parents[2]
 PICTURES = ROOT / "docs" / "pictures" / "voting-site"
-COLOURS = 48
-WIDEST, HIGHEST = 720, 1100
+COLOURS = 40
+WIDEST, HIGHEST = 720, 1500
+HOUR = 3600
+BUSY = (14, 31, 42, 36, 52, 47, 29, 25, 33, 21)
+"""Synthetic voters in each of the hours that have passed."""
 
 
-def save(picture: bytes, name: str) -> None:
-    """Write a screenshot, small."""
-    image = Image.open(io.BytesIO(picture)).convert("RGB")
+def small(image: Image.Image) -> Image.Image:
+    """Return a screenshot as the manual keeps it."""
     width = min(image.width, WIDEST)
     image = image.resize((width, image.height * width // image.width), Image.Resampling.LANCZOS)
     image = image.crop((0, 0, width, min(image.height, HIGHEST)))
-    few = image.quantize(COLOURS, Image.Quantize.MAXCOVERAGE, dither=Image.Dither.NONE)
-    few.save(PICTURES / f"{name}.png", optimize=True)
+    return image.quantize(COLOURS, Image.Quantize.MAXCOVERAGE, dither=Image.Dither.NONE)
 
 
-def main() -> None:
+def busy_election(folder: Path) -> None:
+    """Make an election that opened some hours ago, with ballots in each of them."""
+    from evote import BallotBox
+    from evote.manifest import Publication, Timetable
+    from support import honest_server
+    from voting_site import demo
+
+    opens = (int(time.time()) // HOUR - len(BUSY) + 1) * HOUR
+    closes = opens + 176 * HOUR
+    week = {
+        "timetable": Timetable.make(opens=opens, closes=closes, grace_ends=closes + 1200),
+        "publication": Publication.make(times=(opens + 24 * HOUR,), audience="bureau", delay=600),
+    }
+    draft = demo.demonstration(opens, "toy-512", 5).model_copy(update=week)
+    crowd = {f"v{number}": (f"cspm-{number % 3 + 1}", "csn", "cd") for number in range(3 * sum(BUSY))}
+    rows = "".join(f"{voter},,,{voter},,,,{';'.join(contests)},\n" for voter, contests in crowd.items())
+    with patch.object(demo, "demonstration", lambda *_: draft):
+        demo.make_election(folder / "election", "toy-512", demo.VOTERS + rows, opens_in=1)
+    (folder / "voters.csv").write_text(demo.VOTERS, encoding="utf-8")
+    chance, waiting = random.Random(1), iter(crowd)  # noqa: S311 - for a picture
+    for hour, voters in enumerate(BUSY):
+        with BallotBox.open(folder / "election", clock=lambda now=opens + hour * HOUR: now) as box:
+            if not hour:
+                box.open_vote()
+            for voter in (next(waiting) for _ in range(voters)):
+                for contest in crowd[voter]:
+                    choices = ["blank", *(one.id for one in draft.contest(contest).lists)]
+                    (choice,) = chance.choices(choices, (4, 41, 29, 17, 7, 5)[: len(choices)])
+                    box.cast(voter, honest_server.encrypt(box, voter, contest, choice).to_bytes())
+
+
+def main(*target: str) -> None:
     """Visit every page, before the vote, during it and after."""
-    sys.path[:0] = [str(ROOT / "tests"), str(ROOT)]
-    from support.browsing import LARGE, PHONE, Person, chromium, voting_site
+    sys.path.insert(0, str(ROOT / "tests"))
+    from support import tour
+    from support.browsing import LARGE, PHONE, Person, VotingSite, chromium, voting_site
 
-    PICTURES.mkdir(parents=True, exist_ok=True)
-    people = (("hugo", "fr", PHONE), ("anna", "en", LARGE))
+    pictures = Path(*target) if target else PICTURES
+    pictures.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as folder, chromium() as browser:
 
-        def take(person: Person, page: str) -> None:
-            save(person.page.screenshot(full_page=True), f"{page}-{person.language}")
+        def people(site: VotingSite) -> list[Person]:
+            devices = (("hugo", "fr", PHONE), ("anna", "en", LARGE))
+            return [
+                Person(browser.new_context(**device, timezone_id="Europe/Paris"), site, name, language)
+                for name, language, device in devices
+            ]
 
-        with voting_site(Path(folder) / "sealed", opens_in=3 * 86400) as site:
-            for name, language, device in people:
-                person = Person(browser.new_context(**device), site, name, language)
+        def take(person: Person, page: str) -> None:
+            person.run("scrollTo(0, 0)")
+            image = Image.open(io.BytesIO(person.picture())).convert("RGB")
+            (image if target else small(image)).save(
+                pictures / f"{page}-{person.language}.png", optimize=True
+            )
+
+        with voting_site(Path(folder) / "sealed", opens_in=3 * 86400 - 5000) as site:
+            for person in people(site):
                 person.visit()
                 take(person, "before")
-        with voting_site(Path(folder) / "open") as site:
-            voters = [Person(browser.new_context(**device), site, *who) for *who, device in people]
-            for person in voters:
-                for page in person.tour():
-                    take(person, page)
+        busy_election(Path(folder) / "open")
+        with voting_site(Path(folder) / "open", CHECK_MINUTES="1440") as site:
+            references: list[str] = []
+            for voter, officer in zip(people(site), people(site), strict=True):
+                for page in tour.the_guide(voter, references):
+                    take(voter, page)
+                for page in tour.the_office(officer):
+                    take(officer, page)
             site.count()
-            for person in voters:
-                person.visit()
-                take(person, "after")
+            for person in people(site):
+                for page in tour.after_the_count(person, references[0]):
+                    take(person, page)
 
 
 if __name__ == "__main__":
-    main()
+    main(*sys.argv[1:])

@@ -1,4 +1,4 @@
-# Makes the virtual environment $VENV and installs $EXTRAS into it. Sourced by the other scripts.
+# Makes the virtual environment $VENV and installs $EXTRAS into it, and the site if $SITE is set. Sourced by the other scripts.
 set -eu
 cd "$(dirname "$0")/.."
 PYTHON=${PYTHON:-python3}
@@ -8,4 +8,4 @@ VENV=${VENV:-.venv}
     exit 2
 }
 [ -x "$VENV/bin/python" ] || "$PYTHON" -m venv "$VENV"
-"$VENV/bin/python" -m pip install --quiet --no-compile --disable-pip-version-check -e "$EXTRAS"
+"$VENV/bin/python" -m pip install --quiet --no-compile --disable-pip-version-check -e "$EXTRAS" ${SITE:+-e ./site}

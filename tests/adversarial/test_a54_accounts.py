@@ -17,12 +17,12 @@ from pathlib import Path
 
 import httpx
 import pytest
-from examples.voting_site.accounts.numbers import normal_identifier, normal_number
 
 from evote.box import BallotBox
 from support import honest_server as office
 from support.browsing import PEOPLE, VotingSite, voting_site
 from support.stranger import Stranger, begin_an_hour, other
+from voting_site.accounts.numbers import normal_identifier, normal_number
 
 ANNA, HUGO, LINA = (PEOPLE[name] for name in ("anna", "hugo", "lina"))
 
@@ -63,7 +63,7 @@ def test_answers_do_not_tell_who_exists(site: VotingSite) -> None:
             ("NOBODY22", "99999"),
         )
     ]
-    assert "One-time code" in answers[0].text
+    assert "Sign-in code" in answers[0].text
     assert len({seen(answer) for answer in answers}) == 1
     recovered = [Stranger(site).post("/recover/", number=number) for number in (ANNA["number"], "99999")]
     assert "If this number is on the roll" in recovered[0].text
@@ -73,7 +73,7 @@ def test_answers_do_not_tell_who_exists(site: VotingSite) -> None:
         stranger = Stranger(site)
         stranger.ask(identifier, ANNA["number"])
         guesses.append(stranger.post("/sign-in/code/", code="no code"))
-    assert "This code is wrong" in guesses[0].text
+    assert "This sign-in code is wrong" in guesses[0].text
     assert seen(guesses[0]) == seen(guesses[1])
 
 
@@ -109,7 +109,7 @@ def test_a_code_is_good_once_for_one_browser_and_the_voter_is_told(site: VotingS
     anna.post("/sign-in/openid/")  # a session begins
     before, session = site.now(), anna.http.cookies["sessionid"]
     assert anna.enters(code)
-    site.wait_for(f"To: ({ANNA['email']}).*Somebody signed in to the vote in your name", before)
+    site.wait_for(f"To: ({ANNA['email']}).*Your voting account has just been used to sign in", before)
     thief.http.cookies.set("sessionid", session, domain="localhost.local")  # as if it had been planted
     assert thief.http.get("/scrutins/").url.path == "/sign-in/"
     anna.http.cookies.clear()
@@ -254,7 +254,7 @@ def test_nobody_fills_a_mailbox_with_proofs_of_attendance(site: VotingSite) -> N
     asked = [voter.post(address) for _ in range(21)]
     assert [answer.status_code for answer in asked] == [200] * 20 + [429]
     assert paul["email"] in asked[0].text
-    assert "Too many trials." in asked[-1].text
+    assert "Too many attempts." in asked[-1].text
 
 
 def test_rows_of_strangers_make_signing_in_no_slower(site: VotingSite) -> None:

@@ -25,7 +25,6 @@ from pathlib import Path
 import httpx
 import pexpect
 import pytest
-from examples.voting_site.demo import HEADER, make_election
 from playwright.sync_api import Error
 
 from adversarial.leftovers import Search
@@ -39,6 +38,7 @@ from support.browsing import LARGE, Person, VotingSite, chromium, keeping, votin
 from support.device import Device
 from support.webdriver import Driven, firefox
 from support.website import EXAMPLES
+from voting_site.demo import HEADER, make_election
 
 CONTEST = "csn"
 LISTS = ("aph-amuf-cfdt", "cmh-inph-snam", "jeunes-medecins")
@@ -156,12 +156,12 @@ def vote_at_a_shared_computer(
     voter.reference, voter.code = person.confirm(), person.text("#receipt .code")
     leave()
     person.visit("/proof/")
-    person.write("Ballot reference or code", voter.reference)
+    person.write("Tracking code or ballot reference", voter.reference)
     person.click("Check")
     person.reads("The signature is valid: the ballot is unaltered.")
     person.visit("/scrutins/")
     person.click("Sign out")
-    person.reads("The vote is open day and night")
+    person.reads("Vote at any hour")
 
 
 @contextmanager

@@ -15,20 +15,11 @@ from pathlib import Path
 
 import httpx
 import pytest
-from playwright.sync_api import Browser
 
 from support import honest_server as office
-from support.browsing import chromium
+from support.browsing import browser  # noqa: F401 - a fixture
 from support.device import free_port
 from support.website import CODES, EXAMPLES, current_plan
-
-
-@pytest.fixture(
-    scope="module"
-)  # not longer: while it is there, this process cannot run an event loop of its own
-def browser() -> Iterator[Browser]:
-    with chromium() as started:
-        yield started
 
 
 @pytest.fixture(scope="session")

@@ -12,13 +12,13 @@ from pathlib import Path
 import httpx
 import pytest
 from benchmarks.site import CONTEST, vote
-from examples.voting_site.demo import HEADER, make_election
 from sqlalchemy.engine import make_url
 
 from evote.box import BallotBox
 from support.device import free_port
 from support.postgres import url_of, wait_until
 from support.website import EXAMPLES
+from voting_site.demo import HEADER, make_election
 
 ROOT = EXAMPLES.parent
 SECONDS_TO_GO_ON = 30

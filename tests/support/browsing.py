@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The example's voting site in a process of its own, and people who use it in a real browser.
+"""The voting site in a process of its own, and people who use it in a real browser.
 
 Also for scripts/make/site_pictures.py.
 """
@@ -21,22 +21,25 @@ from dataclasses import dataclass
 from email import message_from_bytes, policy
 from functools import cache
 from pathlib import Path
+from typing import Any
 
 import httpx
 import pytest
 from babel.messages.mofile import read_mo
-from examples.voting_site.demo import VOTERS, make_election
 from playwright.sync_api import Browser, BrowserContext, Locator, Page, Request, expect, sync_playwright
 
 from support.device import free_port
-from support.website import EXAMPLES
+from voting_site.demo import VOTERS, make_election
+from voting_site.digests import PACKAGE
 
-CATALOGUE = EXAMPLES / "voting_site" / "locale" / "fr" / "LC_MESSAGES" / "django.mo"
+CATALOGUE = PACKAGE / "locale" / "fr" / "LC_MESSAGES" / "django.mo"
 FLAGS = ("--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync")
 PEOPLE = {row["openid"]: row for row in csv.DictReader(io.StringIO(VOTERS))}
 PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True, "locale": "fr-FR"}
-LARGE = {"viewport": {"width": 1280, "height": 900}, "locale": "en-GB"}
-PATIENCE = 60.0
+LARGE = {"viewport": {"width": 1440, "height": 900}, "locale": "en-GB"}
+PATIENCE = float(os.environ.get("PP", 60))
+STATES = {"Not voted yet": "not voted", "Started, not confirmed": "in progress", "Voted": "voted"}
+MENU = ("Sign out", "Start again", "My ballots")
 QUICKLY = """import gc, runpy
 gc.set_threshold(20_000)
 from django.contrib.auth.hashers import PBKDF2PasswordHasher
@@ -78,7 +81,7 @@ class VotingSite:
     def count(self) -> None:
         """Let the bureau close the vote, count, and publish the results."""
         command = [sys.executable, "-m", "voting_site.demo", str(self.folder), "--count"]
-        subprocess.run(command, cwd=EXAMPLES, check=True)
+        subprocess.run(command, check=True)
 
 
 def command(site: VotingSite, *words: str, **changed: str) -> subprocess.CompletedProcess[str]:
@@ -94,7 +97,6 @@ def command(site: VotingSite, *words: str, **changed: str) -> subprocess.Complet
     }
     return subprocess.run(
         [sys.executable, "-c", QUICKLY.format("django"), *words],
-        cwd=EXAMPLES,
         env={**os.environ, **settings},
         capture_output=True,
         text=True,
@@ -116,9 +118,7 @@ def voting_site(
     with said.open("wb") as log:
         program = ("-c", QUICKLY.format("voting_site.demo")) if quick else ("-m", "voting_site.demo")
         command = [sys.executable, *program, str(folder)]
-        server = subprocess.Popen(
-            command, cwd=EXAMPLES, env=environment, stdout=log, stderr=subprocess.STDOUT
-        )
+        server = subprocess.Popen(command, env=environment, stdout=log, stderr=subprocess.STDOUT)
     url = f"http://localhost:{port}"
     try:
         _wait_until_served(url, server, said)
@@ -151,6 +151,14 @@ def chromium() -> Iterator[Browser]:
         browser = playwright.chromium.launch(executable_path=program, args=FLAGS)
         yield browser
         browser.close()
+
+
+@pytest.fixture(
+    scope="module"
+)  # not longer: while it is there, this process cannot run an event loop of its own
+def browser() -> Iterator[Browser]:
+    with chromium() as started:
+        yield started
 
 
 def keeping(browser: Browser, folder: Path, **options: object) -> BrowserContext:
@@ -200,6 +208,8 @@ class Person:
 
     def word(self, english: str) -> str:
         """Return a text of the site in this person's language, up to its first value; its beginning is enough to name it."""
+        if not any(one.startswith(english) for one in _french()):
+            raise AssertionError(f"The site never says «{english}»")
         found = english if english in _french() else next(one for one in _french() if one.startswith(english))
         return (found if self.language == "en" else _french()[found]).partition("%(")[0]
 
@@ -213,8 +223,30 @@ class Person:
         return self.page.get_by_role("link", name=name).or_(self.page.get_by_role("button", name=name)).first
 
     def click(self, english: str) -> None:
-        """Click on a button or link."""
+        """Click on a button or link; on a phone, some are in the menu."""
+        if english in MENU:
+            self.open_menu()
         self.find(english).click()
+
+    def open_menu(self) -> None:
+        """Open the menu, where it is closed."""
+        self.page.wait_for_load_state()
+        if self.page.locator("#menu").is_hidden():
+            self.page.locator(".menu-button").click()
+
+    def follow(self, selector: str) -> None:
+        """Click on what has no words of the site's."""
+        self.page.locator(selector).filter(visible=True).first.click()
+
+    def open_profile(self) -> None:
+        """Click on one's own name."""
+        self.open_menu()
+        self.follow("#menu a.named")
+        self.heading("My profile")
+
+    def open_ballot(self, contest: str) -> None:
+        """Go to one of this person's ballots."""
+        self.follow(f"main a[href$='/{contest}/']")
 
     def write(self, label: str, text: str) -> None:
         """Fill in a field."""
@@ -227,6 +259,18 @@ class Person:
     def text(self, selector: str) -> str:
         """Return what is written in one place."""
         return self.page.locator(selector).inner_text()
+
+    def run(self, script: str, *given: object) -> Any:
+        """Run the body of a function in the page."""
+        return self.page.evaluate(f"given => (function () {{ {script} }})(...given)", list(given))
+
+    def picture(self) -> bytes:
+        """Return a screenshot of the whole page."""
+        screen = self.page.viewport_size
+        self.page.set_viewport_size(screen | {"height": self.run("return document.body.scrollHeight")})
+        picture = self.page.screenshot(animations="disabled")
+        self.page.set_viewport_size(screen)
+        return picture
 
     def field(self, label: str) -> Locator:
         """Return the field with a label."""
@@ -242,18 +286,18 @@ class Person:
 
     def sign_in(self, identifier: str = "") -> None:
         """Sign in with identifier, professional number and one-time code."""
-        self.write("One-time code", self.ask_for_code(identifier))
+        self.write("Sign-in code", self.ask_for_code(identifier))
         self.click("Sign in")
-        self.heading("Your ballots")
+        self.heading("Hello")
 
     def ask_for_code(self, identifier: str = "") -> str:
         """Type identifier and professional number; return the code that comes."""
         self.visit("/sign-in/")
-        self.write("Identifier", identifier or self.identity["identifier"])
-        self.write("Professional number", self.identity["number"])
+        self.write("Voting identifier", identifier or self.identity["identifier"])
+        self.write("RPPS or professional order number", self.identity["number"])
         before = self.site.now()
-        self.click("Send me a code")
-        self.heading("One-time code")
+        self.click("Send me a sign-in code")
+        self.heading("Enter your sign-in code")
         return self.code_sent(before)
 
     def code_sent(self, since: int) -> str:
@@ -263,16 +307,16 @@ class Person:
     def sign_in_by_identity(self) -> None:
         """Sign in by the OpenID provider, and with the professional number."""
         self.show_identity()
-        self.write("Professional number", self.identity["number"])
+        self.write("RPPS or professional order number", self.identity["number"])
         self.click("Sign in")
-        self.heading("Your ballots")
+        self.heading("Hello")
 
     def show_identity(self) -> None:
         """Go to the OpenID provider, and come back."""
         self.visit("/sign-in/")
-        self.click("Continue with your identity")
-        self.page.get_by_role("link", name=self.identity["name"]).click()
-        self.heading("Professional number")
+        self.click("Use my professional identity")
+        self.follow(f"a[href$='subject={self.identity['openid']}']")
+        self.heading("One last step")
 
     def choose(self, choice: str) -> None:
         """Choose a list, or `blank`, and go on to the recap."""
@@ -283,13 +327,13 @@ class Person:
     def confirm(self) -> str:
         """Confirm the choice; return the reference that is shown."""
         self.click("Confirm my vote")
-        self.heading("Your ballot is in the box")
+        self.heading("You have voted!")
         return self.text("#receipt .reference")
 
     def states(self) -> list[str]:
         """Return the states beside this person's ballots, in the words of the source."""
-        english = {self.word(state): state for state in ("not voted", "in progress", "voted", "suspended")}
-        return [english[text] for text in self.page.locator("nav .state").all_inner_texts()]
+        english = {self.word(words): state for words, state in STATES.items()}
+        return [english[text] for text in self.page.locator("main .state").all_text_contents()]
 
     def mail(self, since: int, subject: str) -> str:
         """Return the body of a mail to this person, with attachments."""
@@ -298,56 +342,6 @@ class Person:
         message = message_from_bytes(text.encode(), policy=policy.default)
         assert message["To"] == self.identity["email"]
         assert message["Subject"] == self.word(subject)
-        return "\n".join(part.get_content() for part in message.walk() if not part.is_multipart())
-
-    def tour(self) -> Iterator[str]:
-        """Go through every page of an open vote and cast a ballot; yield the name of each page while it is there."""
-        self.visit()
-        yield "home"
-        self.click("Lists and candidates")
-        yield "lists"
-        self.page.locator("main a").first.click()
-        yield "candidates"
-        self.click("Advice on safety")
-        yield "advice"
-        self.visit("/sign-in/")
-        yield "sign-in"
-        self.click("I have lost my identifier")
-        yield "lost-identifier"
-        self.write("Professional number", self.identity["number"])
-        self.click("Mail me my identifier")
-        self.reads("If this number is on the roll")
-        yield "identifier-mailed"
-        self.show_identity()
-        yield "professional-number"
-        code = self.ask_for_code()
-        yield "code"
-        self.write("One-time code", "no code")
-        self.click("Sign in")
-        self.reads("This code is wrong")
-        yield "wrong-code"
-        self.write("One-time code", code)
-        self.click("Sign in")
-        self.heading("Your ballots")
-        yield "ballots"
-        self.click("Vote")
-        self.reads("Choose one list, or vote blank.")
-        yield "choice"
-        self.choose("jeunes-medecins")
-        yield "recap"
-        reference = self.confirm()
-        yield "acknowledgement"
-        self.page.reload()
-        self.reads("You have voted. Your vote is final.")
-        yield "voted"
-        self.click("Send me a proof of attendance")
-        self.reads("It is on its way to")
-        yield "attendance"
-        self.page.get_by_role("link", name=self.identity["name"]).click()
-        self.heading("Profile")
-        yield "profile"
-        self.click("Proof of vote")
-        self.write("Ballot reference or code", reference)
-        self.click("Check")
-        self.reads("The signature is valid")
-        yield "proof"
+        return "\n".join(
+            part.get_content() for part in message.walk() if part.get_content_maintype() == "text"
+        )

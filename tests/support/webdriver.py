@@ -6,6 +6,7 @@ Both take the commands of WebDriver (https://www.w3.org/TR/webdriver2/): Firefox
 
 from __future__ import annotations
 
+import base64
 import json
 import os
 import shutil
@@ -21,7 +22,7 @@ from typing import Any
 import httpx
 import pytest
 
-from support.browsing import PATIENCE, PEOPLE, Person, VotingSite
+from support.browsing import MENU, PATIENCE, PEOPLE, Person, VotingSite
 from support.device import free_port
 
 Tell = Callable[..., Any]
@@ -31,11 +32,15 @@ MARIONETTE = {
     "execute/sync": "ExecuteScript",
     "click": "ElementClick",
     "value": "ElementSendKeys",
+    "window/rect": "SetWindowRect",
+    "screenshot": "TakeScreenshot",
 }
 FIND = """const [selector, text] = arguments;
 const visible = [...document.querySelectorAll(selector)].filter((one) => one.checkVisibility());
-const found = visible.find((one) => one.textContent.trim().startsWith(text));
+const found = visible.find((one) => one.textContent.trim().startsWith(text.trim()));
 if (!found) throw new Error(`no ${selector} with «${text}» in: ${document.body.innerText}`);
+if (found.matches("a, button, input, label, summary")) found.scrollIntoView({ block: "center" });
+if (found.control) found.control.value = "";
 return found.control ?? found;"""
 
 
@@ -77,7 +82,9 @@ def running(*command: str) -> Iterator[None]:
 def firefox(profile: Path) -> Iterator[Tell]:
     """Start Firefox with an empty profile; yield what tells it a command."""
     program = installed("firefox-esr", "firefox-esr", "firefox")
-    (profile / "user.js").write_text('user_pref("marionette.port", 0);')
+    (profile / "user.js").write_text(
+        'user_pref("marionette.port", 0);\nuser_pref("layout.css.devPixelsPerPx", "1.5");'
+    )
     with running(program, "--headless", "--marionette", "--profile", str(profile)):
         port = patiently(lambda: int((profile / "MarionetteActivePort").read_text()))
         with (
@@ -109,11 +116,12 @@ def webkitgtk(_: Path) -> Iterator[Tell]:
     screen, driver = installed("xvfb", "xvfb-run"), installed("webkit2gtk-driver", "WebKitWebDriver")
     port = free_port()
     address = f"http://127.0.0.1:{port}/session"
-    with running(screen, "-a", driver, f"--port={port}"):
+    with running(screen, "-a", "-s", "-screen 0 1600x1200x24", driver, f"--port={port}"):
 
         def tell(command: str, element: str = "", **body: Any) -> Any:
             path = "/".join(filter(None, (address, element and f"element/{element}", command)))
-            answer = httpx.post(path, json=body, timeout=PATIENCE).json()["value"]
+            asked = {"method": "GET"} if command == "screenshot" else {"method": "POST", "json": body}
+            answer = httpx.request(url=path, timeout=PATIENCE, **asked).json()["value"]
             if isinstance(answer, dict) and "error" in answer:
                 raise Refused(answer["message"])
             return answer
@@ -125,10 +133,25 @@ def webkitgtk(_: Path) -> Iterator[Tell]:
 class Driven(Person):
     """A person whose browser is told by WebDriver what to do."""
 
-    def __init__(self, tell: Tell, site: VotingSite, name: str) -> None:
-        self.tell, self.site, self.language = tell, site, "en"
+    def __init__(self, tell: Tell, site: VotingSite, name: str, language: str, device: dict) -> None:
+        self.tell, self.site, self.language = tell, site, language
         self.identity = PEOPLE[name]
-        self.visit("/?lang=en")
+        self.visit(f"/?lang={language}")
+        wanted = device["viewport"]
+
+        def fit() -> None:
+            width, frame = self.run("return [innerWidth, outerWidth - innerWidth]")
+            if width != wanted["width"]:
+                tell("window/rect", width=wanted["width"] + frame, height=wanted["height"])
+                raise Refused(f"The page is {width} pixels wide.")
+
+        patiently(fit)
+
+    def run(self, script: str, *given: object) -> Any:
+        return self.tell("execute/sync", script=script, args=given)
+
+    def picture(self) -> bytes:
+        return base64.b64decode(self.tell("screenshot"))
 
     def visit(self, path: str = "/") -> None:
         self.tell("url", url=self.site.url + path)
@@ -139,20 +162,28 @@ class Driven(Person):
         return element
 
     def click(self, english: str) -> None:
-        patiently(lambda: self.tell("click", self.see("a, button", english)))
+        if english in MENU:
+            self.open_menu()
+        self.follow("a, button", self.word(english))
+
+    def follow(self, selector: str, text: str = "") -> None:
+        patiently(lambda: self.tell("click", self.see(selector, text)))
+
+    def open_menu(self) -> None:
+        if not self.run("return document.querySelector('#menu').checkVisibility()"):
+            self.follow(".menu-button")
 
     def write(self, label: str, text: str) -> None:
-        patiently(lambda: self.tell("value", self.see("label", label), text=text))
+        patiently(lambda: self.tell("value", self.see("label", self.word(label)), text=text))
 
     def tick(self, value: str) -> None:
-        patiently(lambda: self.tell("click", self.see(f"input[value='{value}']")))
+        self.follow(f"input[value='{value}']")
 
     def text(self, selector: str) -> str:
-        script = "return document.querySelector(arguments[0]).innerText"
-        return self.tell("execute/sync", script=script, args=[selector])
+        return self.run("return document.querySelector(arguments[0]).innerText", selector)
 
     def heading(self, english: str) -> None:
-        patiently(lambda: self.see("h1, h2", english))
+        patiently(lambda: self.see("h1, h2", self.word(english)))
 
     def reads(self, english: str) -> None:
-        patiently(lambda: self.see("main *", english))
+        patiently(lambda: self.see("main *", self.word(english)))

@@ -1,0 +1,103 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What people type to sign in. Browsers keep none of it: the next person may be somebody else."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from django import forms
+from django.forms.renderers import TemplatesSetting
+from django.utils.text import format_lazy
+from django.utils.translation import gettext_lazy as _
+
+from voting_site.accounts.models import known_kinds
+from voting_site.accounts.numbers import kind_of, normal_identifier, normal_number
+
+LABELS = {
+    "rpps": _("RPPS number"),
+    "professional_number": _("Professional order number"),
+}
+WHERE = {
+    "rpps": _("RPPS: 11 digits, on your CPS card or under the bar code on your prescriptions."),
+    "professional_number": _(
+        "Professional order: 4 to 6 digits, on your order’s card, without the department."
+    ),
+}
+UNKEPT = {"autocomplete": "off", "spellcheck": "false"}
+
+
+class Renderer(TemplatesSetting):
+    """Lays every form out alike: label, hint, error, then the field."""
+
+    form_template_name = "parts/form.html"
+
+
+class NumberForm(forms.Form):
+    """The professional number that completes every way to sign in, asked for by the name of what the site knows."""
+
+    number = forms.CharField(
+        label=_("RPPS or professional order number"),
+        max_length=30,
+        widget=forms.TextInput({**UNKEPT, "inputmode": "numeric"}),
+    )
+
+    def __init__(self, *given: Any, **named: Any) -> None:
+        super().__init__(*given, **named)
+        self.kinds = known_kinds()
+        field = self.fields["number"]
+        field.help_text = format_lazy(
+            "\n".join(["{}"] * len(self.kinds)), *(WHERE[kind] for kind in self.kinds)
+        )
+        if len(self.kinds) == 1:
+            field.label = LABELS[self.kinds[0]]
+
+    def clean_number(self) -> str:
+        """Return the number in its one form."""
+        try:
+            number = normal_number(self.cleaned_data["number"])
+        except ValueError:
+            number = ""
+        if kind_of(number) not in self.kinds:
+            raise forms.ValidationError(
+                _("This is not the kind of number described above. Check how many digits it has.")
+            )
+        return number
+
+
+class SignInForm(NumberForm):
+    """Identifier and professional number."""
+
+    identifier = forms.CharField(
+        label=_("Voting identifier"),
+        max_length=30,
+        help_text=_("Letters and digits, sent to you by post or email."),
+        widget=forms.TextInput({**UNKEPT, "autocapitalize": "characters", "autocorrect": "off"}),
+    )
+    field_order = ("identifier", "number")
+
+    def clean_identifier(self) -> str:
+        """Return the identifier in its one form."""
+        return normal_identifier(self.cleaned_data["identifier"])
+
+
+class CodeForm(forms.Form):
+    """The one-time code, alone or with the message that it came in."""
+
+    code = forms.CharField(
+        label=_("Sign-in code"),
+        help_text=_("The digits in the message. They work for 15 minutes."),
+        max_length=200,
+        widget=forms.TextInput({"autocomplete": "one-time-code", "inputmode": "numeric", "class": "short"}),
+    )
+
+    def clean_code(self) -> str:
+        """Return the digits."""
+        if re.fullmatch("(?=.*[A-Z])[0-9A-Z]{4}(-[0-9A-Z]{4}){2}", self.cleaned_data["code"].upper()):
+            raise forms.ValidationError(
+                _(
+                    "This is a tracking code, for checking a ballot. Your sign-in code has digits only, and "
+                    "has just been sent to you."
+                )
+            )
+        return re.sub("[^0-9]", "", self.cleaned_data["code"])

@@ -1,0 +1,212 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The command `evote-site`. Each subcommand imports what it needs, because Django reads its settings only once."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+import click
+
+from evote.errors import EvoteError
+from voting_site.configuration import FOLDER
+
+folder_argument = click.argument("folder", type=click.Path(file_okay=False, path_type=Path))
+existing_file = click.Path(exists=True, dir_okay=False, path_type=Path)
+
+
+@contextmanager
+def site_in(folder: Path) -> Iterator[None]:
+    """Start Django on a site's folder with its tables up to date, and turn what goes wrong into one sentence."""
+    import django
+    from django.core.management import CommandError, call_command
+    from django.db import DatabaseError
+
+    os.environ |= {FOLDER: str(folder.absolute()), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
+    try:
+        django.setup()
+        call_command("migrate", verbosity=0, skip_checks=True)
+        yield
+    except DatabaseError as error:
+        raise click.ClickException(f"The site's database: {' '.join(str(error).split())}") from None
+    except (CommandError, EvoteError, OSError) as error:
+        raise click.ClickException(str(error)) from None
+
+
+def manage(folder: Path, command: str, *given: object, **options: object) -> None:
+    """Run one of the site's Django commands."""
+    from django.core.management import call_command
+
+    with site_in(folder):
+        call_command(command, *map(str, given), **options)
+
+
+def show_version(context: click.Context, _: click.Parameter, asked: bool) -> None:
+    """Print the digests that the page «Is this the published program?» shows."""
+    if asked:
+        from evote.software import software
+        from voting_site.digests import in_groups, site_digest
+
+        library = software()
+        click.echo(f"evote {library.release}\n  {in_groups(library.digest)}")
+        click.echo(f"evote-site {library.release}\n  {in_groups(site_digest())}")
+        context.exit()
+
+
+@click.group(context_settings={"help_option_names": ["-h", "--help"]})
+@click.option(
+    "--version", is_flag=True, expose_value=False, is_eager=True, callback=show_version,
+    help="Show the version and its digests.",
+)  # fmt: skip
+def main() -> None:
+    """The voting site for evote elections. Try `demo`, then `setup` and `serve`."""
+
+
+@main.command()
+@click.argument("folder", required=False, type=click.Path(file_okay=False, path_type=Path))
+@click.option("--count", is_flag=True, help="Close the vote in FOLDER, count it and publish the results.")
+def demo(folder: Path | None, count: bool) -> None:
+    """Serve a demonstration election on this machine.
+
+    It is kept in FOLDER, by default a temporary one. PORT=8080 moves it, and PARAMETERS=toy-512 starts it faster.
+    """
+    from voting_site import demo
+
+    if count and folder is None:
+        raise click.UsageError("--count needs the folder that the demonstration named when it started.")
+    demo.run(folder, count=count)
+
+
+@main.command()
+@folder_argument
+@click.option(
+    "--election", "elections", multiple=True, required=True, type=click.Path(path_type=Path),
+    help="A sealed election's folder. Repeat it for elections that voters see together.",
+)  # fmt: skip
+@click.option("--host", required=True, help="The site's name, such as vote.example.org.")
+@click.option("--organiser", required=True, help="Shown at the top of every page.")
+@click.option("--emblem", type=existing_file, help="The organiser's emblem: SVG, PNG or JPEG.")
+@click.option("--accent", default="", help="The organiser's colour, such as '#0b4a63'.")
+@click.option("--support-phone", default="", help="The help desk's number.")
+@click.option("--alerts-to", multiple=True, help="An email address of the bureau, for alerts. Repeatable.")
+@click.option("--accounts", type=existing_file, help="The voters' accounts, as CSV or .xlsx.")
+@click.option("--postgresql", default="", metavar="SERVICE", help="Keep accounts there, and not in SQLite.")
+@click.option("--without-tls", is_flag=True, help="For a trial with --host localhost:8000.")
+def setup(folder: Path, accounts: Path | None, **given: Any) -> None:
+    """Set up a real site in a new FOLDER.
+
+    Writes its settings, its secret, the pages that you fill in, and files for nginx and systemd.
+    """
+    from django.core.management import call_command
+
+    from voting_site.command.folder import Order, new_site
+
+    with new_site(folder, Order(**given)), site_in(folder):
+        from voting_site.command.readiness import report
+
+        if accounts:
+            call_command("load_accounts", str(accounts))
+        click.echo(f"The site is set up in {folder}. Start it with: evote-site serve {folder}\n")
+        report()
+
+
+@main.command()
+@folder_argument
+def serve(folder: Path) -> None:
+    """Serve the site, by default on 127.0.0.1:8000 for a proxy."""
+    from django.conf import settings
+    from django.db import connection
+
+    from voting_site import serve
+    from voting_site.command.folder import verify_sealed
+
+    with site_in(folder):
+        for election in settings.ELECTIONS:
+            verify_sealed(election)
+        connection.close()
+        if connection.vendor == "postgresql":
+            connection.close_pool()  # type: ignore[attr-defined]
+    serve.main()
+
+
+@main.command()
+@folder_argument
+@click.option("--email", default="", metavar="ADDRESS", help="Also send a test email.")
+@click.option("--phone", default="", metavar="NUMBER", help="Also send a test text message.")
+def check(folder: Path, email: str, phone: str) -> None:
+    """List what is missing before a real election; exit with 1 if anything is."""
+    with site_in(folder):
+        from voting_site.command.readiness import report
+
+        ready = report(email, phone)
+    raise SystemExit(0 if ready else 1)
+
+
+@main.command()
+@folder_argument
+@click.argument("table", type=click.Path(path_type=Path))
+@click.option("--add", is_flag=True, help="Voters who are not in the table keep their accounts.")
+@click.option("--all", "complete", is_flag=True, help="They lose them, even if they are the majority.")
+def load_accounts(folder: Path, table: Path, add: bool, complete: bool) -> None:
+    """Load the voters' accounts from CSV or .xlsx.
+
+    The columns are voter, identifier, name, number or rpps, phone or email, and optionally openid. Voters who are
+    changed or removed are signed out at once.
+    """
+    manage(folder, "load_accounts", table, *["--add"] * add, *["--all"] * complete)
+
+
+@main.command()
+@folder_argument
+@click.argument("name")
+@click.option("--role", required=True, type=click.Choice(["bureau", "supervision", "help-desk"]))
+def make_officer(folder: Path, name: str, role: str) -> None:
+    """Make or reset an account of the election office.
+
+    Prints a password that works once, and a QR code for an authenticator app. NAME is published if this officer runs
+    an integrity check.
+    """
+    manage(folder, "make_officer", name, role=role)
+
+
+@main.command()
+@folder_argument
+@click.argument("table", type=click.Path(dir_okay=False, path_type=Path))
+@click.option("--excel", is_flag=True, help="Use semicolons, for a spreadsheet in French.")
+def mail_merge(folder: Path, table: Path, excel: bool) -> None:
+    """Write the voters' identifiers to a secret table, for letters."""
+    manage(folder, "mail_merge", table, excel=excel)
+
+
+@main.command()
+@folder_argument
+def publish_results(folder: Path) -> None:
+    """After the count, verify the record and offer it and the minutes for download."""
+    manage(folder, "publish_results")
+
+
+@main.command()
+@folder_argument
+@click.confirmation_option(prompt="Delete every voter's account, and the office's history?")
+def forget_voters(folder: Path) -> None:
+    """Delete all that the site knows about voters."""
+    manage(folder, "forget_voters")
+
+
+@main.command()
+@click.argument("address")
+@click.argument("election_id", nargs=-1, required=True)
+@click.option(
+    "--session", is_flag=True, help="Ask for a voter's session cookie, to check their ballot pages too."
+)
+def compare(address: str, election_id: tuple[str, ...], session: bool) -> None:
+    """Check that the site at ADDRESS serves the published program.
+
+    Exits with 0 if it does, 1 if it does not, and 3 if that could not be checked.
+    """
+    from voting_site import served
+
+    served.main(address, "".join(election_id), "-" if session else "")

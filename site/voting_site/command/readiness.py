@@ -1,0 +1,86 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a site still lacks before a real election. Import it once Django is set up."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import click
+from django.conf import settings
+from django.contrib.auth.models import User
+from django.core.mail import send_mail
+from django.utils.module_loading import import_string
+
+from evote.board.record_folder import RecordFolder
+from evote.office.setup import voter_ids
+from evote.software import software
+from voting_site.accounts.models import Account
+from voting_site.pages.texts import TITLES, text_of
+
+HEAVY_EMBLEM = 15_000  # bytes; with more, a first visit weighs over 80 kB
+TRIAL = "This is a test message from your voting site."
+
+
+def report(email: str = "", phone: str = "") -> bool:
+    """Print what is missing, having tried the ways that are named; tell whether nothing is."""
+    missing = [*_elections(), *_people(), *_look(), *_messages(email, phone)]
+    click.echo("Before a real election:" if missing else "Nothing is missing.")
+    for sentence in missing:
+        click.echo(f"- {sentence}")
+    return not missing
+
+
+def _elections() -> Iterator[str]:
+    for folder in settings.ELECTIONS:
+        election = RecordFolder(folder / "record").election()
+        if election.manifest.mode == "TEST":
+            yield f"{folder} is a test election, and every page says so."
+        if election.software != software():
+            yield f"{folder} was sealed with another version of evote than this one."
+    if settings.TRIAL:
+        yield "WITHOUT_TLS is on. Browsers encrypt ballots only over TLS, or on localhost."
+
+
+def _people() -> Iterator[str]:
+    accounts = Account.objects.exclude(identifier=None)
+    roll = {voter for folder in settings.ELECTIONS for voter in voter_ids(folder)}
+    if without := len(roll - set(accounts.values_list("user__username", flat=True))):
+        yield f"Voters without an account: {without} of {len(roll)}. See: evote-site load-accounts --help"
+    if not settings.SEND_TEXT:
+        yield "SEND_TEXT is none, so a voter's mailbox receives both the sign-in code and a lost identifier."
+        if unreachable := accounts.filter(user__email="").count():
+            yield f"Voters who have no email address, and so cannot receive a code: {unreachable}."
+    if not User.objects.filter(user_permissions__codename="see_turnout").exists():
+        yield "The bureau has no account. See: evote-site make-officer --help"
+    if not settings.ALERTS_TO:
+        yield "ALERTS_TO is empty, so nobody is emailed when a check finds something."
+
+
+def _look() -> Iterator[str]:
+    for name in ("ORGANISER", "SUPPORT_PHONE"):
+        if not getattr(settings, name):
+            yield f"{name} is empty."
+    if settings.EMBLEM and (size := settings.EMBLEM.stat().st_size) > HEAVY_EMBLEM:
+        yield f"The emblem weighs {size // 1000} kB, which slows every first visit. Aim for 15 kB."
+    for page in TITLES:
+        unfinished = {
+            text.file.name for code, _ in settings.LANGUAGES if (text := text_of(page, code)).has_gaps
+        }
+        if unfinished:
+            yield f"Replace the text in square brackets in {' and '.join(sorted(unfinished))}, in the folder pages."
+
+
+def _messages(email: str, phone: str) -> Iterator[str]:
+    try:
+        send = import_string(settings.SEND_TEXT) if settings.SEND_TEXT else None
+        if send and phone:
+            send(phone, TRIAL)
+            click.echo(f"A text message was sent to {phone}.")
+    except Exception as error:  # noqa: BLE001 - the organiser's own code
+        yield f"Text messages cannot be sent: {error}"
+    try:
+        if email:
+            send_mail("Test", TRIAL, None, [email])
+            click.echo(f"An email was sent to {email}.")
+    except (OSError, ValueError) as error:
+        yield f"Email cannot be sent through {settings.EMAIL_HOST}:{settings.EMAIL_PORT}: {error}"

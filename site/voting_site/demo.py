@@ -1,0 +1,185 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A demonstration of the site.
+
+evote-site demo [FOLDER]          makes an election that is open, and serves the site
+evote-site demo FOLDER --count    closes the vote, counts, and publishes the results
+"""
+
+from __future__ import annotations
+
+import csv
+import io
+import os
+import secrets
+import shlex
+import shutil
+import socket
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+from evote.box import BallotBox
+from evote.errors import EvoteError
+from evote.manifest.template import demonstration
+from evote.office.sealing import seal_election
+from evote.office.setup import configure_stores, create_election_folder, import_roll
+from evote.trial.bureau import hold_ceremony, hold_tally
+from evote.trial.electorate import Plan, cast_all
+from evote.verify.local import local_engine
+from voting_site.configuration import FOLDER
+from voting_site.statements import bind_professions
+
+PORT = int(os.environ.get("PORT", "8000"))
+PROVIDER_PORT = int(os.environ.get("PROVIDER_PORT", PORT + 1))
+HEADER = "voter,identifier,number,name,phone,email,openid,contests,rpps"
+VOTERS = f"""{HEADER}
+1001,ANNA7K2M,12345,Anna Lemaire,+33 6 00 00 00 01,anna@example.org,anna,cspm-1;csn,10000000001
+1002,HUGO4P9T,23456,Hugo Perrin,+33 6 00 00 00 02,hugo@example.org,hugo,cspm-2;csn;cd,10000000002
+1003,LINA8R3W,34567,Lina Garcia,+33 6 00 00 00 03,lina@example.org,lina,cspm-3,10000000003
+1004,PAUL6T5H,45678,Paul Besson,+33 6 00 00 00 04,paul@example.org,paul,cspm-2;csn,10000000004
+"""
+
+
+NOBODY = Plan({})
+_FIRST, _SECOND, _THIRD = "aph-amuf-cfdt", "cmh-inph-snam", "jeunes-medecins"
+_CHOICES = (_FIRST, _SECOND, _FIRST, _THIRD, _FIRST, "blank", _SECOND, _FIRST)
+CROWD = Plan(  # so that the results of the demonstration do not tell how those four voted
+    {
+        str(2000 + number): {f"cspm-{number % 3 + 1}": choice, "csn": choice, "cd": choice}
+        for number, choice in enumerate(_CHOICES * 3)
+    }
+)
+
+
+def make_election(
+    folder: Path,
+    parameters: str,
+    voters: str = VOTERS,
+    opens_in: int = -60,
+    stores: tuple[str, str] = ("", ""),
+    crowd: Plan = NOBODY,
+) -> None:
+    """Make an election in mode TEST of one hour; it is open from now on, unless it opens in some seconds.
+
+    Args:
+        folder: Where; new.
+        parameters: Name of the parameter set.
+        voters: Table of those who can sign in.
+        opens_in: Seconds until it opens.
+        stores: URLs of register and box; by default they are files.
+        crowd: Synthetic voters, who vote at once.
+    """
+    draft = demonstration(int(time.time()) + opens_in, parameters, 5)
+    draft = draft.model_copy(update={"event": "Élections des praticiens hospitaliers"})
+    create_election_folder(folder, draft)
+    if any(stores):
+        configure_stores(folder, *stores, spare="")
+    bind_professions(folder, draft)
+    hold_ceremony(folder)
+    rows = csv.DictReader(io.StringIO(voters))
+    roll = "".join(f"{row['voter']},{row['name']},{row['contests']}\n" for row in rows)
+    import_roll(folder, crowd.roll() + roll.encode())
+    seal_election(folder, reason="")
+    if opens_in > 0:
+        return
+    with BallotBox.open(folder) as box:
+        box.open_vote()
+    if crowd.ballots:
+        with local_engine(1) as engine:
+            cast_all(folder, crowd, engine, lambda *_: None)
+
+
+def run(folder: Path | None, *, count: bool) -> None:
+    """Serve the demonstration in a folder, by default a temporary one; or count its vote."""
+    folder = (folder or Path(tempfile.mkdtemp(prefix="evote-site-"))).absolute()
+    try:
+        (close_and_count if count else serve)(folder)
+    except (EvoteError, OSError) as error:
+        raise SystemExit(str(error)) from None
+
+
+def close_and_count(folder: Path) -> None:
+    """Be the bureau after the vote."""
+    with BallotBox.open(folder / "election") as box:
+        box.close_vote()
+    hold_tally(folder / "election")
+    configure(folder)
+    from django.core.management import execute_from_command_line
+
+    execute_from_command_line(["voting_site", "publish_results"])
+    print(f"http://localhost:{PORT}/results/ has the results, if the site is served.")
+    print(f"To verify them: evote verify {folder / 'election' / 'record'}")
+
+
+def configure(folder: Path) -> None:
+    """Set the settings of the site."""
+    usual = {
+        "ORGANISER": "Démonstration du logiciel evote",
+        "SUPPORT_PHONE": "0 800 00 00 00",
+        "SUPPORT_HOURS": "de 9\u00a0h à 18\u00a0h | 9:00 to 18:00",
+        "ALERTS_TO": "bureau@example.org",
+    }
+    os.environ |= {name: os.environ.get(name, value) for name, value in usual.items()}
+    os.environ.pop(FOLDER, None)
+    os.environ |= {
+        "ELECTIONS": str(folder / "election"),
+        "HOST": f"localhost:{PORT}",
+        "SECRET": os.environ.get("SECRET") or secrets.token_hex(32),
+        "SITE_DATABASE": str(folder / "site.db"),
+        "DJANGO_SETTINGS_MODULE": "voting_site.settings",
+        "WITHOUT_TLS": "1",
+        "EMAIL_BACKEND": os.environ.get("EMAIL_BACKEND", "django.core.mail.backends.console.EmailBackend"),
+        "OPENID": os.environ.get("OPENID", f"http://localhost:{PROVIDER_PORT}"),
+        "OPENID_SECRET": "demonstration",
+    }
+
+
+def serve(folder: Path) -> None:
+    """Make what is missing, and serve."""
+    for port in (PORT, PROVIDER_PORT):
+        with socket.socket() as probe:
+            if probe.connect_ex(("127.0.0.1", port)) == 0:
+                raise SystemExit(
+                    f"Port {port} is taken: set PORT to another one; the one after it is needed, too."
+                )
+    if not (folder / "election").exists():
+        print("Making the key and casting some ballots: this takes about a minute.", flush=True)
+        make_election(folder / "election", os.environ.get("PARAMETERS", "evote-3072"), crowd=CROWD)
+        (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
+    configure(folder)
+    import uvicorn
+    from django.core.management import call_command, execute_from_command_line
+
+    execute_from_command_line(["voting_site", "migrate", "--verbosity", "0"])
+    call_command(
+        "load_accounts", str(folder / "voters.csv"), stderr=io.StringIO()
+    )  # the crowd has no accounts
+    from voting_site.accounts.provider import serve_beside
+
+    serve_beside(PROVIDER_PORT, folder / "voters.csv")
+    print(
+        f"\nhttp://localhost:{PORT}/ – sign-in codes and emails are printed here. Ctrl-C ends it; {folder} stays."
+    )
+    for row in csv.DictReader(io.StringIO(VOTERS)):
+        print(f"  {row['name']}: identifier {row['identifier']}, professional number {row['number']}")
+    print(f"http://localhost:{PORT}/office/ is for the election office.")
+    for name, role in (("president", "bureau"), ("helper", "help-desk")):
+        call_command("make_officer", name, role=role, password_alone=True)
+    program = shutil.which("evote-site", path=Path(sys.executable).parent) or "evote-site"
+    counting = shlex.join([program, "demo", str(folder), "--count"])
+    print(f"To close the vote and count, in another terminal: {counting}\n", flush=True)
+    uvicorn.run(
+        "voting_site.asgi:application",
+        host="127.0.0.1",
+        port=PORT,
+        access_log=False,
+        log_level="warning",
+        timeout_worker_healthcheck=60,  # seconds: on a busy machine a worker needs long to start
+    )
+
+
+if __name__ == "__main__":
+    from voting_site.command import demo
+
+    demo()

@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Days and hours as pages and emails tell them: those of the election, with their zone in words.
+
+`static/time.js` adds the reader's own hour where it differs.
+"""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+
+from django import template
+from django.conf import settings
+from django.utils.formats import date_format
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from django.utils.timezone import localtime
+from django.utils.translation import get_language
+from django.utils.translation import gettext as _
+
+from evote.languages import Language, say_in, zone_in_words, zone_of
+
+register = template.Library()
+
+
+def language() -> Language:
+    """Return the reader's language."""
+    return "fr" if get_language() == "fr" else "en"
+
+
+def moment(seconds: float) -> datetime:
+    """Return the time that the library gives in POSIX seconds."""
+    return datetime.fromtimestamp(seconds, UTC)
+
+
+def zone_words() -> str:
+    """Return the zone whose hours are told, as «Paris time»."""
+    return say_in(language(), zone_in_words(zone_of(settings.TIME_ZONE)))
+
+
+@register.filter
+def day(time: datetime) -> str:
+    """Write a day with its name."""
+    local = localtime(time)
+    first = "er" if language() == "fr" and local.day == 1 else ""
+    return f"{date_format(local, 'l j')}{first}\u00a0{date_format(local, 'F Y')}"
+
+
+@register.filter
+def time_of_day(time: datetime) -> str:
+    """Write 17:05 or 17 h 05. The hour that comes twice in autumn has its zone's short name."""
+    local = localtime(time)
+    twice = local.utcoffset() != local.replace(fold=1 - local.fold).utcoffset()
+    french = f"{local.hour}\u00a0h" + (f"\u00a0{local:%M}" if local.minute else "")
+    return (french if language() == "fr" else f"{local:%H:%M}") + (f" {local:%Z}" if twice else "")
+
+
+@register.filter
+def clock(time: datetime) -> str:
+    """Write day and hour, where the zone is named nearby."""
+    return _("%(day)s at %(time)s") % {"day": day(time), "time": time_of_day(time)}
+
+
+@register.filter
+def written(time: datetime) -> str:
+    """Write an hour with its zone, for emails."""
+    return f"{clock(time)} ({zone_words()})"
+
+
+@register.filter
+def hour(time: datetime) -> SafeString:
+    """Write an hour with its zone, for pages."""
+    machine = f"{time.astimezone(UTC):%Y-%m-%dT%H:%M:%SZ}"
+    return format_html('<time datetime="{}"><b>{}</b> ({})</time>', machine, clock(time), zone_words())

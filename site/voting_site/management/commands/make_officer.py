@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+import io
+import secrets
+from argparse import ArgumentParser
+
+import segno
+from django.contrib.auth.models import Permission, User
+from django.core.management.base import BaseCommand, CommandError
+from django.db import transaction
+
+DUTIES = {"bureau": "see_turnout", "supervision": "see_turnout", "help-desk": "help_voters"}
+
+
+class Command(BaseCommand):
+    """Makes an officer's account, or gives an officer a new password."""
+
+    help = "Make an account of the election office, and print its password once; it is good for the first sign-in."
+
+    def add_arguments(self, parser: ArgumentParser) -> None:
+        """Take name and role."""
+        parser.add_argument("name")
+        parser.add_argument("--role", choices=DUTIES, required=True)
+        parser.add_argument(
+            "--password-alone", action="store_true", help="no authenticator: for demonstrations"
+        )
+
+    @transaction.atomic
+    def handle(self, *, name: str, role: str, password_alone: bool, **_: object) -> None:
+        """Make the account anew, with its one duty."""
+        officer, made = User.objects.get_or_create(username=name, defaults={"is_staff": True})
+        if not made and not officer.is_staff:
+            raise CommandError(f"{name} is a voter. An officer needs a name of their own.")
+        password = secrets.token_urlsafe(12)
+        officer.set_password(password)
+        officer.last_login = None
+        officer.save()
+        officer.user_permissions.set([Permission.objects.get(codename=DUTIES[role])])
+        officer.totpdevice_set.all().delete()
+        self.stdout.write(f"Password of {name}, for the first sign-in: {password}")
+        if not password_alone:
+            address = officer.totpdevice_set.create(name="authenticator").config_url
+            self.stdout.write(f"For their authenticator, to be scanned once: {address}")
+            picture = io.StringIO()
+            segno.make(address).terminal(picture, compact=True)
+            self.stdout.write(picture.getvalue())

@@ -1,0 +1,55 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What voters take away: lists to print, and professions de foi."""
+
+from __future__ import annotations
+
+from functools import cache
+
+from django.conf import settings
+from django.http import FileResponse, Http404, HttpRequest, HttpResponse
+from django.views.decorators.http import require_GET
+
+from evote.documents.composition import compose
+from evote.documents.lists import lists_paper
+from evote.documents.pdf import render_pdf
+from evote.documents.wording import Wording
+from evote.errors import REFUSALS
+from evote.languages import Language, zone_of
+from voting_site.box import Place, place_of
+from voting_site.hours import language
+
+
+@require_GET
+def printed_lists(request: HttpRequest, place: str, contest: str) -> HttpResponse:
+    """The lists of one contest as PDF, to print."""
+    found = place_of(place)
+    try:
+        pdf = lists_pdf(found, contest, language(), len(found.box.public.amendments))
+    except REFUSALS as error:
+        raise Http404 from error
+    return HttpResponse(pdf, content_type="application/pdf")
+
+
+@cache
+def lists_pdf(place: Place, contest: str, language: Language, amendments: int) -> bytes:
+    """Return the lists of a contest as the election office prints them; each amendment may change their hours."""
+    return render_pdf(
+        compose(lists_paper(place.box.public, [contest]), Wording(language, zone_of(settings.TIME_ZONE)))
+    )
+
+
+@require_GET
+def profession(request: HttpRequest, place: str, file: str) -> FileResponse:
+    """A profession de foi, as sealed."""
+    found = place_of(place)
+    sealed = {
+        one.file
+        for contest in found.box.public.manifest.contests
+        for choice in contest.lists
+        for one in choice.professions
+    }
+    if file not in sealed:
+        raise Http404
+    return FileResponse(
+        (found.folder / "record" / "professions" / file).open("rb"), content_type="application/pdf"
+    )

@@ -1,0 +1,117 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The voters' pages. No view is ever told a choice, a reference or a code: these stay on the voter's device."""
+
+from __future__ import annotations
+
+import logging
+
+from django.contrib.auth.decorators import login_required
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.views.decorators.http import require_GET, require_POST
+
+from evote.errors import REFUSALS
+from evote.manifest.model import Contest
+from voting_site.accounts.views import SIGNED_OUT
+from voting_site.box import Place, place_of, places
+from voting_site.context import scrutins
+from voting_site.hours import language
+from voting_site.pages.offline import has_whole_log, page_settings
+from voting_site.pages.texts import text_of
+
+log = logging.getLogger("voting_site")
+
+
+@require_GET
+def home(request: HttpRequest) -> HttpResponse:
+    """Hours, a countdown before the opening, and the way in."""
+    if (
+        request.GET.get("state") in SIGNED_OUT
+    ):  # back from the identity provider, which knows this address alone
+        return redirect(SIGNED_OUT[request.GET["state"]])
+    shown = {
+        "eligibility": text_of("eligibility", language()),
+        "bodies": dict.fromkeys(one.body for place in places() for one in place.box.public.manifest.contests),
+    }
+    return render(request, "home.html", shown)
+
+
+@require_GET
+@login_required
+def dashboard(request: HttpRequest) -> HttpResponse:
+    """The voter's scrutins with their states."""
+    states = [one.state for one in scrutins(request)]
+    return render(request, "dashboard.html", {"done": states.count("voted"), "all": len(states)})
+
+
+@require_GET
+@login_required
+def vote(request: HttpRequest, place: str, contest: str) -> HttpResponse:
+    """The three steps: list, recap, acknowledgement. All that follows the first happens on the device."""
+    others = {(one.place.name, one.contest.id): one for one in scrutins(request)}
+    scrutin = others.pop((place, contest), None)
+    if scrutin is None:
+        raise Http404
+    settings = {
+        "api": scrutin.place.api,
+        "election": scrutin.place.box.public.id.hex(),
+        "contest": scrutin.contest.id,
+        "voter": request.user.get_username(),
+        "voted": scrutin.state == "voted",
+        "place": scrutin.kept_place,
+        "key": scrutin.kept("key"),
+    }
+    shown = {
+        "scrutin": scrutin,
+        "next": next((one for one in others.values() if one.open), None),
+        "last": all(one.state == "voted" for one in others.values()),
+        "settings": settings,
+    }
+    return render(request, "vote.html", shown)
+
+
+@require_GET
+def lists(request: HttpRequest) -> HttpResponse:
+    """All contests, to be read by everybody from the sealing on."""
+    bodies: dict[str, list[tuple[Place, Contest]]] = {}
+    for place in places():
+        for contest in place.box.public.manifest.contests:
+            bodies.setdefault(contest.body, []).append((place, contest))
+    return render(request, "lists.html", {"bodies": list(bodies.items())})
+
+
+@require_GET
+def contest_lists(request: HttpRequest, place: str, contest: str) -> HttpResponse:
+    """The lists of one contest with candidates and professions de foi."""
+    found = place_of(place)
+    try:
+        return render(request, "contest.html", {"place": found, "contest": found.contest(contest)})
+    except REFUSALS as error:
+        raise Http404 from error
+
+
+@require_GET
+def proof(request: HttpRequest, status: int = 200) -> HttpResponse:
+    """«Preuve de vote»: the device checks a reference; this page reads no cookie."""
+    settings = [page_settings(place) for place in places()]
+    early = not all(map(has_whole_log, places()))
+    return render(request, "proof.html", {"settings": settings, "early": early}, status=status)
+
+
+def scanned(request: HttpRequest) -> HttpResponse:
+    """«Preuve de vote» from a QR code. Browsers leave what is «not found» out of the history that they show."""
+    return proof(request, status=404)
+
+
+@require_POST
+@login_required
+def copied(request: HttpRequest) -> HttpResponse:
+    """Note that a voter's ballot was copied and cast by somebody else before it came (A47)."""
+    log.error("A ballot was copied on its way, and encrypted afresh by its voter's device.")
+    return HttpResponse(status=204)
+
+
+@require_GET
+def advice(request: HttpRequest) -> HttpResponse:
+    """How to recognise this site, and to keep a device safe."""
+    return render(request, "advice.html", {"places": places()})

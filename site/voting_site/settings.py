@@ -1,0 +1,197 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Django's settings, made from the organiser's; docs/how-to/voting-site.md lists those."""
+
+from __future__ import annotations
+
+import os
+import sys
+from pathlib import Path
+
+from evote.errors import ParameterError
+from evote.languages import zone_of
+from voting_site import colours
+from voting_site.configuration import Configuration, WrongSetting
+
+HERE = Path(__file__).parent
+given = Configuration()
+TRIAL = given.switch("WITHOUT_TLS")
+
+# The elections, and who answers for them
+ELECTIONS = [given.path(one) for one in given.texts("ELECTIONS", os.pathsep) or [given.needed("ELECTIONS")]]
+HOST = given.needed("HOST")
+SITE_ADDRESS = f"{'http' if TRIAL else 'https'}://{HOST}"
+SUPPORT_PHONE = given.text("SUPPORT_PHONE")
+SUPPORT_HOURS = given.text("SUPPORT_HOURS")
+PROOFS_AT_ONCE = given.number("PROOFS_AT_ONCE", 2)
+CHECK_MINUTES = given.number("CHECK_MINUTES", 60, least=0)
+ALERTS_TO = given.texts("ALERTS_TO", ",")
+if given.text("EVOTE_CONNECTIONS"):
+    os.environ["EVOTE_CONNECTIONS"] = given.text("EVOTE_CONNECTIONS")  # the library reads it there
+
+# The look
+ORGANISER = given.text("ORGANISER")
+SITE_NAME = given.text("SITE_NAME")
+PAGES = given.path(given.text("PAGES")) if given.text("PAGES") else None
+ACCESSIBILITY = given.choice("ACCESSIBILITY", "none", "partial", "full")
+EMBLEM = given.path(given.text("EMBLEM")) if given.text("EMBLEM") else None
+if EMBLEM and not (EMBLEM.is_file() and EMBLEM.suffix.lower() in (".svg", ".png", ".jpg", ".jpeg")):
+    raise WrongSetting(f"The setting EMBLEM must name an SVG, PNG or JPEG file, and {EMBLEM} is not one.")
+try:
+    ACCENT = colours.accent_of(given.text("ACCENT", colours.DEFAULT))
+except ValueError as error:
+    raise WrongSetting(f"The setting ACCENT: {error}.") from None
+
+# Signing in
+KIOSK = given.switch("KIOSK")  # a shared machine at the workplace: nothing stays between two voters
+PRO_SANTE_CONNECT = bool(given.choice("OPENID_PROFILE", "", "pro-sante-connect"))
+issuer = "https://auth.esw.esante.gouv.fr/auth/realms/esante-wallet" if PRO_SANTE_CONNECT else ""
+OPENID = "" if KIOSK else given.text("OPENID", issuer)  # a provider would remember the last voter
+OPENID_CLIENT = given.text("OPENID_CLIENT", "voting-site")
+OPENID_SECRET = given.text("OPENID_SECRET")
+if PRO_SANTE_CONNECT:
+    usual = {
+        "NAME": "Pro Santé Connect",
+        "DISCOVERY": f"{OPENID}/.well-known/wallet-openid-configuration",
+        "SCOPE": "openid scope_all",
+        "ACR": "eidas1",
+        "CLAIM": "SubjectNameID",
+        "AUTH": "client_secret_post",
+    }
+else:
+    usual = {
+        "NAME": "",
+        "DISCOVERY": "",
+        "SCOPE": "openid",
+        "ACR": "",
+        "CLAIM": "sub",
+        "AUTH": "client_secret_basic",
+    }
+OPENID_NAME = given.text("OPENID_NAME", usual["NAME"])
+OPENID_DISCOVERY = given.text("OPENID_DISCOVERY", usual["DISCOVERY"])
+OPENID_SCOPE = given.text("OPENID_SCOPE", usual["SCOPE"])
+OPENID_ACR = given.text("OPENID_ACR", usual["ACR"])
+OPENID_CLAIM = given.text("OPENID_CLAIM", usual["CLAIM"])  # what the column openid of the accounts holds
+OPENID_AUTH = given.text("OPENID_AUTH", usual["AUTH"])
+SEND_TEXT = given.text("SEND_TEXT") or (
+    "voting_site.accounts.sending.to_console" if TRIAL else given.needed("SEND_TEXT")
+)
+if SEND_TEXT == "none":
+    SEND_TEXT = ""
+if given.folder:
+    sys.path.append(str(given.folder))  # the function that sends text messages may be there
+
+# Django
+SECRET_KEY = given.needed("SECRET")
+ALLOWED_HOSTS = [HOST.partition(":")[0]]
+ROOT_URLCONF = "voting_site.urls"
+INSTALLED_APPS = [
+    "django.contrib.auth",
+    "django.contrib.contenttypes",
+    "django.contrib.sessions",
+    "django.forms",
+    "django_otp",
+    "django_otp.plugins.otp_totp",
+    "voting_site",
+    "voting_site.accounts",
+]
+MIDDLEWARE = [
+    "django.middleware.security.SecurityMiddleware",
+    "django.middleware.gzip.GZipMiddleware",
+    "voting_site.headers.headers",
+    "django.contrib.sessions.middleware.SessionMiddleware",
+    "django.middleware.locale.LocaleMiddleware",
+    "django.middleware.common.CommonMiddleware",
+    "django.middleware.csrf.CsrfViewMiddleware",
+    "django.contrib.auth.middleware.AuthenticationMiddleware",
+]
+TEMPLATES = [
+    {
+        "BACKEND": "django.template.backends.django.DjangoTemplates",
+        "DIRS": [HERE / "templates"],
+        "APP_DIRS": True,
+        "OPTIONS": {
+            "builtins": [
+                "django.templatetags.i18n",
+                "voting_site.assets",
+                "voting_site.hours",
+                "voting_site.figures",
+            ],
+            "context_processors": [
+                "django.template.context_processors.request",
+                "django.template.context_processors.i18n",
+                "django.contrib.auth.context_processors.auth",
+                "voting_site.context.everywhere",
+            ],
+        },
+    }
+]
+FORM_RENDERER = "voting_site.accounts.forms.Renderer"
+if given.text("SITE_POSTGRESQL"):  # a service of pg_service.conf
+    from voting_site.postgresql import database_of
+
+    database = database_of(given.text("SITE_POSTGRESQL"))
+else:
+    file = given.path(given.needed("SITE_DATABASE"))
+    try:
+        file.touch(mode=0o600)  # if it is new; accounts are nobody else's business
+    except OSError as error:
+        raise WrongSetting(
+            f"The setting SITE_DATABASE: {file} cannot be written ({error.strerror})."
+        ) from None
+    database = {
+        "ENGINE": "django.db.backends.sqlite3",
+        "NAME": str(file),
+        "OPTIONS": {
+            "transaction_mode": "IMMEDIATE",
+            "init_command": "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA secure_delete = ON",
+        },
+    }
+DATABASES = {"default": database}  # of the site
+DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
+
+LOGIN_URL = "sign-in"
+OTP_TOTP_ISSUER = HOST
+AUTH_PASSWORD_VALIDATORS = [  # of officers; voters have no password
+    {"NAME": "django.contrib.auth.password_validation.MinimumLengthValidator", "OPTIONS": {"min_length": 12}},
+    {"NAME": "django.contrib.auth.password_validation.CommonPasswordValidator"},
+]
+SESSION_ENGINE = "voting_site.accounts.sessions"
+SESSION_COOKIE_AGE = given.number("SESSION_SECONDS", 600)  # without a click
+SESSION_SAVE_EVERY_REQUEST = True
+SESSION_EXPIRE_AT_BROWSER_CLOSE = True
+SESSION_COOKIE_SAMESITE = CSRF_COOKIE_SAMESITE = "Lax"  # who comes by a link elsewhere is still signed in
+SESSION_COOKIE_SECURE = CSRF_COOKIE_SECURE = not TRIAL
+if SESSION_COOKIE_SECURE:  # so that no other site of the same domain can plant them
+    SESSION_COOKIE_NAME, CSRF_COOKIE_NAME = "__Host-sessionid", "__Host-csrftoken"
+SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
+SECURE_REFERRER_POLICY = "same-origin"
+DATA_UPLOAD_MAX_MEMORY_SIZE = 1 << 16
+FILE_UPLOAD_MAX_MEMORY_SIZE = 1 << 20  # a proof of attendance; anything larger is dropped
+FILE_UPLOAD_HANDLERS = ["django.core.files.uploadhandler.MemoryFileUploadHandler"]
+
+LANGUAGE_CODE = "fr"
+LANGUAGES = [("fr", "Français"), ("en", "English")]
+LOCALE_PATHS = [HERE / "locale"]
+try:
+    TIME_ZONE = zone_of(given.text("TIME_ZONE", "Europe/Paris")).key
+except ParameterError as error:
+    raise WrongSetting(f"The setting TIME_ZONE: {error}") from None
+USE_TZ = True
+
+EMAIL_BACKEND = given.text("EMAIL_BACKEND", "django.core.mail.backends.smtp.EmailBackend")
+EMAIL_HOST = given.text("EMAIL_HOST", "127.0.0.1")
+EMAIL_PORT = given.number("EMAIL_PORT", 25)
+EMAIL_HOST_USER, EMAIL_HOST_PASSWORD = given.text("EMAIL_USER"), given.text("EMAIL_PASSWORD")
+EMAIL_USE_SSL = EMAIL_PORT == 465
+EMAIL_USE_TLS = not EMAIL_USE_SSL and (EMAIL_PORT == 587 or bool(EMAIL_HOST_USER))
+EMAIL_TIMEOUT = 10
+DEFAULT_FROM_EMAIL = given.text("EMAIL_FROM", f"vote@{HOST.partition(':')[0]}")
+
+LOGGING = {  # no traceback, no mail to administrators, no path: they may hold what a voter sent
+    "version": 1,
+    "disable_existing_loggers": False,
+    "formatters": {"bare": {"()": "voting_site.logs.BareFormatter"}},
+    "handlers": {"console": {"class": "logging.StreamHandler", "formatter": "bare"}},
+    "root": {"handlers": ["console"], "level": "WARNING"},
+    "loggers": {"django": {"handlers": ["console"], "level": "ERROR", "propagate": False}},
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: GPL-3.0-or-later
+// «Preuve de vote»: this device checks the signature, and reads the log where it is public.
+
+import { now, written } from "/static/site/time.js";
+import { BackgroundClient, Client, Refused, readCode } from "/static/client/index.js";
+import { fetchSaved } from "/static/site/saved.js";
+
+const find = (selector, within = document) => within.querySelector(selector);
+const elections = JSON.parse(find("#settings").textContent);
+const verdict = find("#verdict");
+const field = find("#reference");
+const fault = find("#reference-error");
+const MOST_BYTES = 1 << 16; // of a saved receipt
+
+const text = (kind) => find(`[data-for="${kind}"]`, find("#texts").content).cloneNode(true);
+const note = (textContent) => Object.assign(document.createElement("p"), { className: "small", textContent });
+
+/** Return a verdict with some lines below its heading. */
+function about(kind, ...lines) {
+  const said = text(kind);
+  find("h2", said).after(...lines.map(note));
+  return said;
+}
+
+const clients = elections.map((one) => {
+  const client = one.files ? new Client(one.api, fetchSaved(one)) : new BackgroundClient(one.api);
+  return { client, counted: one.counted, open: () => client.open(one.election), opened: client.open(one.election) };
+});
+
+/** Return what can be said of a reference or a code. */
+async function check(typed) {
+  if (!/[\w-]{20}/.test(typed)) return checkCode(typed); // a reference has longer words, even if it was cut
+  for (const one of clients) {
+    const { manifest } = await (one.opened = one.opened.catch(one.open));
+    try {
+      const found = await one.client.check(typed);
+      const { title, college } = manifest.contests.find(({ id }) => id === found.contest);
+      const where = [...new Set([manifest.event, title, college])].join(" – ");
+      const said = about(found.overdue ? doubtOf(found) : found.presence, where);
+      find(`[data-counted="${!one.counted}"]`, said)?.remove();
+      find("time", said)?.append(written(new Date(found.publishBy * 1000)));
+      if (found.by === "service" && found.presence !== "unread") said.append(text("service"));
+      return said;
+    } catch (error) {
+      if (!(error instanceof Refused && error.check.startsWith("REF"))) throw error;
+    }
+  }
+  return text("invalid");
+}
+
+/** Say why a ballot seems late, though nothing in the log is dated that late. */
+const doubtOf = ({ publishBy }) => (now() <= 1000 * publishBy ? "ahead" : "overdue");
+
+async function checkCode(typed) {
+  try {
+    readCode(typed);
+  } catch {
+    return text(/^\d{8}(\d{8})?$/.test(typed.replace(/\s/g, "")) ? "sign-in" : "mistyped");
+  }
+  const found = [];
+  for (const { client } of clients) {
+    const { ballots } = await client.find(typed);
+    if (!ballots) return text("early");
+    found.push(...ballots);
+  }
+  const places = found.filter(({ college }) => college).map(({ college, section }) => `${college}, ${section}`);
+  return found.length ? about("label", ...places) : text("nothing");
+}
+
+const failure = (error) => about(error.kind === "Unsupported" ? "unsupported" : "failed", ...(error.check ? [error.check] : []));
+
+let questions = 0;
+/** Show a verdict above the form, or what is wrong with the text beside its field. */
+async function answer() {
+  const question = ++questions;
+  verdict.replaceChildren(text("checking"));
+  const said = await check(field.value).catch(failure);
+  if (question !== questions) return;
+  const wrong = said.matches("span");
+  fault.replaceChildren(...(wrong ? [said] : []));
+  verdict.replaceChildren(...(wrong ? [] : [said]));
+  field.setAttribute("aria-invalid", wrong);
+  field.parentElement.classList.toggle("wrong", wrong);
+  (wrong ? field : verdict).focus({ preventScroll: !wrong });
+  if (!wrong) scrollTo(0, 0);
+}
+
+find("#saved")?.addEventListener("change", async ({ target }) => {
+  if (!target.files.length) return;
+  field.value = await target.files[0].slice(0, MOST_BYTES).text();
+  target.value = "";
+  answer();
+});
+find("#check").addEventListener("submit", (event) => {
+  event.preventDefault();
+  answer();
+});
+find("#check button").disabled = false; // before, the browser would send the form itself
+verdict.replaceChildren();
+const given = location.hash.slice(1) || window.name; // of a QR code, or of the page of the vote
+if (given) {
+  field.value = given;
+  window.name = "";
+  history.replaceState(null, "", location.pathname);
+  answer();
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: GPL-3.0-or-later
+// The acknowledgement: what the voter takes along.
+
+import { qrText } from "/static/client/index.js";
+import encodeQR from "/static/site/qr.js";
+import { now, written } from "/static/site/time.js";
+
+const find = (selector) => document.querySelector(`#receipt ${selector}`);
+
+/** As long as any: a browser that can draw this one can draw the voter's. */
+const SAMPLE = { code: "0000-0000-0000", reference: "A".repeat(159), sections: ["–"], weight: 2 };
+
+/**
+ * Write an acknowledgement into the page, code and reference first.
+ *
+ * @param {{ code: string, reference: string, sections: string[], weight: number }} given
+ * @param {Date} [time] Of the vote, if it is now.
+ */
+export function draw({ code, reference, sections, weight }, time) {
+  find(".code").textContent = code;
+  find(".reference").replaceChildren(...withHyphensKept(reference));
+  const counted = [...sections, ...(weight > 1 ? [`× ${weight}`] : [])];
+  find(".counted dd").textContent = counted.join(", ");
+  find(".counted").hidden = !counted.length;
+  find(".when time").textContent = time ? written(time) : "";
+  find(".when").hidden = !time;
+  const svg = encodeQR(qrText(reference, location.origin), "svg", { ecc: "medium", border: 4 });
+  find(".qr").replaceChildren(new DOMParser().parseFromString(svg, "image/svg+xml").documentElement);
+  const facts = [...document.querySelectorAll("#receipt dl > :not([hidden], .own)")]; // neither the voter nor the minute
+  const parts = [[find(".keep h2"), find(".code")], ...facts.map((one) => [...one.children])];
+  const lines = [...parts.flatMap((pair) => [...pair.map((one) => one.textContent.trim()), ""]), `${location.origin}/proof/`, ""];
+  URL.revokeObjectURL(find(".save").href);
+  find(".save").href = URL.createObjectURL(new Blob(["\ufeff", lines.join("\n")], { type: "text/plain;charset=utf-8" }));
+}
+
+/** Let no line end in a hyphen: PDF readers take it for hyphenation, and drop it from what is copied. */
+function withHyphensKept(reference) {
+  const unbroken = (textContent) => Object.assign(document.createElement("span"), { textContent });
+  return reference.split(/(-+.)/).map((part) => (part.startsWith("-") ? unbroken(part) : part));
+}
+
+/** Draw one that nobody sees, before anybody votes: what this browser lacks shows now, and not after the vote. */
+export const rehearse = () => draw(SAMPLE, now());
+
+/**
+ * Let the voter take the acknowledgement along.
+ *
+ * @param {() => void} done Called once they have, or have said that they will not.
+ */
+export function offer(done) {
+  const onward = [...document.querySelectorAll("#receipt .onward")];
+  const labels = onward.map((one) => one.textContent);
+  const taken = () => {
+    find(".unsaved").hidden = true;
+    onward.forEach((one, i) => (one.textContent = labels[i]));
+    done();
+  };
+  // Asked in the page, because phones do not ask before a page is left, and other browsers do not say why.
+  for (const one of onward)
+    one.addEventListener("click", (event) => {
+      if (!("keep" in document.body.dataset)) return;
+      if (!find(".unsaved").hidden && event.detail < 2) return done();
+      event.preventDefault();
+      find(".unsaved").hidden = false;
+      one.textContent = one.dataset.unsaved;
+    });
+  find(".save").addEventListener("click", () => {
+    find(".saved").hidden = false;
+    taken();
+  });
+  find(".print").addEventListener("click", () => print());
+  addEventListener("afterprint", taken);
+  find(".open").addEventListener("click", () => open("/proof/", find(".reference").textContent)); // its name: addresses stay in histories
+  find(".copy").addEventListener("click", async ({ target }) => {
+    const copied = await copy(find(".reference"));
+    target.textContent = copied ? target.dataset.done : target.dataset.failed;
+    if (copied) taken();
+  });
+  find(".attendance form")?.addEventListener("submit", sendAttendance);
+}
+
+/** Copy a text; or mark it, for the voter to copy. @param {HTMLElement} place */
+async function copy(place) {
+  try {
+    await navigator.clipboard.writeText(place.textContent);
+    return true;
+  } catch {
+    getSelection().selectAllChildren(place);
+    return document.execCommand("copy");
+  }
+}
+
+/** Ask for the proof of attendance without leaving the page, which is shown once. */
+async function sendAttendance(event) {
+  event.preventDefault();
+  const asked = event.target;
+  const answer = await fetch(asked.action, { method: "POST", body: new FormData(asked) }).catch(() => ({ ok: false }));
+  const button = asked.querySelector("button");
+  if (!answer.ok) return (button.textContent = button.dataset.failed);
+  asked.hidden = true;
+  asked.nextElementSibling.hidden = false;
+}

@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The voting site says everything in French too, as the French administration writes it."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+import sys
+
+import pytest
+from babel.messages.pofile import read_po
+
+from voting_site.digests import PACKAGE
+
+CATALOGUE = PACKAGE / "locale" / "fr" / "LC_MESSAGES" / "django.po"
+
+
+def pairs() -> list[tuple[str, str]]:
+    with CATALOGUE.open("rb") as file:
+        messages = [message for message in read_po(file, "fr") if message.id]
+    return [
+        pair
+        for one in messages
+        for pair in (zip(one.id, one.string, strict=True) if one.pluralizable else [(one.id, one.string)])
+    ]
+
+
+def test_every_text_has_its_french() -> None:
+    script = PACKAGE.parents[1] / "scripts" / "make" / "site_catalogue.py"
+    run = subprocess.run([sys.executable, script, "--check"], capture_output=True, text=True, check=False)
+    assert run.returncode == 0, (
+        f"{run.stderr}\nRun scripts/make/site_catalogue.py, and translate what it names."
+    )
+
+
+def test_values_and_spaces_are_right() -> None:
+    for english, french in pairs():
+        assert sorted(re.findall(r"%\(\w+\)s|<[^>]+>", english)) == sorted(
+            re.findall(r"%\(\w+\)s|<[^>]+>", french)
+        )
+        assert not wrong_spaces(french), french
+
+
+def wrong_spaces(french: str) -> list[str]:
+    """Return signs without the space that French has before or after them; a colon in an address has none."""
+    return re.findall(r"[^\u202f][;!?]|[^\u00a0s]:|«[^\u00a0]|[^\u00a0]»|'", french)
+
+
+@pytest.mark.parametrize("wrong", ["Oui ; non", "Oui; non", "Quoi ?", "Un : deux", "« Oui\u00a0»", "l'urne"])
+def test_a_wrong_space_is_found(wrong: str) -> None:
+    assert wrong_spaces(wrong)
+    assert not wrong_spaces("Oui\u202f; l’urne\u00a0: «\u00a0oui\u00a0», https://example.org")

@@ -1,0 +1,279 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Voters walk the whole guide in a real browser; then the bureau counts, and every ballot is found."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+import sys
+import threading
+from collections.abc import Iterator
+from datetime import datetime
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from urllib.parse import unquote_plus
+
+import httpx
+import pypdfium2
+import pytest
+import zxingcpp
+from PIL import Image
+from playwright.sync_api import Browser, Route, expect
+
+from evote.board.record_folder import RecordFolder
+from evote.record.attendance_note import AttendanceNote
+from support.browsing import LARGE, PHONE, Person, VotingSite, voting_site
+
+
+@pytest.fixture
+def site(tmp_path: Path) -> Iterator[VotingSite]:
+    with voting_site(tmp_path / "open") as served:
+        yield served
+
+
+def shape_without_choice(person: Person, contest: str) -> tuple[set[str], set[tuple[str, int]]]:
+    """Check that no request since the last time names a choice; return what was got, and what was posted with its length."""
+    manifest = RecordFolder(person.site.folder / "election" / "record").election().manifest
+    lists = manifest.contest(contest).lists
+    got, posted = set(), set()
+    for request in person.sent:
+        body = request.post_data_buffer or b""
+        said = unquote_plus(f"{request.url}\n{request.all_headers()}\n{body.decode()}")
+        assert not [word for one in lists for word in (one.id, one.name, "blank") if word in said]
+        if request.method == "GET":
+            got.add(request.url)
+        else:
+            posted.add((request.url, len(body)))
+    assert f'"contest":"{contest}"' in said  # the ballot, by a worker, is the last request
+    person.sent.clear()
+    return got, posted
+
+
+def test_a_voter_is_told_what_to_do_with_a_receipt_of_another_ballot(
+    site: VotingSite, browser: Browser
+) -> None:
+    """Their first ballot is in the box; the second one's receipt is that of the first."""
+    paul = Person(browser.new_context(**LARGE), site, "paul", "en")
+    paul.sign_in()
+    receipts: list[str] = []
+
+    def answer(route: Route) -> None:
+        response = route.fetch()
+        receipts.append(response.text())
+        route.fulfill(response=response, body=receipts[0])
+
+    paul.page.context.route("**/v1/ballot", answer)
+    paul.click("Vote")
+    paul.choose("blank")
+    paul.confirm()
+    paul.click("Go to the next ballot")
+    paul.choose("blank")
+    paul.click("Confirm my vote")
+    paul.reads("The receipt does not match your ballot")
+    expect(paul.find("Save the file")).to_be_visible()
+    expect(paul.page.locator(".confirm")).to_have_count(0)
+
+
+def test_three_voters_walk_the_whole_guide(site: VotingSite, browser: Browser, tmp_path: Path) -> None:
+    anna = Person(browser.new_context(**PHONE), site, "anna", "fr")
+    hugo = Person(browser.new_context(**LARGE), site, "hugo", "en")
+    lina = Person(browser.new_context(**PHONE), site, "lina", "fr")
+    references, shapes = [], {}
+    for person, contests in ((anna, "cspm-1 csn"), (hugo, "cspm-2 csn cd"), (lina, "cspm-3")):
+        read_before_voting(person, contests.split()[0])
+        if person is hugo:
+            person.sign_in_by_identity()
+        else:
+            person.sign_in(recovered_identifier(person) if person is lina else "")
+        states = ["not voted"] * len(contests.split())
+        assert person.states() == states
+        person.click("Vote")
+        for place, contest in enumerate(contests.split()):
+            expect(person.page).to_have_url(re.compile(f"/{contest}/$"))
+            references.append(vote(person, tmp_path, blank=person is hugo and contest == "csn"))
+            shapes[person, contest] = shape_without_choice(person, contest)
+            states[place] = "voted"
+            assert person.states() == states
+            if "not voted" in states:
+                person.click("Go to the next ballot")
+        ask_for_proof_of_attendance(person, contest)
+        check(person, references[-1], "All is well", by="service")
+        leave(person)
+
+    assert shapes[anna, "csn"] == shapes[hugo, "csn"]  # a list, and blank
+
+    site.count()
+    lina.visit()
+    lina.reads("The votes have been counted.")
+    for reference in references:
+        check(lina, reference, "The ballot was found in the box.", by="device")
+    verified = subprocess.run(
+        [sys.executable, "-m", "evote", "verify", site.folder / "election" / "record"],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert verified.returncode == 0, verified.stdout
+
+
+def read_before_voting(person: Person, contest: str) -> None:
+    """Home, lists and candidates, advice."""
+    person.visit()
+    person.reads("Vote at any hour")
+    person.click("Lists and candidates")
+    person.page.locator(f"main a[href$='/{contest}/']").click()
+    expect(person.page.get_by_role("heading", name="Jeunes Médecins")).to_be_visible()
+    assert person.page.locator(".candidates li").count() >= 25
+    printed = person.page.request.get(
+        person.site.url + person.find("All lists, to print").get_attribute("href")
+    )
+    with pypdfium2.PdfDocument(printed.body()) as document:
+        pages = [page.get_textpage().get_text_range() for page in document]
+    assert all(name in pages[1] for name in person.page.locator(".candidates li").all_inner_texts()[:5])
+    person.click("Voting safely")
+    person.reads("Nobody from the election will ever ask")
+
+
+def recovered_identifier(person: Person) -> str:
+    """Get a lost identifier back, by mail."""
+    person.visit("/sign-in/")
+    person.click("I cannot find my identifier")
+    person.write("RPPS or professional order number", person.identity["number"])
+    before = person.site.now()
+    person.click("Send me my identifier")
+    person.reads("If this number is on the roll")
+    return person.mail(before, "Your voting identifier").split()[-1].rstrip(".")
+
+
+def vote(person: Person, folder: Path, *, blank: bool) -> str:
+    """The three steps; back from the recap once, and from another page. Return the reference, as scanned off the screen."""
+    lists = person.page.locator("#choice input")
+    first, second = lists.nth(0).get_attribute("value"), lists.nth(1).get_attribute("value")
+    person.choose(first)
+    person.click("Change my choice")
+    person.visit("/lists/")
+    person.page.go_back()
+    expect(person.page.locator("#choice :checked")).to_have_count(0)  # what a browser restores is on its disk
+    chosen = "blank" if blank else second
+    person.choose(chosen)
+    name = person.word("Blank vote") if blank else person.page.locator(".chosen strong").inner_text()
+    expect(person.page.locator(".chosen")).to_contain_text(name)
+    reference = person.confirm()
+    shown = person.page.locator("#receipt dl").inner_text()
+    assert person.identity["name"] in shown
+    assert re.search(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}-[0-9A-Z]{4}\b", shown)
+    assert str(datetime.now().year) in shown
+    with person.page.expect_download() as saved:
+        person.click("Save my receipt")
+    kept = saved.value.path().read_text()
+    assert reference in kept
+    assert person.identity["name"] not in kept
+    assert scan(person, folder) == f"{person.site.url}/r#{reference}"
+    return reference
+
+
+def scan(person: Person, folder: Path) -> str:
+    """Read the QR code off the screen."""
+    picture = folder / "qr.png"
+    person.page.locator(".qr svg").screenshot(path=picture)
+    with Image.open(picture) as image:
+        return zxingcpp.read_barcodes(image, formats=zxingcpp.BarcodeFormat.QRCode)[0].text
+
+
+def ask_for_proof_of_attendance(person: Person, contest: str) -> None:
+    """It comes by mail, signed, and says who voted and nothing of a ballot."""
+    before = person.site.now()
+    person.click("Email me my proof of attendance")
+    person.reads("Your proof of attendance is on its way")
+    expect(person.page.locator("#receipt .reference")).to_be_visible()  # the page is shown once
+    mail = person.mail(before, "Your proof of attendance")
+    assert f"{person.identity['name']} " in mail
+    assert "evote/attendance/v1\n" in mail
+    note = mail[mail.index("evote/attendance/v1") :].encode()
+    found = AttendanceNote.from_note(
+        note, RecordFolder(person.site.folder / "election" / "record").election()
+    )
+    assert (found.contest, found.voter) == (contest, person.identity["voter"])
+
+
+def check(person: Person, reference: str, presence: str, *, by: str) -> None:
+    """«Preuve de vote»."""
+    person.visit("/proof/")
+    person.write("Tracking code or ballot reference", reference)
+    person.click("Check")
+    person.reads("The signature is valid: the ballot is unaltered.")
+    person.reads(presence)
+    assert person.page.get_by_text(person.word("Ballots are not public yet")).count() == (by == "service")
+
+
+def leave(person: Person) -> None:
+    """Profile, then out; the page of the proof knows nobody."""
+    person.visit("/scrutins/")
+    person.page.get_by_role("link", name=person.identity["name"]).click()
+    for known in ("name", "email", "phone", "number"):
+        expect(person.page.locator("main")).to_contain_text(person.identity[known])
+    person.click("Sign out")
+    person.visit("/scrutins/")
+    person.heading("Sign in")
+
+
+def test_changing_the_language_leads_to_no_other_site(site: VotingSite) -> None:
+    answers = [httpx.get(f"{site.url}{path}?lang=en") for path in ("/advice/", "//elsewhere.example/")]
+    assert [one.headers["Location"] for one in answers] == ["/advice/", "/%2Felsewhere.example/"]
+
+
+def test_the_thread_that_encrypts_reaches_this_site_alone(site: VotingSite, browser: Browser) -> None:
+    page = browser.new_page()
+    with page.expect_event("worker") as worker:
+        page.goto(f"{site.url}/proof/")
+    send = "address => fetch(address, { mode: 'no-cors' }).then(() => 'sent', () => 'refused')"
+    here = f"{site.url}/static/site/nothing"
+    elsewhere = here.replace("localhost", "127.0.0.1")  # for a browser
+    assert [worker.value.evaluate(send, address) for address in (here, elsewhere)] == ["sent", "refused"]
+
+
+class Proxy(BaseHTTPRequestHandler):
+    """A server between a site and whoever looks at it, which changes one word."""
+
+    url, change = "", ("", "")
+
+    def do_GET(self) -> None:
+        answer = httpx.get(self.url + self.path, headers={"Cookie": self.headers.get("Cookie", "")})
+        body = answer.text.replace(*self.change).encode()
+        self.send_response(answer.status_code)
+        policy = answer.headers.get("Content-Security-Policy", "").replace(*self.change)
+        self.send_header("Content-Security-Policy", policy)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_: object) -> None: ...
+
+
+CHANGES = {  # what somebody between the site and the voter changes -> what is found
+    ("", ""): "files are those of the sealed software",
+    ("alpha = draw(", "alpha = 1n; draw("): "ballot.js is not of the sealed software",
+    ("</main>", "<script>steal()</script></main>"): "a program in the page itself is not",
+    ("base-uri 'none'", "base-uri *"): "lets a browser run programs of others",
+    ("</main>", "<style><script src='/evil.js'></script></style></main>"): "hides a program",
+    ("</main>", "<svg><script src='/static/site/page.js' href='/evil.js' /></svg></main>"): (
+        "/evil.js is not of the sealed software"
+    ),
+    ('"release":', '"Release":'): "The manifest is not the sealed one",
+}
+
+
+def test_anybody_can_compare_what_is_served_with_the_seal(site: VotingSite, browser: Browser) -> None:
+    hugo = Person(browser.new_context(**LARGE), site, "hugo", "en")
+    hugo.sign_in()
+    session = next(one["value"] for one in hugo.page.context.cookies() if one["name"] == "sessionid")
+    election = RecordFolder(site.folder / "election" / "record").election().id.hex()
+    with ThreadingHTTPServer(("127.0.0.1", 0), Proxy) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        command = ["-m", "voting_site.served", f"http://127.0.0.1:{server.server_port}", election, session]
+        for change, finding in CHANGES.items():
+            Proxy.url, Proxy.change = site.url, change
+            done = subprocess.run([sys.executable, *command], capture_output=True, text=True, check=False)
+            assert finding in done.stdout + done.stderr
+            assert done.returncode == int(change != ("", ""))
+        server.shutdown()

@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A voter has an acknowledgement in the oldest browsers that the guide names, or reads before the vote that there can be none."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+from playwright.sync_api import Browser, BrowserContext, expect
+
+from evote.box import BallotBox
+from support.browsing import LARGE, Person, VotingSite, voting_site
+
+LATER_THAN_THE_OLDEST = """
+const later = {
+  "AbortSignal": "any timeout", "Array": "fromAsync", "Array.prototype": "findLast findLastIndex toReversed toSorted toSpliced with",
+  "ArrayBuffer.prototype": "resize transfer transferToFixedLength", "Blob.prototype": "bytes", "Map": "groupBy", "Object": "groupBy",
+  "Promise": "try withResolvers", "RegExp": "escape", "Response": "json", "Response.prototype": "bytes",
+  "Set.prototype": "difference intersection isDisjointFrom isSubsetOf isSupersetOf symmetricDifference union",
+  "String.prototype": "isWellFormed toWellFormed", "Uint8Array": "fromBase64 fromHex",
+  "Uint8Array.prototype": "setFromBase64 setFromHex toBase64 toHex", "URL": "canParse parse",
+  "Element.prototype": "checkVisibility getHTML setHTMLUnsafe", "HTMLElement.prototype": "hidePopover popover showPopover togglePopover",
+  "globalThis": "Iterator reportError scheduler structuredClone",
+};
+for (const [path, names] of Object.entries(later)) {
+  const place = path.split(".").reduce((found, name) => found?.[name], globalThis);
+  for (const name of place ? names.split(" ") : []) delete place[name];
+}
+const { importKey } = SubtleCrypto.prototype;
+SubtleCrypto.prototype.importKey = function (format, data, algorithm, ...rest) {
+  const unknown = (algorithm.name ?? algorithm) === "Ed25519";
+  return unknown ? Promise.reject(new DOMException("", "NotSupportedError")) : importKey.call(this, format, data, algorithm, ...rest);
+};
+for (const kind of globalThis.document ? [Document, DocumentFragment, Element] : [])
+  for (const name of ["closest", "matches", "querySelector", "querySelectorAll"]) {
+    const found = kind.prototype[name];
+    if (found) kind.prototype[name] = function (selector) {
+      if (/:has\\(/.test(selector)) throw new DOMException(`'${selector}' is not a valid selector`, "SyntaxError");
+      return found.call(this, selector);
+    };
+  }
+if (globalThis.CSS) {
+  const { supports } = CSS;
+  CSS.supports = (...given) => !/:has\\(/.test(given.join()) && supports(...given);
+}
+"""
+WORKER = "**/static/client/worker.js"
+
+
+def lacking(browser: Browser, script: str) -> BrowserContext:
+    """Start a browser in which a script runs before every program, in windows and in workers."""
+    context = browser.new_context(**LARGE)
+    context.add_init_script(f"{{{script}}}")
+    program = {"content_type": "text/javascript", "headers": {"Cache-Control": "no-store"}}
+    both = 'import "./lacking.js"; import "./worker.js?itself";'
+    context.route(WORKER, lambda route: route.fulfill(body=both, **program))
+    context.route("**/static/client/lacking.js", lambda route: route.fulfill(body=f"{{{script}}}", **program))
+    return context
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
+    with voting_site(tmp_path_factory.mktemp("site") / "open") as served:
+        yield served
+
+
+def test_the_oldest_browsers_show_the_acknowledgement(site: VotingSite, browser: Browser) -> None:
+    anna = Person(lacking(browser, LATER_THAN_THE_OLDEST), site, "anna", "en")
+    anna.sign_in()
+    anna.click("Vote")
+    with pytest.raises(Exception, match="not a valid selector"):
+        anna.page.evaluate("document.querySelector('nav li:has(a)')")
+    anna.choose("blank")
+    reference = anna.confirm()
+    assert anna.states() == ["voted", "not voted"]
+    expect(anna.page.locator(".qr svg")).to_be_visible()
+    anna.visit("/proof/")
+    anna.write("Tracking code or ballot reference", reference)
+    anna.click("Check")
+    anna.reads("The signature is valid: the ballot is unaltered.")
+
+
+@pytest.mark.parametrize(
+    "missing", ["globalThis.DOMParser", "globalThis.Worker", "SubtleCrypto.prototype.digest"]
+)
+def test_who_could_get_no_acknowledgement_is_told_before_the_vote(
+    site: VotingSite, browser: Browser, missing: str
+) -> None:
+    hugo = Person(lacking(browser, f"delete {missing}"), site, "hugo", "en")
+    hugo.sign_in()
+    hugo.click("Vote")
+    hugo.reads("The voting program does not run here, and nothing was sent.")
+    expect(hugo.page.locator("#choice")).to_be_hidden()
+    with BallotBox.open(site.folder / "election") as box:
+        assert "voted" not in box.status(hugo.identity["voter"]).values()
+
+
+def test_who_has_a_browser_that_cannot_read_the_program_is_told(site: VotingSite, browser: Browser) -> None:
+    context = browser.new_context(**LARGE)
+    context.route(
+        "**/static/site/vote.js", lambda route: route.fulfill(body="let let", content_type="text/javascript")
+    )
+    lina = Person(context, site, "lina", "en")
+    lina.sign_in()
+    lina.click("Vote")
+    lina.reads("The voting program is starting.")

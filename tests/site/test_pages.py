@@ -1,0 +1,481 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The voting site's pages for everybody: before the opening, without JavaScript, by keyboard, by screen reader."""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+import re
+import shutil
+import sqlite3
+import subprocess
+import time
+from collections.abc import Callable, Iterator
+from contextlib import closing
+from datetime import UTC, datetime, timedelta
+from functools import partial
+from pathlib import Path
+from zoneinfo import ZoneInfo
+
+import pypdfium2
+import pytest
+from playwright.sync_api import Browser, Locator, Route, expect
+
+from evote.box import BallotBox
+from evote.manifest import Draft
+from evote.record.reference import Reference
+from support.browsing import LARGE, PHONE, Person, VotingSite, keeping, voting_site
+from support.postgres import wait_until
+from voting_site import demo
+
+AXE = "axe-core@4.14.1"
+RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]
+SESSION = 300
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
+    with voting_site(tmp_path_factory.mktemp("site") / "open") as served:
+        yield served
+
+
+@pytest.fixture(scope="module")
+def sealed_site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
+    """Serve an election that opens tomorrow, and sign people out sooner than others."""
+    folder = tmp_path_factory.mktemp("site") / "sealed"
+    with voting_site(folder, opens_in=86400, SESSION_SECONDS=str(SESSION)) as served:
+        yield served
+
+
+@pytest.fixture(scope="module")
+def axe(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Fetch the program that finds barriers."""
+    if shutil.which("npm") is None:
+        missing = pytest.fail if "EVOTE_REQUIRE_BROWSER" in os.environ else pytest.skip
+        missing("There is no npm here.")
+    folder = tmp_path_factory.mktemp("axe")
+    subprocess.run(
+        ["npm", "install", "--silent", "--ignore-scripts", "--no-audit", "--no-fund", AXE],
+        cwd=folder,
+        check=True,
+    )
+    return folder / "node_modules" / "axe-core" / "axe.min.js"
+
+
+def barriers(person: Person, axe: Path) -> list[tuple[str, list[str]]]:
+    """Return which rules the page breaks, and where; it must not be wider than the screen either."""
+    person.page.add_script_tag(path=axe)
+    found = person.page.evaluate("rules => axe.run({runOnly: rules})", RULES)
+    assert found["passes"]
+    assert person.page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+    unseen = [  # text of the colour of its ground is no violation to axe, but something to look at
+        ("unseen", [node["html"]])
+        for one in found["incomplete"]
+        for node in one["nodes"]
+        if any((check["data"] or {}).get("messageKey") == "equalRatio" for check in node["any"])
+    ]
+    return unseen + [(one["id"], [node["html"] for node in one["nodes"]]) for one in found["violations"]]
+
+
+@pytest.mark.parametrize(
+    ("name", "language", "device"), [("hugo", "fr", PHONE), ("anna", "en", LARGE)], ids=["phone", "large"]
+)
+def test_no_page_has_a_barrier(
+    site: VotingSite, browser: Browser, axe: Path, name: str, language: str, device: dict[str, object]
+) -> None:
+    person = Person(browser.new_context(**device, bypass_csp=True), site, name, language)
+    with BallotBox.open(site.folder / "election") as box:  # one ballot is in progress
+        box.slot(voter=person.identity["voter"], contest="csn")
+    found = {page: barriers(person, axe) for page in person.tour()}
+    assert len(found) == 18
+    assert {page: rules for page, rules in found.items() if rules} == {}
+    person.page.evaluate("document.querySelector('main h1').outerHTML = '<img src=data:,>'")
+    assert [rule for rule, _ in barriers(person, axe)] == ["image-alt"]
+
+
+def test_the_page_before_the_opening_has_no_barrier(
+    sealed_site: VotingSite, browser: Browser, axe: Path
+) -> None:
+    for language, device in (("fr", PHONE), ("en", LARGE)):
+        person = Person(browser.new_context(**device, bypass_csp=True), sealed_site, "anna", language)
+        person.visit()
+        assert barriers(person, axe) == []
+
+
+def test_a_keyboard_is_enough_to_vote(site: VotingSite, browser: Browser) -> None:
+    lina = Person(browser.new_context(**LARGE), site, "lina", "en")
+    keys = lina.page.keyboard
+
+    def go_to(place: Locator) -> None:
+        expect(place).to_be_visible()
+        for _ in range(60):
+            keys.press("Tab")
+            if place.evaluate("one => one === document.activeElement"):
+                return
+        raise AssertionError("the keyboard does not get there")
+
+    lina.visit("/sign-in/")
+    go_to(lina.field("Voting identifier"))
+    keys.type(lina.identity["identifier"])
+    go_to(lina.field("RPPS or professional order number"))
+    keys.type(lina.identity["number"])
+    before = site.now()
+    keys.press("Enter")
+    lina.heading("Enter your sign-in code")
+    go_to(lina.field("Sign-in code"))
+    keys.type(lina.code_sent(before))
+    keys.press("Enter")
+    lina.heading("Hello")
+    go_to(lina.find("Vote"))
+    keys.press("Enter")
+    go_to(lina.page.get_by_role("radio").first)
+    keys.press("ArrowDown")
+    go_to(lina.find("Continue"))
+    keys.press("Enter")
+    expect(lina.page.locator(".chosen strong")).to_have_text("CMH – INPH – SNAM-HP")
+    go_to(lina.find("Confirm my vote"))
+    keys.press("Enter")
+    lina.heading("You have voted!")
+    go_to(lina.find("Copy the reference"))
+
+
+def test_before_the_opening_the_seconds_are_counted(sealed_site: VotingSite, browser: Browser) -> None:
+    anna = Person(browser.new_context(**PHONE), sealed_site, "anna", "fr")
+    anna.page.clock.install()
+    anna.visit()
+    anna.reads("Voting opens on")
+    countdown = anna.page.locator(".countdown")
+    expect(countdown).to_have_text(re.compile("^0 jours 23 heures [0-9]+ minutes [0-9]+ secondes$"))
+    first = countdown.inner_text()
+    expect(countdown).not_to_have_text(first)
+    anna.sent.clear()
+    anna.page.clock.fast_forward(86400_000)
+    with anna.page.expect_navigation():
+        anna.page.clock.fast_forward(31_000)
+    anna.page.wait_for_timeout(1000)
+    assert [one.url for one in anna.sent if one.is_navigation_request()] == [f"{sealed_site.url}/"]
+    anna.sign_in()
+    assert anna.page.get_by_role("link", name="Voter").count() == 0
+
+
+def test_hours_are_those_of_the_server_and_of_the_reader(sealed_site: VotingSite, browser: Browser) -> None:
+    abroad = browser.new_context(**LARGE, timezone_id="America/Guadeloupe")
+    hugo = Person(abroad, sealed_site, "hugo", "en")
+    hugo.page.clock.install(time=datetime.now(UTC) - timedelta(hours=3))  # a device that is slow
+    hugo.visit()
+    expect(hugo.page.locator(".countdown")).to_have_text(re.compile("^0 days 23 hours"))
+    with BallotBox.open(sealed_site.folder / "election") as box:
+        opens = datetime.fromtimestamp(box.public.timetable.opens, UTC)
+    there, here = (
+        opens.astimezone(ZoneInfo(zone)).strftime("%-d %B %Y at %H:%M")
+        for zone in ("Europe/Paris", "America/Guadeloupe")
+    )
+    told = f"The vote opens on {there}, Paris time ({here} in the time zone of this device)."
+    expect(hugo.page.locator("main p").first).to_have_text(told)
+    anna = Person(browser.new_context(**PHONE, timezone_id="Europe/Brussels"), sealed_site, "anna", "fr")
+    anna.visit()
+    expect(anna.page.locator("main p").first).to_have_text(re.compile(r"heure de Paris\.\s*$"))
+    expect(anna.page.locator("footer p")).to_have_text(re.compile(r"9:00–18:00 \(heure de Paris\)$"))
+
+
+def public_draft(make: Callable[..., Draft], *given: object) -> Draft:
+    """Make a draft whose log everybody may read while the vote is open."""
+    draft = make(*given)
+    publication = draft.publication.model_copy(update={"audience": "public"})
+    return draft.model_copy(update={"publication": publication})
+
+
+@pytest.fixture(scope="module")
+def late_site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
+    """Serve an election whose hour of closing has just passed; who was connected has twenty minutes."""
+    folder = tmp_path_factory.mktemp("site") / "late"
+    with pytest.MonkeyPatch.context() as patch:
+        draft = partial(public_draft, demo.demonstration)
+        patch.setattr(demo, "demonstration", draft)
+        patch.setattr(demo.BallotBox, "open", partial(demo.BallotBox.open, clock=lambda: time.time() - 300))
+        demo.make_election(folder / "election", "toy-512", opens_in=-3660)
+    (folder / "voters.csv").write_text(demo.VOTERS, encoding="utf-8")
+    with voting_site(folder) as served:
+        yield served
+
+
+def test_after_the_hour_only_who_was_connected_votes(late_site: VotingSite, browser: Browser) -> None:
+    hugo = Person(browser.new_context(**LARGE), late_site, "hugo", "en")
+    with BallotBox.open(late_site.folder / "election") as box:
+        closes = box.public.timetable.closes
+    with BallotBox.open(late_site.folder / "election", clock=lambda: closes - 60) as box:
+        box.slot(voter=hugo.identity["voter"], contest="csn")
+    hugo.visit()
+    hugo.reads("Voting closed on")
+    assert hugo.page.get_by_role("link", name="Vote", exact=True).count() == 0
+    hugo.click("Finish voting")
+    hugo.sign_in()
+    expect(hugo.page.locator(".cards a")).to_have_text("Vote – CSN, Médecine")
+    hugo.page.locator("nav a").first.click()
+    hugo.reads("Voting closed on")
+    expect(hugo.page.locator("#choice")).to_have_count(0)
+    hugo.page.locator("nav a").nth(1).click()
+    hugo.choose("blank")
+    reference = hugo.confirm()
+
+    two_days = timedelta(days=2)  # by which this device is ahead
+    ahead = Person(browser.new_context(**LARGE), late_site, "hugo", "en")
+    ahead.page.clock.install(time=datetime.now(UTC) + two_days)
+
+    def set_clock(route: Route) -> None:
+        set_it = f"const right = Date.now; Date.now = () => right() + {1000 * two_days.total_seconds()};\n"
+        answer = route.fetch()
+        route.fulfill(response=answer, body=set_it + answer.text())
+
+    ahead.page.context.route("**/client/worker.js", set_clock)
+    ahead.visit("/proof/")
+    ahead.write("Tracking code or ballot reference", reference)
+    ahead.click("Check")
+    ahead.reads("This device’s clock is fast.")
+    assert ahead.page.locator("#verdict .bad").count() == 0
+
+
+def test_who_is_signed_in_shortly_before_the_closing_is_connected(browser: Browser, tmp_path: Path) -> None:
+    with voting_site(tmp_path / "site", SESSION_SECONDS="3600") as served:  # the vote closes within the hour
+        anna = Person(browser.new_context(**LARGE), served, "anna", "en")
+        anna.sign_in()
+        states = anna.states()
+        assert "in progress" in states
+        assert "not voted" not in states
+
+
+def alone(person: Person, seconds: int) -> None:
+    """Do nothing for some time."""
+    person.page.wait_for_load_state()  # its programs count from then
+    person.page.clock.fast_forward(1000 * seconds)
+
+
+@pytest.mark.parametrize("device", [PHONE, LARGE], ids=["phone", "large"])
+def test_who_leaves_is_signed_out_wherever_the_page_was_scrolled(
+    site: VotingSite, browser: Browser, device: dict[str, object]
+) -> None:
+    hugo = Person(browser.new_context(**device | {"locale": "en-GB"}), site, "hugo", "en")
+    hugo.page.clock.install()
+    hugo.sign_in()
+    hugo.visit("/lists/")
+    hugo.page.locator("main li a").first.click()
+    hugo.page.wait_for_url("**/lists/*/*/")
+    hugo.page.evaluate("scrollTo(0, 900)")
+    alone(hugo, 545)
+    hugo.reads("You will be signed out in")  # which moves the page
+    hugo.page.wait_for_timeout(200)
+    alone(hugo, 60)
+    expect(hugo.page).to_have_url(f"{site.url}/")
+    assert hugo.page.locator("#sign-out").count() == 0
+    hugo.visit("/scrutins/")
+    hugo.heading("Sign in")
+
+
+def test_who_is_there_stays_signed_in_and_nobody_else(site: VotingSite, browser: Browser) -> None:
+    anna = Person(browser.new_context(**LARGE), site, "anna", "en")
+    anna.page.clock.install()
+    anna.sign_in()
+    for _ in range(3):
+        alone(anna, 545)
+        anna.click("Stay signed in")
+        anna.reads("Hello")
+        expect(anna.find("Stay signed in")).to_be_hidden()
+    hugo = Person(anna.page.context, site, "hugo", "en")
+    hugo.sign_in()
+    expect(anna.page).to_have_url(f"{site.url}/?left")  # the page named her
+    anna.reads("Someone signed in or out in another tab")
+    other = anna.page.context.new_page()
+    other.goto(f"{site.url}/scrutins/")
+    expect(other.get_by_role("link", name=hugo.identity["name"])).to_be_visible()
+    other.locator("#sign-out").click()
+    expect(other).to_have_url(f"{site.url}/")
+    expect(hugo.page).to_have_url(f"{site.url}/?left")
+
+
+def test_what_cannot_be_had_again_stays_without_its_voter(site: VotingSite, browser: Browser) -> None:
+    lina = Person(browser.new_context(**LARGE), site, "lina", "en")
+    lina.page.clock.install()
+    lina.sign_in()
+    lina.page.evaluate("document.body.dataset.keep = ''")
+    with lina.page.expect_response("**/sign-out/"):
+        alone(lina, 605)
+    expect(lina.page.get_by_text(lina.identity["name"])).to_have_count(0)
+    expect(lina.page.locator("nav")).to_have_count(0)
+    expect(lina.page).to_have_url(f"{site.url}/scrutins/")
+    lina.page.context.new_page().goto(f"{site.url}/scrutins/")
+    expect(lina.page.context.pages[1].get_by_role("heading", name="Sign in")).to_be_visible()
+    lina.page.evaluate("delete document.body.dataset.keep")
+    alone(lina, 605)
+    expect(lina.page).to_have_url(f"{site.url}/")
+
+
+def at_the_recap(person: Person, contest: str) -> None:
+    person.page.clock.install()
+    person.sign_in()
+    person.open_ballot(contest)
+    person.choose("blank")
+
+
+def signed_out_while_sending(person: Person, *, arrives: bool) -> Route:
+    """Confirm, and wait for the answer until the page signs out; return the request."""
+    held: list[Route] = []
+    person.page.context.route("**/v1/ballot", held.append)
+    person.click("Confirm my vote")
+    wait_until(lambda: person.page.wait_for_timeout(50) or held, "the ballot")
+    assert not arrives or held[0].fetch().ok
+    with person.page.expect_response("**/sign-out/"):
+        alone(person, 605)
+    return held[0]
+
+
+def stays_to_be_read(person: Person, text: str) -> None:
+    person.reads(text)
+    alone(person, 400)
+    person.page.wait_for_timeout(500)  # a page that leaves would be gone
+    person.reads(text)
+    alone(person, 205)
+    expect(person.page).to_have_url(f"{person.site.url}/")
+
+
+def test_a_refusal_after_the_sign_out_stays_to_be_read(site: VotingSite, browser: Browser) -> None:
+    anna = Person(browser.new_context(**LARGE), site, "anna", "en")
+    at_the_recap(anna, "csn")
+    expect(anna.page.locator(".as:visible")).to_have_text("You are voting as Anna Lemaire (no. 1001).")
+    expect(anna.page.locator(".rare")).to_be_hidden()
+    signed_out_while_sending(anna, arrives=False).continue_()
+    stays_to_be_read(anna, "Your session has ended, and your ballot is not in the box.")
+
+
+def test_an_acknowledgement_outlasts_sign_outs_a_closed_tab_and_a_print_dialog(
+    site: VotingSite, browser: Browser
+) -> None:
+    hugo = Person(browser.new_context(**LARGE), site, "hugo", "en")
+    at_the_recap(hugo, "cd")
+    signed_out_while_sending(hugo, arrives=True)
+    hugo.page.close()
+    hugo = Person(hugo.page.context, site, "hugo", "en")
+    hugo.sign_in()
+    alone(hugo, 605)  # on a page that holds no ballot
+    expect(hugo.page).to_have_url(f"{site.url}/")
+    hugo.sign_in()
+    hugo.open_ballot("cd")
+    hugo.heading("You have voted!")
+    with hugo.page.expect_response("**/sign-out/"):
+        alone(hugo, 605)
+    hugo.page.evaluate("dispatchEvent(new Event('afterprint'))")  # as also when it is cancelled
+    stays_to_be_read(hugo, "Keep it to find your ballot")
+
+
+CLIENT = """{
+  const answers = %s;
+  const { postMessage } = Worker.prototype;
+  Worker.prototype.postMessage = function (asked) {
+    const answer = answers[asked.method]?.shift();
+    if (answer) this.dispatchEvent(new MessageEvent("message", { data: { call: asked.call, ...answer } }));
+    else postMessage.call(this, asked);
+  };
+}"""
+
+
+@pytest.mark.parametrize(
+    ("check", "text"),
+    [
+        ("ACT-7", "The voting service’s answer fails a check"),
+        ("WGT-4", "The voting service cannot show that this entry on the roll is yours."),
+    ],
+)
+def test_the_page_says_what_the_client_found_and_no_more(
+    site: VotingSite, browser: Browser, check: str, text: str
+) -> None:
+    answers = {
+        "place": [{"result": {"voter": "1004", "weight": 64, "rare": True}}],
+        "cast": [{"error": {"name": "Refused", "check": check}}],
+    }
+    paul = Person(browser.new_context(**LARGE), site, "paul", "en")
+    paul.page.add_init_script(CLIENT % json.dumps(answers))
+    at_the_recap(paul, "csn")
+    expect(paul.page.locator(".as:visible")).to_have_text(
+        "You are voting as Paul Besson (no. 1004), with 64 votes."
+    )
+    paul.reads("Few voters have your number of votes")
+    paul.click("Confirm my vote")
+    paul.reads(text)
+    assert "was sent" not in paul.text("#alert")
+
+
+def test_a_scanned_reference_is_not_in_the_history_that_the_browser_shows(
+    site: VotingSite, browser: Browser, tmp_path: Path
+) -> None:
+    reference = Reference(b"keyi", b"election", 0, b"l" * 32, 1_700_000_000, b"s" * 64)
+    device = keeping(browser, tmp_path, **PHONE)
+    anna = Person(device, site, "anna", "fr")
+    anna.visit(f"/r#{reference}")
+    anna.reads("This reference is incomplete")
+    expect(anna.page).to_have_url(f"{site.url}/r")
+    device.close()
+    with closing(sqlite3.connect(tmp_path / "Default" / "History")) as history:
+        shown = {address for (address,) in history.execute("SELECT url FROM urls WHERE NOT hidden")}
+    assert shown == {f"{site.url}/r"}
+
+
+def printed(voter: Person) -> str:
+    margins = {"displayHeaderFooter": True}  # as people print
+    pdf = voter.page.context.new_cdp_session(voter.page).send("Page.printToPDF", margins)
+    with pypdfium2.PdfDocument(base64.b64decode(pdf["data"])) as document:
+        (paper,) = (page.get_textpage().get_text_range() for page in document)
+    return paper
+
+
+def test_a_receipt_on_paper_or_in_a_file_names_neither_voter_nor_minute(
+    site: VotingSite, browser: Browser
+) -> None:
+    paul = Person(browser.new_context(**LARGE), site, "paul", "en")
+    paul.sign_in()
+    paul.click("Vote")
+    paul.choose("blank")
+    reference = paul.confirm()
+    shown = paul.text("#receipt dl")
+    assert paul.identity["name"] in shown
+    assert re.search(r"[0-9]:[0-9]{2}, Paris time", shown)
+    paul.click("Email me my proof of attendance")
+    paul.reads("Your proof of attendance is on its way")
+    with paul.page.expect_download() as saved:
+        paul.click("Save my receipt")
+    file = saved.value.path().read_text()
+    for text in (file.replace(site.url, ""), printed(paul)):
+        assert reference in "".join(text.split())
+        for own in ("Paul", "Besson", "1004", "example.org", ":"):
+            assert own not in text
+    for hyphens in (
+        "a-" * 79 + "a",
+        "a" + "a-" * 78 + "aa",
+        "aa" + "a--" * 52 + "a",
+    ):  # one at the end of a line was lost
+        given = {"code": "", "reference": hyphens, "sections": [], "weight": 1}
+        paul.page.evaluate("given => import('/static/site/receipt.js').then(one => one.draw(given))", given)
+        assert hyphens in "".join(printed(paul).split())
+    paul.visit("/proof/")
+    for pasted in (file, f"{site.url}/r#{reference}"):
+        paul.write("Tracking code or ballot reference", pasted)
+        paul.click("Check")
+        paul.reads("The signature is valid: the ballot is unaltered.")
+
+
+def test_without_javascript_it_is_explained(sealed_site: VotingSite, browser: Browser) -> None:
+    lina = Person(browser.new_context(**LARGE, java_script_enabled=False), sealed_site, "lina", "en")
+    lina.visit("/proof/")
+    expect(lina.page.locator("noscript p").filter(visible=True)).to_have_text(
+        lina.word("Your device does the checking")
+    )
+    lina.sign_in()
+    lina.page.locator("nav a").first.click()
+    expect(lina.page.locator("noscript p").filter(visible=True)).to_have_text(
+        lina.word("Your ballot is encrypted on this device, so")
+    )
+    with closing(sqlite3.connect(sealed_site.folder / "site.db")) as database, database:
+        database.execute(
+            "UPDATE django_session SET expire_date = datetime(expire_date, ?)", [f"-{SESSION} seconds"]
+        )
+    lina.visit("/scrutins/")  # the server forgets by itself
+    lina.heading("Sign in")
