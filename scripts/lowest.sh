@@ -1,5 +1,5 @@
 #!/bin/sh
-# With the lowest versions that pyproject.toml allows: a demonstration election, and the tests of the tables, the web API
+# With the lowest versions that both packages allow: a demonstration election, and the tests of the tables, the web API
 # and the voting site. Arguments go to pytest in place of those tests.
 set -eu
 cd "$(dirname "$0")/.."

@@ -6,7 +6,7 @@ from __future__ import annotations
 import tomllib
 from pathlib import Path
 
-OF_USERS = ("cluster", "documents", "postgresql", "qr", "site", "web")
+OF_USERS = ("cluster", "documents", "postgresql", "qr", "site", "web")  # site: as in site/pyproject.toml
 NOT_NEEDED = ("aics-tlog", "atheris", "furo", "import-linter", "mypy", "myst", "ruff", "sphinx", "tlog")
 
 project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text())["project"]

@@ -42,6 +42,7 @@ def main() -> None:
         host=given.text("ADDRESS", "127.0.0.1"),
         port=given.number("PORT", 8000),
         workers=given.number("WORKERS", 2),
+        forwarded_allow_ips=given.texts("FORWARDED_ALLOW_IPS", ",") or None,  # by default, this machine
         ws="none",
         access_log=False,
         log_config=LOGGING,

@@ -17,7 +17,7 @@ from evote.software import software_digest
 
 ROOT = Path(__file__).parents[2]
 FILES = ("LICENSE", "README.md", "CHANGELOG.md", "SECURITY.md", "pyproject.toml", ".gitignore")
-FOLDERS = ("src", "docs", "scripts", "examples", "clients", "tools")
+FOLDERS = ("src", "docs", "scripts", "examples", "clients", "tools", "site")
 
 
 def build(folder: Path, mode: int, time: int) -> dict[str, bytes]:
@@ -33,7 +33,11 @@ def build(folder: Path, mode: int, time: int) -> dict[str, bytes]:
             path.chmod(mode | path.stat().st_mode & 0o100)  # git keeps that bit
             os.utime(path, (time, time))
     environment = os.environ | {"SOURCE_DATE_EPOCH": "1800000000"}
-    subprocess.run([sys.executable, "-m", "hatchling", "build"], cwd=folder, env=environment, check=True)
+    hatchling = [sys.executable, "-m", "hatchling", "build"]
+    subprocess.run(hatchling, cwd=folder, env=environment, check=True)
+    subprocess.run(
+        [*hatchling, "-t", "wheel", "-d", "../dist"], cwd=folder / "site", env=environment, check=True
+    )
     return {path.name: path.read_bytes() for path in (folder / "dist").iterdir()}
 
 
@@ -43,9 +47,10 @@ def test_a_wheel_is_built_twice_alike_and_runs_alone(tmp_path: Path) -> None:
     (tmp_path / "another").mkdir()
     built = build(tmp_path / "one", 0o644, 1_700_000_000)
     assert build(tmp_path / "another", 0o600, 1_750_000_000) == built
-    assert {name.rpartition(".")[2] for name in built} == {"whl", "gz"}
+    kinds = {(name.partition("-")[0], name.rpartition(".")[2]) for name in built}
+    assert kinds == {("evote", "whl"), ("evote", "gz"), ("evote_site", "whl")}
 
-    (wheel,) = (tmp_path / "one" / "dist").glob("*.whl")
+    (wheel,) = (tmp_path / "one" / "dist").glob("evote-*.whl")  # tests/site/test_command.py runs the other
     environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
 
     def run(*command: str | Path) -> str:

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -20,20 +21,45 @@ existing_file = click.Path(exists=True, dir_okay=False, path_type=Path)
 
 @contextmanager
 def site_in(folder: Path) -> Iterator[None]:
-    """Start Django on a site's folder with its tables up to date, and turn what goes wrong into one sentence."""
+    """Start Django on a site's folder, with its tables up to date."""
     import django
-    from django.core.management import CommandError, call_command
-    from django.db import DatabaseError
+    from django.core.management import call_command
 
     os.environ |= {FOLDER: str(folder.absolute()), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
-    try:
+    with in_one_sentence():
         django.setup()
+        _reach_postgresql()
         call_command("migrate", verbosity=0, skip_checks=True)
+        yield
+
+
+@contextmanager
+def in_one_sentence() -> Iterator[None]:
+    """Turn what goes wrong into one sentence."""
+    from django.core.management import CommandError
+    from django.db import DatabaseError
+
+    try:
         yield
     except DatabaseError as error:
         raise click.ClickException(f"The site's database: {' '.join(str(error).split())}") from None
     except (CommandError, EvoteError, OSError) as error:
         raise click.ClickException(str(error)) from None
+    except ModuleNotFoundError as error:
+        if not (error.name or "").startswith("psycopg"):
+            raise
+        raise click.ClickException('PostgreSQL needs a driver: pip install "psycopg[binary,pool]"') from None
+
+
+def _reach_postgresql() -> None:
+    """Connect once without the pool, which would wait a minute and then hide the reason for a refusal."""
+    from django.db import connection
+
+    if connection.vendor == "postgresql":
+        import psycopg
+
+        with connection.wrap_database_errors:
+            psycopg.connect(**connection.get_connection_params()).close()
 
 
 def manage(folder: Path, command: str, *given: object, **options: object) -> None:
@@ -105,11 +131,13 @@ def setup(folder: Path, accounts: Path | None, **given: Any) -> None:
     from voting_site.command.folder import Order, new_site
 
     with new_site(folder, Order(**given)), site_in(folder):
-        from voting_site.command.readiness import report
-
         if accounts:
             call_command("load_accounts", str(accounts))
-        click.echo(f"The site is set up in {folder}. Start it with: evote-site serve {folder}\n")
+    with in_one_sentence():  # the site stays, whatever becomes of this report
+        from voting_site.command.readiness import report
+
+        start = shlex.join(["evote-site", "serve", str(folder)])
+        click.echo(f"The site is set up in {folder}. Start it with: {start}\n")
         report()
 
 

@@ -3,8 +3,9 @@
 
 from __future__ import annotations
 
-import getpass
 import json
+import os
+import pwd
 import re
 import secrets
 import shutil
@@ -78,24 +79,41 @@ def _files(folder: Path, order: Order) -> dict[str, bytes]:
     for election in order.elections:
         verify_sealed(election)
     emblem = f"emblem{order.emblem.suffix.lower()}" if order.emblem else ""
+    name, _, port = host.partition(":")
     settings = vars(order) | {
         "elections": [str(one.absolute()) for one in order.elections],
         "host": host,
         "emblem": emblem,
+        "port": int(port) if port and order.without_tls else "",  # a trial has no proxy
     }
     texts = {
-        FILE: _filled(
-            FILE, {name: json.dumps(value, ensure_ascii=False) for name, value in settings.items()}
-        ),
+        FILE: _filled(FILE, {key: json.dumps(value, ensure_ascii=False) for key, value in settings.items()}),
         SECRET_FILE: secrets.token_hex(32),
         "evote-site.service": _filled(
-            "evote-site.service", {"user": getpass.getuser(), "python": sys.executable, "folder": str(folder)}
+            "evote-site.service",
+            {
+                "user": _user(),
+                "python": _for_systemd(sys.executable),
+                "folder": _for_systemd(str(folder).replace("$", "$$")),  # only arguments have variables
+            },
         ),
-        "nginx.conf": _model("nginx.conf").replace("vote.example.org", host.partition(":")[0]),
+        "nginx.conf": _model("nginx.conf").replace("vote.example.org", name),
     }
-    files = {name: text.encode() for name, text in texts.items()}
+    files = {file: text.encode() for file, text in texts.items()}
     files |= {f"pages/{page.name}": page.read_bytes() for page in (PACKAGE / "texts").glob("*.md")}
     return files | ({emblem: order.emblem.read_bytes()} if order.emblem else {})
+
+
+def _user() -> str:
+    """Return who owns the new files. `su` can leave another name in the environment, and a container none at all."""
+    try:
+        return pwd.getpwuid(os.geteuid()).pw_name
+    except KeyError:
+        return str(os.geteuid())
+
+
+def _for_systemd(path: str) -> str:
+    return json.dumps(path.replace("%", "%%"), ensure_ascii=False)
 
 
 def _model(name: str) -> str:
