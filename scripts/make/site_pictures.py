@@ -80,7 +80,12 @@ def main(*target: str) -> None:
         def people(site: VotingSite) -> list[Person]:
             devices = (("hugo", "fr", PHONE), ("anna", "en", LARGE))
             return [
-                Person(browser.new_context(**device, timezone_id="Europe/Paris"), site, name, language)
+                Person(
+                    browser.new_context(**device, timezone_id="Europe/Paris", reduced_motion="reduce"),
+                    site,
+                    name,
+                    language,
+                )
                 for name, language, device in devices
             ]
 

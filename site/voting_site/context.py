@@ -160,7 +160,11 @@ def everywhere(request: HttpRequest) -> dict[str, Any]:
         "kiosk": settings.KIOSK,
         "zone": settings.TIME_ZONE,
         "zone_words": zone_words(),
-        "support": {"phone": settings.SUPPORT_PHONE, "hours": in_language(settings.SUPPORT_HOURS), "dial": dial},
+        "support": {
+            "phone": settings.SUPPORT_PHONE,
+            "hours": in_language(settings.SUPPORT_HOURS),
+            "dial": dial,
+        },
         "scrutins": list(scrutins(request)),
         "who": salted_hmac("page", request.session.session_key or "").hexdigest()[:16],
         "openid": settings.OPENID and {"name": settings.OPENID_NAME, "cps": settings.PRO_SANTE_CONNECT},

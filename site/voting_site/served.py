@@ -11,6 +11,7 @@ import hashlib
 import json
 import re
 import sys
+from collections.abc import Callable, Iterable
 from getpass import getpass
 from html.parser import HTMLParser
 from urllib.parse import urljoin
@@ -18,10 +19,14 @@ from urllib.parse import urljoin
 import requests
 
 from evote.errors import REFUSALS
-from evote.manifest import Manifest
+from evote.manifest import Manifest, Software
+from evote.record import layout
 from evote.record.acts import Seal
+from evote.record.amendments import Amendment
+from evote.record.election import PublicElection
+from evote.record.keys import KeyRecord
 from evote.software import software_digest
-from voting_site.digests import program_names, static_file, style_sheet
+from voting_site.digests import in_groups, program_names, site_digest, static_file, style_sheet
 from voting_site.policy import POLICY, page_policy
 
 
@@ -50,10 +55,14 @@ class Page(HTMLParser):
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         """Note a program or a style; refuse one that stands in the page itself."""
         given = dict(attrs)
+        if len(given) != len(attrs):  # browsers heed the first, and this parser the last
+            raise Altered("The page hides a program.")
         if any(name.startswith("on") for name in given) or str(given.get("href")).startswith("javascript:"):
             raise Altered("The page has a program in an attribute.")
         self._programs += tag == "script"
-        self._inside = "settings" if tag == "script" and given.get("type") == "application/json" else tag
+        self._inside = (
+            "settings" if tag == "script" and given == {"id": "settings", "type": "application/json"} else tag
+        )
         if self._inside in ("script", "iframe", "object", "embed"):
             sources = {value or "" for name, value in attrs if name in ("src", "href", "xlink:href")}
             self.loaded |= sources or {"a program in the page itself"}
@@ -110,28 +119,43 @@ def verify_served(address: str, election: str, session: str = "") -> int:
     apis = {one["election"]: one["api"] for one in json.loads(Page(get("/proof/").text).settings)}
     if election not in apis:
         raise Altered("The site shows another election.")
-    api = apis[election]
-    seal, manifest = fetch(f"{api}/seal.json"), fetch(f"{api}/manifest.json")
+    sealed = _in_force(lambda name: fetch(f"{apis[election]}/{name}"), election)
+    if sealed.digest != software_digest():
+        raise Unchecked(f"This installation is not the sealed one: install {sealed.name} {sealed.release}.")
+
+    def compare(names: Iterable[str]) -> None:
+        for name in names:
+            if fetch(f"/static/{name}") != static_file(name).read_bytes():
+                raise Altered(f"/static/{name} is not of the published program.")
+
+    names = (*program_names(), "site/receipt.css")  # all, since a script can import one that no page names
+    compare(name for name in names if name.startswith("client/"))
+    if in_groups(site_digest()) not in get("/program/").text:
+        raise Unchecked(
+            "The site says that it runs another evote-site than this one; see its page /program/."
+        )
+    compare(name for name in names if name.startswith("site/"))
+    ballots = get("/scrutins/").text if session else ""
+    voting = re.findall(r'href="(/scrutins/[^"/]+/[^"/]+/)"', ballots)
+    if session and not voting:
+        raise Unchecked("This session has ended, or its voter has no ballot.")
+    loaded = {source for path in ("/", "/sign-in/", "/proof/", *voting) for source in page(path).loaded}
+    if strange := loaded - {f"/static/{name}" for name in names}:
+        raise Altered(f"{min(strange)} is not of the published program.")
+    return len(names)
+
+
+def _in_force(fetch: Callable[[str], bytes], election: str) -> Software:
+    """Return the software that the bureau sealed, or has approved since."""
+    seal, manifest = fetch("seal.json"), fetch("manifest.json")
     if hashlib.sha256(seal).hexdigest() != election:
         raise Altered("The seal is not that of the election.")
     if hashlib.sha256(manifest).digest() != Seal.from_bytes(seal).manifest:
         raise Altered("The manifest is not the sealed one.")
-    sealed = Manifest.from_bytes(manifest).software
-    if sealed.digest != software_digest():
-        raise Unchecked(f"This installation is not the sealed one: install {sealed.name} {sealed.release}.")
-    voting = re.findall(r'href="(/scrutins/[^"/]+/[^"/]+/)"', fetch("/scrutins/").decode()) if session else []
-    if session and not voting:
-        raise Unchecked("This session has ended, or its voter has no ballot left to cast.")
-    loaded = {source for path in ("/", "/sign-in/", "/proof/", *voting) for source in page(path).loaded}
-    for source in loaded:
-        name = source.removeprefix("/static/")
-        if (
-            name == source
-            or name not in (*program_names(), "site/receipt.css")
-            or fetch(source) != static_file(name).read_bytes()
-        ):
-            raise Altered(f"{source} is not of the sealed software.")
-    return len(loaded)
+    count = min(json.loads(fetch("election"))["amendments"], layout.MAX_AMENDMENTS)
+    acts = (fetch(f"record/{layout.amendment_path(number)}") for number in range(1, count + 1))
+    parts = Seal.from_bytes(seal), Manifest.from_bytes(manifest), KeyRecord.from_bytes(fetch("keys.json"))
+    return PublicElection(*parts, tuple(map(Amendment.from_bytes, acts))).software
 
 
 def main(address: str, election: str, session: str = "") -> None:
@@ -147,7 +171,7 @@ def main(address: str, election: str, session: str = "") -> None:
     except (*REFUSALS, ValueError, LookupError, TypeError):
         reason = f"{address} does not answer as a voting site of this version does."
     else:
-        print(f"{count} files are those of the sealed software.")
+        print(f"{count} files are those of the published program.")
         return
     print(f"Could not be checked. {reason}", file=sys.stderr)
     sys.exit(3)

@@ -157,7 +157,7 @@ def vote_at_a_shared_computer(
     leave()
     person.visit("/proof/")
     person.write("Tracking code or ballot reference", voter.reference)
-    person.click("Check")
+    person.follow("#check button:enabled")
     person.reads("The signature is valid: the ballot is unaltered.")
     person.visit("/scrutins/")
     person.click("Sign out")

@@ -23,7 +23,7 @@ def blocks(text: str) -> Iterator[str]:
 def test_what_is_installed_is_the_clone_one_stands_in(page) -> None:
     known = set(tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["optional-dependencies"])
     for words in re.findall(r"pip install (.+?)(?:  |`|$)", page.read_text(encoding="utf-8"), re.MULTILINE):
-        assert "evote" not in words
+        assert "evote" not in re.sub(r'"evote\S* @ git\+[^"]+"|\S+\.whl', "", words)  # never by name alone
         if extras := re.search(r"'\.\[(.+?)\]'", words):
             assert set(extras[1].split(",")) <= known
 

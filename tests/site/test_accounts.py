@@ -76,7 +76,7 @@ def test_an_identifier_is_read_as_a_letter_prints_it(site: VotingSite) -> None:
 
 
 def test_a_site_asks_by_name_for_the_number_that_it_knows(changing: VotingSite) -> None:
-    for known, label in (("rpps", "RPPS number"), ("number", "Professional order number")):
+    for known, label in (("rpps", "RPPS number"), ("number", "Ordre registration number")):
         other = {"rpps": "number", "number": "rpps"}[known]
         load(changing, [person | {other: ""} for person in PEOPLE.values()])
         stranger = Stranger(changing)
@@ -96,7 +96,7 @@ def test_who_is_changed_or_gone_is_signed_out_at_once(site: VotingSite) -> None:
     assert [one.is_signed_in() for one in browsers] == [True, False, False]
     assert not waiting.enters(code)
     asked = Stranger(site).ask(HUGO["identifier"], HUGO["number"])
-    assert "If the identifier and the number are the ones" in asked.text
+    assert "If the identifier and the number are both yours" in asked.text
     load(site, PEOPLE.values())
     assert signed_in(site, HUGO)
 
@@ -224,7 +224,7 @@ def test_the_help_desk_stops_an_account_and_opens_it_again(site: VotingSite) -> 
         account = re.search(r'name="account" value="(\d+)"', page)[1]
         return desk.post("/help-desk/identifiers/", account=account, deed=deed).text
 
-    assert "The account of Lina Garcia is stopped" in do("stopped")
+    assert "The account of Lina Garcia is blocked" in do("stopped")
     assert not thief.is_signed_in()
     assert "This account is blocked" in thief.ask(LINA["identifier"], LINA["number"]).text
     load(site, [person | {"phone": "+33 6 00 00 00 98"} for person in PEOPLE.values()])  # no table opens it
@@ -233,9 +233,7 @@ def test_the_help_desk_stops_an_account_and_opens_it_again(site: VotingSite) -> 
     load(site, PEOPLE.values())
     assert signed_in(site, LINA)
     noted = officers["member"].http.get("/bureau/").text
-    assert re.search(
-        "desk: Lina Garcia, account opened again.*desk: Lina Garcia, account stopped", noted, re.S
-    )
+    assert re.search("Lina Garcia, account unblocked .desk.*Lina Garcia, account blocked .desk", noted, re.S)
     assert desk.post("/help-desk/identifiers/", account="abc", deed="stopped").status_code == 200
 
 

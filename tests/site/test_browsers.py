@@ -1,16 +1,67 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A voter's way in the browsers beside Chromium: sign in, vote, check the reference with and without a network."""
+"""The voter guide page by page in Chromium, Firefox and WebKit. With EVOTE_PICTURES set, that folder gets screenshots."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import os
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from itertools import product
 from pathlib import Path
 
 import httpx
 import pytest
 
-from support.browsing import VotingSite, voting_site
-from support.webdriver import Driven, firefox, patiently, webkitgtk
+from support import tour
+from support.browsing import LARGE, PHONE, Person, VotingSite, chromium, voting_site
+from support.webdriver import Driven, firefox, webkitgtk
+
+DEVICES = {"phone": PHONE, "large": LARGE}
+VOTERS = {"anna": "fr", "hugo": "en", "lina": "fr"}
+FITS = "return document.documentElement.scrollWidth <= arguments[0] && document.querySelector('h1') !== null"
+
+
+@contextmanager
+def people(engine: str, device: str, site: VotingSite, profile: Path) -> Iterator[Callable[[str], Person]]:
+    """Start a browser; yield what puts a voter in front of it."""
+    if engine == "chromium":
+        with chromium() as browser:
+
+            def somebody(name: str) -> Person:
+                person = Person(browser.new_context(**DEVICES[device]), site, name, VOTERS[name])
+                person.visit(f"/?lang={person.language}")
+                return person
+
+            yield somebody
+    else:
+        with {"firefox": firefox, "webkit": webkitgtk}[engine](profile) as tell:
+            yield lambda name: Driven(tell, site, name, VOTERS[name], DEVICES[device])
+
+
+def look_at(person: Person, pages: Iterator[str], engine: str, device: str) -> int:
+    """Check that each page fits the screen; return how many there were."""
+    seen = 0
+    for page in pages:
+        assert person.run(FITS, DEVICES[device]["viewport"]["width"]), page
+        if folder := os.environ.get("EVOTE_PICTURES"):
+            Path(folder, f"{engine}-{device}-{page}-{person.language}.png").write_bytes(person.picture())
+        seen += 1
+    return seen
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("engine", "device"), list(product(("chromium", "firefox", "webkit"), DEVICES)))
+def test_three_voters_see_every_page(engine: str, device: str, tmp_path: Path) -> None:
+    references: list[str] = []
+    with voting_site(tmp_path / "open") as site, people(engine, device, site, tmp_path) as somebody:
+        for name in VOTERS:
+            voter = somebody(name)
+            assert look_at(voter, tour.the_guide(voter, references), engine, device) == 30
+        site.count()
+        assert len(set(references)) == 6
+        for name, reference in zip(VOTERS, (references[0], references[2], references[5]), strict=True):
+            voter = somebody(name)
+            assert look_at(voter, tour.after_the_count(voter, reference), engine, device) == 3
 
 
 @pytest.fixture(scope="module")
@@ -19,25 +70,19 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
         yield served
 
 
-@pytest.mark.parametrize(("browser", "name"), [(firefox, "anna"), (webkitgtk, "hugo")])
-def test_a_voter_votes_and_checks_the_reference(site: VotingSite, browser, name: str, tmp_path: Path) -> None:
-    saved = tmp_path / "proof-of-vote.html"
-    saved.write_bytes(httpx.get(f"{site.url}/proof/offline.html", headers={"Accept-Language": "en"}).content)
-    with browser(tmp_path) as tell:
-        voter = Driven(tell, site, name)
+@pytest.mark.parametrize(
+    ("engine", "device", "name"), [("firefox", "large", "anna"), ("webkit", "phone", "lina")]
+)
+def test_a_voter_votes_and_checks_with_and_without_a_network(
+    site: VotingSite, engine: str, device: str, name: str, tmp_path: Path
+) -> None:
+    saved, references = tmp_path / "proof-of-vote.html", list[str]()
+    saved.write_bytes(httpx.get(f"{site.url}/proof/offline.html").content)
+    with people(engine, device, site, tmp_path) as somebody:
+        voter = somebody(name)
         voter.sign_in()
-        voter.click("Vote")
-        voter.choose("jeunes-medecins")
-        reference = voter.confirm()
-        voter.click("Copy the reference")
-        voter.reads("Copied")
-        for address in (f"{site.url}/proof/", saved.as_uri()):
-            tell("url", url=address)
-            voter.write("Tracking code or ballot reference", reference)
-            voter.click("Check")
-            voter.reads("The signature is valid: the ballot is unaltered.")
-        voter.visit("/scrutins/")
-        voter.click("Sign out")
-        patiently(lambda: voter.see("body:not(:has(#sign-out))"))  # WebKit would cancel the form
+        look_at(voter, tour.voting(voter, references), engine, device)
+        voter.tell("url", url=saved.as_uri())
+        tour.check(voter, references[0], "The signature is valid:")
         voter.visit("/scrutins/")
         voter.heading("Sign in")

@@ -102,9 +102,10 @@ def test_two_clicks_ask_once(site: VotingSite, texts: Provider, browser: Browser
     held: list[Route] = []
     anna.visit("/sign-in/")
     anna.write("Voting identifier", ANNA["identifier"])
-    anna.write("RPPS or professional order number", ANNA["number"])
+    anna.write("RPPS or Ordre number", ANNA["number"])
     anna.page.route("**/sign-in/", held.append)
     since = len(texts.delivered)
+    anna.find("Send me a sign-in code").scroll_into_view_if_needed()
     button = anna.find("Send me a sign-in code").bounding_box()
     for _ in range(2):
         anna.page.mouse.click(button["x"] + 9, button["y"] + 9)
@@ -124,7 +125,7 @@ def test_a_code_is_mailed_if_text_messages_fail_and_the_page_says_so(
     since = len(mails.delivered)
     hugo.visit("/sign-in/")
     hugo.write("Voting identifier", HUGO["identifier"])
-    hugo.write("RPPS or professional order number", HUGO["number"])
+    hugo.write("RPPS or Ordre number", HUGO["number"])
     hugo.click("Send me a sign-in code")
     hugo.reads("Text messages are not getting through, so your sign-in code was emailed")
     hugo.write("Sign-in code", next_code(mails, HUGO["email"], since))
@@ -161,7 +162,7 @@ def test_who_asks_in_a_voters_name_again_and_again_keeps_nobody_out(
         lina.ask(LINA["identifier"], LINA["number"]).text,
         Stranger(site).ask("NOBODY22", LINA["number"]).text,
     ]
-    assert "one code of 16 digits that works in every browser" in pages[0]
+    assert "one with 16 digits that works in any browser" in pages[0]
     hidden = re.compile(r'value="\w{64}"|data-now="[^"]+"')
     assert len({hidden.sub("", page) for page in pages}) == 1  # it does not tell who exists
     wait_until(lambda: len(codes_to(texts, LINA["phone"], since)) >= 21, "all codes")

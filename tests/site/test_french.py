@@ -50,3 +50,14 @@ def wrong_spaces(french: str) -> list[str]:
 def test_a_wrong_space_is_found(wrong: str) -> None:
     assert wrong_spaces(wrong)
     assert not wrong_spaces("Oui\u202f; l’urne\u00a0: «\u00a0oui\u00a0», https://example.org")
+
+
+def test_each_code_keeps_its_name() -> None:
+    """«Code» never stands alone for either: voters who confuse them read their sign-in code out to a caller."""
+    for english, french in pairs():
+        for one, other in (("sign-in code", "de connexion"), ("tracking code", "de vérification")):
+            assert (one in english.lower()) == bool(re.search(f"(?i)codes? {other}", french)), french
+        if not re.search(
+            "(?i)sign-in code|tracking code|QR code|bar code|source code|authenticator", english
+        ):
+            assert not re.search(r"(?i)(?<!\()\bcodes?\b", f"{english} {french}"), english

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 import subprocess
 import sys
@@ -22,11 +23,18 @@ from playwright.sync_api import Browser, Route, expect
 
 from evote.board.record_folder import RecordFolder
 from evote.record.attendance_note import AttendanceNote
+from support import tour
 from support.browsing import LARGE, PHONE, Person, VotingSite, voting_site
 
 
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
+    with voting_site(tmp_path_factory.mktemp("site") / "open") as served:
+        yield served
+
+
 @pytest.fixture
-def site(tmp_path: Path) -> Iterator[VotingSite]:
+def own_site(tmp_path: Path) -> Iterator[VotingSite]:
     with voting_site(tmp_path / "open") as served:
         yield served
 
@@ -66,6 +74,7 @@ def test_a_voter_is_told_what_to_do_with_a_receipt_of_another_ballot(
     paul.click("Vote")
     paul.choose("blank")
     paul.confirm()
+    paul.click("Copy the reference")
     paul.click("Go to the next ballot")
     paul.choose("blank")
     paul.click("Confirm my vote")
@@ -74,7 +83,8 @@ def test_a_voter_is_told_what_to_do_with_a_receipt_of_another_ballot(
     expect(paul.page.locator(".confirm")).to_have_count(0)
 
 
-def test_three_voters_walk_the_whole_guide(site: VotingSite, browser: Browser, tmp_path: Path) -> None:
+def test_three_voters_walk_the_whole_guide(own_site: VotingSite, browser: Browser, tmp_path: Path) -> None:
+    site = own_site
     anna = Person(browser.new_context(**PHONE), site, "anna", "fr")
     hugo = Person(browser.new_context(**LARGE), site, "hugo", "en")
     lina = Person(browser.new_context(**PHONE), site, "lina", "fr")
@@ -121,7 +131,7 @@ def read_before_voting(person: Person, contest: str) -> None:
     person.visit()
     person.reads("Vote at any hour")
     person.click("Lists and candidates")
-    person.page.locator(f"main a[href$='/{contest}/']").click()
+    person.open_ballot(contest)
     expect(person.page.get_by_role("heading", name="Jeunes Médecins")).to_be_visible()
     assert person.page.locator(".candidates li").count() >= 25
     printed = person.page.request.get(
@@ -138,7 +148,7 @@ def recovered_identifier(person: Person) -> str:
     """Get a lost identifier back, by mail."""
     person.visit("/sign-in/")
     person.click("I cannot find my identifier")
-    person.write("RPPS or professional order number", person.identity["number"])
+    person.write("RPPS or Ordre number", person.identity["number"])
     before = person.site.now()
     person.click("Send me my identifier")
     person.reads("If this number is on the roll")
@@ -161,12 +171,13 @@ def vote(person: Person, folder: Path, *, blank: bool) -> str:
     reference = person.confirm()
     shown = person.page.locator("#receipt dl").inner_text()
     assert person.identity["name"] in shown
-    assert re.search(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}-[0-9A-Z]{4}\b", shown)
+    assert re.fullmatch("[0-9A-Z]{4}-[0-9A-Z]{4}-[0-9A-Z]{4}", person.text("#receipt .code"))
     assert str(datetime.now().year) in shown
     with person.page.expect_download() as saved:
         person.click("Save my receipt")
     kept = saved.value.path().read_text()
     assert reference in kept
+    assert person.text("#receipt .code") in kept
     assert person.identity["name"] not in kept
     assert scan(person, folder) == f"{person.site.url}/r#{reference}"
     return reference
@@ -187,7 +198,7 @@ def ask_for_proof_of_attendance(person: Person, contest: str) -> None:
     person.reads("Your proof of attendance is on its way")
     expect(person.page.locator("#receipt .reference")).to_be_visible()  # the page is shown once
     mail = person.mail(before, "Your proof of attendance")
-    assert f"{person.identity['name']} " in mail
+    assert person.identity["name"] in mail
     assert "evote/attendance/v1\n" in mail
     note = mail[mail.index("evote/attendance/v1") :].encode()
     found = AttendanceNote.from_note(
@@ -200,7 +211,7 @@ def check(person: Person, reference: str, presence: str, *, by: str) -> None:
     """«Preuve de vote»."""
     person.visit("/proof/")
     person.write("Tracking code or ballot reference", reference)
-    person.click("Check")
+    person.follow("#check button:enabled")
     person.reads("The signature is valid: the ballot is unaltered.")
     person.reads(presence)
     assert person.page.get_by_text(person.word("Ballots are not public yet")).count() == (by == "service")
@@ -209,10 +220,12 @@ def check(person: Person, reference: str, presence: str, *, by: str) -> None:
 def leave(person: Person) -> None:
     """Profile, then out; the page of the proof knows nobody."""
     person.visit("/scrutins/")
-    person.page.get_by_role("link", name=person.identity["name"]).click()
-    for known in ("name", "email", "phone", "number"):
+    person.open_profile()
+    expect(person.page.locator("main")).to_contain_text(f"+33 • •• •• •• {person.identity['phone'][-2:]}")
+    for known in ("name", "email", "number"):
         expect(person.page.locator("main")).to_contain_text(person.identity[known])
     person.click("Sign out")
+    person.heading("You are signed out")
     person.visit("/scrutins/")
     person.heading("Sign in")
 
@@ -233,13 +246,13 @@ def test_the_thread_that_encrypts_reaches_this_site_alone(site: VotingSite, brow
 
 
 class Proxy(BaseHTTPRequestHandler):
-    """A server between a site and whoever looks at it, which changes one word."""
+    """A server between a site and whoever looks at it, which changes one word and names no module in advance."""
 
     url, change = "", ("", "")
 
     def do_GET(self) -> None:
         answer = httpx.get(self.url + self.path, headers={"Cookie": self.headers.get("Cookie", "")})
-        body = answer.text.replace(*self.change).encode()
+        body = re.sub('<link rel="modulepreload".*', "", answer.text).replace(*self.change).encode()
         self.send_response(answer.status_code)
         policy = answer.headers.get("Content-Security-Policy", "").replace(*self.change)
         self.send_header("Content-Security-Policy", policy)
@@ -251,14 +264,19 @@ class Proxy(BaseHTTPRequestHandler):
 
 
 CHANGES = {  # what somebody between the site and the voter changes -> what is found
-    ("", ""): "files are those of the sealed software",
-    ("alpha = draw(", "alpha = 1n; draw("): "ballot.js is not of the sealed software",
+    ("", ""): "files are those of the published program",
+    ("alpha = draw(", "alpha = 1n; draw("): "ballot.js is not of the published program",
     ("</main>", "<script>steal()</script></main>"): "a program in the page itself is not",
     ("base-uri 'none'", "base-uri *"): "lets a browser run programs of others",
     ("</main>", "<style><script src='/evil.js'></script></style></main>"): "hides a program",
     ("</main>", "<svg><script src='/static/site/page.js' href='/evil.js' /></svg></main>"): (
-        "/evil.js is not of the sealed software"
+        "/evil.js is not of the published program"
     ),
+    ("position: sticky;", "order: -1;"): "does not have this version's style sheet",
+    (
+        "</main>",
+        "<script type='module' id='settings' type='application/json'></script></main>",
+    ): "hides a program",
     ('"release":', '"Release":'): "The manifest is not the sealed one",
 }
 
@@ -277,3 +295,48 @@ def test_anybody_can_compare_what_is_served_with_the_seal(site: VotingSite, brow
             assert finding in done.stdout + done.stderr
             assert done.returncode == int(change != ("", ""))
         server.shutdown()
+    for address, given in ((command[2], election), (site.url, "12ab")):  # nobody answers there any more
+        done = subprocess.run(
+            [sys.executable, "-m", "voting_site", "compare", address, given],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        assert (done.returncode, done.stderr[:21]) == (3, "Could not be checked.")
+
+
+def test_the_published_program_is_named_by_its_digests(site: VotingSite) -> None:
+    page = httpx.get(f"{site.url}/program/", headers={"Accept-Language": "en"}).text
+    version = subprocess.run(
+        [sys.executable, "-m", "voting_site", "--version"], capture_output=True, text=True, check=True
+    )
+    digests = re.findall(r"(?:[0-9a-f]{4} ){15}[0-9a-f]{4}", version.stdout)
+    assert len(set(digests)) == 2
+    assert all(digest in page for digest in digests)
+    assert "it runs the sealed version" in page
+    with httpx.Client(base_url=site.url) as visitor:
+        listed = dict(line.split()[::-1] for line in visitor.get("/program/SHA256SUMS").text.splitlines())
+        assert {"static/site/vote.js", "static/client/ballot.js"} <= set(listed)
+        assert {name: hashlib.sha256(visitor.get(name).content).hexdigest() for name in listed} == listed
+        contest = re.search(r'href="(/lists/(\w+)/[^"]+)"', visitor.get("/lists/").text)
+        profession = re.search(r'href="(/professions/[^"]+)"', visitor.get(contest[1]).text)[1]
+        named = (
+            "/lists/",
+            contest[1],
+            f"{contest[1][:-1]}.pdf",
+            profession,
+            f"/vote/{contest[2]}/v1/manifest.json",
+        )
+        for path in named:  # R211-535
+            assert "noindex" in visitor.get(path).raise_for_status().headers["X-Robots-Tag"]
+        assert "X-Robots-Tag" not in visitor.get("/").headers
+
+
+def test_the_two_codes_are_told_apart(site: VotingSite, browser: Browser) -> None:
+    lina = Person(browser.new_context(**PHONE), site, "lina", "fr")
+    code = lina.ask_for_code()
+    lina.write("Sign-in code", "HAGT-TQAC-C3F0")
+    lina.click("Sign in")
+    lina.reads("This is a tracking code")
+    lina.visit("/proof/")
+    tour.check(lina, code, "This looks like a sign-in code")

@@ -103,8 +103,7 @@ def test_the_next_person_at_a_computer_is_asked_who_they_are(
     hugo = Person(context, site, "hugo", "en")
     hugo.sign_in_by_identity()
     hugo.click("Sign out")
-    hugo.heading("")
-    expect(hugo.page).to_have_url(f"{site.url}/")
+    hugo.heading("You are signed out")
     assert [subject for subject, _ in provider.signed_in.values()] == ["anna"]  # in the browser no more
     hugo.page.goto(f"{provider.issuer}/authorize?redirect_uri=x&state=x")
     expect(hugo.page.get_by_role("heading", name="Who are you?")).to_be_visible()
@@ -176,6 +175,7 @@ def test_a_link_elsewhere_signs_nobody_out_and_hides_nobody(
         expect(tab.page).to_have_url(re.compile(re.escape(site.url)))
         expect(tab.page.get_by_role("link", name=ANNA["name"])).to_be_visible()
     anna.click("Sign out")
+    anna.heading("You are signed out")
     anna.visit("/scrutins/")
     anna.heading("Sign in")
 
@@ -240,28 +240,25 @@ class LikeProSanteConnect(Crooked):
 
 def test_the_site_is_set_up_for_pro_sante_connect(tmp_path: Path) -> None:
     provider = LikeProSanteConnect("", tmp_path / "voters.csv")
-    provider.voters.write_text(VOTERS.replace(",anna,", ",810000000001,"), encoding="utf-8")
+    provider.voters.write_text(VOTERS.replace(",anna,", ",,"), encoding="utf-8")
     make_election(tmp_path / "election", "toy-512")
     with (
         serve(provider.application()) as provider.issuer,
         voting_site(
             tmp_path,
             OPENID=provider.issuer,
-            OPENID_DISCOVERY=f"{provider.issuer}/.well-known/wallet-openid-configuration",
-            OPENID_SCOPE="openid scope_all",
-            OPENID_ACR="eidas1",
-            OPENID_CLAIM="SubjectNameID",
-            OPENID_AUTH="client_secret_post",
+            OPENID_PROFILE="pro-sante-connect",
         ) as site,
     ):
+        assert "Use Pro Santé Connect" in Stranger(site).http.get("/sign-in/").text
         for provider.changes, enters in (
+            ({"SubjectNameID": "8" + HUGO["rpps"]}, False),
             ({}, True),
             ({"SubjectNameID": None}, True),
             ({"acr": "0"}, False),
             ({"SubjectNameID": None, "sub": "another"}, False),
         ):
             anna = Stranger(site)
-            page = show_identity(anna)
-            if enters:
-                anna.post(page.url.path, number=ANNA["number"])
-            assert (anna.is_signed_in(), "failed" in str(page.url)) == (enters, not enters)
+            show_identity(anna)
+            anna.post("/sign-in/openid/number/", number=ANNA["number"])
+            assert anna.is_signed_in() == enters

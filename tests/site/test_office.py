@@ -1,34 +1,24 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The voting site's pages for the election office, its results, and the proof of vote that needs no network."""
+"""Officers, the help desk, the administrator's commands, and kiosks."""
 
 from __future__ import annotations
 
 import csv
 import re
-import tarfile
 import time
 from base64 import b32decode
 from collections.abc import Iterator
-from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import parse_qs, urlsplit
 
-import httpx
 import pypdfium2
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Browser, expect
 
-from evote.box import BallotBox
-from evote.record.reference import Receipt
-from evote.trial.bureau import hold_tally
-from evote.verify import audit_record
-from support import honest_server as office
 from support.browsing import Person, VotingSite, command, voting_site
 from support.postgres import wait_until
+from support.visitors import CONTEST, PASSWORD, Visitor, cast, changed, new_password, signed_in
 from voting_site.demo import VOTERS, make_election
-
-CONTEST = "cspm-1"
-
 
 CROWD = [f"v{number}" for number in range(20)]
 
@@ -47,81 +37,6 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
         yield served
 
 
-def cast(folder: Path, voter: str, contest: str = CONTEST, choice: str = "blank") -> Receipt:
-    """Vote, and publish the ballot."""
-    with BallotBox.open(folder) as box:
-        receipt = box.cast(voter, office.encrypt(box, voter, contest, choice).to_bytes())
-        box.publish(forced=True)
-    return receipt
-
-
-class Visitor(httpx.Client):
-    """Somebody with a browser that runs no programs."""
-
-    def __init__(self, site: VotingSite) -> None:
-        super().__init__(
-            base_url=site.url, headers={"Accept-Language": "en"}, follow_redirects=True, timeout=60
-        )
-
-    def send(self, *given: object, **options: object) -> httpx.Response:
-        answer = super().send(*given, **options)
-        assert answer.status_code < 500, answer.text
-        return answer
-
-    def fill(self, path: str, **fields: str) -> httpx.Response:
-        """Fill in a form and send it."""
-        if "csrftoken" not in self.cookies:
-            self.get("/sign-in/")
-        return self.post(path, data=fields | {"csrfmiddlewaretoken": self.cookies["csrftoken"]})
-
-
-@dataclass(frozen=True)
-class Counted:
-    """An election whose record is ended.
-
-    Attributes:
-        site: Its site.
-        kept: Receipt of a ballot that is in the log.
-        lost: Receipt of one that the log lacks: it was cast into a copy of the box.
-        early: The proof page as it was saved during the vote.
-        nothing: The page of results at that time.
-        refused: What `publish_results` said before the count.
-        unpublished: The page of results after the count, before `publish_results`.
-    """
-
-    site: VotingSite
-    kept: Receipt
-    lost: Receipt
-    early: bytes
-    nothing: str
-    refused: str
-    unpublished: str
-
-
-def cells(page: str, heading: str) -> list[str]:
-    """Return the cells beside a heading of a row, or the value after a term."""
-    row = re.search(
-        rf"<(?:th|dt)[^>]*>{re.escape(heading)}</(?:th|dt)>(.*?)(?:</tr>|<dt>|</dl>)", page, re.DOTALL
-    )
-    return re.findall(r"<(?:td|dd)>([^<]*)", row[1])
-
-
-def changed(text: str, place: int) -> str:
-    """Return a text with another letter at a place."""
-    letters = list(text)
-    letters[place] = "B" if letters[place] == "A" else "A"
-    return "".join(letters)
-
-
-PASSWORD = "one that she chose herself"
-
-
-def new_password(site: VotingSite, name: str, role: str) -> str:
-    """Make an officer without an authenticator."""
-    made = command(site, "make_officer", name, "--role", role, "--password-alone")
-    return re.search(r"first sign-in: (\S+)", made.stdout)[1]
-
-
 @pytest.fixture(scope="module")
 def member(site: VotingSite) -> Iterator[Visitor]:
     """A member of the bureau, signed in."""
@@ -132,13 +47,6 @@ def member(site: VotingSite) -> Iterator[Visitor]:
 def helper(site: VotingSite) -> Iterator[Visitor]:
     """Somebody of the help desk, signed in."""
     yield from signed_in(site, "helper", "help-desk")
-
-
-def signed_in(site: VotingSite, name: str, role: str) -> Iterator[Visitor]:
-    with Visitor(site) as visitor:
-        visitor.fill("/office/sign-in/", username=name, password=new_password(site, name, role))
-        visitor.fill("/office/", new_password1=PASSWORD, new_password2=PASSWORD)
-        yield visitor
 
 
 def test_a_password_that_was_printed_is_good_once(site: VotingSite) -> None:
@@ -198,30 +106,6 @@ def test_neighbours_of_the_same_domain_plant_no_cookie(site: VotingSite) -> None
     assert "Domain" not in cookies
 
 
-def test_the_bureau_sees_turnout_and_checks_integrity(site: VotingSite, member: Visitor) -> None:
-    folder = site.folder / "election"
-    assert cells(member.get("/bureau/").text, "CSN, Médecine")[:3] == ["3", "0", "0.0"]
-    cast(folder, "1001", "csn")
-    assert cells(member.get("/bureau/").text, "CSN, Médecine")[:3] == ["3", "1", "33.3"]
-    assert "found nothing wrong" in member.fill("/bureau/").text
-    key = folder / "private" / "register.key"
-    key.rename(folder / "away")
-    assert "Restore it" in member.fill("/bureau/").text
-    (folder / "away").rename(key)
-    assert "found nothing wrong" in member.fill("/bureau/").text
-
-
-def test_hours_are_told_from_ten_voters_on(site: VotingSite, member: Visitor) -> None:
-    folder = site.folder / "election"
-    for voter in CROWD[:9]:
-        cast(folder, voter, "cd")
-    assert "<details>" not in member.get("/bureau/").text
-    for voter in CROWD[9:]:
-        cast(folder, voter, "cd")
-    hours = re.findall(r"<li>[^<]* \d\d:00: (\d+)</li>", member.get("/bureau/").text)
-    assert 10 <= sum(map(int, hours)) <= 20  # a new hour may have begun
-
-
 def test_the_help_desk_finds_codes_without_names_and_keeps_none(site: VotingSite, helper: Visitor) -> None:
     code = cast(site.folder / "election", "1002", "cspm-2").code
     found = helper.fill("/help-desk/", short_code=code.lower()).text
@@ -242,7 +126,8 @@ def test_an_identifier_is_sent_again_to_the_address_that_is_known(
     answer = helper.fill("/help-desk/identifiers/", account=account).text
     assert "LINA8R3W" in site.wait_for(r"To: lina@example.org(.+?)\n---", since)
     noted = member.get("/bureau/").text
-    assert "helper: Lina Garcia" in noted
+    assert "Lina Garcia, identifier sent again (helper)" in noted
+    assert "Help desk actions on accounts" in noted
     assert "LINA8R3W" not in page + answer + noted
 
 
@@ -278,16 +163,16 @@ def test_nothing_stays_at_a_kiosk(kiosk: VotingSite, browser: Browser) -> None:
         page = person.page
         start = page.get_by_role("button", name="Start again")
         person.sign_in()
-        page.get_by_role("button", name="A++").click()
+        page.get_by_role("button", name="A very large").click()
         person.click("Vote")
         assert page.locator("[target=_blank]:visible").count() == 0
         person.choose("blank")
         reference = person.confirm()
-        assert page.locator("[target=_blank]:visible, .copy:visible").count() == 0
+        assert page.locator("[target=_blank]:visible, .copy:visible, [download]:visible").count() == 0
         page.get_by_role("button", name="I have finished").click()
         expect(start).to_be_visible()
-        assert page.evaluate("[localStorage.length, sessionStorage.getItem('size')]") == [0, None]
-        assert "sessionid" not in {cookie["name"] for cookie in context.cookies()}
+        assert page.evaluate("localStorage.length") == 0
+        assert not {"sessionid", "text"} & {cookie["name"] for cookie in context.cookies()}
         page.go_back()
         assert reference not in page.content()
         page.clock.install()
@@ -333,87 +218,3 @@ def test_lists_have_a_profession_de_foi(site: VotingSite) -> None:
         assert len(addresses) == 5
         page = pypdfium2.PdfDocument(visitor.get(addresses[0]).content)[0]
         assert "Profession de foi – démonstration" in page.get_textpage().get_text_range()
-
-
-@pytest.fixture(scope="module")
-def counted(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Counted]:
-    """An election that is voted on, closed and counted while its site runs."""
-    folder = tmp_path_factory.mktemp("site") / "counted"
-    with voting_site(folder) as site, Visitor(site) as visitor:
-        election = folder / "election"
-        kept = cast(election, "1001")
-        cast(election, "1003", "cspm-3", "cmh-inph-snam")
-        lost = cast(office.copy(election, folder / "copy"), "1002", "csn")
-        early, nothing = visitor.get("/proof/offline.html"), visitor.get("/results/").text
-        with BallotBox.open(election) as box:
-            box.close_vote()
-        refused = command(site, "publish_results")
-        hold_tally(election, workers=1)
-        yield Counted(site, kept, lost, early.content, nothing, refused.stderr, visitor.get("/results/").text)
-
-
-def test_results_are_shown_after_the_end_of_the_record(counted: Counted) -> None:
-    assert "once the votes have been counted" in counted.nothing
-    assert "The record is not ended" in counted.refused
-    with Visitor(counted.site) as visitor:
-        assert 'href="/results/"' in visitor.get("/").text
-        page = visitor.get("/results/").text
-        assert "1 of 1 registered voters" in page
-        assert cells(page, "Blank votes") == ["1"]
-        votes, seats, elected = cells(page[page.index("CSPM, collège 3") :], "CMH – INPH – SNAM-HP")
-        assert (votes, seats, len(elected.split(", "))) == ("1", "5", 5)
-        assert 'record.tar"' not in counted.unpublished
-
-
-def test_minutes_and_record_can_be_downloaded_and_verified(counted: Counted, tmp_path: Path) -> None:
-    made = command(counted.site, "publish_results")
-    assert made.returncode == 0, made.stderr
-    with Visitor(counted.site) as visitor:
-        files = re.findall(r'href="(/published/[^"]+)"', visitor.get("/results/").text)
-        names = {address.rpartition("/")[2]: address for address in files}
-        assert {"minutes-fr.pdf", "results.csv", "record.tar"} <= set(names)
-        minutes = pypdfium2.PdfDocument(visitor.get(names["minutes-fr.pdf"]).content)
-        assert "CSN, Médecine" in minutes[0].get_textpage().get_text_range()
-        (tmp_path / "record.tar").write_bytes(visitor.get(names["record.tar"]).content)
-    with tarfile.open(tmp_path / "record.tar") as archive:
-        archive.extractall(tmp_path, filter="data")
-    assert audit_record(tmp_path / "record").verified
-
-
-SIGNED = "The signature is valid"
-
-
-def test_a_saved_page_checks_references_without_a_network(
-    counted: Counted, browser: Browser, tmp_path: Path
-) -> None:
-    with Visitor(counted.site) as visitor:
-        late = visitor.get("/proof/offline.html").content
-    kept, lost = counted.kept, counted.lost
-    reference = str(kept.reference)
-    wrong = changed(reference, -9)
-    page = opened(browser, tmp_path / "early.html", counted.early)
-    assert_verdict(page, reference, SIGNED, "This page was saved before voting closed")
-    assert_verdict(page, wrong, "This reference is incomplete")
-    page = opened(browser, tmp_path / "late.html", late)
-    assert_verdict(page, reference, SIGNED, "The ballot was found in the box")
-    assert_verdict(page, str(lost.reference), SIGNED, "This ballot is missing")
-    assert_verdict(page, wrong, "This reference is incomplete")
-    assert_verdict(page, kept.code, "A ballot with this tracking code is in the ballot box")
-    assert_verdict(page, lost.code, "No published ballot has this tracking code")
-
-
-def opened(browser: Browser, file: Path, data: bytes) -> Page:
-    """Open a saved page without a network."""
-    file.write_bytes(data)
-    context = browser.new_context(offline=True)
-    page = context.new_page()
-    page.on("pageerror", lambda error: pytest.fail(str(error)))
-    page.goto(file.as_uri())
-    return page
-
-
-def assert_verdict(page: Page, typed: str, *texts: str) -> None:
-    page.locator("#reference").fill(typed)
-    page.get_by_role("button", name="Check").click()
-    for text in texts:
-        expect(page.locator("#verdict")).to_contain_text(text, timeout=60_000)

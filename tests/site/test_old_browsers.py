@@ -76,7 +76,7 @@ def test_the_oldest_browsers_show_the_acknowledgement(site: VotingSite, browser:
     expect(anna.page.locator(".qr svg")).to_be_visible()
     anna.visit("/proof/")
     anna.write("Tracking code or ballot reference", reference)
-    anna.click("Check")
+    anna.follow("#check button:enabled")
     anna.reads("The signature is valid: the ballot is unaltered.")
 
 

@@ -1,15 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The voting site's pages for everybody: before the opening, without JavaScript, by keyboard, by screen reader."""
+"""The voting site's pages for everybody: hours, sessions, receipts, and life without JavaScript."""
 
 from __future__ import annotations
 
 import base64
 import json
-import os
 import re
-import shutil
 import sqlite3
-import subprocess
 import time
 from collections.abc import Callable, Iterator
 from contextlib import closing
@@ -20,7 +17,7 @@ from zoneinfo import ZoneInfo
 
 import pypdfium2
 import pytest
-from playwright.sync_api import Browser, Locator, Route, expect
+from playwright.sync_api import Browser, Route, expect
 
 from evote.box import BallotBox
 from evote.manifest import Draft
@@ -29,8 +26,6 @@ from support.browsing import LARGE, PHONE, Person, VotingSite, keeping, voting_s
 from support.postgres import wait_until
 from voting_site import demo
 
-AXE = "axe-core@4.14.1"
-RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]
 SESSION = 300
 
 
@@ -48,106 +43,15 @@ def sealed_site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite
         yield served
 
 
-@pytest.fixture(scope="module")
-def axe(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Fetch the program that finds barriers."""
-    if shutil.which("npm") is None:
-        missing = pytest.fail if "EVOTE_REQUIRE_BROWSER" in os.environ else pytest.skip
-        missing("There is no npm here.")
-    folder = tmp_path_factory.mktemp("axe")
-    subprocess.run(
-        ["npm", "install", "--silent", "--ignore-scripts", "--no-audit", "--no-fund", AXE],
-        cwd=folder,
-        check=True,
-    )
-    return folder / "node_modules" / "axe-core" / "axe.min.js"
-
-
-def barriers(person: Person, axe: Path) -> list[tuple[str, list[str]]]:
-    """Return which rules the page breaks, and where; it must not be wider than the screen either."""
-    person.page.add_script_tag(path=axe)
-    found = person.page.evaluate("rules => axe.run({runOnly: rules})", RULES)
-    assert found["passes"]
-    assert person.page.evaluate("document.documentElement.scrollWidth <= innerWidth")
-    unseen = [  # text of the colour of its ground is no violation to axe, but something to look at
-        ("unseen", [node["html"]])
-        for one in found["incomplete"]
-        for node in one["nodes"]
-        if any((check["data"] or {}).get("messageKey") == "equalRatio" for check in node["any"])
-    ]
-    return unseen + [(one["id"], [node["html"] for node in one["nodes"]]) for one in found["violations"]]
-
-
-@pytest.mark.parametrize(
-    ("name", "language", "device"), [("hugo", "fr", PHONE), ("anna", "en", LARGE)], ids=["phone", "large"]
-)
-def test_no_page_has_a_barrier(
-    site: VotingSite, browser: Browser, axe: Path, name: str, language: str, device: dict[str, object]
-) -> None:
-    person = Person(browser.new_context(**device, bypass_csp=True), site, name, language)
-    with BallotBox.open(site.folder / "election") as box:  # one ballot is in progress
-        box.slot(voter=person.identity["voter"], contest="csn")
-    found = {page: barriers(person, axe) for page in person.tour()}
-    assert len(found) == 18
-    assert {page: rules for page, rules in found.items() if rules} == {}
-    person.page.evaluate("document.querySelector('main h1').outerHTML = '<img src=data:,>'")
-    assert [rule for rule, _ in barriers(person, axe)] == ["image-alt"]
-
-
-def test_the_page_before_the_opening_has_no_barrier(
-    sealed_site: VotingSite, browser: Browser, axe: Path
-) -> None:
-    for language, device in (("fr", PHONE), ("en", LARGE)):
-        person = Person(browser.new_context(**device, bypass_csp=True), sealed_site, "anna", language)
-        person.visit()
-        assert barriers(person, axe) == []
-
-
-def test_a_keyboard_is_enough_to_vote(site: VotingSite, browser: Browser) -> None:
-    lina = Person(browser.new_context(**LARGE), site, "lina", "en")
-    keys = lina.page.keyboard
-
-    def go_to(place: Locator) -> None:
-        expect(place).to_be_visible()
-        for _ in range(60):
-            keys.press("Tab")
-            if place.evaluate("one => one === document.activeElement"):
-                return
-        raise AssertionError("the keyboard does not get there")
-
-    lina.visit("/sign-in/")
-    go_to(lina.field("Voting identifier"))
-    keys.type(lina.identity["identifier"])
-    go_to(lina.field("RPPS or professional order number"))
-    keys.type(lina.identity["number"])
-    before = site.now()
-    keys.press("Enter")
-    lina.heading("Enter your sign-in code")
-    go_to(lina.field("Sign-in code"))
-    keys.type(lina.code_sent(before))
-    keys.press("Enter")
-    lina.heading("Hello")
-    go_to(lina.find("Vote"))
-    keys.press("Enter")
-    go_to(lina.page.get_by_role("radio").first)
-    keys.press("ArrowDown")
-    go_to(lina.find("Continue"))
-    keys.press("Enter")
-    expect(lina.page.locator(".chosen strong")).to_have_text("CMH – INPH – SNAM-HP")
-    go_to(lina.find("Confirm my vote"))
-    keys.press("Enter")
-    lina.heading("You have voted!")
-    go_to(lina.find("Copy the reference"))
-
-
-def test_before_the_opening_the_seconds_are_counted(sealed_site: VotingSite, browser: Browser) -> None:
+def test_before_the_opening_the_minutes_are_counted(sealed_site: VotingSite, browser: Browser) -> None:
     anna = Person(browser.new_context(**PHONE), sealed_site, "anna", "fr")
     anna.page.clock.install()
     anna.visit()
     anna.reads("Voting opens on")
     countdown = anna.page.locator(".countdown")
-    expect(countdown).to_have_text(re.compile("^0 jours 23 heures [0-9]+ minutes [0-9]+ secondes$"))
+    expect(countdown).to_have_text(re.compile(r"(0 jour\s+23 heures|1 jour\s+0 heure)\s+[0-9]+ minute"))
     first = countdown.inner_text()
+    anna.page.clock.fast_forward(61_000)
     expect(countdown).not_to_have_text(first)
     anna.sent.clear()
     anna.page.clock.fast_forward(86400_000)
@@ -156,7 +60,7 @@ def test_before_the_opening_the_seconds_are_counted(sealed_site: VotingSite, bro
     anna.page.wait_for_timeout(1000)
     assert [one.url for one in anna.sent if one.is_navigation_request()] == [f"{sealed_site.url}/"]
     anna.sign_in()
-    assert anna.page.get_by_role("link", name="Voter").count() == 0
+    assert anna.page.get_by_role("link", name=re.compile("^Voter –")).count() == 0
 
 
 def test_hours_are_those_of_the_server_and_of_the_reader(sealed_site: VotingSite, browser: Browser) -> None:
@@ -164,19 +68,19 @@ def test_hours_are_those_of_the_server_and_of_the_reader(sealed_site: VotingSite
     hugo = Person(abroad, sealed_site, "hugo", "en")
     hugo.page.clock.install(time=datetime.now(UTC) - timedelta(hours=3))  # a device that is slow
     hugo.visit()
-    expect(hugo.page.locator(".countdown")).to_have_text(re.compile("^0 days 23 hours"))
+    expect(hugo.page.locator(".countdown")).to_have_text(re.compile(r"0 days\s+23 hours|1 day\s+0 hours"))
     with BallotBox.open(sealed_site.folder / "election") as box:
         opens = datetime.fromtimestamp(box.public.timetable.opens, UTC)
     there, here = (
-        opens.astimezone(ZoneInfo(zone)).strftime("%-d %B %Y at %H:%M")
+        opens.astimezone(ZoneInfo(zone)).strftime("%A %-d %B %Y at %H:%M")
         for zone in ("Europe/Paris", "America/Guadeloupe")
     )
-    told = f"The vote opens on {there}, Paris time ({here} in the time zone of this device)."
-    expect(hugo.page.locator("main p").first).to_have_text(told)
+    told = f"Voting opens on {there} (Paris time; {here} on this device) and runs until"
+    expect(hugo.page.locator(".lead")).to_contain_text(told)
     anna = Person(browser.new_context(**PHONE, timezone_id="Europe/Brussels"), sealed_site, "anna", "fr")
     anna.visit()
-    expect(anna.page.locator("main p").first).to_have_text(re.compile(r"heure de Paris\.\s*$"))
-    expect(anna.page.locator("footer p")).to_have_text(re.compile(r"9:00–18:00 \(heure de Paris\)$"))
+    expect(anna.page.locator(".lead")).to_contain_text("(heure de Paris) au")
+    expect(anna.page.locator("footer p")).to_contain_text("00, de 9 h à 18 h (heure de Paris)")
 
 
 def public_draft(make: Callable[..., Draft], *given: object) -> Draft:
@@ -211,11 +115,12 @@ def test_after_the_hour_only_who_was_connected_votes(late_site: VotingSite, brow
     assert hugo.page.get_by_role("link", name="Vote", exact=True).count() == 0
     hugo.click("Finish voting")
     hugo.sign_in()
-    expect(hugo.page.locator(".cards a")).to_have_text("Vote – CSN, Médecine")
-    hugo.page.locator("nav a").first.click()
+    expect(hugo.page.locator(".cards a:visible")).to_have_text("Vote – CSN, Médecine")
+    hugo.open_ballot("csn")
+    hugo.open_ballot("cspm-2")
     hugo.reads("Voting closed on")
     expect(hugo.page.locator("#choice")).to_have_count(0)
-    hugo.page.locator("nav a").nth(1).click()
+    hugo.open_ballot("csn")
     hugo.choose("blank")
     reference = hugo.confirm()
 
@@ -231,9 +136,9 @@ def test_after_the_hour_only_who_was_connected_votes(late_site: VotingSite, brow
     ahead.page.context.route("**/client/worker.js", set_clock)
     ahead.visit("/proof/")
     ahead.write("Tracking code or ballot reference", reference)
-    ahead.click("Check")
+    ahead.follow("#check button:enabled")
     ahead.reads("This device’s clock is fast.")
-    assert ahead.page.locator("#verdict .bad").count() == 0
+    assert ahead.page.locator("#verdict .missing").count() == 0
 
 
 def test_who_is_signed_in_shortly_before_the_closing_is_connected(browser: Browser, tmp_path: Path) -> None:
@@ -266,7 +171,7 @@ def test_who_leaves_is_signed_out_wherever_the_page_was_scrolled(
     hugo.reads("You will be signed out in")  # which moves the page
     hugo.page.wait_for_timeout(200)
     alone(hugo, 60)
-    expect(hugo.page).to_have_url(f"{site.url}/")
+    hugo.reads("For your safety, the session ended")
     assert hugo.page.locator("#sign-out").count() == 0
     hugo.visit("/scrutins/")
     hugo.heading("Sign in")
@@ -289,7 +194,7 @@ def test_who_is_there_stays_signed_in_and_nobody_else(site: VotingSite, browser:
     other.goto(f"{site.url}/scrutins/")
     expect(other.get_by_role("link", name=hugo.identity["name"])).to_be_visible()
     other.locator("#sign-out").click()
-    expect(other).to_have_url(f"{site.url}/")
+    expect(other).to_have_url(f"{site.url}/signed-out/")
     expect(hugo.page).to_have_url(f"{site.url}/?left")
 
 
@@ -301,13 +206,12 @@ def test_what_cannot_be_had_again_stays_without_its_voter(site: VotingSite, brow
     with lina.page.expect_response("**/sign-out/"):
         alone(lina, 605)
     expect(lina.page.get_by_text(lina.identity["name"])).to_have_count(0)
-    expect(lina.page.locator("nav")).to_have_count(0)
     expect(lina.page).to_have_url(f"{site.url}/scrutins/")
     lina.page.context.new_page().goto(f"{site.url}/scrutins/")
     expect(lina.page.context.pages[1].get_by_role("heading", name="Sign in")).to_be_visible()
     lina.page.evaluate("delete document.body.dataset.keep")
     alone(lina, 605)
-    expect(lina.page).to_have_url(f"{site.url}/")
+    expect(lina.page).to_have_url(f"{site.url}/signed-out/?idle")
 
 
 def at_the_recap(person: Person, contest: str) -> None:
@@ -335,7 +239,7 @@ def stays_to_be_read(person: Person, text: str) -> None:
     person.page.wait_for_timeout(500)  # a page that leaves would be gone
     person.reads(text)
     alone(person, 205)
-    expect(person.page).to_have_url(f"{person.site.url}/")
+    expect(person.page).to_have_url(f"{person.site.url}/signed-out/?idle")
 
 
 def test_a_refusal_after_the_sign_out_stays_to_be_read(site: VotingSite, browser: Browser) -> None:
@@ -357,9 +261,9 @@ def test_an_acknowledgement_outlasts_sign_outs_a_closed_tab_and_a_print_dialog(
     hugo = Person(hugo.page.context, site, "hugo", "en")
     hugo.sign_in()
     alone(hugo, 605)  # on a page that holds no ballot
-    expect(hugo.page).to_have_url(f"{site.url}/")
+    expect(hugo.page).to_have_url(f"{site.url}/signed-out/?idle")
     hugo.sign_in()
-    hugo.open_ballot("cd")
+    hugo.click("Get my receipt")
     hugo.heading("You have voted!")
     with hugo.page.expect_response("**/sign-out/"):
         alone(hugo, 605)
@@ -398,7 +302,7 @@ def test_the_page_says_what_the_client_found_and_no_more(
     expect(paul.page.locator(".as:visible")).to_have_text(
         "You are voting as Paul Besson (no. 1004), with 64 votes."
     )
-    paul.reads("Few voters have your number of votes")
+    paul.reads("Few voters have the same voting weight as you")
     paul.click("Confirm my vote")
     paul.reads(text)
     assert "was sent" not in paul.text("#alert")
@@ -437,7 +341,7 @@ def test_a_receipt_on_paper_or_in_a_file_names_neither_voter_nor_minute(
     reference = paul.confirm()
     shown = paul.text("#receipt dl")
     assert paul.identity["name"] in shown
-    assert re.search(r"[0-9]:[0-9]{2}, Paris time", shown)
+    assert re.search(r"[0-9]:[0-9]{2} \(Paris time", shown)
     paul.click("Email me my proof of attendance")
     paul.reads("Your proof of attendance is on its way")
     with paul.page.expect_download() as saved:
@@ -458,24 +362,25 @@ def test_a_receipt_on_paper_or_in_a_file_names_neither_voter_nor_minute(
     paul.visit("/proof/")
     for pasted in (file, f"{site.url}/r#{reference}"):
         paul.write("Tracking code or ballot reference", pasted)
-        paul.click("Check")
+        paul.follow("#check button:enabled")
         paul.reads("The signature is valid: the ballot is unaltered.")
 
 
-def test_without_javascript_it_is_explained(sealed_site: VotingSite, browser: Browser) -> None:
-    lina = Person(browser.new_context(**LARGE, java_script_enabled=False), sealed_site, "lina", "en")
+def test_without_javascript_it_is_explained(site: VotingSite, browser: Browser) -> None:
+    lina = Person(browser.new_context(**LARGE, java_script_enabled=False), site, "anna", "en")
     lina.visit("/proof/")
     expect(lina.page.locator("noscript p").filter(visible=True)).to_have_text(
         lina.word("Your device does the checking")
     )
+    lina.page.get_by_role("button", name="A very large").click()
+    expect(lina.page.locator("html")).to_have_attribute("data-text", "3")
     lina.sign_in()
-    lina.page.locator("nav a").first.click()
+    expect(lina.page.locator("html")).to_have_attribute("data-text", "3")
+    lina.open_ballot("cspm-1")
     expect(lina.page.locator("noscript p").filter(visible=True)).to_have_text(
         lina.word("Your ballot is encrypted on this device, so")
     )
-    with closing(sqlite3.connect(sealed_site.folder / "site.db")) as database, database:
-        database.execute(
-            "UPDATE django_session SET expire_date = datetime(expire_date, ?)", [f"-{SESSION} seconds"]
-        )
+    with closing(sqlite3.connect(site.folder / "site.db")) as database, database:
+        database.execute("UPDATE django_session SET expire_date = datetime(expire_date, ?)", ["-600 seconds"])
     lina.visit("/scrutins/")  # the server forgets by itself
     lina.heading("Sign in")

@@ -168,8 +168,8 @@ def test_a_voter_votes_through_it_and_leaves_no_trace(browser: Browser, tmp_path
         expect(tab.value.get_by_text("The signature is valid")).to_be_visible()
         anna.visit("/proof/")
         anna.write("Tracking code or ballot reference", reference)
-        anna.click("Check")
-        anna.reads("The signature is valid")
+        anna.follow("#check button:enabled")
+        anna.reads("The signature is valid:")
         refused = [one.url for one in anna.sent if one.response().status >= 400]
         device.close()
     kept = [path for path in (tmp_path / "browser").rglob("*") if path.is_file()]

@@ -100,7 +100,7 @@ def test_an_answer_that_was_lost_comes_after_the_session_or_the_page(
     anna.page.close()
     anna.page = anna.page.context.new_page()
     anna.visit("/scrutins/")
-    anna.open_ballot("csn")
+    anna.click("Get my receipt")
     acknowledged(anna)
     anna.click("Copy the reference")
     anna.page.reload()

@@ -37,7 +37,7 @@ FLAGS = ("--disable-quic", "--disable-background-networking", "--disable-compone
 PEOPLE = {row["openid"]: row for row in csv.DictReader(io.StringIO(VOTERS))}
 PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True, "locale": "fr-FR"}
 LARGE = {"viewport": {"width": 1440, "height": 900}, "locale": "en-GB"}
-PATIENCE = float(os.environ.get("PP", 60))
+PATIENCE = 60.0
 STATES = {"Not voted yet": "not voted", "Started, not confirmed": "in progress", "Voted": "voted"}
 MENU = ("Sign out", "Start again", "My ballots")
 QUICKLY = """import gc, runpy
@@ -294,7 +294,7 @@ class Person:
         """Type identifier and professional number; return the code that comes."""
         self.visit("/sign-in/")
         self.write("Voting identifier", identifier or self.identity["identifier"])
-        self.write("RPPS or professional order number", self.identity["number"])
+        self.write("RPPS or Ordre number", self.identity["number"])
         before = self.site.now()
         self.click("Send me a sign-in code")
         self.heading("Enter your sign-in code")
@@ -307,7 +307,7 @@ class Person:
     def sign_in_by_identity(self) -> None:
         """Sign in by the OpenID provider, and with the professional number."""
         self.show_identity()
-        self.write("RPPS or professional order number", self.identity["number"])
+        self.write("RPPS or Ordre number", self.identity["number"])
         self.click("Sign in")
         self.heading("Hello")
 

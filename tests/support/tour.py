@@ -48,7 +48,7 @@ def signing_in(person: Person) -> Iterator[str]:
     person.click("I cannot find my identifier")
     person.heading("Recover your identifier")
     yield "lost-identifier"
-    person.write("RPPS or professional order number", person.identity["number"])
+    person.write("RPPS or Ordre number", person.identity["number"])
     person.click("Send me my identifier")
     person.reads("If this number is on the roll")
     yield "identifier-mailed"
@@ -165,7 +165,7 @@ def the_office(person: Person) -> Iterator[str]:
     person.heading("You cannot open this page")
     yield "forbidden"
     person.visit("/help-desk/identifiers/")
-    person.write("RPPS or professional order number", person.identity["number"])
+    person.write("RPPS or Ordre number", person.identity["number"])
     person.click("Find the voter")
     person.reads("Resend the identifier")
     yield "accounts"

@@ -35,9 +35,9 @@ MARIONETTE = {
     "window/rect": "SetWindowRect",
     "screenshot": "TakeScreenshot",
 }
-FIND = """const [selector, text] = arguments;
+FIND = """const [selector, text, anywhere] = arguments;
 const visible = [...document.querySelectorAll(selector)].filter((one) => one.checkVisibility());
-const found = visible.find((one) => one.textContent.trim().startsWith(text.trim()));
+const found = visible.find((one) => (anywhere ? one.innerText?.includes(text) : one.textContent.trim().startsWith(text.trim())));
 if (!found) throw new Error(`no ${selector} with «${text}» in: ${document.body.innerText}`);
 if (found.matches("a, button, input, label, summary")) found.scrollIntoView({ block: "center" });
 if (found.control) found.control.value = "";
@@ -116,7 +116,9 @@ def webkitgtk(_: Path) -> Iterator[Tell]:
     screen, driver = installed("xvfb", "xvfb-run"), installed("webkit2gtk-driver", "WebKitWebDriver")
     port = free_port()
     address = f"http://127.0.0.1:{port}/session"
-    with running(screen, "-a", "-s", "-screen 0 1600x1200x24", driver, f"--port={port}"):
+    with running(
+        "env", "GDK_DPI_SCALE=1.5", screen, "-a", "-s", "-screen 0 2400x1600x24", driver, f"--port={port}"
+    ):
 
         def tell(command: str, element: str = "", **body: Any) -> Any:
             path = "/".join(filter(None, (address, element and f"element/{element}", command)))
@@ -138,11 +140,16 @@ class Driven(Person):
         self.identity = PEOPLE[name]
         self.visit(f"/?lang={language}")
         wanted = device["viewport"]
+        asked = wanted["width"] * 3 // 2
 
         def fit() -> None:
-            width, frame = self.run("return [innerWidth, outerWidth - innerWidth]")
-            if width != wanted["width"]:
-                tell("window/rect", width=wanted["width"] + frame, height=wanted["height"])
+            nonlocal asked
+            tell("window/rect", width=asked, height=wanted["height"] * asked // wanted["width"])
+            time.sleep(0.3)
+            if (width := self.run("return innerWidth")) != wanted["width"]:
+                asked += (
+                    wanted["width"] - width
+                )  # windows have frames, and a least width: so pages are magnified
                 raise Refused(f"The page is {width} pixels wide.")
 
         patiently(fit)
@@ -156,9 +163,9 @@ class Driven(Person):
     def visit(self, path: str = "/") -> None:
         self.tell("url", url=self.site.url + path)
 
-    def see(self, selector: str, text: str = "") -> str:
-        """Return what is visible and begins with a text; of a label, its field."""
-        (element,) = self.tell("execute/sync", script=FIND, args=[selector, text]).values()
+    def see(self, selector: str, text: str = "", *, anywhere: bool = False) -> str:
+        """Return what is visible and begins with a text, or has it anywhere; of a label, its field."""
+        (element,) = self.tell("execute/sync", script=FIND, args=[selector, text, anywhere]).values()
         return element
 
     def click(self, english: str) -> None:
@@ -186,4 +193,4 @@ class Driven(Person):
         patiently(lambda: self.see("h1, h2", self.word(english)))
 
     def reads(self, english: str) -> None:
-        patiently(lambda: self.see("main *", self.word(english)))
+        patiently(lambda: self.see("main *", self.word(english), anywhere=True))

@@ -16,13 +16,11 @@ from voting_site.accounts.numbers import kind_of, normal_identifier, normal_numb
 
 LABELS = {
     "rpps": _("RPPS number"),
-    "professional_number": _("Professional order number"),
+    "professional_number": _("Ordre registration number"),
 }
 WHERE = {
     "rpps": _("RPPS: 11 digits, on your CPS card or under the bar code on your prescriptions."),
-    "professional_number": _(
-        "Professional order: 4 to 6 digits, on your order’s card, without the department."
-    ),
+    "professional_number": _("Ordre: 4 to 6 digits, on your Ordre card, without the département number."),
 }
 UNKEPT = {"autocomplete": "off", "spellcheck": "false"}
 
@@ -37,7 +35,7 @@ class NumberForm(forms.Form):
     """The professional number that completes every way to sign in, asked for by the name of what the site knows."""
 
     number = forms.CharField(
-        label=_("RPPS or professional order number"),
+        label=_("RPPS or Ordre number"),
         max_length=30,
         widget=forms.TextInput({**UNKEPT, "inputmode": "numeric"}),
     )

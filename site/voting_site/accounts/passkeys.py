@@ -103,6 +103,7 @@ def add(request: HttpRequest) -> HttpResponse:
         account,
         _("A passkey was added to your account"),
         _("A passkey was added to your voting account. If this was not you, call the help desk now."),
+        phone_first=True,  # an intruder may have come in through the mailbox
     )
     return redirect("/profile/?passkey=added")
 

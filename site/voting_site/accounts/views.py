@@ -40,6 +40,7 @@ SIGNED_OUT = {
     "signed-out": "/signed-out/",
     "idle": "/signed-out/?idle",
     "everywhere": "/signed-out/?everywhere",
+    "here": "/signed-out/?here",
 }
 
 
@@ -171,7 +172,7 @@ def _sign_out(request: HttpRequest) -> HttpResponse:
     how = next((one for one in SIGNED_OUT if one in request.POST), "signed-out")
     if how == "everywhere":
         if not isinstance(request.user, User) or request.user.is_staff:
-            how = "idle"  # this session had ended, so it can end no others
+            how = "here"  # this session had ended, so it can end no others
         else:
             sign_out_everywhere(request.user)
     logout(request)

@@ -4,7 +4,9 @@
 from __future__ import annotations
 
 import logging
+import math
 import threading
+import time
 from collections.abc import Callable
 from datetime import timedelta
 
@@ -21,12 +23,13 @@ from evote.record.event_details import read_detail
 from voting_site.accounts.sending import mail_now
 from voting_site.hours import language
 from voting_site.models import Report
-from voting_site.office.examining import UNCHECKED, Finding
+from voting_site.office.examining import NOTICE, REFUSED, UNCHECKED, Finding
 
 AGAIN = timedelta(minutes=1)
-SAME_ALERT = timedelta(minutes=10)
+SAME_ALERT = 600  # seconds
 log = logging.getLogger("voting_site")
 _raising = threading.Lock()
+_raised: dict[tuple[str, str, str], float] = {}
 
 
 def beside(work: Callable[..., object], *given: object) -> threading.Thread:
@@ -46,13 +49,18 @@ def beside(work: Callable[..., object], *given: object) -> threading.Thread:
 
 
 def raise_alert(election: str, found: Finding) -> None:
-    """Tell the bureau of something noticed during a vote; of the same thing, once in ten minutes."""
+    """Tell the bureau of something noticed during a vote; of the same thing, once in ten minutes per process."""
 
     def once() -> None:
         with _raising:
-            recent = Report.objects.filter(election=election, actor="", time__gt=timezone.now() - SAME_ALERT)
-            if [found] not in recent.values_list("findings", flat=True):
-                file_report(Report(election=election, findings=[found]))
+            key = (election, found["kind"], found["en"])
+            if time.monotonic() < _raised.get(key, -math.inf) + SAME_ALERT:
+                return
+            _raised[key] = time.monotonic()
+        minute = timezone.now().replace(
+            second=0, microsecond=0
+        )  # a voter was here: no finer than the register
+        file_report(Report(election=election, time=minute, findings=[found]))
 
     beside(once)
 
@@ -89,9 +97,18 @@ def _mail(report: Report) -> bool:
     subjects, bodies = [], []
     for code, _name in settings.LANGUAGES:
         with override(code):
-            kinds = dict.fromkeys(one["kind"] for one in report.findings if one["kind"] != UNCHECKED)
-            words = [say_in(language(), read_detail(kind, str)) for kind in kinds]
-            subjects.append(_("Alert on the voting site") if kinds else _("A check could not be completed"))
-            told = {"report": report, "kinds": words, "address": settings.SITE_ADDRESS}
+            kinds = dict.fromkeys(one["kind"] for one in report.findings)
+            grave = not kinds.keys() <= {UNCHECKED, NOTICE}
+            subjects.append(_("Alert on the voting site") if grave else _("A check needs attention"))
+            told = {"report": report, "kinds": [*map(_in_words, kinds)], "address": settings.SITE_ADDRESS}
             bodies.append(render_to_string("office/alert.txt", told))
     return mail_now(EmailMessage(" / ".join(subjects), "\n".join(bodies), to=settings.ALERTS_TO))
+
+
+def _in_words(kind: str) -> str:
+    ours = {
+        UNCHECKED: _("the check could not be completed, which says nothing about the election"),
+        NOTICE: _("a file was repaired, or part of the check could not be made"),
+        REFUSED: _("the election’s files or settings were refused"),
+    }
+    return ours.get(kind) or say_in(language(), read_detail(kind, str))

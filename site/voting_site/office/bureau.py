@@ -10,6 +10,7 @@ from datetime import timedelta
 from typing import Any
 
 from django.conf import settings
+from django.db.models import Q, QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
@@ -27,7 +28,7 @@ from voting_site.hours import clock, language, moment
 from voting_site.models import Help, Look, Report
 from voting_site.office import turnout, watch
 from voting_site.office.alerts import beside
-from voting_site.office.examining import UNCHECKED
+from voting_site.office.examining import NOTICE, UNCHECKED
 from voting_site.office.officers import bureau_only
 
 PATIENCE = 25  # seconds that the button waits; a longer check goes on by itself
@@ -72,6 +73,9 @@ def _election(request: HttpRequest, place: Place) -> dict[str, Any]:
         "chart": turnout.by_hour(place, request.GET.get("day", ""), request.GET.get("contest", "")),
         "timeline": _timeline(place),
         "check": watch.last_check(place),
+        "found": [
+            (one.time, found[language()]) for one in _with_findings(place)[:HISTORY] for found in one.findings
+        ],
         "checking": watch.is_checking(place),
         "next_check": moment(due) if due else None,
     }
@@ -98,25 +102,29 @@ def _timeline(place: Place) -> list[tuple[str, str, str]]:
 
 
 def _findings(place: Place) -> Iterator[Point]:
-    """Yield the last day's alerts, and what the last check found. One that could not be made withdraws nothing."""
-    reports = Report.objects.filter(election=place.name)
-    shown = list(reports.filter(actor="", time__gt=timezone.now() - DAY)[:HISTORY])
-    for number, report in enumerate(reports.exclude(actor="")[:HISTORY]):
-        shown += [report] if number == 0 or not report.unchecked else []
-        if not report.unchecked:
-            break
-    for report in shown:
-        for found in report.findings:
-            told = {"time": clock(report.time), "text": found[language()]}
-            if found["kind"] == UNCHECKED:
-                yield Point(
-                    _(
-                        "The check of %(time)s could not be completed, which says nothing about the election. %(text)s"
-                    )
-                    % told
+    """Yield what the last check found, and all else of the last day; each thing once, with when it was last seen."""
+    last = watch.last_check(place)
+    recent = _with_findings(place).filter(Q(time__gt=timezone.now() - DAY) | Q(pk=last.pk if last else 0))
+    latest = {found[language()]: (report, found) for report in reversed(recent) for found in report.findings}
+    for text, (report, found) in latest.items():
+        told = {"time": clock(report.time), "text": text}
+        if found["kind"] == UNCHECKED:
+            yield Point(
+                _(
+                    "The check of %(time)s could not be completed, which says nothing about the election. %(text)s"
                 )
-            else:
-                yield Point(_("Found on %(time)s: %(text)s") % told, grave=True)
+                % told
+            )
+        else:
+            yield Point(_("Found on %(time)s: %(text)s") % told, grave=found["kind"] != NOTICE)
+    if settings.CHECK_MINUTES and place.box.phase == Phase.OPEN:
+        since = last.time if last else moment(place.record.read(layout.OPEN, Opening).time)
+        if timezone.now() - since > timedelta(minutes=2 * settings.CHECK_MINUTES + 10):
+            yield Point(_("No integrity check has finished since %(time)s.") % {"time": clock(since)})
+
+
+def _with_findings(place: Place) -> QuerySet[Report]:
+    return Report.objects.filter(election=place.name).exclude(findings=[])
 
 
 def _steps_due(place: Place) -> Iterator[Point]:
@@ -152,16 +160,8 @@ def _service() -> Iterator[Point]:
             % {"count": count}
         )
     if count := Help.objects.filter(time__gt=day_ago).count():
-        text = ngettext(
-            "The help desk has acted on an account %(count)s time in 24 hours.",
-            "The help desk has acted on accounts %(count)s times in 24 hours.",
-            count,
-        )
+        text = _("Help desk actions on accounts in the last 24 hours: %(count)s.")
         yield Point(text % {"count": count}, link="#helped")
     if count := Look.objects.filter(time__gt=day_ago).count():
-        text = ngettext(
-            "The attendance list has been consulted %(count)s time in 24 hours.",
-            "The attendance list has been consulted %(count)s times in 24 hours.",
-            count,
-        )
+        text = _("Attendance look-ups in the last 24 hours: %(count)s.")
         yield Point(text % {"count": count}, link="/bureau/attendance/#looks")

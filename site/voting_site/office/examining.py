@@ -10,10 +10,15 @@ from evote import BallotBox
 from evote.box.alerts import Alert
 from evote.errors import REFUSALS, EvoteError
 from evote.languages import say_in
+from evote.notices import gathered
 from evote.phrases import Phrase
 
 UNCHECKED = "unchecked"
 """The kind of finding that says nothing about the election: the check could not be made."""
+REFUSED = "refused"
+"""The kind of a refusal to open the election at all."""
+NOTICE = "notice"
+"""The kind of a repair that was made on the way, or of a part that could not be checked."""
 Finding = dict[str, str]
 
 
@@ -29,12 +34,18 @@ def finding_of(alert: Alert) -> Finding:
 
 
 def examine(folder: str, actor: str) -> list[Finding]:
-    """Check an election."""
+    """Check an election; return what is wrong, and what was repaired or left unchecked."""
+    with gathered() as noticed:
+        found = _alerts(folder, actor)
+    return found + [finding(NOTICE, sentence) for sentence in noticed.sentences.values()]
+
+
+def _alerts(folder: str, actor: str) -> list[Finding]:
     try:
         with BallotBox.open(folder) as box:
             return [finding_of(alert) for alert in box.check_integrity(actor=actor).alerts]
     except REFUSALS as error:
-        return [finding("record-wrong", error)]
+        return [finding(REFUSED, error)]
     except (EvoteError, OSError) as error:
         return [finding(UNCHECKED, error)]
 

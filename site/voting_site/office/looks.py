@@ -16,7 +16,7 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_http_methods
 
 from evote.box import Phase
-from evote.errors import REFUSALS
+from evote.errors import NotEligible
 from voting_site.accounts.forms import UNKEPT
 from voting_site.accounts.limits import LOOKS, within_limit
 from voting_site.accounts.numbers import kind_of, normal_number
@@ -80,7 +80,7 @@ def _marks(voter: str) -> list[tuple[str, bool]]:
     """Return each of a voter's contests that is being voted on, and whether they have voted in it."""
     marks = []
     for place in places():
-        with suppress(*REFUSALS):  # not on this roll
+        with suppress(NotEligible):
             states = place.box.status(voter) if place.box.phase in VOTING else {}
             marks += [(place.contest(contest).title, state == "voted") for contest, state in states.items()]
     return marks

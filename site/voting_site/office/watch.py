@@ -5,21 +5,21 @@ from __future__ import annotations
 
 import asyncio
 import json
+import os
 import subprocess
 import sys
 import time
 from collections.abc import AsyncIterator, Iterator
-from contextlib import asynccontextmanager, contextmanager
+from contextlib import asynccontextmanager, contextmanager, suppress
+from pathlib import Path
 
 from django.conf import settings
-from django.db import connection
+from django.db import DatabaseError, connection
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.box import Phase
 from evote.files import lock_file
-from evote.record import layout
-from evote.record.acts import Opening
 from voting_site.box import Place, places
 from voting_site.models import Report
 from voting_site.office.alerts import beside, file_report, mail_overdue
@@ -28,7 +28,8 @@ from voting_site.office.examining import UNCHECKED, Finding
 SERVICE = "service"
 """The actor of checks that start by themselves."""
 EVERY = 15  # seconds between looks at the clock
-CLEARANCE = 60  # seconds
+CLEARANCE, MOST_CLEARANCE = 60, 300  # seconds that are kept free before a publication
+LONGEST = 1800  # seconds, after which a check is stopped: it keeps the log locked
 
 
 def last_check(place: Place) -> Report | None:
@@ -40,11 +41,16 @@ def next_check(place: Place) -> float | None:
     """Return when the next check starts by itself, if one does."""
     if not settings.CHECK_MINUTES or place.box.phase != Phase.OPEN:
         return None
-    last, election = last_check(place), place.box.public
-    since = last.time.timestamp() if last else place.record.read(layout.OPEN, Opening).time
+    election, now, seconds = place.box.public, time.time(), 0
+    with suppress(DatabaseError):  # a check is most wanted then
+        seconds = last.seconds if (last := last_check(place)) else 0
+    with lock_file(_lock_of(place)):  # makes it, the first time
+        since = _lock_of(place).stat().st_mtime
     return first_free(
-        max(time.time(), since + 60 * settings.CHECK_MINUTES),
-        CLEARANCE + 2 * (last.seconds if last else 0),
+        now
+        if since > now + CLEARANCE
+        else max(now, since + 60 * settings.CHECK_MINUTES),  # the clock went back
+        min(CLEARANCE + 2 * seconds, MOST_CLEARANCE),
         election.publication_times,
         election.timetable.closes,
     )
@@ -61,10 +67,15 @@ def first_free(due: float, needed: float, publications: tuple[int, ...], closes:
     return due if due + needed < closes else None
 
 
+def _lock_of(place: Place) -> Path:
+    """Return the file that a running check locks. Its time is that of the last start, whatever the database does."""
+    return place.folder / "private" / "checking.lock"
+
+
 @contextmanager
 def _turn(place: Place) -> Iterator[bool]:
     """Yield whether no other check of this election is running, in any process."""
-    with lock_file(place.folder / "private" / "checking.lock") as take:
+    with lock_file(_lock_of(place)) as take:
         for _attempt in range(3):  # a page that asks `is_checking` holds it for an instant
             if free := take(wait=False):
                 break
@@ -78,13 +89,14 @@ def is_checking(place: Place) -> bool:
         return not free
 
 
-def check(place: Place, actor: str = SERVICE) -> None:
-    """Check an election and report to the bureau, unless a check is running already."""
+def check(place: Place, officer: str = "") -> None:
+    """Check an election and report to the bureau, unless a check is running; without an officer, only if it is due."""
     with _turn(place) as free:
-        if not free or (actor == SERVICE and not _is_due(place)):
+        if not free or not (officer or _is_due(place)):
             return
+        os.utime(_lock_of(place))
         connection.close()  # others need it, and there are few
-        begun = time.monotonic()
+        actor, begun = officer or SERVICE, time.monotonic()
         findings = _examined(place, actor)
         seconds = round(time.monotonic() - begun)
         file_report(Report(election=place.name, actor=actor, findings=findings, seconds=seconds))
@@ -98,13 +110,15 @@ def _is_due(place: Place) -> bool:
 def _examined(place: Place, actor: str) -> list[Finding]:
     command = [sys.executable, "-m", "voting_site.office.examining", str(place.folder), actor]
     try:
-        done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, check=True)
+        done = subprocess.run(
+            command, stdin=subprocess.DEVNULL, capture_output=True, check=True, timeout=LONGEST
+        )
         return list(json.loads(done.stdout))
-    except (OSError, ValueError, subprocess.CalledProcessError):
+    except (OSError, ValueError, subprocess.SubprocessError):
         found = {"kind": UNCHECKED}
         for code, _name in settings.LANGUAGES:
             with override(code):
-                found[code] = _("The program that checks was interrupted.")
+                found[code] = _("The checking program was interrupted, or took too long.")
         return [found]
 
 

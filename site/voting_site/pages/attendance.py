@@ -70,9 +70,14 @@ class Attendance:
         return [(label, value) for label, value in facts if value]
 
     @property
+    def token(self) -> str:
+        """The note as addresses hold it."""
+        return encode_base64url(self.signed)
+
+    @property
     def link(self) -> str:
         """The address at which it is checked."""
-        return f"{settings.SITE_ADDRESS}{reverse('check-attendance')}?proof={encode_base64url(self.signed)}"
+        return f"{settings.SITE_ADDRESS}{reverse('check-attendance')}?proof={self.token}"
 
 
 def as_pdf(proof: Attendance) -> bytes:
@@ -84,13 +89,13 @@ def as_pdf(proof: Attendance) -> bytes:
         "accent": settings.ACCENT,
         "organiser": settings.ORGANISER,
         "title": _("Proof of attendance"),
-        "test": _("Test election: it binds nobody.") if proof.is_test else "",
+        "test": _("Test election. Results are not binding.") if proof.is_test else "",
         "lead": _("The person named below has voted. This document says nothing about their choice."),
         "facts": proof.facts,
         "heading": _("Check this document"),
         "how": _(
             "Scan the QR code, or open this file on the page below. The site checks the election’s signature "
-            "and shows who voted."
+            "and shows the voter’s name."
         ),
         "page": proof.link.partition("?")[0],
         "link": proof.link,

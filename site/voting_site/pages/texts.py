@@ -47,8 +47,10 @@ class Text:
 
     @property
     def has_gaps(self) -> bool:
-        """Whether something in square brackets is left to fill in."""
-        return bool(re.search(r"\[[^\]\n]+\](?!\()", self.source))
+        """Whether one of the model's placeholders, in square brackets, is left to fill in."""
+        model = (PACKAGE / "texts" / self.file.name).read_text(encoding="utf-8")
+        text = " ".join(self.source.split())
+        return any(" ".join(gap.split()) in text for gap in re.findall(r"\[[^\]]+\]", model))
 
     @property
     def html(self) -> SafeString:

@@ -97,10 +97,14 @@ find("#check").addEventListener("submit", (event) => {
 });
 find("#check button").disabled = false; // before, the browser would send the form itself
 verdict.replaceChildren();
-const given = location.hash.slice(1) || window.name; // of a QR code, or of the page of the vote
-if (given) {
+/** Check the reference that a QR code or the receipt has brought along. */
+function take() {
+  const given = location.hash.slice(1) || window.name;
+  if (!given || given === "main") return;
   field.value = given;
   window.name = "";
   history.replaceState(null, "", location.pathname);
   answer();
 }
+addEventListener("hashchange", take); // another QR code, in the same tab
+take();

@@ -96,7 +96,7 @@ async function sendAttendance(event) {
   const asked = event.target;
   const answer = await fetch(asked.action, { method: "POST", body: new FormData(asked) }).catch(() => ({ ok: false }));
   const button = asked.querySelector("button");
-  if (!answer.ok) return (button.textContent = button.dataset.failed);
+  if (!answer.ok || answer.redirected) return (button.textContent = button.dataset.failed);
   asked.hidden = true;
   asked.nextElementSibling.hidden = false;
 }

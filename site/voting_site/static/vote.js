@@ -195,7 +195,7 @@ const tellUnsent = (error) => tell(error.passing ? { kind: "Unsent" } : error);
 function tell(error) {
   const refused = error instanceof Refused;
   const doubt = error.check?.startsWith("REF-") ? "Receipt" : "Unverified"; // the latter before sending or after
-  const kind = refused ? (ballot ? doubt : "Refused") : (error.kind ?? "Other");
+  const kind = refused ? (ballot ? doubt : "Refused") : (error.kind ?? "Device");
   const texts = [...find("#texts").content.children];
   const text = [error.check, kind, "Other"].map((name) => texts.find((one) => one.dataset.for === name)).find(Boolean);
   find("#alert").replaceChildren(...text.cloneNode(true).childNodes, refused ? ` (${error.check})` : "");

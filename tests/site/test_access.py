@@ -1,0 +1,204 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Every page can be used by everybody: by screen reader, by keyboard, in large text, on a phone, on a slow network."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+from collections.abc import Iterator
+from itertools import product
+from pathlib import Path
+
+import httpx
+import pytest
+from playwright.sync_api import Browser, Locator, expect
+
+from support import tour
+from support.browsing import LARGE, PHONE, Person, VotingSite, voting_site
+
+AXE = "axe-core@4.14.1"
+DEVICES = {"phone": PHONE, "large": LARGE}
+ALWAYS = (("fr", "phone", "3"), ("en", "large", "1"))
+LAYOUT = """const spilling = [...document.querySelectorAll("body *")].filter((one) =>
+  one.checkVisibility() && !one.closest(".unseen, .skip, svg") && one.getBoundingClientRect().right > arguments[0] + 1);
+return [spilling.map((one) => one.outerHTML.slice(0, 80)), document.querySelector("header").offsetHeight];"""
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
+    with voting_site(tmp_path_factory.mktemp("site") / "open") as served:
+        yield served
+
+
+@pytest.fixture(scope="module")
+def axe(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Fetch the program that finds barriers."""
+    if shutil.which("npm") is None:
+        missing = pytest.fail if "EVOTE_REQUIRE_BROWSER" in os.environ else pytest.skip
+        missing("There is no npm here.")
+    folder = tmp_path_factory.mktemp("axe")
+    subprocess.run(
+        ["npm", "install", "--silent", "--ignore-scripts", "--no-audit", "--no-fund", AXE],
+        cwd=folder,
+        check=True,
+    )
+    return folder / "node_modules" / "axe-core" / "axe.min.js"
+
+
+def barriers(person: Person, axe: Path) -> list[tuple[str, object]]:
+    """Return which of all axe-core's rules the page breaks, and what does not fit the screen."""
+    person.page.wait_for_load_state()
+    person.page.add_script_tag(path=axe)
+    found = person.page.evaluate(
+        "axe.run({resultTypes: ['violations', 'incomplete'], rules: {'target-size': {enabled: true}}})"
+    )
+    assert found["passes"]
+    faults = [(one["id"], [node["html"] for node in one["nodes"]]) for one in found["violations"]]
+    faults += [  # text of the colour of its ground is no violation to axe, but something to look at
+        ("unseen", [node["html"]])
+        for one in found["incomplete"]
+        for node in one["nodes"]
+        if any((check["data"] or {}).get("messageKey") == "equalRatio" for check in node["any"])
+    ]
+    screen = person.page.viewport_size
+    spilling, header = person.run(LAYOUT, screen["width"])
+    faults += [("too wide", spilling)] if spilling else []
+    return faults + (
+        [("header", header)] if screen == PHONE["viewport"] and header > 0.12 * screen["height"] else []
+    )
+
+
+@pytest.mark.parametrize(
+    ("language", "device", "size"),
+    [
+        pytest.param(*one, marks=() if one in ALWAYS else pytest.mark.slow)
+        for one in product(("fr", "en"), DEVICES, "123")
+    ],
+)
+def test_no_page_has_a_barrier(
+    browser: Browser, axe: Path, tmp_path: Path, language: str, device: str, size: str
+) -> None:
+    def somebody(site: VotingSite) -> Person:
+        context = browser.new_context(**DEVICES[device], bypass_csp=True, reduced_motion="reduce")
+        person = Person(context, site, "anna", language)
+        person.visit(f"/?lang={language}&text={size}")
+        expect(person.page.locator("html")).to_have_attribute("data-text", size)
+        return person
+
+    references: list[str] = []
+    with voting_site(tmp_path / "open") as site:
+        voter, officer = somebody(site), somebody(site)
+        found = {page: barriers(voter, axe) for page in tour.the_guide(voter, references)}
+        found |= {page: barriers(officer, axe) for page in tour.the_office(officer)}
+        site.count()
+        found |= {page: barriers(voter, axe) for page in tour.after_the_count(voter, references[0])}
+        voter.open_menu()
+        found["menu"] = barriers(voter, axe)
+        assert len(found) == 41
+        assert {page: faults for page, faults in found.items() if faults} == {}
+        voter.run("document.querySelector('main h2').outerHTML = '<img src=data:,>'")
+        assert "image-alt" in dict(barriers(voter, axe))
+
+
+def test_the_page_before_the_opening_has_no_barrier(browser: Browser, axe: Path, tmp_path: Path) -> None:
+    long_name = "Direction générale des établissements publics et de leurs personnels médicaux"
+    with voting_site(tmp_path / "sealed", opens_in=86400, ORGANISER=long_name, ACCENT="#b0213a") as site:
+        for device in DEVICES.values():
+            person = Person(browser.new_context(**device, bypass_csp=True), site, "anna", "fr")
+            for language, size in product(("fr", "en"), "123"):
+                person.visit(f"/?lang={language}&text={size}")
+                assert barriers(person, axe) == []
+
+
+def test_a_keyboard_is_enough_to_vote(site: VotingSite, browser: Browser) -> None:
+    lina = Person(browser.new_context(**LARGE), site, "lina", "en")
+    keys = lina.page.keyboard
+
+    def go_to(place: Locator) -> None:
+        expect(place).to_be_visible()
+        for _ in range(60):
+            keys.press("Tab")
+            if place.evaluate("one => one === document.activeElement"):
+                return
+        raise AssertionError("the keyboard does not get there")
+
+    lina.visit("/sign-in/")
+    go_to(lina.field("Voting identifier"))
+    keys.type(lina.identity["identifier"])
+    go_to(lina.field("RPPS or Ordre number"))
+    keys.type(lina.identity["number"])
+    before = site.now()
+    keys.press("Enter")
+    lina.heading("Enter your sign-in code")
+    go_to(lina.field("Sign-in code"))
+    keys.type(lina.code_sent(before))
+    keys.press("Enter")
+    lina.heading("Hello")
+    go_to(lina.find("Vote"))
+    keys.press("Enter")
+    go_to(lina.page.get_by_role("radio").first)
+    keys.press("ArrowDown")
+    go_to(lina.find("Continue"))
+    keys.press("Enter")
+    expect(lina.page.locator(".chosen strong")).to_have_text("CMH – INPH – SNAM-HP")
+    go_to(lina.find("Confirm my vote"))
+    keys.press("Enter")
+    lina.heading("You have voted!")
+    expect(lina.page.locator("#receipt h1")).to_be_focused()
+    go_to(lina.find("Save my receipt"))
+    go_to(lina.find("Copy the reference"))
+    keys.press("Enter")
+    lina.reads("Copied")
+    go_to(lina.page.locator("#sign-out"))
+    keys.press("Enter")
+    lina.heading("You are signed out")
+
+
+@pytest.mark.parametrize(("name", "language"), [("hugo", "fr"), ("paul", "en")])
+def test_three_pages_lead_to_a_receipt_whose_first_screen_has_all_that_matters(
+    site: VotingSite, browser: Browser, name: str, language: str
+) -> None:
+    """The screen is what a phone of 844 pixels leaves between the browser's bars."""
+    voter = Person(
+        browser.new_context(**PHONE | {"viewport": {"width": 390, "height": 664}}), site, name, language
+    )
+    voter.visit(f"/?lang={language}")
+    voter.sign_in()
+    voter.click("Vote")
+    voter.click("Continue")
+    voter.reads("First choose a list")
+    voter.choose("blank")
+    voter.find("Confirm my vote").dispatch_event("click", {"detail": 2})  # the second half of a double tap
+    expect(voter.find("Change my choice")).to_be_enabled()
+    voter.confirm()
+    for seen in (
+        voter.page.locator(".code"),
+        voter.find("Save my receipt"),
+        voter.find("Go to the next ballot"),
+    ):
+        expect(seen).to_be_in_viewport(ratio=1)
+    voter.click("Go to the next ballot")
+    voter.reads("You have not saved your receipt")
+    voter.click("Continue without saving")
+    voter.reads("Choose one list, or vote blank.")
+
+
+def test_a_first_visit_weighs_under_80_kb(site: VotingSite, browser: Browser) -> None:
+    """Counted as sent, with headers, font and emblem; the pages that load the encryption client are apart."""
+    for path in ("/", "/sign-in/", "/lists/", "/program/", "/personal-data/"):
+        person = Person(browser.new_context(**PHONE), site, "anna", "fr")
+        person.page.goto(site.url + path, wait_until="networkidle")
+        sizes = [request.sizes() for request in person.sent]
+        assert any(request.url.endswith(".woff2") for request in person.sent)
+        assert sum(one["responseBodySize"] + one["responseHeadersSize"] for one in sizes) < 80_000, path
+
+
+def test_the_style_sheet_in_a_page_is_allowed_and_no_other(site: VotingSite, browser: Browser) -> None:
+    page = browser.new_page()
+    page.goto(site.url)
+    page.evaluate(
+        "document.head.append(Object.assign(document.createElement('style'), {textContent: 'body {color: red}'}))"
+    )
+    expect(page.locator("body")).to_have_css("color", "rgb(23, 35, 43)")
+    assert "unsafe" not in httpx.get(site.url).headers["Content-Security-Policy"]
