@@ -55,9 +55,8 @@ def first_visits(browser, site, paths: list[str], runs: int) -> None:
         weight = sum(one["responseBodySize"] + one["responseHeadersSize"] for one in sizes)
         median = statistics.median(paints)
         floor = floor or median
-        print(
-            f"{path:36} {weight / 1000:5.1f} kB {median:5.0f} ms (worst {max(paints):.0f}), {median / floor:.2f} × text"
-        )
+        drawn = f"{median:5.0f} ms (worst {max(paints):.0f}), {median / floor:.2f} × plain text"
+        print(f"{path:22} {weight / 1000:5.1f} kB {drawn}")
     visitor.page.context.close()
 
 

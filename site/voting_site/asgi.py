@@ -6,6 +6,7 @@ from __future__ import annotations
 import os
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
+from typing import Any
 
 from a2wsgi import WSGIMiddleware
 from django.core.wsgi import get_wsgi_application
@@ -19,7 +20,7 @@ from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "voting_site.settings")
-pages = WSGIMiddleware(get_wsgi_application(), workers=16)
+pages: Any = WSGIMiddleware(get_wsgi_application(), workers=16)  # type: ignore[arg-type]
 
 import voting_site.urls  # noqa: E402, F401 - now, and not for the first voter
 from evote.web import publishing  # noqa: E402 - after Django is set up

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from functools import cache, cached_property
 from importlib import import_module
 from pathlib import Path
+from typing import cast
 
 from django.conf import settings
 from django.contrib.auth import get_user
@@ -119,7 +120,7 @@ def user_of(request: Request) -> User | AnonymousUser:
     try:
         asking = HttpRequest()
         asking.session = import_module(settings.SESSION_ENGINE).SessionStore(key)
-        return get_user(asking)
+        return cast("User | AnonymousUser", get_user(asking))
     finally:
         close_old_connections()
 

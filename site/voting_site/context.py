@@ -13,11 +13,13 @@ from datetime import datetime
 from typing import Any
 
 from django.conf import settings
+from django.contrib.auth.models import User
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.crypto import salted_hmac
 
 from evote.box import Phase
+from evote.box.service import VoterStatus
 from evote.errors import NotEligible, NotOpen
 from evote.manifest.model import Contest
 from voting_site.box import Place, places
@@ -118,7 +120,7 @@ class Scrutin:
 
 def scrutins(request: HttpRequest) -> Iterator[Scrutin]:
     """Yield the signed-in voter's scrutins, in the order of the manifests."""
-    if not request.user.is_authenticated or request.user.is_staff:
+    if not isinstance(request.user, User) or request.user.is_staff:
         return
     voter = request.user.get_username()
     for place in places():
@@ -132,7 +134,7 @@ def scrutins(request: HttpRequest) -> Iterator[Scrutin]:
                     yield Scrutin(place, contest, states[contest.id], now, voter)
 
 
-def connect(place: Place, voter: str, states: dict[str, str]) -> dict[str, str]:
+def connect(place: Place, voter: str, states: dict[str, VoterStatus]) -> dict[str, VoterStatus]:
     """Note that a voter is there: who is signed in at the hour of closing may finish all ballots (BOX-8)."""
     waiting = [contest for contest, state in states.items() if state == "not voted"]
     for contest in waiting:

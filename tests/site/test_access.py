@@ -19,7 +19,7 @@ from support.browsing import LARGE, PHONE, Person, VotingSite, voting_site
 
 AXE = "axe-core@4.14.1"
 DEVICES = {"phone": PHONE, "large": LARGE}
-ALWAYS = (("fr", "phone", "3"), ("en", "large", "1"))
+ALWAYS = ("fr", "phone", "3")
 LAYOUT = """const spilling = [...document.querySelectorAll("body *")].filter((one) =>
   one.checkVisibility() && !one.closest(".unseen, .skip, svg") && one.getBoundingClientRect().right > arguments[0] + 1);
 return [spilling.map((one) => one.outerHTML.slice(0, 80)), document.querySelector("header").offsetHeight];"""
@@ -72,7 +72,7 @@ def barriers(person: Person, axe: Path) -> list[tuple[str, object]]:
 @pytest.mark.parametrize(
     ("language", "device", "size"),
     [
-        pytest.param(*one, marks=() if one in ALWAYS else pytest.mark.slow)
+        pytest.param(*one, marks=() if one == ALWAYS else pytest.mark.slow)
         for one in product(("fr", "en"), DEVICES, "123")
     ],
 )

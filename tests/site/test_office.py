@@ -183,6 +183,7 @@ def test_nothing_stays_at_a_kiosk(kiosk: VotingSite, browser: Browser) -> None:
         page.clock.fast_forward(60_000)
         expect(start).to_be_visible()
         person.visit("/sign-in/")
+        assert page.locator(".passkey").count() == 0
         person.write("Voting identifier", "half typed")
         page.clock.fast_forward(130_000)
         expect(page).to_have_url(f"{kiosk.url}/")

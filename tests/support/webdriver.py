@@ -111,13 +111,23 @@ def firefox(profile: Path) -> Iterator[Tell]:
 
 
 @contextmanager
-def webkitgtk(_: Path) -> Iterator[Tell]:
+def webkitgtk(profile: Path) -> Iterator[Tell]:
     """Start WebKitGTK's MiniBrowser; yield what tells it a command."""
     screen, driver = installed("xvfb", "xvfb-run"), installed("webkit2gtk-driver", "WebKitWebDriver")
+    for toolkit in ("gtk-3.0", "gtk-4.0"):  # or its toolbar is wider than a phone
+        (profile / toolkit).mkdir()
+        (profile / toolkit / "gtk.css").write_text("* { min-width: 0; padding: 0; margin: 0; }")
     port = free_port()
     address = f"http://127.0.0.1:{port}/session"
     with running(
-        "env", "GDK_DPI_SCALE=1.5", screen, "-a", "-s", "-screen 0 2400x1600x24", driver, f"--port={port}"
+        "env",
+        f"XDG_CONFIG_HOME={profile}",
+        screen,
+        "-a",
+        "-s",
+        "-screen 0 1600x1200x24",
+        driver,
+        f"--port={port}",
     ):
 
         def tell(command: str, element: str = "", **body: Any) -> Any:
@@ -140,7 +150,7 @@ class Driven(Person):
         self.identity = PEOPLE[name]
         self.visit(f"/?lang={language}")
         wanted = device["viewport"]
-        asked = wanted["width"] * 3 // 2
+        asked = wanted["width"]
 
         def fit() -> None:
             nonlocal asked

@@ -8,6 +8,7 @@ before a voter who signs in (a whole hospital can vote from one), and what could
 from __future__ import annotations
 
 import time
+from typing import Any
 
 from django.db import transaction
 from django.db.models import F
@@ -42,7 +43,7 @@ def forgive(whom: str) -> None:
     Trial.objects.filter(**_key(whom), count__gt=0).update(count=F("count") - 1)
 
 
-def _key(whom: str) -> dict[str, str | int]:
+def _key(whom: str) -> dict[str, Any]:
     return {"what": salted_hmac("trials", whom, algorithm="sha256").hexdigest(), "hour": this_hour()}
 
 

@@ -26,6 +26,7 @@ class Account(models.Model):
     rpps = models.CharField(max_length=11, blank=True, db_index=True)
     phone = models.CharField(max_length=20, blank=True)
     openid_subject = models.CharField(max_length=200, blank=True, db_index=True)
+    passkeys: models.Manager[Passkey]
 
     def __str__(self) -> str:
         return f"Account {self.pk}"

@@ -43,16 +43,16 @@ def to_console(phone: str, text: str) -> None:
     sys.stdout.flush()
 
 
-def send_code(code: Code, typed: str, counted: str) -> None:
+def send_code(account: Account, code: Code, typed: str, counted: str) -> None:
     """Send a one-time code to the phone that is known, else by mail; note on the code what did not go as planned.
 
     Args:
-        code: Whose it is, and in which browsers.
+        code: In which browsers it is good.
         typed: What is to be typed.
         counted: The name under which it was counted.
     """
     text = _("Your sign-in code for the vote: %(code)s") % {"code": typed}
-    ways = _by_text(code.account, text) + _by_mail(code.account, _("Your sign-in code"), text)
+    ways = _by_text(account, text) + _by_mail(account, _("Your sign-in code"), text)
     beside = _codes[min(ways, key=_is_silent).service] if ways else _others
     beside.submit(_deliver, code, ways, counted)
 

@@ -144,7 +144,7 @@ def _read(row: dict[str, str], column: str, normal: Callable[[str], str]) -> str
 
 def _mail_address(cell: str) -> str:
     address = re.sub(r"^mailto:|^[^<@]*<(.*)>$", r"\1", cell)
-    User._meta.get_field("email").run_validators(address)  # noqa: SLF001 - Django documents it
+    User._meta.get_field("email").run_validators(address)  # type: ignore[union-attr]  # noqa: SLF001
     return address
 
 

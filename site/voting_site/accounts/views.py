@@ -57,7 +57,7 @@ def sign_in(request: HttpRequest) -> HttpResponse:
         counted = f"codes {identifier} {number}"
         code, typed = new_code(request, account, long=not within_limit(counted, CODES))
         if account and typed:
-            send_code(code, typed, counted)
+            send_code(account, code, typed, counted)
         return redirect("code")
     return render(request, "accounts/sign-in.html", {"form": form})
 
@@ -70,7 +70,8 @@ def code(request: HttpRequest) -> HttpResponse:
     if request.method == "GET" and last is None:
         return redirect("sign-in")
     if request.method == "POST" and form.is_valid():
-        if used := use_code(request, form.cleaned_data["code"]):
+        used = use_code(request, form.cleaned_data["code"])
+        if used and used.account:
             return enter(request, used.account, mailed=used.news == Code.News.MAILED)
         form.add_error(
             "code",

@@ -4,18 +4,20 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from typing import cast
 
 from django import forms
 from django.contrib.auth import login, update_session_auth_hash
 from django.contrib.auth.decorators import login_required, user_passes_test
 from django.contrib.auth.forms import AuthenticationForm, SetPasswordForm
-from django.contrib.auth.models import AnonymousUser, User
+from django.contrib.auth.models import AbstractBaseUser, User
 from django.core.exceptions import PermissionDenied
 from django.db import transaction
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_http_methods
+from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from voting_site.accounts.limits import within_limit
 
@@ -25,7 +27,9 @@ MISSES = 30
 def for_duty(permission: str) -> Callable[[Callable[..., HttpResponse]], Callable[..., HttpResponse]]:
     """Let officers with a duty in, tell others that it is not theirs, and ask everybody else who they are."""
 
-    def has_duty(user: User | AnonymousUser) -> bool:
+    def has_duty(user: object) -> bool:
+        if not isinstance(user, User):
+            return False
         if user.is_staff and not user.has_perm(permission):
             raise PermissionDenied
         return user.has_perm(permission)
@@ -47,13 +51,13 @@ class OfficerForm(AuthenticationForm):
         widget=forms.TextInput({"autocomplete": "one-time-code", "inputmode": "numeric"}),
     )
 
-    def confirm_login_allowed(self, user: User) -> None:
+    def confirm_login_allowed(self, user: AbstractBaseUser) -> None:
         """Refuse voters, and whoever has an authenticator and not its code."""
         super().confirm_login_allowed(user)
         with transaction.atomic():
-            device = user.totpdevice_set.select_for_update().first()
+            device = TOTPDevice.objects.filter(user=user).select_for_update().first()
             proven = device is None or device.verify_token(self.cleaned_data.get("code"))
-        if not (user.is_staff and proven):
+        if not (isinstance(user, User) and user.is_staff and proven):
             raise self.get_invalid_login_error()
 
 
@@ -83,7 +87,7 @@ def sign_in(request: HttpRequest) -> HttpResponse:
 @login_required(login_url="officer-sign-in")
 def office(request: HttpRequest) -> HttpResponse:
     """Let a new officer choose a password, and send all others to their page."""
-    officer = request.user
+    officer = cast("User", request.user)
     if officer.has_usable_password() or not officer.is_staff:
         return redirect("bureau" if officer.has_perm("voting_site.see_turnout") else "help-desk")
     form = SetPasswordForm(officer, request.POST or None)

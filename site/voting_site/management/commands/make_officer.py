@@ -9,6 +9,7 @@ import segno
 from django.contrib.auth.models import Permission, User
 from django.core.management.base import BaseCommand, CommandError
 from django.db import transaction
+from django_otp.plugins.otp_totp.models import TOTPDevice
 
 DUTIES = {"bureau": "see_turnout", "supervision": "see_turnout", "help-desk": "help_voters"}
 
@@ -16,6 +17,7 @@ DUTIES = {"bureau": "see_turnout", "supervision": "see_turnout", "help-desk": "h
 class Command(BaseCommand):
     """Makes an officer's account, or gives an officer a new password."""
 
+    requires_system_checks = ()  # they would load the whole site
     help = "Make an account of the election office, and print its password once; it is good for the first sign-in."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
@@ -37,10 +39,10 @@ class Command(BaseCommand):
         officer.last_login = None
         officer.save()
         officer.user_permissions.set([Permission.objects.get(codename=DUTIES[role])])
-        officer.totpdevice_set.all().delete()
+        TOTPDevice.objects.filter(user=officer).delete()
         self.stdout.write(f"Password of {name}, for the first sign-in: {password}")
         if not password_alone:
-            address = officer.totpdevice_set.create(name="authenticator").config_url
+            address = TOTPDevice.objects.create(user=officer, name="authenticator").config_url
             self.stdout.write(f"For their authenticator, to be scanned once: {address}")
             picture = io.StringIO()
             segno.make(address).terminal(picture, compact=True)
