@@ -105,10 +105,12 @@ def close_and_count(folder: Path) -> None:
         box.close_vote()
     hold_tally(folder / "election")
     configure(folder)
-    from django.core.management import execute_from_command_line
+    import django
+    from django.core.management import call_command
 
-    execute_from_command_line(["voting_site", "publish_results"])
-    print(f"http://localhost:{PORT}/results/ has the results, if the site is served.")
+    django.setup()
+    call_command("publish_results", stdout=io.StringIO())
+    print("The vote is closed and counted. The site's home page now leads to the results.")
     print(f"To verify them: evote verify {folder / 'election' / 'record'}")
 
 
@@ -153,7 +155,7 @@ def serve(folder: Path) -> None:
 
     execute_from_command_line(["voting_site", "migrate", "--verbosity", "0"])
     call_command(
-        "load_accounts", str(folder / "voters.csv"), stderr=io.StringIO()
+        "load_accounts", str(folder / "voters.csv"), stdout=io.StringIO(), stderr=io.StringIO()
     )  # the crowd has no accounts
     from voting_site.accounts.provider import serve_beside
 

@@ -168,6 +168,8 @@ def test_three_pages_lead_to_a_receipt_whose_first_screen_has_all_that_matters(
     voter.click("Vote")
     voter.click("Continue")
     voter.reads("First choose a list")
+    voter.choose("jeunes-medecins")
+    voter.page.go_back()
     voter.choose("blank")
     voter.find("Confirm my vote").dispatch_event("click", {"detail": 2})  # the second half of a double tap
     expect(voter.find("Change my choice")).to_be_enabled()

@@ -80,7 +80,7 @@ def test_every_code_is_good_that_a_browser_asked_for(site: VotingSite, texts: Pr
 def test_the_whole_message_may_be_pasted(site: VotingSite, texts: Provider) -> None:
     anna = Stranger(site)
     code = asked(anna, ANNA, texts, ANNA["phone"])
-    assert anna.enters(f"Your sign-in code for the vote: {code[:4]} {code[4:]}")
+    assert anna.enters(f"Vote 2027 – Your sign-in code for the vote: {code[:4]} {code[4:]}")
 
 
 def test_a_right_code_whose_answer_was_lost_signs_in_when_it_is_sent_again(

@@ -88,7 +88,7 @@ def test_three_voters_walk_the_whole_guide(own_site: VotingSite, browser: Browse
     anna = Person(browser.new_context(**PHONE), site, "anna", "fr")
     hugo = Person(browser.new_context(**LARGE), site, "hugo", "en")
     lina = Person(browser.new_context(**PHONE), site, "lina", "fr")
-    references, shapes = [], {}
+    references, codes, shapes = [], [], {}
     for person, contests in ((anna, "cspm-1 csn"), (hugo, "cspm-2 csn cd"), (lina, "cspm-3")):
         read_before_voting(person, contests.split()[0])
         if person is hugo:
@@ -101,13 +101,14 @@ def test_three_voters_walk_the_whole_guide(own_site: VotingSite, browser: Browse
         for place, contest in enumerate(contests.split()):
             expect(person.page).to_have_url(re.compile(f"/{contest}/$"))
             references.append(vote(person, tmp_path, blank=person is hugo and contest == "csn"))
+            codes.append(person.text("#receipt .code"))
             shapes[person, contest] = shape_without_choice(person, contest)
             states[place] = "voted"
             assert person.states() == states
             if "not voted" in states:
                 person.click("Go to the next ballot")
         ask_for_proof_of_attendance(person, contest)
-        check(person, references[-1], "All is well", by="service")
+        check(person, references[-1], "Your ballot is safely recorded", by="service")
         leave(person)
 
     assert shapes[anna, "csn"] == shapes[hugo, "csn"]  # a list, and blank
@@ -115,6 +116,9 @@ def test_three_voters_walk_the_whole_guide(own_site: VotingSite, browser: Browse
     site.count()
     lina.visit()
     lina.reads("The votes have been counted.")
+    lina.visit("/proof/")
+    tour.check(lina, codes[0], "A ballot with this tracking code")
+    expect(lina.page.locator("#verdict")).to_contain_text("CSPM, collège 1")
     for reference in references:
         check(lina, reference, "The ballot was found in the box.", by="device")
     verified = subprocess.run(
@@ -152,7 +156,7 @@ def recovered_identifier(person: Person) -> str:
     before = person.site.now()
     person.click("Send me my identifier")
     person.reads("If this number is on the roll")
-    return person.mail(before, "Your voting identifier").split()[-1].rstrip(".")
+    return person.mail(before, "Your voting identifier").partition(".")[0].split()[-1]
 
 
 def vote(person: Person, folder: Path, *, blank: bool) -> str:

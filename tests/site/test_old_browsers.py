@@ -103,4 +103,4 @@ def test_who_has_a_browser_that_cannot_read_the_program_is_told(site: VotingSite
     lina = Person(context, site, "lina", "en")
     lina.sign_in()
     lina.click("Vote")
-    lina.reads("The voting program is starting.")
+    lina.reads("If this message stays, reload the page")

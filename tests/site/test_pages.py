@@ -245,7 +245,9 @@ def stays_to_be_read(person: Person, text: str) -> None:
 def test_a_refusal_after_the_sign_out_stays_to_be_read(site: VotingSite, browser: Browser) -> None:
     anna = Person(browser.new_context(**LARGE), site, "anna", "en")
     at_the_recap(anna, "csn")
-    expect(anna.page.locator(".as:visible")).to_have_text("You are voting as Anna Lemaire (no. 1001).")
+    expect(anna.page.locator(".as:visible")).to_have_text(
+        "The attendance list will show Anna Lemaire, no. 1001 on the roll. Your choice stays secret."
+    )
     expect(anna.page.locator(".rare")).to_be_hidden()
     signed_out_while_sending(anna, arrives=False).continue_()
     stays_to_be_read(anna, "Your session has ended, and your ballot is not in the box.")
@@ -300,7 +302,7 @@ def test_the_page_says_what_the_client_found_and_no_more(
     paul.page.add_init_script(CLIENT % json.dumps(answers))
     at_the_recap(paul, "csn")
     expect(paul.page.locator(".as:visible")).to_have_text(
-        "You are voting as Paul Besson (no. 1004), with 64 votes."
+        "The attendance list will show Paul Besson, no. 1004 on the roll, with 64 votes."
     )
     paul.reads("Few voters have the same voting weight as you")
     paul.click("Confirm my vote")
@@ -347,7 +349,7 @@ def test_a_receipt_on_paper_or_in_a_file_names_neither_voter_nor_minute(
     with paul.page.expect_download() as saved:
         paul.click("Save my receipt")
     file = saved.value.path().read_text()
-    for text in (file.replace(site.url, ""), printed(paul)):
+    for text in (one.replace(site.url, "") for one in (file, printed(paul))):
         assert reference in "".join(text.split())
         for own in ("Paul", "Besson", "1004", "example.org", ":"):
             assert own not in text

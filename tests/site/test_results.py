@@ -124,6 +124,10 @@ def test_a_saved_page_checks_references_without_a_network(
         }
     )
     expect(page.locator("#verdict")).to_contain_text("The results are published")
+    page.locator("#saved").set_input_files(
+        {"name": "proof.pdf", "mimeType": "application/pdf", "buffer": b"%PDF-1.7"}
+    )
+    expect(page.locator("#reference-error")).to_contain_text("This is a PDF")
     assert_verdict(page, kept.code, "A ballot with this tracking code is in the ballot box")
     assert_verdict(page, lost.code, "No published ballot has this tracking code")
 

@@ -322,7 +322,7 @@ class Person:
         """Choose a list, or `blank`, and go on to the recap."""
         self.tick(choice)
         self.click("Continue")
-        self.heading("Your choice")
+        self.heading("Review your choice")
 
     def confirm(self) -> str:
         """Confirm the choice; return the reference that is shown."""

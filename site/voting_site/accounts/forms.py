@@ -98,4 +98,6 @@ class CodeForm(forms.Form):
                     "has just been sent to you."
                 )
             )
-        return re.sub("[^0-9]", "", self.cleaned_data["code"])
+        return re.sub(
+            "[^0-9]", "", self.cleaned_data["code"].rpartition(":")[2]
+        )  # a sender's name may have some

@@ -110,13 +110,23 @@ def _send(ways: list[Way], counted: str, then: list[Way]) -> bool:
     return False
 
 
+def signed(text: str) -> str:
+    """Return an email's text with who sends it, and whom to call."""
+    call = settings.SUPPORT_PHONE and _("Help desk: %(phone)s") % {"phone": settings.SUPPORT_PHONE}
+    return "\n".join(filter(None, (f"{text}\n\n-- ", settings.ORGANISER, settings.SITE_ADDRESS, call)))
+
+
 def _by_mail(account: Account, subject: str, text: str) -> list[Way]:
     address = account.user.email
-    return [Way(_mails, EmailMessage(subject, text, to=[address]).send)] if address else []
+    return [Way(_mails, EmailMessage(subject, signed(text), to=[address]).send)] if address else []
 
 
 def _by_text(account: Account, text: str) -> list[Way]:
-    return [Way(_texts, _send_text, (account.phone, text))] if account.phone and settings.SEND_TEXT else []
+    return (
+        [Way(_texts, _send_text, (account.phone, " – ".join(filter(None, (settings.ORGANISER, text)))))]
+        if account.phone and settings.SEND_TEXT
+        else []
+    )
 
 
 def _send_text(phone: str, text: str) -> None:

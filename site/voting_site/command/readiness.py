@@ -18,6 +18,7 @@ from voting_site.accounts.models import Account
 from voting_site.pages.texts import TITLES, text_of
 
 HEAVY_EMBLEM = 15_000  # bytes; with more, a first visit weighs over 80 kB
+LONG_NAME = 60
 TRIAL = "This is a test message from your voting site."
 
 
@@ -27,6 +28,10 @@ def report(email: str = "", phone: str = "") -> bool:
     click.echo("Before a real election:" if missing else "Nothing is missing.")
     for sentence in missing:
         click.echo(f"- {sentence}")
+    if not email:
+        click.echo(
+            f"Email goes through {settings.EMAIL_HOST}:{settings.EMAIL_PORT}. Try it with: evote-site check --email"
+        )
     return not missing
 
 
@@ -60,6 +65,8 @@ def _look() -> Iterator[str]:
     for name in ("ORGANISER", "SUPPORT_PHONE"):
         if not getattr(settings, name):
             yield f"{name} is empty."
+    if len(settings.ORGANISER) > LONG_NAME:
+        yield f"ORGANISER is cut short on phones. Keep it within {LONG_NAME} characters."
     if settings.EMBLEM and (size := settings.EMBLEM.stat().st_size) > HEAVY_EMBLEM:
         yield f"The emblem weighs {size // 1000} kB, which slows every first visit. Aim for 15 kB."
     for page in TITLES:

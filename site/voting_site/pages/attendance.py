@@ -29,7 +29,7 @@ from evote.encoding.base64url import decode_base64url, encode_base64url
 from evote.errors import REFUSALS
 from evote.record.attendance_note import FIRST_LINE, AttendanceNote
 from voting_site.accounts.limits import PROOFS_OF_ATTENDANCE, within_limit
-from voting_site.accounts.sending import send_mail
+from voting_site.accounts.sending import send_mail, signed
 from voting_site.box import Place, place_of, places
 from voting_site.digests import PACKAGE, in_groups
 from voting_site.hours import language, moment, written
@@ -143,7 +143,7 @@ def by_mail(request: HttpRequest, place: str, contest: str) -> HttpResponse:
         return render(request, "attendance.html", {"limit": True}, status=429)
     mail = EmailMessage(
         _("Your proof of attendance"),
-        render_to_string("attendance.txt", {"proof": proof}),
+        signed(render_to_string("attendance.txt", {"proof": proof})),
         to=[getattr(request.user, "email", "")],
     )
     mail.attach(_file_name(proof), as_pdf(proof), "application/pdf")

@@ -34,7 +34,7 @@ TITLES = {
 }
 MAX_BYTES = 1 << 20
 log = logging.getLogger("voting_site")
-markdown = MarkdownIt("commonmark", {"html": False}).disable("image")
+markdown = MarkdownIt("commonmark", {"html": False, "breaks": True}).disable("image")
 
 
 @dataclass(frozen=True)

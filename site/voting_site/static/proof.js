@@ -27,16 +27,23 @@ const clients = elections.map((one) => {
   return { client, counted: one.counted, open: () => client.open(one.election), opened: client.open(one.election) };
 });
 
+const manifestOf = async (one) => (await (one.opened = one.opened.catch(one.open))).manifest;
+
+/** Name a contest. */
+function where(manifest, contest) {
+  const { title, college } = manifest.contests.find(({ id }) => id === contest);
+  return [...new Set([manifest.event, title, college])].join(" – ");
+}
+
 /** Return what can be said of a reference or a code. */
 async function check(typed) {
+  if (typed.startsWith("%PDF")) return text("pdf");
   if (!/[\w-]{20}/.test(typed)) return checkCode(typed); // a reference has longer words, even if it was cut
   for (const one of clients) {
-    const { manifest } = await (one.opened = one.opened.catch(one.open));
+    const manifest = await manifestOf(one);
     try {
       const found = await one.client.check(typed);
-      const { title, college } = manifest.contests.find(({ id }) => id === found.contest);
-      const where = [...new Set([manifest.event, title, college])].join(" – ");
-      const said = about(found.overdue ? doubtOf(found) : found.presence, where);
+      const said = about(found.overdue ? doubtOf(found) : found.presence, where(manifest, found.contest));
       find(`[data-counted="${!one.counted}"]`, said)?.remove();
       find("time", said)?.append(written(new Date(found.publishBy * 1000)));
       if (found.by === "service" && found.presence !== "unread") said.append(text("service"));
@@ -57,39 +64,43 @@ async function checkCode(typed) {
   } catch {
     return text(/^\d{8}(\d{8})?$/.test(typed.replace(/\s/g, "")) ? "sign-in" : "mistyped");
   }
-  const found = [];
-  for (const { client } of clients) {
-    const { ballots } = await client.find(typed);
+  for (const one of clients) {
+    const { ballots } = await one.client.find(typed);
     if (!ballots) return text("early");
-    found.push(...ballots);
+    if (!ballots.length) continue;
+    const manifest = await manifestOf(one);
+    const said = about("label", ...ballots.filter(({ contest }) => contest).map(({ contest }) => where(manifest, contest)));
+    find(`[data-counted="${!one.counted}"]`, said)?.remove();
+    return said;
   }
-  const places = found.filter(({ college }) => college).map(({ college, section }) => `${college}, ${section}`);
-  return found.length ? about("label", ...places) : text("nothing");
+  return text("nothing");
 }
 
 const failure = (error) => about(error.kind === "Unsupported" ? "unsupported" : "failed", ...(error.check ? [error.check] : []));
 
 let questions = 0;
 /** Show a verdict above the form, or what is wrong with the text beside its field. */
-async function answer() {
+async function answer(typed = field.value) {
   const question = ++questions;
   verdict.replaceChildren(text("checking"));
-  const said = await check(field.value).catch(failure);
+  const said = await check(typed).catch(failure);
   if (question !== questions) return;
   const wrong = said.matches("span");
   fault.replaceChildren(...(wrong ? [said] : []));
   verdict.replaceChildren(...(wrong ? [] : [said]));
   field.setAttribute("aria-invalid", wrong);
   field.parentElement.classList.toggle("wrong", wrong);
-  (wrong ? field : verdict).focus({ preventScroll: !wrong });
-  if (!wrong) scrollTo(0, 0);
+  (wrong ? field : verdict).focus({ preventScroll: true });
+  if (wrong) fault.scrollIntoView({ block: "center" });
+  else scrollTo(0, 0);
 }
 
 find("#saved")?.addEventListener("change", async ({ target }) => {
   if (!target.files.length) return;
-  field.value = await target.files[0].slice(0, MOST_BYTES).text();
+  const read = await target.files[0].slice(0, MOST_BYTES).text();
+  field.value = read.startsWith("%PDF") ? "" : read;
   target.value = "";
-  answer();
+  answer(read);
 });
 find("#check").addEventListener("submit", (event) => {
   event.preventDefault();

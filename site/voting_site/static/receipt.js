@@ -27,8 +27,13 @@ export function draw({ code, reference, sections, weight }, time) {
   const svg = encodeQR(qrText(reference, location.origin), "svg", { ecc: "medium", border: 4 });
   find(".qr").replaceChildren(new DOMParser().parseFromString(svg, "image/svg+xml").documentElement);
   const facts = [...document.querySelectorAll("#receipt dl > :not([hidden], .own)")]; // neither the voter nor the minute
-  const parts = [[find(".keep h2"), find(".code")], ...facts.map((one) => [...one.children])];
-  const lines = [...parts.flatMap((pair) => [...pair.map((one) => one.textContent.trim()), ""]), `${location.origin}/proof/`, ""];
+  const parts = [
+    [document.querySelector(".organiser"), find(".voted-now p"), document.querySelector(".test")],
+    [find(".keep h2"), find(".code")],
+    ...facts.map((one) => [...one.children]),
+    [find(".where-to-check"), find(".left-out")],
+  ];
+  const lines = parts.flatMap((part) => [...part.filter(Boolean).map((one) => one.textContent.trim()), ""]);
   URL.revokeObjectURL(find(".save").href);
   find(".save").href = URL.createObjectURL(new Blob(["\ufeff", lines.join("\n")], { type: "text/plain;charset=utf-8" }));
 }
@@ -52,7 +57,10 @@ export function offer(done) {
   const labels = onward.map((one) => one.textContent);
   const taken = () => {
     find(".unsaved").hidden = true;
-    onward.forEach((one, i) => (one.textContent = labels[i]));
+    for (const [i, one] of onward.entries()) {
+      one.textContent = labels[i];
+      one.classList.remove("second");
+    }
     done();
   };
   // Asked in the page, because phones do not ask before a page is left, and other browsers do not say why.
@@ -62,13 +70,15 @@ export function offer(done) {
       if (!find(".unsaved").hidden && event.detail < 2) return done();
       event.preventDefault();
       find(".unsaved").hidden = false;
+      find(".unsaved").scrollIntoView({ block: "nearest" });
       one.textContent = one.dataset.unsaved;
+      one.classList.add("second");
     });
   find(".save").addEventListener("click", () => {
     find(".saved").hidden = false;
     taken();
   });
-  find(".print").addEventListener("click", () => print());
+  for (const one of document.querySelectorAll(".print")) one.addEventListener("click", () => print());
   addEventListener("afterprint", taken);
   find(".open").addEventListener("click", () => open("/proof/", find(".reference").textContent)); // its name: addresses stay in histories
   find(".copy").addEventListener("click", async ({ target }) => {

@@ -43,16 +43,24 @@ function choose() {
     if (!option) return;
     const parts = option.querySelectorAll("label > span, .candidates");
     find(".chosen").replaceChildren(...[...parts].map((one) => one.cloneNode(true)));
+    history.pushState("recap", ""); // so that a phone's «back» leads to the lists, and not out of the ballot
     show("recap");
     introduce().catch(tell).finally(() => find(".preparing")?.toggleAttribute("hidden", true));
   });
   form.addEventListener("change", () => (find(".error", form).hidden = true));
-  find(".back").addEventListener("click", () => {
-    show("choice");
-    find(":checked", form).focus();
-  });
+  find(".back").addEventListener("click", back);
+  history.replaceState("choice", "");
+  addEventListener("popstate", ({ state }) => state === "choice" && back());
   find(".confirm").addEventListener("click", ({ detail }) => detail < 2 && confirmed()); // not a double click on «Continue»
   show("choice");
+}
+
+/** Go back to the lists, unless the vote is confirmed. */
+function back() {
+  if (!form.isConnected || !form.hidden || find(".back").disabled) return;
+  history.replaceState("choice", "");
+  show("choice");
+  find(":checked", form).focus();
 }
 
 /** Say in whose name the vote counts, and with which weight, before it can be confirmed. */
