@@ -82,6 +82,7 @@ def touches(browser, site) -> None:
         page.wait_for_url(f"**/{contest}/", wait_until="commit")
         page.locator("#starting").wait_for(state="attached")
         tap_until("#choice")
+        ready = page.evaluate("performance.now()") / 1000
         page.locator("[value=jeunes-medecins]").tap()
         page.locator("#choice .button").tap()
         tap_until(".confirm")
@@ -89,7 +90,9 @@ def touches(browser, site) -> None:
         tap_until("#receipt")
         page.wait_for_timeout(300)
         longest = page.evaluate("Math.max(16, ...seen.touches)")
-        print(f"ballot page, {contest:7} {taps + 3:4} touches, the slowest answered in {longest:.0f} ms")
+        print(
+            f"ballot {contest:7} ready in {ready:.1f} s; the slowest of {taps + 3} touches took {longest:.0f} ms"
+        )
 
 
 def main() -> None:

@@ -48,10 +48,11 @@ for waited in places():
 class Files(StaticFiles):
     """Files with the headers of pages: a download, or a program in a thread of its own, heeds none but its own.
 
-    A browser asks for them again each time: it would refuse an old program that it has kept, by its digest.
+    A browser keeps them for two minutes, so that the thread that encrypts need not fetch again what the page just
+    has. Not for longer: after an upgrade, it refuses an old program by its digest.
     """
 
-    headers = HEADERS | {"Cache-Control": "no-cache"}
+    headers = HEADERS | {"Cache-Control": "max-age=120"}
 
     async def check_config(self) -> None:
         """Accept a folder that is not there yet."""
@@ -63,7 +64,9 @@ class Files(StaticFiles):
         except HTTPException as error:
             response = PlainTextResponse(error.detail, error.status_code)
         response.headers.update(self.headers)
-        if path.endswith(".woff2"):  # or every page would change its font before the reader's eyes
+        if response.status_code >= 400:
+            response.headers["Cache-Control"] = "no-store"
+        elif path.endswith(".woff2"):  # or every page would change its font before the reader's eyes
             response.headers["Cache-Control"] = "max-age=86400"
         return response
 
@@ -71,10 +74,11 @@ class Files(StaticFiles):
 class Downloads(Files):
     """What is published after the count. Minutes bring their style and fonts along, and run nothing."""
 
-    headers = Files.headers | {
+    headers = HEADERS | {
+        "Cache-Control": "no-cache",
         "Content-Security-Policy": policy(
             {"script-src": "'none'", "style-src": "'unsafe-inline'", "font-src": "data:"}
-        )
+        ),
     }
 
 

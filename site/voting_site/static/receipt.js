@@ -24,7 +24,7 @@ export function draw({ code, reference, sections, weight }, time) {
   find(".counted").hidden = !counted.length;
   find(".when time").textContent = time ? written(time) : "";
   find(".when").hidden = !time;
-  const svg = encodeQR(qrText(reference, location.origin), "svg", { ecc: "medium", border: 4 });
+  const svg = qrOf(reference);
   find(".qr").replaceChildren(new DOMParser().parseFromString(svg, "image/svg+xml").documentElement);
   const facts = [...document.querySelectorAll("#receipt dl > :not([hidden], .own)")]; // neither the voter nor the minute
   const parts = [
@@ -38,6 +38,16 @@ export function draw({ code, reference, sections, weight }, time) {
   find(".save").href = URL.createObjectURL(new Blob(["\ufeff", lines.join("\n")], { type: "text/plain;charset=utf-8" }));
 }
 
+/** Any mask suits random text, and trying all eight takes long. */
+const qrOf = (reference) => encodeQR(qrText(reference, location.origin), "svg", { ecc: "medium", border: 4, mask: 3 });
+
+/** Have the browser find the font of codes, which it does once. */
+function loadFont(kind) {
+  const sample = Object.assign(document.createElement("p"), { className: `unseen ${kind}`, textContent: SAMPLE.code });
+  document.body.appendChild(sample).getBoundingClientRect();
+  sample.remove();
+}
+
 /** Let no line end in a hyphen: PDF readers take it for hyphenation, and drop it from what is copied. */
 function withHyphensKept(reference) {
   const unbroken = (textContent) => Object.assign(document.createElement("span"), { textContent });
@@ -45,7 +55,13 @@ function withHyphensKept(reference) {
 }
 
 /** Draw one that nobody sees, before anybody votes: what this browser lacks shows now, and not after the vote. */
-export const rehearse = () => draw(SAMPLE, now());
+export async function rehearse() {
+  const fonts = ["code", "reference"].map((kind) => () => loadFont(kind));
+  for (const part of [() => written(now()), () => qrOf(SAMPLE.reference), ...fonts, () => draw(SAMPLE, now())]) {
+    await new Promise((go) => setTimeout(go, 20)); // each is slow the first time: a touch is answered in between
+    part();
+  }
+}
 
 /**
  * Let the voter take the acknowledgement along.

@@ -5,9 +5,16 @@ const { zone, zoneWords, here, now: served } = document.body.dataset;
 const french = document.documentElement.lang === "fr";
 const format = { weekday: "long", year: "numeric", month: "long", day: "numeric", hour: "2-digit", minute: "2-digit" };
 
+const formats = new Map(); // each takes a slow phone long to make
+
+function formatIn(timeZone) {
+  if (!formats.has(timeZone)) formats.set(timeZone, new Intl.DateTimeFormat(french ? "fr-FR" : "en-GB", { ...format, timeZone }));
+  return formats.get(timeZone);
+}
+
 /** Write a time as `hours.py` does. */
 function tell(time, timeZone) {
-  const parts = new Intl.DateTimeFormat(french ? "fr-FR" : "en-GB", { ...format, timeZone }).formatToParts(time);
+  const parts = formatIn(timeZone).formatToParts(time);
   const { weekday, day, month, year, hour, minute } = Object.fromEntries(parts.map((one) => [one.type, one.value]));
   const clock = french ? `à ${+hour}\u00a0h${+minute ? `\u00a0${minute}` : ""}` : `at ${hour}:${minute}`;
   return `${weekday} ${day}${french && day === "1" ? "er" : ""}\u00a0${month} ${year} ${clock}`;
@@ -22,7 +29,7 @@ export const now = () =>
 
 /** Return the zone in words, and the reader's own hour where it is another one. */
 export function zoneNote(time) {
-  const differs = Intl.DateTimeFormat().resolvedOptions().timeZone !== zone && tell(time) !== tell(time, zone);
+  const differs = tell(time) !== tell(time, zone);
   return ` (${zoneWords}${differs ? `${french ? "\u202f" : ""}; ${tell(time)} ${here}` : ""})`;
 }
 

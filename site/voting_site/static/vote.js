@@ -22,7 +22,7 @@ if (form || kept.any) start();
 async function start() {
   try {
     client = new BackgroundClient(api, { voter });
-    rehearse();
+    await rehearse();
     offer(taken);
     await client.verifyDevice();
   } catch {
@@ -98,7 +98,7 @@ async function confirmed() {
   find("#recap").remove();
   show("sent");
   try {
-    receive(await send(choice), now());
+    await receive(await send(choice), now());
   } catch (error) {
     if (error.kind === "AlreadyVoted") await account(error).catch(tell);
     else tell(error);
@@ -167,13 +167,14 @@ async function account(otherwise) {
 }
 
 /** Show the acknowledgement, before anything else is done. */
-function receive(receipt, time) {
+async function receive(receipt, time) {
   document.body.dataset.keep = "";
   try {
     draw({ ...ballot, ...receipt }, time);
   } catch (error) {
     console.error(error); // code and reference are written by then
   }
+  await new Promise((go) => setTimeout(go)); // a touch is answered in between
   show("receipt");
   announce();
   if (kiosk) taken();
