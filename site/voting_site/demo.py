@@ -90,16 +90,16 @@ def make_election(
             cast_all(folder, crowd, engine, lambda *_: None)
 
 
-def run(folder: Path | None, *, count: bool) -> None:
+def run(folder: Path | None, *, counting: bool) -> None:
     """Serve the demonstration in a folder, by default a temporary one; or count its vote."""
     folder = (folder or Path(tempfile.mkdtemp(prefix="evote-site-"))).absolute()
     try:
-        (close_and_count if count else serve)(folder)
+        (count if counting else serve)(folder)
     except (EvoteError, OSError) as error:
         raise SystemExit(str(error)) from None
 
 
-def close_and_count(folder: Path) -> None:
+def count(folder: Path) -> None:
     """Be the bureau after the vote."""
     with BallotBox.open(folder / "election") as box:
         box.close_vote()
@@ -181,7 +181,12 @@ def serve(folder: Path) -> None:
     )
 
 
-if __name__ == "__main__":
+def main() -> None:
+    """Do what the command line says, as `evote-site demo` does."""
     from voting_site.command import demo
 
     demo()
+
+
+if __name__ == "__main__":
+    main()

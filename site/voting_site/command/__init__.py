@@ -103,7 +103,7 @@ def demo(folder: Path | None, count: bool) -> None:
 
     if count and folder is None:
         raise click.UsageError("--count needs the folder that the demonstration named when it started.")
-    demo.run(folder, count=count)
+    demo.run(folder, counting=count)
 
 
 @main.command()

@@ -46,10 +46,9 @@ def next_check(place: Place) -> float | None:
         seconds = last.seconds if (last := last_check(place)) else 0
     with lock_file(_lock_of(place)):  # makes it, the first time
         since = _lock_of(place).stat().st_mtime
+    clock_went_back = since > now + CLEARANCE
     return first_free(
-        now
-        if since > now + CLEARANCE
-        else max(now, since + 60 * settings.CHECK_MINUTES),  # the clock went back
+        now if clock_went_back else max(now, since + 60 * settings.CHECK_MINUTES),
         min(CLEARANCE + 2 * seconds, MOST_CLEARANCE),
         election.publication_times,
         election.timetable.closes,
