@@ -45,8 +45,12 @@ def site(processes: tuple[VotingSite, VotingSite]) -> VotingSite:
 
 def seen(answer: httpx.Response) -> tuple[object, ...]:
     """Return all that a stranger can see of answers, without what is random in all of them."""
+    varying = ("date", "content-length")  # compression pads each answer at random; the texts are compared
     steps = [
-        (step.status_code, sorted((name, value) for name, value in step.headers.items() if name != "date"))
+        (
+            step.status_code,
+            sorted((name, value) for name, value in step.headers.items() if name not in varying),
+        )
         for step in (*answer.history, answer)
     ]
     hidden = re.compile(r"(sessionid|csrftoken)=\w+|expires=[^;]+|value=\"\w{64}\"|data-now=\"[^\"]+\"")
@@ -126,7 +130,7 @@ def test_a_voter_is_told_of_a_recovery(site: VotingSite) -> None:
     before = site.now()
     Stranger(site).post("/recover/", number=LINA["number"])
     site.wait_for(f"To: ({LINA['email']}).*{LINA['identifier']}", before)
-    site.wait_for(rf"({re.escape(LINA['phone'])}): Your identifier for the vote was mailed", before)
+    site.wait_for(rf"({re.escape(LINA['phone'])}): .*Your voting identifier has been emailed", before)
 
 
 def test_a_code_ends_after_a_quarter_of_an_hour(site: VotingSite) -> None:
@@ -171,7 +175,7 @@ def test_an_identity_that_was_made_for_another_sign_in_signs_nobody_in(site: Vot
 def codes_sent(processes: tuple[VotingSite, VotingSite], voter: dict[str, str]) -> int:
     """Return how many codes a voter got, when all have come."""
     time.sleep(0.5)
-    return printed(processes).count(f"{voter['phone']}: Your code")
+    return printed(processes).count(f"{voter['phone']}: Démonstration du logiciel evote – Your sign-in code")
 
 
 def printed(processes: tuple[VotingSite, VotingSite]) -> str:

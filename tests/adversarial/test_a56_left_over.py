@@ -161,7 +161,7 @@ def vote_at_a_shared_computer(
     person.reads("The signature is valid: the ballot is unaltered.")
     person.visit("/scrutins/")
     person.click("Sign out")
-    person.reads("Vote at any hour")
+    person.heading("You are signed out")
 
 
 @contextmanager
@@ -183,7 +183,7 @@ def shared_firefox(folder: Path, site: VotingSite) -> Iterator[tuple[Person, Cal
     """Start Firefox with a folder for its files; references are copied from the acknowledgement."""
     folder.mkdir()
     with firefox(folder) as tell:
-        person = Driven(tell, site, "anna")
+        person = Driven(tell, site, "anna", "en", LARGE)
         yield person, partial(person.click, "Copy the reference")
 
 

@@ -312,7 +312,7 @@ STEPS = (
 def report(found: PublicElection) -> Report:
     """Return a report in which everything is right."""
     made = Report("end", "end", found.id.hex())
-    made.note("This is a test election: the results are not binding.")
+    made.note("This is a test election: it binds nobody.")
     for title, checks, count in STEPS:
         with made.step(title, checks) as step:
             step.count = count
