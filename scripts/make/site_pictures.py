@@ -21,7 +21,6 @@ from PIL import Image
 
 ROOT = Path(__file__).parents[2]
 PICTURES = ROOT / "docs" / "pictures" / "voting-site"
-COLOURS = 40
 WIDEST, HIGHEST = 720, 1500
 HOUR = 3600
 BUSY = (14, 31, 42, 36, 52, 47, 29, 25, 33, 21)
@@ -32,8 +31,7 @@ def small(image: Image.Image) -> Image.Image:
     """Return a screenshot as the manual keeps it."""
     width = min(image.width, WIDEST)
     image = image.resize((width, image.height * width // image.width), Image.Resampling.LANCZOS)
-    image = image.crop((0, 0, width, min(image.height, HIGHEST)))
-    return image.quantize(COLOURS, Image.Quantize.MAXCOVERAGE, dither=Image.Dither.NONE)
+    return image.crop((0, 0, width, min(image.height, HIGHEST)))
 
 
 def busy_election(folder: Path) -> None:
@@ -92,9 +90,7 @@ def main(*target: str) -> None:
         def take(person: Person, page: str) -> None:
             person.run("scrollTo(0, 0)")
             image = Image.open(io.BytesIO(person.picture())).convert("RGB")
-            (image if target else small(image)).save(
-                pictures / f"{page}-{person.language}.png", optimize=True
-            )
+            (image if target else small(image)).save(pictures / f"{page}-{person.language}.webp", quality=75)
 
         with voting_site(Path(folder) / "sealed", opens_in=3 * 86400 - 5000) as site:
             for person in people(site):

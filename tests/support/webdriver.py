@@ -83,8 +83,10 @@ def firefox(profile: Path) -> Iterator[Tell]:
     """Start Firefox with an empty profile; yield what tells it a command."""
     program = installed("firefox-esr", "firefox-esr", "firefox")
     (profile / "user.js").write_text(
-        'user_pref("marionette.port", 0);\nuser_pref("layout.css.devPixelsPerPx", "1.5");'
+        'user_pref("marionette.port", 0);\nuser_pref("toolkit.legacyUserProfileCustomizations.stylesheets", true);'
     )
+    (profile / "chrome").mkdir()  # or its window is wider than a phone
+    (profile / "chrome" / "userChrome.css").write_text(":root, * { min-width: 0 !important; }")
     with running(program, "--headless", "--marionette", "--profile", str(profile)):
         port = patiently(lambda: int((profile / "MarionetteActivePort").read_text()))
         with (
@@ -154,7 +156,7 @@ class Driven(Person):
 
         def fit() -> None:
             nonlocal asked
-            tell("window/rect", width=asked, height=wanted["height"] * asked // wanted["width"])
+            tell("window/rect", width=asked, height=wanted["height"])
             time.sleep(0.3)
             if (width := self.run("return innerWidth")) != wanted["width"]:
                 asked += (
@@ -175,7 +177,10 @@ class Driven(Person):
 
     def see(self, selector: str, text: str = "", *, anywhere: bool = False) -> str:
         """Return what is visible and begins with a text, or has it anywhere; of a label, its field."""
-        (element,) = self.tell("execute/sync", script=FIND, args=[selector, text, anywhere]).values()
+        found = self.tell("execute/sync", script=FIND, args=[selector, text, anywhere])
+        if found is None:
+            raise Refused("The page was left meanwhile.")
+        (element,) = found.values()
         return element
 
     def click(self, english: str) -> None:
