@@ -14,6 +14,7 @@ import argparse
 import statistics
 import sys
 import tempfile
+import time
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "tests"))
@@ -23,11 +24,13 @@ from voting_site.demo import CROWD, VOTERS, make_election
 
 SLOW_4G = {"offline": False, "latency": 562.5, "downloadThroughput": 180_000, "uploadThroughput": 84_375}
 FLOOR = "/program/SHA256SUMS"  # plain text: one round trip, and next to nothing to draw
-WATCH = """window.seen = { paint: 0, touches: [] };
+WATCH = """window.seen = { paint: 0, touches: {} };
 const watch = (type, note, more) =>
   new PerformanceObserver((list) => list.getEntries().forEach(note)).observe({ type, buffered: true, ...more });
 watch("largest-contentful-paint", (one) => (seen.paint = one.startTime));
-watch("event", (one) => one.interactionId && seen.touches.push(one.duration), { durationThreshold: 16 });"""
+const touched = ({ interactionId: id, duration }) =>
+  id && (seen.touches[id] = Math.max(duration, seen.touches[id] ?? 0));
+watch("event", touched, { durationThreshold: 16 });"""
 
 
 def slowed(person: Person):
@@ -61,38 +64,39 @@ def first_visits(browser, site, paths: list[str], runs: int) -> None:
 
 
 def touches(browser, site) -> None:
-    """Vote, tapping the menu all the while; print the longest time from a touch to its answer on the screen."""
+    """Vote, tapping the menu all the while; print how long touches take to show, beside those on a page at rest."""
     voter = Person(browser.new_context(**PHONE), site, "hugo", "fr")
     voter.sign_in()
     slowed(voter)
-    page, taps = voter.page, 0
+    page, box = voter.page, voter.page.locator(".menu-button").bounding_box()
+    answers: dict[str, list[float]] = {"page at rest": [], "loading": [], "checking, encrypting": []}
 
-    def tap_until(selector: str) -> None:
-        nonlocal taps
-        box = page.locator(".menu-button").bounding_box()
-        while page.locator(selector).is_hidden() or taps % 2:
+    def tap_until(done, phase: str) -> None:
+        taps = 0
+        while not done() or taps % 2:
             page.touchscreen.tap(box["x"] + 20, box["y"] + 20)
-            page.wait_for_timeout(100)
+            time.sleep(0.2)  # faster than people tap, and long enough for one tap not to wait for the last
             taps += 1
+        seen = page.evaluate("Object.values([seen.touches, (seen.touches = {})][0])")
+        answers[phase] += [*seen, *[16] * (taps - len(seen))]  # quicker ones are not reported
 
     for contest in voter.identity["contests"].split(";"):
-        taps = 0
-        voter.visit("/scrutins/")
+        page.goto(f"{site.url}/scrutins/", wait_until="networkidle")
+        end = time.monotonic() + 4
+        tap_until(lambda end=end: time.monotonic() > end, "page at rest")
         voter.open_ballot(contest)
         page.wait_for_url(f"**/{contest}/", wait_until="commit")
         page.locator("#starting").wait_for(state="attached")
-        tap_until("#choice")
-        ready = page.evaluate("performance.now()") / 1000
+        tap_until(page.locator("#choice").is_visible, "loading")
+        print(f"ballot {contest} can be filled in after {page.evaluate('performance.now()') / 1000:.1f} s")
         page.locator("[value=jeunes-medecins]").tap()
         page.locator("#choice .button").tap()
-        tap_until(".confirm")
+        tap_until(page.locator(".confirm").is_visible, "checking, encrypting")
         page.locator(".confirm").tap()
-        tap_until("#receipt")
-        page.wait_for_timeout(300)
-        longest = page.evaluate("Math.max(16, ...seen.touches)")
-        print(
-            f"ballot {contest:7} ready in {ready:.1f} s; the slowest of {taps + 3} touches took {longest:.0f} ms"
-        )
+        tap_until(page.locator("#receipt").is_visible, "checking, encrypting")
+    for phase, times in answers.items():
+        told = f"median {statistics.median(times):.0f} ms, slowest {max(times):.0f} ms"
+        print(f"{phase:22} {len(times):3} touches, {told}, {sum(one > 100 for one in times)} over 100 ms")
 
 
 def main() -> None:

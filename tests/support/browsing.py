@@ -328,6 +328,7 @@ class Person:
         """Confirm the choice; return the reference that is shown."""
         self.click("Confirm my vote")
         self.heading("You have voted!")
+        self.heading("Your receipt")
         return self.text("#receipt .reference")
 
     def states(self) -> list[str]:

@@ -3,7 +3,7 @@
 
 import { qrText } from "/static/client/index.js";
 import encodeQR from "/static/site/qr.js";
-import { now, written } from "/static/site/time.js";
+import { formatIn, now, written } from "/static/site/time.js";
 
 const find = (selector) => document.querySelector(`#receipt ${selector}`);
 
@@ -57,7 +57,7 @@ function withHyphensKept(reference) {
 /** Draw one that nobody sees, before anybody votes: what this browser lacks shows now, and not after the vote. */
 export async function rehearse() {
   const fonts = ["code", "reference"].map((kind) => () => loadFont(kind));
-  for (const part of [() => written(now()), () => qrOf(SAMPLE.reference), ...fonts, () => draw(SAMPLE, now())]) {
+  for (const part of [formatIn, () => written(now()), () => qrOf(SAMPLE.reference), ...fonts, () => draw(SAMPLE, now())]) {
     await new Promise((go) => setTimeout(go, 20)); // each is slow the first time: a touch is answered in between
     part();
   }

@@ -7,7 +7,8 @@ const format = { weekday: "long", year: "numeric", month: "long", day: "numeric"
 
 const formats = new Map(); // each takes a slow phone long to make
 
-function formatIn(timeZone) {
+/** Return the format of a zone; by default, of the device's. */
+export function formatIn(timeZone) {
   if (!formats.has(timeZone)) formats.set(timeZone, new Intl.DateTimeFormat(french ? "fr-FR" : "en-GB", { ...format, timeZone }));
   return formats.get(timeZone);
 }

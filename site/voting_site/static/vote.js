@@ -13,6 +13,8 @@ const { api, election, contest, voter, voted, place, key } = JSON.parse(find("#s
 const kept = new Kept(place, key);
 const form = find("#choice"); // while ballots are taken
 const kiosk = document.body.classList.contains("kiosk");
+/** Let the browser draw, and answer touches, before more work. A tab in the background draws nothing. */
+const drawn = () => new Promise((go) => (requestAnimationFrame(() => setTimeout(go)), setTimeout(go, 100)));
 let client, opened;
 /** The ballot that was sent. */
 let ballot;
@@ -36,11 +38,13 @@ async function start() {
 
 /** Let the voter choose and confirm. */
 function choose() {
-  form.addEventListener("submit", (event) => {
+  form.addEventListener("submit", async (event) => {
     event.preventDefault();
     const option = find(":checked", form)?.closest(".option");
     find(".error", form).hidden = Boolean(option);
     if (!option) return;
+    await drawn(); // the press is shown first
+    if (form.hidden) return;
     const parts = option.querySelectorAll("label > span, .candidates");
     find(".chosen").replaceChildren(...[...parts].map((one) => one.cloneNode(true)));
     history.pushState("recap", ""); // so that a phone's «back» leads to the lists, and not out of the ballot
@@ -174,8 +178,10 @@ async function receive(receipt, time) {
   } catch (error) {
     console.error(error); // code and reference are written by then
   }
-  await new Promise((go) => setTimeout(go)); // a touch is answered in between
+  await drawn();
+  find("#receipt .evidence").hidden = true; // below the first screen, and slow to lay out
   show("receipt");
+  drawn().then(() => (find("#receipt .evidence").hidden = false));
   announce();
   if (kiosk) taken();
   addEventListener("pagehide", () => kept.forget()); // who leaves was asked
