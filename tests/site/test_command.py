@@ -352,4 +352,4 @@ def test_the_two_wheels_run_without_a_clone(tmp_path: Path) -> None:
         assert "Mentions légales" in visitor.get("/legal-notice/?lang=fr").text
         (election_id,) = set(re.findall('"election": ?"([0-9a-f]{64})"', visitor.get("/proof/").text))
         said = run("compare", f"http://localhost:{port}", election_id)  # with the clone's files
-        assert "are those of the sealed software" in said
+        assert "are those of the published program" in said
