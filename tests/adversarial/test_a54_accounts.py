@@ -45,11 +45,10 @@ def site(processes: tuple[VotingSite, VotingSite]) -> VotingSite:
 
 def seen(answer: httpx.Response) -> tuple[object, ...]:
     """Return all that a stranger can see of answers, without what is random in all of them."""
-    varying = ("date", "content-length")  # compression pads each answer at random; the texts are compared
     steps = [
         (
             step.status_code,
-            sorted((name, value) for name, value in step.headers.items() if name not in varying),
+            sorted((name, value) for name, value in step.headers.items() if name != "date"),
         )
         for step in (*answer.history, answer)
     ]

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Print every route and method of the web API and of the example's voting site, one a line, sorted.
+"""Print every route and method of the web API and of the voting site, one a line, sorted.
 
-Run in `examples/`, with the settings of docs/how-to/voting-site.md and an election folder that is sealed.
+Run it with the settings of docs/how-to/voting-site.md and an election folder that is sealed.
 """
 
 import re

@@ -20,6 +20,9 @@ class Stranger:
     def __init__(self, site: VotingSite, address: str = "") -> None:
         self.site = site
         headers = {"X-Forwarded-For": address or f"192.0.2.{next(_addresses)}", "Accept-Language": "en"}
+        headers["Accept-Encoding"] = (
+            "identity"  # compression pads answers at random, and tests compare lengths
+        )
         self.http = httpx.Client(
             base_url=site.url,
             headers=headers,
