@@ -105,8 +105,14 @@ export function inverse(x, n) {
  * @typedef {readonly [bigint, bigint]} Pair
  */
 
-/** Numbers modulo n², in pairs. Browsers divide three times as slowly as they multiply, so quotients are estimated (Barrett, 1986). */
+/**
+ * Numbers modulo n², in pairs. Browsers divide three times as slowly as they multiply, so the top quarter of a product is folded
+ * into the rest (Hasenplaugh, Gaubatz and Gopal, 2007), and the remaining quotient is estimated (Barrett, 1986).
+ */
 export class PairRing {
+  #cut;
+  /** 2^cut, as quotient and remainder by n. */
+  #fold;
   #down;
   #further;
   #reciprocal;
@@ -115,8 +121,10 @@ export class PairRing {
   constructor(n) {
     const bits = BigInt(n.toString(2).length);
     this.n = n;
+    this.#cut = bits + bits / 2n;
+    this.#fold = { quotient: (1n << this.#cut) / n, remainder: (1n << this.#cut) % n };
     this.#down = bits - 2n;
-    this.#further = bits + 10n;
+    this.#further = bits / 2n + 12n;
     this.#reciprocal = (1n << (this.#down + this.#further)) / n;
   }
 
@@ -142,12 +150,20 @@ export class PairRing {
 
   /** Return the same number in halves below 2n. @param {bigint} low @param {bigint} high @returns {Pair} */
   #reduce(low, high) {
-    const carry = this.#quotient(low);
-    const sum = high + carry;
-    return [low - carry * this.n, sum - this.#quotient(sum) * this.n];
+    const top = low >> this.#cut;
+    const rest = this.#folded(low, top);
+    const carry = this.#quotient(rest);
+    const carried = high + top * this.#fold.quotient + carry;
+    const sum = this.#folded(carried, carried >> this.#cut);
+    return [rest - carry * this.n, sum - this.#quotient(sum) * this.n];
   }
 
-  /** Return ⌊x/n⌋ or one less. @param {bigint} x Below 16n². */
+  /** Return a shorter number that equals x modulo n. @param {bigint} x Below 16n². @param {bigint} top Its bits above the cut. */
+  #folded(x, top) {
+    return BigInt.asUintN(Number(this.#cut), x) + top * this.#fold.remainder;
+  }
+
+  /** Return ⌊x/n⌋ or one less. @param {bigint} x Folded. */
   #quotient(x) {
     return ((x >> this.#down) * this.#reciprocal) >> this.#further;
   }

@@ -44,7 +44,10 @@ export function inverse(x: bigint, n: bigint): bigint;
  *
  * @typedef {readonly [bigint, bigint]} Pair
  */
-/** Numbers modulo n², in pairs. Browsers divide three times as slowly as they multiply, so quotients are estimated (Barrett, 1986). */
+/**
+ * Numbers modulo n², in pairs. Browsers divide three times as slowly as they multiply, so the top quarter of a product is folded
+ * into the rest (Hasenplaugh, Gaubatz and Gopal, 2007), and the remaining quotient is estimated (Barrett, 1986).
+ */
 export class PairRing {
     /** @param {bigint} n */
     constructor(n: bigint);

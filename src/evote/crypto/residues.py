@@ -116,7 +116,7 @@ class SquareResidues(Residues[Halves]):
     """Units modulo n squared, as (x0, x1) in [0, n)^2 with x = x0 + x1 n."""
 
     def __init__(self, n: mpz) -> None:
-        self._n = n
+        self._n, self._whole = n, PlainResidues(n * n)
         self.one = (mpz(1), mpz(0))
 
     def lift(self, base: mpz) -> Halves:
@@ -154,19 +154,8 @@ class SquareResidues(Residues[Halves]):
         return low, fma(x0 << 1, x1, carry) % self._n
 
     def gather(self, lifted: Sequence[mpz], digits: Iterable[int], size: int) -> list[Halves | None]:
-        """Return the product of the bases of each digit: (x0, x1) y0 takes two products."""
-        n, nothing = self._n, mpz(0)
-        buckets: list[Halves | None] = [None] * size
-        for y0, digit in zip(lifted, digits, strict=True):
-            if digit:
-                held = buckets[digit]
-                if held is None:
-                    buckets[digit] = y0, nothing
-                else:
-                    x0, x1 = held
-                    carry, low = divmod(x0 * y0, n)
-                    buckets[digit] = low, fma(x1, y0, carry) % n
-        return buckets
+        """Return the product of the bases of each digit: with one factor of half size, whole numbers are faster."""
+        return [self.lift(one) if one else None for one in self._whole.gather(lifted, digits, size)]
 
     def weigh(self, buckets: Sequence[Halves | None]) -> Halves:
         """Return the product of buckets[d]^d."""
