@@ -9,6 +9,7 @@ import { draw, drawQr, offer, rehearse } from "/static/site/receipt.js";
 import { now } from "/static/site/time.js";
 
 const MILLISECONDS_BETWEEN_TRIALS = 10_000;
+const MILLISECONDS_FOR_A_TOUCH = 100;
 const find = (selector, within = document) => within.querySelector(selector);
 const { api, election, contest, voter, voted, place, key } = JSON.parse(find("#settings").textContent);
 const kept = new Kept(place, key);
@@ -16,6 +17,14 @@ const form = find("#choice"); // while ballots are taken
 const kiosk = document.body.classList.contains("kiosk");
 /** Let the browser draw, and answer touches, before more work. A tab in the background draws nothing. */
 const drawn = () => new Promise((go) => (requestAnimationFrame(() => setTimeout(go)), setTimeout(go, 100)));
+let touched = -Infinity;
+addEventListener("pointerdown", () => (touched = performance.now()), { capture: true, passive: true });
+/** Likewise, and let a touch that has just begun be shown first: it is several events, between which work would slip in. */
+async function calm() {
+  await drawn();
+  const left = MILLISECONDS_FOR_A_TOUCH - (performance.now() - touched);
+  if (left > 0) await new Promise((go) => setTimeout(go, left));
+}
 let client, opened;
 /** The ballot that was sent. */
 let ballot;
@@ -75,6 +84,7 @@ async function introduce() {
     await opened;
     return client.place(contest);
   });
+  await calm();
   for (const one of document.querySelectorAll("#recap .as")) {
     one.hidden = one.classList.contains("heavy") !== weight > 1;
     find(".voter", one).textContent = id;
@@ -91,6 +101,7 @@ async function confirmed(choice) {
   try {
     const progress = (done, of) => (find("#progress").value = done / of);
     ballot = await persistently(() => client.prepare(contest, choice, progress));
+    await calm();
   } catch (error) {
     return tell(error); // nothing was sent
   } finally {
@@ -171,16 +182,17 @@ async function account(otherwise) {
 /** Show the acknowledgement, before anything else is done. */
 async function receive(receipt, time) {
   document.body.dataset.keep = "";
+  await calm();
   drawQr(receipt).catch(console.error);
   try {
     draw({ ...ballot, ...receipt }, time);
   } catch (error) {
     console.error(error); // code and reference are written by then
   }
-  await drawn();
+  await calm();
   find("#receipt .evidence").hidden = true; // below the first screen, and slow to lay out
   show("receipt");
-  drawn().then(() => (find("#receipt .evidence").hidden = false));
+  calm().then(() => (find("#receipt .evidence").hidden = false));
   announce();
   if (kiosk) taken();
   addEventListener("pagehide", () => kept.forget()); // who leaves was asked
