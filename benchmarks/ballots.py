@@ -3,9 +3,12 @@
 
 python -m benchmarks.ballots             # 3072 bits, counters of 17 bits, batches of 500
 
-Every figure is the best of several rounds, in which the kinds take turns. Proving starts from the key alone, so it
-includes the table of powers; the browser starts each round in a new page. A batch repeats a few ballots, which saves
-the verifier nothing: each is read, hashed and given random exponents of its own.
+Proving is the best of several rounds, in which the kinds take turns. It starts from the key alone, so it includes the
+table of powers; the browser starts each round in a new page.
+
+A batch takes seconds, during which a shared machine changes its speed, and the best round would favour the shorter
+batch. So each is timed between two batches of lists, and the median of those ratios counts. A batch repeats a few
+ballots, which saves the verifier nothing: each is read, hashed and given random exponents of its own.
 """
 
 from __future__ import annotations
@@ -13,11 +16,13 @@ from __future__ import annotations
 import argparse
 import random
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from itertools import cycle, islice
 from pathlib import Path
+from statistics import fmean, median
+from timeit import timeit
 from typing import TYPE_CHECKING
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests"))
@@ -102,6 +107,17 @@ class _Kind:
         return found["table"], found["vote"]
 
 
+def _beside_lists(work: Mapping[str, Callable[[], None]], rounds: int) -> dict[str, float]:
+    """Return the best time of the lists, and for other work that time multiplied by its median ratio to them."""
+    lists = [timeit(work[LISTS], "gc.enable()", number=1)]
+    ratios: dict[str, list[float]] = {name: [] for name in work if name != LISTS}
+    for name in [*ratios] * rounds:
+        seconds = timeit(work[name], "gc.enable()", number=1)
+        lists.append(timeit(work[LISTS], "gc.enable()", number=1))
+        ratios[name].append(seconds / fmean(lists[-2:]))
+    return {LISTS: min(lists)} | {name: min(lists) * median(some) for name, some in ratios.items()}
+
+
 def measure_ballots(
     parameters: str, ballots: int, rounds: int, contests: Mapping[str, AnyContest] = KINDS
 ) -> dict[str, BallotFigures]:
@@ -109,7 +125,9 @@ def measure_ballots(
     kinds = {name: _Kind(parameters, one) for name, one in {LISTS: 10, **contests}.items()}
     batches = {name: kind.batch(ballots) for name, kind in kinds.items()}
     proving = in_turns({name: kind.prove for name, kind in kinds.items()}, rounds)
-    verifying = in_turns({name: partial(kind.verify, batches[name]) for name, kind in kinds.items()}, rounds)
+    verifying = _beside_lists(
+        {name: partial(kind.verify, batches[name]) for name, kind in kinds.items()}, rounds
+    )
     with open_browser() as browser:
         turns = [{name: kind.prove_in(browser) for name, kind in kinds.items()} for _ in range(rounds)]
     return {
@@ -151,10 +169,10 @@ def main() -> None:
     parser = argparse.ArgumentParser(description="Measure each kind of ballot.")
     parser.add_argument("--parameters", default="evote-3072")
     parser.add_argument("--ballots", type=int, default=500, help="in a batch")
-    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--rounds", type=int, default=5)
     given = parser.parse_args()
     sys.stdout.write(
-        f"{given.parameters}, b = {_VOTERS.bit_length()}, best of {given.rounds}, on {machine()['processor']}\n"
+        f"{given.parameters}, b = {_VOTERS.bit_length()}, {given.rounds} rounds, on {machine()['processor']}\n"
         f"Batches of {given.ballots} repeat {_DIFFERENT} ballots. In brackets: times the ballot of lists.\n\n"
     )
     sys.stdout.write(report(measure_ballots(given.parameters, given.ballots, given.rounds)))
