@@ -28,7 +28,7 @@ from voting_site.accounts.sessions import forgetting  # noqa: E402
 from voting_site.box import make_api, places, proof_processes  # noqa: E402
 from voting_site.digests import FOLDERS  # noqa: E402
 from voting_site.office.watch import watching  # noqa: E402
-from voting_site.policy import HEADERS, policy  # noqa: E402
+from voting_site.policy import HEADERS, POLICY, PUBLISHED_POLICY  # noqa: E402
 
 INDEXED = (
     "/",
@@ -72,13 +72,11 @@ class Files(StaticFiles):
 
 
 class Downloads(Files):
-    """What is published after the count. Minutes bring their style and fonts along, and run nothing."""
+    """What is published after the count."""
 
     headers = HEADERS | {
         "Cache-Control": "no-cache",
-        "Content-Security-Policy": policy(
-            {"script-src": "'none'", "style-src": "'unsafe-inline'", "font-src": "data:"}
-        ),
+        POLICY: PUBLISHED_POLICY,
     }
 
 

@@ -28,6 +28,7 @@ from evote.manifest.contests import AnyContest
 from evote.web import BureauOnly, NotSignedIn, create_app
 from voting_site.office.alerts import raise_alert
 from voting_site.office.examining import finding_of
+from voting_site.publishing import is_published, published
 
 SECONDS_BETWEEN_TRIALS = 2
 
@@ -81,12 +82,12 @@ class Place:
     @property
     def published(self) -> Path:
         """Where files lie that everybody may download; `publish_results` makes them."""
-        return self.folder / "published"
+        return published(self.folder)
 
     @property
     def is_published(self) -> bool:
         """Whether those files are all there."""
-        return (self.published / "record.tar").is_file()
+        return is_published(self.folder)
 
     def contest(self, contest_id: str) -> AnyContest:
         """Return a contest; raises ParameterError if there is none."""

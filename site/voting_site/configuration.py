@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import tomllib
 from difflib import get_close_matches
@@ -15,8 +16,10 @@ FOLDER: Final = "EVOTE_SITE"
 """The environment variable that names the site's folder."""
 FILE: Final = "settings.toml"
 SECRET_FILE: Final = "secret"  # noqa: S105 - the name of a file
+ONLINE: Final = ".desk/online.json"
+"""In the desk's folder: which of its elections the site shows."""
 NAMES: Final = """
-    ELECTIONS HOST SECRET SITE_DATABASE SITE_POSTGRESQL EVOTE_CONNECTIONS WORKERS ADDRESS PORT PROOFS_AT_ONCE
+    ELECTIONS DESK HOST SECRET SITE_DATABASE SITE_POSTGRESQL EVOTE_CONNECTIONS WORKERS ADDRESS PORT PROOFS_AT_ONCE
     WITHOUT_TLS ORGANISER SITE_NAME EMBLEM ACCENT PAGES ACCESSIBILITY SUPPORT_PHONE SUPPORT_HOURS TIME_ZONE
     KIOSK NUMBER_NAME SESSION_SECONDS SEND_TEXT CHECK_MINUTES ALERTS_TO
     EMAIL_BACKEND EMAIL_HOST EMAIL_PORT EMAIL_USER EMAIL_PASSWORD EMAIL_FROM
@@ -75,6 +78,16 @@ class Configuration:
         value = self._given.get(name, "")
         parts = value if isinstance(value, list) else self.text(name).split(separator)
         return [str(part).strip() for part in parts if str(part).strip()]
+
+    def online(self) -> dict[str, str]:
+        """Return what the desk has noted of the election that it put online; nothing if there is none."""
+        file = self.path(self.text("DESK")) / ONLINE
+        try:
+            return dict(json.loads(file.read_bytes())) if self.text("DESK") and file.exists() else {}
+        except (OSError, TypeError, ValueError):
+            raise WrongSetting(
+                f"{file} cannot be read. Remove it, then put the election online again."
+            ) from None
 
     def path(self, given: str) -> Path:
         """Return where a file or folder is."""

@@ -157,17 +157,25 @@ def in_language(setting: str) -> str:
     return (english if english and language() == "en" else french).strip()
 
 
-def everywhere(request: HttpRequest) -> dict[str, Any]:
-    """Return what `base.html` shows."""
+def _the_event() -> dict[str, Any]:
+    if not places():  # the desk has put none online yet
+        return {"event": settings.ORGANISER}
     manifest, now = places()[0].box.public.manifest, event()
-    dial = re.sub(r"\(0\)|[^+0-9]", "", settings.SUPPORT_PHONE)
     return {
         "event": manifest.event,
         "subject": subject(),
         "phase": now.phase,
         "standing": now,
-        "now": int(time.time()),
         "is_test": manifest.mode == "TEST",
+    }
+
+
+def everywhere(request: HttpRequest) -> dict[str, Any]:
+    """Return what `base.html` shows."""
+    dial = re.sub(r"\(0\)|[^+0-9]", "", settings.SUPPORT_PHONE)
+    return {
+        **_the_event(),
+        "now": int(time.time()),
         "kiosk": settings.KIOSK,
         "zone": settings.TIME_ZONE,
         "zone_words": zone_words(),

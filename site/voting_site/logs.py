@@ -14,3 +14,13 @@ class BareFormatter(logging.Formatter):
         error = record.exc_info[0] if record.exc_info else None
         said = error.__name__ if error else record.getMessage()
         return f"{record.levelname} {record.name}: {said}"
+
+
+LOGGING = {  # no traceback, no mail to administrators, no path: they may hold what a voter sent
+    "version": 1,
+    "disable_existing_loggers": False,
+    "formatters": {"bare": {"()": "voting_site.logs.BareFormatter"}},
+    "handlers": {"console": {"class": "logging.StreamHandler", "formatter": "bare"}},
+    "root": {"handlers": ["console"], "level": "WARNING"},
+    "loggers": {"django": {"handlers": ["console"], "level": "ERROR", "propagate": False}},
+}

@@ -32,6 +32,7 @@ class Help(models.Model):
         permissions = (  # of officers; `make_officer` gives them
             ("see_turnout", "Bureau: sees turnout, and checks the integrity of the service"),
             ("help_voters", "Help desk: sends identifiers again, and looks codes up"),
+            ("prepare_elections", "Organiser: prepares elections on the desk, and puts them online"),
         )
         ordering = ("-time",)
 

@@ -30,6 +30,8 @@ def page_policy(accent: str) -> str:
     return policy({"style-src": f"'self' '{digest_for_browsers(style_sheet(accent).encode())}'"})
 
 
+PUBLISHED_POLICY = policy({"script-src": "'none'", "style-src": "'unsafe-inline'", "font-src": "data:"})
+"""Minutes bring their style and fonts along, and run nothing."""
 HEADERS = {
     POLICY: policy({}),
     "X-Content-Type-Options": "nosniff",

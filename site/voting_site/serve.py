@@ -7,13 +7,16 @@ voters notice neither.
 
 from __future__ import annotations
 
+import os
 import resource
+import signal
 from typing import Any, Final
 
 import uvicorn
 
 from voting_site.configuration import Configuration
 
+SUPERVISOR: Final = "EVOTE_SITE_SUPERVISOR"
 PATIENCE: Final = 60  # seconds for a new process to start, on a busy machine
 MOST_FILES: Final = 65_536  # open at once, connections among them; many systems begin with 1,024
 LOGGING: Final[dict[str, Any]] = {  # that processes come and go; no request, and no address
@@ -33,10 +36,18 @@ def allow_many_files() -> None:
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, allowed))
 
 
+def restart() -> bool:
+    """From a worker, have all of them replaced in turn; tell whether the site runs in a way that allows it."""
+    if supervised := os.environ.get(SUPERVISOR) == str(os.getppid()):
+        os.kill(os.getppid(), signal.SIGHUP)
+    return supervised
+
+
 def main() -> None:
     """Serve until SIGTERM; requests under way are finished."""
     given = Configuration()
     allow_many_files()
+    os.environ[SUPERVISOR] = str(os.getpid())
     uvicorn.run(
         "voting_site.asgi:application",
         host=given.text("ADDRESS", "127.0.0.1"),

@@ -11,13 +11,22 @@ from evote.errors import ParameterError
 from evote.languages import zone_of
 from voting_site import colours
 from voting_site.configuration import Configuration, WrongSetting
+from voting_site.logs import LOGGING  # noqa: F401 - a setting
 
 HERE = Path(__file__).parent
 given = Configuration()
 TRIAL = given.switch("WITHOUT_TLS")
 
 # The elections, and who answers for them
-ELECTIONS = [given.path(one) for one in given.texts("ELECTIONS", os.pathsep) or [given.needed("ELECTIONS")]]
+DESK = given.path(given.text("DESK")).absolute() if given.text("DESK") else None
+DESK_IS_LOCAL = False
+online = given.online()  # what the desk has put online comes first
+if DESK and online:
+    ELECTIONS = [DESK / online["folder"]]
+else:
+    ELECTIONS = [given.path(one) for one in given.texts("ELECTIONS", os.pathsep)]
+    if not (ELECTIONS or DESK):
+        given.needed("ELECTIONS")
 HOST = given.needed("HOST")
 SITE_ADDRESS = f"{'http' if TRIAL else 'https'}://{HOST}"
 SUPPORT_PHONE = given.text("SUPPORT_PHONE")
@@ -31,7 +40,7 @@ if given.text("EVOTE_CONNECTIONS"):
 # The look
 ORGANISER = given.text("ORGANISER")
 SITE_NAME = given.text("SITE_NAME")
-NUMBER_NAME = given.text("NUMBER_NAME")
+NUMBER_NAME = given.text("NUMBER_NAME", online.get("number_name", ""))
 PAGES = given.path(given.text("PAGES")) if given.text("PAGES") else None
 ACCESSIBILITY = given.choice("ACCESSIBILITY", "none", "partial", "full")
 EMBLEM = given.path(given.text("EMBLEM")) if given.text("EMBLEM") else None
@@ -104,6 +113,7 @@ MIDDLEWARE = [
     "django.middleware.common.CommonMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
+    "voting_site.pages.views.vacant",
 ]
 TEMPLATES = [
     {
@@ -118,6 +128,7 @@ TEMPLATES = [
                 "voting_site.hours",
                 "voting_site.figures",
             ],
+            "libraries": {"desk": "voting_site.desk.pages"},
             "context_processors": [
                 "django.template.context_processors.request",
                 "django.template.context_processors.i18n",
@@ -167,7 +178,9 @@ if SESSION_COOKIE_SECURE:  # so that no other site of the same domain can plant 
     SESSION_COOKIE_NAME, CSRF_COOKIE_NAME = "__Host-sessionid", "__Host-csrftoken"
 SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
 SECURE_REFERRER_POLICY = "same-origin"
-DATA_UPLOAD_MAX_MEMORY_SIZE = 1 << 16
+DATA_UPLOAD_MAX_MEMORY_SIZE = 1 << (20 if DESK else 16)
+DATA_UPLOAD_MAX_NUMBER_FIELDS = 10_000 if DESK else 1000
+DATA_UPLOAD_MAX_NUMBER_FILES = 1000 if DESK else 100
 FILE_UPLOAD_MAX_MEMORY_SIZE = 1 << 20  # a proof of attendance; anything larger is dropped
 FILE_UPLOAD_HANDLERS = ["django.core.files.uploadhandler.MemoryFileUploadHandler"]
 
@@ -175,7 +188,7 @@ LANGUAGE_CODE = "fr"
 LANGUAGES = [("fr", "Français"), ("en", "English")]
 LOCALE_PATHS = [HERE / "locale"]
 try:
-    TIME_ZONE = zone_of(given.text("TIME_ZONE", "Europe/Paris")).key
+    TIME_ZONE = zone_of(online.get("zone") or given.text("TIME_ZONE", "Europe/Paris")).key
 except ParameterError as error:
     raise WrongSetting(f"The setting TIME_ZONE: {error}") from None
 USE_TZ = True
@@ -188,12 +201,3 @@ EMAIL_USE_SSL = EMAIL_PORT == 465
 EMAIL_USE_TLS = not EMAIL_USE_SSL and (EMAIL_PORT == 587 or bool(EMAIL_HOST_USER))
 EMAIL_TIMEOUT = 10
 DEFAULT_FROM_EMAIL = given.text("EMAIL_FROM", f"vote@{HOST.partition(':')[0]}")
-
-LOGGING = {  # no traceback, no mail to administrators, no path: they may hold what a voter sent
-    "version": 1,
-    "disable_existing_loggers": False,
-    "formatters": {"bare": {"()": "voting_site.logs.BareFormatter"}},
-    "handlers": {"console": {"class": "logging.StreamHandler", "formatter": "bare"}},
-    "root": {"handlers": ["console"], "level": "WARNING"},
-    "loggers": {"django": {"handlers": ["console"], "level": "ERROR", "propagate": False}},
-}

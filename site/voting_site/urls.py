@@ -32,6 +32,7 @@ urlpatterns = [
     path("results/", results.results, name="results"),
     path("office/", officers.office, name="office"),
     path("office/sign-in/", officers.sign_in, name="officer-sign-in"),
+    path("office/desk/", include("voting_site.desk.server")),
     path("bureau/", bureau.bureau, name="bureau"),
     path("bureau/attendance/", looks.attendance, name="looks"),
     path("help-desk/", help_desk.help_desk, name="help-desk"),

@@ -7,7 +7,9 @@ Spec: LNG
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from contextvars import ContextVar
 from datetime import datetime
 from functools import cache
 from gettext import NullTranslations, translation
@@ -38,6 +40,7 @@ MONTHS: Final = (
     Phrase("November"),
     Phrase("December"),
 )
+_zone: Final = ContextVar("zone", default="")
 _VARIABLES: Final = ("LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG")
 
 
@@ -92,11 +95,21 @@ def zone_of(name: str) -> ZoneInfo:
 
 
 def own_zone() -> ZoneInfo:
-    """Return the time zone for the terminal and documents: `EVOTE_ZONE`, or Paris by default.
+    """Return the time zone for the terminal and documents: that of `in_zone`, or `EVOTE_ZONE`, or Paris.
 
     Spec: DOC-2
     """
-    return zone_of(os.environ.get("EVOTE_ZONE", DEFAULT_ZONE))
+    return zone_of(_zone.get() or os.environ.get("EVOTE_ZONE", DEFAULT_ZONE))
+
+
+@contextmanager
+def in_zone(name: str) -> Iterator[None]:
+    """Tell hours in a zone in this block, for a program that handles several elections; "" is the usual one."""
+    token = _zone.set(name)
+    try:
+        yield
+    finally:
+        _zone.reset(token)
 
 
 def zone_in_words(zone: ZoneInfo) -> Phrase:

@@ -22,11 +22,14 @@ from .test_tally_session import choose, come, start
 DRAWS = """
 import sys
 from pathlib import Path
+from evote.cli.terminal.front import Terminal
 from evote.office.lists import lists_to_draw
-from evote.cli.sessions.drawing import hold_drawings
+from evote.sessions.front import facing
+from evote.sessions.drawing import hold_drawings
 from evote.tally.draws import DrawingTable
 folder = Path(sys.argv[1])
-hold_drawings(folder, [DrawingTable(folder, one) for one in lists_to_draw(folder, ())])
+with facing(Terminal()):
+    hold_drawings(folder, [DrawingTable(folder, one) for one in lists_to_draw(folder, ())])
 """
 
 

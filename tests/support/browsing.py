@@ -26,7 +26,7 @@ from typing import Any
 import httpx
 import pytest
 from babel.messages.mofile import read_mo
-from playwright.sync_api import Browser, BrowserContext, Locator, Page, Request, expect, sync_playwright
+from playwright.sync_api import Browser, BrowserContext, BrowserType, Locator, Page, Request, expect, sync_playwright
 
 from support.device import free_port
 from voting_site.demo import VOTERS, make_election
@@ -144,13 +144,15 @@ def _wait_until_served(url: str, server: subprocess.Popen[bytes], said: Path) ->
 @contextmanager
 def chromium() -> Iterator[Browser]:
     """Start the browser of this machine, without a window."""
-    program = (
-        shutil.which("chromium-headless-shell") or _program()
-    )  # the same engine, and far quicker to open a page
     with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=program, args=FLAGS)
+        browser = launch(playwright.chromium)
         yield browser
         browser.close()
+
+
+def launch(kind: BrowserType) -> Browser:
+    program = shutil.which("chromium-headless-shell")  # the same engine, and far quicker to open a page
+    return kind.launch(executable_path=program or _program(), args=FLAGS)
 
 
 @pytest.fixture(

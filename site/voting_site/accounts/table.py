@@ -3,20 +3,18 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 from django.conf import settings
 from django.contrib.auth.models import User
-from django.core.exceptions import ValidationError
 from django.db import transaction
 
 from evote.files import read_bounded
-from evote.notices import notice
 from evote.record.attendance import MAX_VOTER
 from evote.tables import FIRST_NAME, BadLine, Column, Faults, read_id, read_rows
-from evote.tables.cells import tidy_cell, verify_not_shortened
+from evote.tables.cells import tidy_cell
+from voting_site.accounts.contacts import mail_address, phone_number, read_cell
 from voting_site.accounts.models import Account, read_number, sign_out_everywhere
 from voting_site.accounts.numbers import kind_of, normal_identifier
 
@@ -37,7 +35,7 @@ MAX_BYTES = 256 << 20
 PERSON = ("first_name", "last_name", "email")
 WAYS = ("identifier", "professional_number", "rpps", "phone", "openid_subject")
 GONE = {"identifier": None, **dict.fromkeys(WAYS[1:], "")}
-Fields = dict[str, str | None]
+Fields = Mapping[str, str | None]
 
 
 class Refused(Exception):
@@ -115,7 +113,7 @@ def fields_of(row: dict[str, str]) -> Fields:
     except BadLine:  # it is secret, and not repeated
         raise BadLine("identifier is empty, longer than 20 characters, or formatted as a number") from None
     columns = ("number",) if settings.NUMBER_NAME else ("number", "rpps")
-    typed = {_read(row, column, read_number) for column in columns} - {""}
+    typed = {read_cell(row, column, read_number) for column in columns} - {""}
     numbers = {kind_of(number): number for number in typed}
     if not numbers or len(numbers) < len(typed):
         raise BadLine("it needs a professional number, an RPPS number, or one of each")
@@ -125,48 +123,16 @@ def fields_of(row: dict[str, str]) -> Fields:
     return {
         "first_name": first,
         "last_name": last,
-        "email": _read(row, "email", _mail_address),
+        "email": read_cell(row, "email", mail_address),
         **GONE,
         **numbers,
         "identifier": identifier,
-        "phone": _read(row, "phone", _phone),
+        "phone": read_cell(row, "phone", phone_number),
         "openid_subject": row["openid"] and read_id(row["openid"], "openid", 200),
     }
 
 
-def _read(row: dict[str, str], column: str, normal: Callable[[str], str]) -> str:
-    """Read a cell that may be empty; decimals that a spreadsheet added are no digits of it."""
-    verify_not_shortened(row[column], column)
-    cell = re.sub(r"^([0-9][0-9 ]*)[.,]00?$", r"\1", row[column])
-    try:
-        return cell and normal(cell)
-    except (ValueError, ValidationError):
-        raise BadLine("{cell!r} is not a valid {column}", cell=cell[:60], column=column) from None
-
-
-def _mail_address(cell: str) -> str:
-    address = re.sub(r"^mailto:|^[^<@]*<(.*)>$", r"\1", cell)
-    User._meta.get_field("email").run_validators(address)  # type: ignore[union-attr]  # noqa: SLF001
-    return address
-
-
-def _phone(cell: str) -> str:
-    """Return a phone number as it is written, which is how the sender of text messages gets it."""
-    digits = re.sub(r"[ ./()-]", "", cell)
-    if not re.fullmatch(r"\+?[0-9]{8,17}", digits):
-        raise ValueError(cell)
-    if digits[0] not in "+0":
-        if len(digits) < 10:  # too short to begin with a country
-            raise BadLine(
-                "phone {cell} has lost its 0; format that column as text and enter it again", cell=cell
-            )
-        notice(
-            "Some phone numbers begin with neither 0 nor +. If the spreadsheet dropped that, make the column text."
-        )
-    return cell if len(cell) <= 20 else digits
-
-
-def hold(table: dict[str, Fields], *, partial: bool, complete: bool) -> tuple[int, int]:
+def hold(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> tuple[int, int]:
     """Make accounts what a table says, all or none; return how many were changed, and how many are gone.
 
     Args:
@@ -202,7 +168,7 @@ def hold(table: dict[str, Fields], *, partial: bool, complete: bool) -> tuple[in
     return len(changed), len(gone)
 
 
-def _refuse_taken(table: dict[str, Fields], others: dict[str, Fields]) -> None:
+def _refuse_taken(table: Mapping[str, Fields], others: dict[str, Fields]) -> None:
     for column, name in (("identifier", "identifier"), ("openid", "openid_subject")):
         holders = {fields[name]: voter for voter, fields in others.items() if fields[name]}
         for voter, fields in table.items():

@@ -89,7 +89,7 @@ def show_version(context: click.Context, _: click.Parameter, asked: bool) -> Non
     help="Show the version and its digests.",
 )  # fmt: skip
 def main() -> None:
-    """The voting site for evote elections. Try `demo`, then `setup` and `serve`."""
+    """The voting site for evote elections. Try `demo` or `desk`, then `setup` and `serve`."""
 
 
 @main.command()
@@ -109,11 +109,32 @@ def demo(folder: Path | None, count: bool, template: str | None) -> None:
 
 
 @main.command()
+@click.argument("folder", required=False, type=click.Path(file_okay=False, path_type=Path))
+@click.option("--no-browser", is_flag=True, help="Only print the address.")
+@click.option(
+    "--sticks", type=click.Path(file_okay=False, path_type=Path),
+    help="The folder in which USB sticks appear, if the desk does not find them.",
+)  # fmt: skip
+def desk(folder: Path | None, no_browser: bool, sticks: Path | None) -> None:
+    """Prepare, hold and count elections in a browser, on this machine alone.
+
+    They are kept in FOLDER, by default Elections in your home folder.
+    """
+    from voting_site.desk.laptop import start
+
+    with in_one_sentence():
+        start.run((folder or Path.home() / "Elections").resolve(), sticks, browse=not no_browser)
+
+
+@main.command()
 @folder_argument
 @click.option(
-    "--election", "elections", multiple=True, required=True, type=click.Path(path_type=Path),
+    "--election", "elections", multiple=True, type=click.Path(path_type=Path),
     help="A sealed election's folder. Repeat it for elections that voters see together.",
 )  # fmt: skip
+@click.option(
+    "--desk", is_flag=True, help="Let organisers prepare elections in the site's office, and put them online."
+)
 @click.option("--host", required=True, help="The site's name, such as vote.example.org.")
 @click.option("--organiser", required=True, help="Shown at the top of every page.")
 @click.option("--emblem", type=existing_file, help="The organiser's emblem: SVG, PNG or JPEG.")
@@ -132,6 +153,8 @@ def setup(folder: Path, accounts: Path | None, **given: Any) -> None:
 
     from voting_site.command.folder import Order, new_site
 
+    if not (given["elections"] or given["desk"]):
+        raise click.UsageError("Name a sealed election with --election, or add --desk.")
     with new_site(folder, Order(**given)), site_in(folder):
         if accounts:
             call_command("load_accounts", str(accounts))
@@ -192,7 +215,7 @@ def load_accounts(folder: Path, table: Path, add: bool, complete: bool) -> None:
 @main.command()
 @folder_argument
 @click.argument("name")
-@click.option("--role", required=True, type=click.Choice(["bureau", "supervision", "help-desk"]))
+@click.option("--role", required=True, type=click.Choice(["bureau", "supervision", "help-desk", "organiser"]))
 def make_officer(folder: Path, name: str, role: str) -> None:
     """Make or reset an account of the election office.
 

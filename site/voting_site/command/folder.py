@@ -33,6 +33,7 @@ class Order:
     """The options of `evote-site setup`."""
 
     elections: tuple[Path, ...]
+    desk: bool
     host: str
     organiser: str
     emblem: Path | None
@@ -66,6 +67,8 @@ def new_site(folder: Path, order: Order) -> Iterator[None]:
     try:
         for name, data in files.items():
             write_durably(folder / name, data, mode=0o600 if name in (FILE, SECRET_FILE) else 0o644)
+        if order.desk:
+            (folder / "elections").mkdir(mode=0o700)
         yield
     except BaseException:
         for made in folder.iterdir():
@@ -82,6 +85,7 @@ def _files(folder: Path, order: Order) -> dict[str, bytes]:
     name, _, port = host.partition(":")
     settings = vars(order) | {
         "elections": [str(one.absolute()) for one in order.elections],
+        "desk": "elections" if order.desk else "",
         "host": host,
         "emblem": emblem,
         "port": int(port) if port and order.without_tls else "",  # a trial has no proxy

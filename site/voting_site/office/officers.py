@@ -89,6 +89,8 @@ def office(request: HttpRequest) -> HttpResponse:
     """Let a new officer choose a password, and send all others to their page."""
     officer = cast("User", request.user)
     if officer.has_usable_password() or not officer.is_staff:
+        if officer.has_perm("voting_site.prepare_elections"):
+            return redirect("desk:index")
         return redirect("bureau" if officer.has_perm("voting_site.see_turnout") else "help-desk")
     form = SetPasswordForm(officer, request.POST or None)
     if not form.is_valid():

@@ -4,8 +4,11 @@
 from __future__ import annotations
 
 import logging
+from collections.abc import Callable
 
+from django.conf import settings
 from django.contrib.auth.decorators import login_required
+from django.core.exceptions import MiddlewareNotUsed
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_GET, require_POST
@@ -21,6 +24,8 @@ from voting_site.pages.offline import has_whole_log, page_settings
 from voting_site.pages.texts import text_of
 
 log = logging.getLogger("voting_site")
+
+_ALWAYS = ("/office/", "/sign-out/", "/emblem", "/legal-notice/", "/personal-data/", "/accessibility/")
 
 
 @require_GET
@@ -118,3 +123,14 @@ def copied(request: HttpRequest) -> HttpResponse:
 def advice(request: HttpRequest) -> HttpResponse:
     """How to recognise this site, and to keep a device safe."""
     return render(request, "advice.html", {"places": places()})
+
+
+def vacant(respond: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpRequest], HttpResponse]:
+    """Until the desk has put an election online, the site has its office and its legal pages, and nothing else."""
+    if settings.ELECTIONS:
+        raise MiddlewareNotUsed
+
+    def answer(request: HttpRequest) -> HttpResponse:
+        return respond(request) if request.path.startswith(_ALWAYS) else render(request, "vacant.html")
+
+    return answer

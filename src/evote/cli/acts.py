@@ -11,7 +11,7 @@ import click
 from evote.board.acts_folder import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say, verify_is_no_record
-from evote.cli.terminal.holder import open_holder, read_out_act
+from evote.cli.terminal.holder import open_holder
 from evote.cli.terminal.options import (
     A_FOLDER,
     actor_option,
@@ -28,6 +28,7 @@ from evote.office.proposals import office_command
 from evote.office.trustee import Proposal, Trustee
 from evote.phrases import Phrase
 from evote.record.quorum import describe_need, role_name
+from evote.sessions.holder import read_out_act
 from evote.tally.remarks import Remarks
 
 

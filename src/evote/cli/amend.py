@@ -9,7 +9,6 @@ import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say
-from evote.cli.terminal.dialogue import read_out
 from evote.cli.terminal.hour import Hour
 from evote.cli.terminal.options import Commands, actor_option, folder_argument
 from evote.documents.acts import describe_act, hour_everywhere, name_contests
@@ -25,6 +24,7 @@ from evote.record.changes import (
     SuspendChange,
 )
 from evote.record.election import PublicElection
+from evote.sessions.dialogue import read_out
 
 reason_option = click.option("--reason", required=True, help="What happened (will be published).")
 contest_option = click.option(

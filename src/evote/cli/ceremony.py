@@ -10,7 +10,6 @@ from pathlib import Path
 import click
 
 from evote.board.record_folder import ElectionFolder
-from evote.cli.sessions.dealing import say_fingerprint
 from evote.cli.terminal.console import say, waiting
 from evote.cli.terminal.holder import check_share, open_holder
 from evote.cli.terminal.new_codes import ask_new_code
@@ -24,7 +23,6 @@ from evote.cli.terminal.options import (
     out_option,
     share_option,
 )
-from evote.cli.terminal.people import named
 from evote.cli.terminal.reading import ask_unseen, read_codes
 from evote.keys.ceremony import (
     is_dealt_anew,
@@ -42,6 +40,8 @@ from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.quorum import names_at
+from evote.sessions.dealing import say_fingerprint
+from evote.sessions.people import named
 
 
 @click.group(cls=SessionCommands)
@@ -64,7 +64,7 @@ def session(directory: Path, actor: str) -> None:
 
     Example: evote ceremony election
     """
-    from evote.cli.sessions.ceremony import hold_ceremony
+    from evote.cli.guided import hold_ceremony
 
     hold_ceremony(directory, actor)
 

@@ -20,7 +20,6 @@ from evote.box import BallotBox
 from evote.cli.terminal.console import moment, progress_bar, say, spoken, waiting
 from evote.cli.terminal.findings import print_report
 from evote.cli.terminal.options import A_FOLDER
-from evote.cli.terminal.results import say_result, say_results
 from evote.cli.terminal.voice import spoken_text
 from evote.disk import exists
 from evote.errors import StateError, TallyMismatch
@@ -35,6 +34,7 @@ from evote.office.office import Office
 from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
 from evote.phrases import Phrase
 from evote.record.tally import QuestionOutcome
+from evote.sessions.results import say_result, say_results
 from evote.tally.session import Outcome
 from evote.trial import bureau
 from evote.trial.bureau import plan_answers, plan_voters

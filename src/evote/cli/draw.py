@@ -7,7 +7,6 @@ from pathlib import Path
 
 import click
 
-from evote.cli.sessions.drawing import confirm_order
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.dialogue import confirm
 from evote.cli.terminal.keyboard import is_attended
@@ -20,6 +19,7 @@ from evote.manifest import Drawing
 from evote.manifest.drawing import announcements_digest, tidy_name
 from evote.office.corrections import correct_drawing
 from evote.office.lists import apply_drawing, drawing_tables
+from evote.sessions.drawing import confirm_order
 from evote.tally.draw_files import Announcement, Revelation, parse_step
 from evote.tally.draws import DrawingTable, next_step
 

@@ -7,11 +7,11 @@ from pathlib import Path
 
 import click
 
-from evote.cli.sessions.carrying import say_collected
 from evote.cli.terminal.console import say
 from evote.cli.terminal.options import A_FOLDER, actor_option, folder_argument
 from evote.office.office import Office
 from evote.phrases import Phrase
+from evote.sessions.carrying import say_collected
 
 medium_argument = click.argument("folder", metavar="FOLDER", type=A_FOLDER)
 

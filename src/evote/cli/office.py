@@ -13,10 +13,8 @@ from evote.board.acts_folder import CLOSE, OPEN, SEAL
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox, Phase
 from evote.cli.service import say_cosigned
-from evote.cli.sessions.sealing import say_check_list
 from evote.cli.terminal.console import moment, say, say_digest
 from evote.cli.terminal.describing import saying_what_waits
-from evote.cli.terminal.dialogue import confirm, read_out
 from evote.cli.terminal.options import A_FOLDER, actor_option, folder_argument, signed_option
 from evote.cli.terminal.voice import spoken_text
 from evote.documents.acts import describe_doubts, describe_hours, describe_minimum
@@ -31,6 +29,8 @@ from evote.office.office import Office
 from evote.office.rehearsal import create_from_rehearsal
 from evote.office.second_round import create_second_round
 from evote.phrases import Phrase
+from evote.sessions.dialogue import confirm, read_out
+from evote.sessions.sealing import say_check_list
 
 _HOUR = 3600
 _EARLY = Phrase(" (before the sealed time, mode TEST)")

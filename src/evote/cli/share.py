@@ -10,7 +10,7 @@ import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import moment, say, say_digest, say_json
-from evote.cli.terminal.holder import check_share, destroy_share, open_holder
+from evote.cli.terminal.holder import check_share, open_holder
 from evote.cli.terminal.new_codes import ask_new_code
 from evote.cli.terminal.options import (
     A_FILE,
@@ -38,6 +38,7 @@ from evote.keys.share_medium import (
 from evote.office.posted import read_statements
 from evote.phrases import Phrase
 from evote.record.quorum import describe_need, role_name
+from evote.sessions.holder import destroy_share
 
 file_argument = click.argument("file", type=A_FILE)
 

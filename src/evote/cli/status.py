@@ -17,7 +17,6 @@ from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.writer import open_log
 from evote.box import BallotBox, Phase, locks
 from evote.box.stores.places import private_folder
-from evote.cli.sessions.dealing import remind_of_handover
 from evote.cli.terminal.console import moment, say, say_json, verify_is_no_record
 from evote.cli.terminal.dialogue import say_mode, show_command, tell
 from evote.cli.terminal.options import folder_argument, json_option
@@ -36,6 +35,7 @@ from evote.office.setup import count_roll
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Closing
+from evote.sessions.dealing import remind_of_handover
 from evote.verify.claims.availability import Availability
 
 _WORDS = {

@@ -24,7 +24,6 @@ from evote.cli.terminal.options import (
     workers_option,
 )
 from evote.cli.terminal.reading import read_text
-from evote.cli.terminal.results import say_results
 from evote.cli.terminal.voice import spoken_text
 from evote.disk import printable
 from evote.errors import StateError
@@ -35,6 +34,7 @@ from evote.office.trustee import read_verified_closing
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.quorum import describe_need, role_name
+from evote.sessions.results import say_results
 from evote.tally.posted_shares import posted_trustees
 from evote.tally.remarks import Remarks
 from evote.tally.shares import machine_in_use
@@ -62,7 +62,7 @@ def session(directory: Path, actor: str) -> None:
 
     Example: evote tally election
     """
-    from evote.cli.sessions.tally import hold_tally
+    from evote.cli.guided import hold_tally
 
     hold_tally(directory, actor)
 

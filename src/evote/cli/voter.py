@@ -21,7 +21,6 @@ from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase
 from evote.cli.disputes import complain, settle
 from evote.cli.terminal.console import moment, say, say_json
-from evote.cli.terminal.dialogue import ask
 from evote.cli.terminal.options import A_FILE, folder_argument, json_option, record_option
 from evote.cli.terminal.reading import ask_unseen
 from evote.cli.terminal.voice import Unchecked, spoken_text
@@ -37,6 +36,7 @@ from evote.phrases import Phrase
 from evote.record.ballot import Ballot, Slot
 from evote.record.election import PublicElection
 from evote.record.reference import Receipt, parse_code
+from evote.sessions.dialogue import ask
 from evote.verify.claims.place import verify_place
 
 _MAX_RECEIPT_BYTES = 1 << 20

@@ -142,7 +142,7 @@ def small_policy() -> KeyPolicy:
     )
 
 
-def _daily(opens: int, closes: int) -> tuple[int, ...]:
+def daily_times(opens: int, closes: int) -> tuple[int, ...]:
     """Return daily publication times, two hours before the opening time of day: 7:00 for 9:00."""
     return tuple(time - 2 * _HOUR for time in range(opens + _DAY, closes, _DAY))
 
@@ -167,7 +167,7 @@ def template_draft(
         event=event,
         title=title,
         timetable=Timetable.make(opens=opens, closes=closes, grace_ends=closes + _HOUR // 3),
-        publication=Publication.make(times=_daily(opens, closes), audience="bureau", delay=_HOUR),
+        publication=Publication.make(times=daily_times(opens, closes), audience="bureau", delay=_HOUR),
         contests=contests,
         policy=policy,
     )

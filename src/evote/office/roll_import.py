@@ -27,7 +27,7 @@ MAX_WEIGHT: Final = 10**6
 _MAX_NAME: Final = 200
 _ID: Final = re.compile("[a-z0-9-]+")
 _BETWEEN_ITEMS: Final = re.compile(";|,(?![0-9])")  # not the comma of a decimal weight
-_COLUMNS: Final = (
+COLUMNS: Final = (
     Column(
         "voter_id",
         (
@@ -64,7 +64,7 @@ def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Ro
     voters: list[RegisteredVoter] = []
     lines: dict[str, int] = {}
     columns = [
-        *_COLUMNS,
+        *COLUMNS,
         Column(
             "contests", ("contest", "scrutin", "scrutins"), optional=len(election.contests) == 1, filled=True
         ),
@@ -73,7 +73,7 @@ def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Ro
         columns = [replace(one, tidy=lambda cell: Verbatim(cell.strip())) for one in columns]
     for line, row in read_rows(data, columns, faults, MAX_ROLL_BYTES):
         try:
-            voter = _read_row(row, election)
+            voter = read_voter(row, election)
             first = lines.setdefault(voter.id if verbatim else voter.id.casefold(), line)
             if first != line:
                 raise BadLine("voter {voter} is already on line {first}", voter=voter.id, first=first)
@@ -86,7 +86,8 @@ def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Ro
     return Roll(tuple(voters))
 
 
-def _read_row(row: Mapping[str, str], election: Election) -> RegisteredVoter:
+def read_voter(row: Mapping[str, str], election: Election) -> RegisteredVoter:
+    """Return the voter of one line, given by column name; raise `BadLine`."""
     voter = read_id(row["voter_id"], "voter_id", MAX_VOTER)
     name = f"{row['first_name']} {row['name']}".strip()
     if len(name) > _MAX_NAME:

@@ -79,7 +79,7 @@ class Header:
         """Tell whether a row repeats this header, as in concatenated files."""
         return cells[1:] == self._cells[1:] and _key(cells[0]) == _key(self._cells[0])
 
-    def read(self, cells: Sequence[str]) -> dict[str, str]:
+    def read(self, cells: Sequence[str], least: int = 2) -> dict[str, str]:
         """Return a row by column name, with "" for absent columns; raise `BadLine` if it is misaligned or corrupt."""
         beyond = self._width
         if len(cells) > len(self._cells) and beyond - 1 not in self.places.values():
@@ -90,7 +90,7 @@ class Header:
                 "separator in quotation marks"
             )
         row = {one.name: one.tidy(cells[place]) for one, place in self._read if place < len(cells)}
-        if sum(map(bool, row.values())) < 2:
+        if sum(map(bool, row.values())) < least:
             raise BadLine("its columns are not filled in; if it is a note or a total, delete it")
         for one, _ in self._read:
             if one.filled and not row.get(one.name):

@@ -28,7 +28,7 @@ _OTHER_FORMATS: Final = (b"\xd0\xcf\x11\xe0", b"%PDF", b"{\\rtf", b"\x1f\x8b")
 
 
 def read_rows(
-    data: bytes, columns: Sequence[Column], faults: Faults, limit: int
+    data: bytes, columns: Sequence[Column], faults: Faults, limit: int, *, least: int = 2
 ) -> Iterator[tuple[int, dict[str, str]]]:
     """Yield the line number and the cells, by column name, of every well-formed row.
 
@@ -37,10 +37,21 @@ def read_rows(
         columns: The columns to read.
         faults: Collects the malformed rows.
         limit: Maximum size in bytes.
+        least: A row with fewer cells filled in is taken for a note or a total.
 
     Raises:
         ParameterError: The file is too large, is unreadable, or lacks a column.
     """
+    header, rows = read_cells(data, columns, faults, limit)
+    for line, cells in rows:
+        try:
+            yield line, header.read(cells, least)
+        except BadLine as fault:
+            faults.add(line, fault)
+
+
+def read_cells(data: bytes, columns: Sequence[Column], faults: Faults, limit: int) -> tuple[Header, Rows]:
+    """Return a table's header and its rows as they stand, without empty ones; otherwise as `read_rows`."""
     if len(data) > limit:
         raise faults.error(Phrase("the file exceeds the limit of {size} MiB", size=limit >> 20))
     if data.startswith(_OTHER_FORMATS):
@@ -50,12 +61,9 @@ def read_rows(
     else:
         header, rows = _in_text(_text(data, faults), columns, faults)
     _verify_header(header, faults)
-    for line, cells in rows:
-        if any(map(str.strip, cells)) and not header.is_repeated(cells):
-            try:
-                yield line, header.read(cells)
-            except BadLine as fault:
-                faults.add(line, fault)
+    return header, (
+        (line, cells) for line, cells in rows if any(map(str.strip, cells)) and not header.is_repeated(cells)
+    )
 
 
 def _fit(header: Header) -> tuple[int, int]:

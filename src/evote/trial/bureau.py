@@ -8,7 +8,8 @@ from typing import Final, Protocol
 
 from evote.files import write_durably
 from evote.keys.codes import random_code
-from evote.manifest import Draft, Question
+from evote.manifest import Contest, Draft, Question
+from evote.manifest.contests import AnyContest
 from evote.office.office import Office
 from evote.office.trustee import Trustee
 from evote.tally.session import Outcome
@@ -30,11 +31,12 @@ def hold_ceremony(folder: Path) -> None:
 
 
 def hold_tally(folder: Path, progress: Progress = silent, workers: int | None = None) -> Outcome:
-    """Let a quorum decrypt, and count. All trust this machine, so a ballot is verified once."""
+    """Let a quorum decrypt, or everybody if the bureau is another, and count. A ballot is verified once."""
     office = Office.open(folder, workers=workers)
     closing = office.start_count(progress=progress)
     codes = dict(line.split("\t") for line in (folder / "shares" / "codes.tsv").read_text().splitlines())
-    for one in QUORUM:
+    keys = office.election.keys
+    for one in QUORUM if set(QUORUM) <= set(codes) and not keys.still_needed(QUORUM) else codes:
         Trustee.open(folder, folder / "shares" / f"{one}.share", codes[one]).decrypt(closing)
     return office.count()
 
@@ -68,11 +70,13 @@ def _choose(draft: Draft, contest_id: str, source: Chance) -> str:
 def plan_answers(draft: Draft, voters: int, source: Chance) -> Plan:
     """Let every voter answer the questions of all contests; one elector in five stays at home."""
     ids = [str(FIRST_VOTER + number) for number in range(voters + voters // 4)]
-    choices = {
-        voter: {one.id: " ".join(_answer(each, source) for each in one.questions) for one in draft.contests}
-        for voter in ids[:voters]
-    }
+    choices = {voter: {one.id: _ballot(one, source) for one in draft.contests} for voter in ids[:voters]}
     return Plan(choices, dict.fromkeys(ids[voters:], tuple(one.id for one in draft.contests)))
+
+
+def _ballot(contest: AnyContest, source: Chance) -> str:
+    answers = " ".join(_answer(each, source) for each in contest.questions)
+    return answers.partition("=")[2] if isinstance(contest, Contest) else answers
 
 
 def _answer(question: Question, source: Chance) -> str:

@@ -11,7 +11,12 @@ from django.core.management.base import BaseCommand, CommandError
 from django.db import transaction
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-DUTIES = {"bureau": "see_turnout", "supervision": "see_turnout", "help-desk": "help_voters"}
+DUTIES = {
+    "bureau": "see_turnout",
+    "supervision": "see_turnout",
+    "help-desk": "help_voters",
+    "organiser": "prepare_elections",
+}
 
 
 class Command(BaseCommand):

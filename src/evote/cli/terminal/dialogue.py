@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Terminal dialogue: paragraphs, fingerprints, questions, menus and secrets.
+"""Terminal dialogue: paragraphs, questions, menus and secrets.
 
 Everything is plain text in reading order. Colour, frames and cursor movement carry no meaning, so nothing is lost on a
 dumb terminal or with a screen reader.
@@ -10,48 +10,31 @@ from __future__ import annotations
 import os
 import re
 import shlex
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from pathlib import Path
 from textwrap import wrap
-from typing import Final, LiteralString
+from typing import TYPE_CHECKING, Final, LiteralString
 from urllib.parse import unquote
 
 from rich.text import Text
 
-from evote.cli.terminal.console import console, say, say_digest
+from evote.cli.terminal.console import console, say
 from evote.cli.terminal.keyboard import Shown, keyboard
-from evote.cli.terminal.voice import sentence_of, spoken_text
+from evote.cli.terminal.voice import spoken_text
 from evote.disk import exists, printable
-from evote.encoding.characters import is_visible
-from evote.encoding.text import without_marks
-from evote.errors import EvoteError, StorageError, reason_of
-from evote.manifest import Mode
+from evote.errors import StorageError
 from evote.phrases import Phrase
+from evote.sessions.front import Back
+
+if TYPE_CHECKING:  # every command loads this module
+    from evote.manifest import Mode
 
 _WIDTH: Final = 78
-_LONGEST: Final = 500
 _YES: Final = ("y", "yes", "o", "oui")
 _NO: Final = ("n", "no", "non")
 _NUMBER: Final = re.compile(r"[0-9]{1,4}\.?")
-Way = tuple[Phrase, Callable[[], object]]
-"""A menu entry: its label and action."""
 _BACK: Final = "0"
-BACK: Final = Phrase("Back")
-
-
-class Back(Exception):
-    """The user cancels a question and returns to the previous menu."""
-
-
-def say_failure(error: EvoteError | OSError) -> None:
-    """Say in one sentence why something did not work."""
-    say()
-    if isinstance(error, EvoteError):
-        reason: Phrase | str = sentence_of(error)
-    else:
-        reason = Phrase("{path}: {reason}.", path=str(error.filename or ""), reason=reason_of(error))
-    tell("That did not work: {reason}", reason=reason)
 
 
 def heading(title: LiteralString | Phrase, mode: Mode) -> None:
@@ -99,40 +82,6 @@ def _broken(body: str) -> list[str]:
 def show_command(text: LiteralString | Phrase, **values: object) -> None:
     """Show a command to type, on a line of its own, unbroken."""
     console.print("    " + spoken_text(text, **values), markup=False)
-
-
-def tell_each(items: Iterable[Phrase | str]) -> None:
-    """Print items, one per line."""
-    for item in items:
-        tell("    {item}", item=item)
-
-
-def read_out(lines: Iterable[Phrase | bytes]) -> None:
-    """Print sentences and digests."""
-    for line in lines:
-        say_digest(line) if isinstance(line, bytes) else tell(line)
-
-
-def read_aloud(what: LiteralString | Phrase, digest: bytes, compare: LiteralString | Phrase) -> None:
-    """Show a labelled fingerprint to read aloud, followed by instructions for comparing it."""
-    tell("{what}, to be read aloud:", what=_phrase(what))
-    say_digest(digest)
-    tell(compare)
-
-
-def ask(question: LiteralString | Phrase, default: str = "") -> str:
-    """Ask for a line of text; an empty answer selects the default."""
-    while True:
-        found = " ".join(without_marks(ask_line(_with_default(question, default))).split()) or default
-        if not found:
-            tell("Type an answer, then press Enter; Ctrl-C quits.")
-        elif not is_visible(found) or len(found) > _LONGEST:
-            tell(
-                "This contains an invisible character or more than {most} characters; type it again.",
-                most=_LONGEST,
-            )
-        else:
-            return found
 
 
 def _with_default(question: LiteralString | Phrase, default: object) -> str:
@@ -206,19 +155,6 @@ def pasted_path(typed: str) -> Path:
     return next(filter(_is_there, paths), paths[-1])
 
 
-def ask_folder(question: LiteralString | Phrase) -> Path:
-    """Ask for an output folder, with a confirmation if it does not exist; raise `Back` if the user cancels."""
-    while True:
-        folder = ask_path(question)
-        missing = Phrase(
-            "There is no folder {folder}. If the stick is not plugged in, the folder will be created on "
-            "this computer. Create it?",
-            folder=printable(folder),
-        )
-        if exists(folder) or confirm(missing):
-            return folder
-
-
 def confirm(question: LiteralString | Phrase) -> bool:
     """Ask a yes/no question, with no default."""
     while True:
@@ -242,11 +178,6 @@ def choose(question: LiteralString | Phrase, ways: Sequence[Phrase]) -> int:
         if found.isdecimal() and _NUMBER.fullmatch(found) and 1 <= int(found) <= len(ways):
             return int(found) - 1
         tell("Type a number from 1 to {most}.", most=len(ways))
-
-
-def offer(question: LiteralString | Phrase, ways: Sequence[Way]) -> object:
-    """Show a menu, run the chosen action and return its result."""
-    return ways[choose(question, [words for words, _ in ways])][1]()
 
 
 def ask_hidden(question: LiteralString | Phrase) -> str:

@@ -64,7 +64,11 @@ def answering(context: click.Context) -> Iterator[None]:
     with gathered() as noticed:
         try:
             with in_one_sentence(), interrupts:
-                yield
+                from evote.cli.terminal.front import Terminal
+                from evote.sessions.front import facing
+
+                with facing(Terminal()):
+                    yield
         except Unchecked as answer:
             if context.meta.get(WANTS_JSON):
                 with suppress(OSError):  # standard output may be what failed

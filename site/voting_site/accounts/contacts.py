@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Email addresses and phone numbers as spreadsheets hold them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+
+from django.core.exceptions import ValidationError
+from django.core.validators import validate_email
+
+from evote.notices import notice
+from evote.tables import BadLine
+from evote.tables.cells import verify_not_shortened
+
+_LONGEST_ADDRESS = 254
+
+
+def read_cell(row: Mapping[str, str], column: str, normal: Callable[[str], str]) -> str:
+    """Read a cell that may be empty; decimals that a spreadsheet added are no digits of it."""
+    verify_not_shortened(row[column], column)
+    cell = re.sub(r"^([0-9][0-9 ]*)[.,]00?$", r"\1", row[column])
+    try:
+        return cell and normal(cell)
+    except (ValueError, ValidationError):
+        raise BadLine("{cell!r} is not a valid {column}", cell=cell[:60], column=column) from None
+
+
+def mail_address(cell: str) -> str:
+    """Return an address without the name or link around it."""
+    address = re.sub(r"^mailto:|^[^<@]*<(.*)>$", r"\1", cell)
+    if len(address) > _LONGEST_ADDRESS:
+        raise ValueError(cell)
+    validate_email(address)
+    return address
+
+
+def phone_number(cell: str) -> str:
+    """Return a phone number as it is written, which is how the sender of text messages gets it."""
+    digits = re.sub(r"[ ./()-]", "", cell)
+    if not re.fullmatch(r"\+?[0-9]{8,17}", digits):
+        raise ValueError(cell)
+    if digits[0] not in "+0":
+        if len(digits) < 10:  # too short to begin with a country
+            raise BadLine(
+                "phone {cell} has lost its 0; format that column as text and enter it again", cell=cell
+            )
+        notice(
+            "Some phone numbers begin with neither 0 nor +. If the spreadsheet dropped that, make the column text."
+        )
+    return cell if len(cell) <= 20 else digits

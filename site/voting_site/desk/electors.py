@@ -1,0 +1,270 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The electors: one spreadsheet gives the roll and the voters' accounts. Wrong lines wait here to be mended."""
+
+from __future__ import annotations
+
+import base64
+import hmac
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, Final
+
+from django.core.exceptions import ValidationError
+from django.utils.translation import gettext as _
+
+from evote.encoding.text import plain_words
+from evote.files import remove_file
+from evote.manifest import Election
+from evote.office import roll_import
+from evote.record.attendance import MAX_VOTER
+from evote.tables import BadLine, Column, Faults, read_id, write_table
+from evote.tables.cells import tidy_cell
+from evote.tables.reading import read_cells
+from voting_site.accounts.contacts import mail_address, phone_number
+from voting_site.accounts.numbers import kind_of, plain_number
+from voting_site.desk.shelf import Dossier, read_json, write_json
+from voting_site.desk.typed import Wrong, sentence
+
+MOST_BYTES: Final = 64 << 20
+_NUMBER, _NAME, *_OTHERS = roll_import.COLUMNS
+COLUMNS: Final = (
+    replace(
+        _NUMBER,
+        also=(
+            "number",
+            "numéro",
+            "n°",
+            "licence",
+            "rpps",
+            "staff number",
+            "membership number",
+            *_NUMBER.also,
+        ),
+        optional=True,
+    ),
+    replace(_NAME, also=("surname", *_NAME.also)),
+    *(replace(one, filled=False) for one in _OTHERS),
+    Column("contests", ("contest", "ballot", "scrutin", "scrutins", "college", "collège"), optional=True),
+    Column(
+        "email",
+        ("mail", "adresse mail", "adresse email", "email address", "adresse électronique", "courriel"),
+        optional=True,
+    ),
+    Column("phone", ("mobile", "téléphone", "tél", "portable"), optional=True),
+)
+_RPPS: Final = re.compile("[0-9]{11}")
+_LETTERS: Final = str.maketrans("IO", "89")  # these look like digits
+_WAITING, IMPORTED = "electors-to-mend.json", "electors.json"
+Row = dict[str, str]
+
+
+@dataclass
+class Electors:
+    """A table of electors.
+
+    Attributes:
+        rows: By their line in the file. `doubt` marks a line whose cells did not fit the columns.
+        numbered: Whether the desk gave the numbers, because the file has none.
+    """
+
+    file: str
+    rows: dict[str, Row] = field(default_factory=dict)
+    numbered: bool = False
+
+    @property
+    def are_doctors(self) -> bool:
+        """Whether the numbers are those of the national register of health professionals."""
+        return 2 * sum(bool(_RPPS.fullmatch(one["voter_id"])) for one in self.rows.values()) > len(self.rows)
+
+
+@dataclass(frozen=True)
+class Fault:
+    """A wrong line, and the column to correct."""
+
+    line: str
+    row: Row
+    column: str
+    text: str
+
+
+def read_table(name: str, data: bytes) -> Electors:
+    """Read a spreadsheet, keeping every line, right or wrong."""
+    faults = Faults("The roll was not imported: {reason}.", "", "")
+    header, lines = read_cells(data, COLUMNS, faults, MOST_BYTES)
+    if not {"email", "phone"} & set(header.places):
+        raise Wrong(
+            _(
+                "This table has no column called Email or Phone. Voters need one to receive their sign-in code."
+            ),
+            "table",
+        )
+    found = Electors(name, numbered="voter_id" not in header.places)
+    for number, (line, cells) in enumerate(lines, 1001):
+        row = {
+            column: tidy_cell(cells[at]) if at < len(cells) else "" for column, at in header.places.items()
+        }
+        try:
+            header.read(cells, 1)
+        except BadLine:
+            row["doubt"] = " ; ".join(cells)[:300]
+        found.rows[str(line)] = {"voter_id": str(number)} | row
+    faults.refuse_if_any()
+    if not found.rows:
+        raise Wrong(_("This table names nobody."), "table")
+    return found
+
+
+def waiting(dossier: Dossier) -> Electors | None:
+    """Return the table that still has wrong lines, if there is one."""
+    return (found := read_json(dossier.own(_WAITING))) and Electors(**found)
+
+
+def imported(dossier: Dossier) -> Electors | None:
+    """Return the table behind the roll, unless the roll came from a terminal."""
+    return (found := read_json(dossier.own(IMPORTED))) and Electors(**found)
+
+
+def mend(table: Electors, form: Mapping[str, Any]) -> None:
+    """Take over the corrections of a page."""
+    for line in [one for one in table.rows if f"{one}-name" in form]:
+        row = table.rows[line]
+        row.pop("doubt", None)
+        row |= {one.name: tidy_cell(form[key]) for one in COLUMNS if (key := f"{line}-{one.name}") in form}
+        if f"{line}-remove" in form:
+            del table.rows[line]
+
+
+def take(dossier: Dossier, table: Electors) -> bool:
+    """Make a table the roll, or keep it to be mended; tell whether it is the roll now."""
+    election = dossier.election
+    dossier.mark("electors", done=False)
+    write_json(dossier.own(_WAITING), vars(table))
+    if not table.rows or any(faults_of(table, election)):
+        return False
+    dossier.office.import_roll([_on_the_roll(one, election) for one in table.rows.values()])
+    write_json(dossier.own(IMPORTED), vars(table))
+    remove_file(dossier.own(_WAITING))
+    dossier.mark("electors", done=True)
+    return True
+
+
+def faults_of(table: Electors, election: Election) -> Iterator[Fault]:
+    """Yield the first fault of every wrong line."""
+    doctors, lines = table.are_doctors, dict[str, str]()
+    for line, row in table.rows.items():
+        try:
+            if "doubt" in row:
+                words = _("This line has more cells than there are columns: “%(cells)s”. Check each field.")
+                raise Wrong(words % {"cells": row["doubt"]}, "name")
+            number = _check(defaultdict(str, row), election, doctors=doctors)
+            if (first := lines.setdefault(number, line)) != line:
+                raise Wrong(_("This number is already on line %(line)s.") % {"line": first}, "voter_id")
+        except Wrong as wrong:
+            yield Fault(line, row, wrong.place, str(wrong))
+
+
+def _check(row: Row, election: Election, *, doctors: bool) -> str:
+    """Return a line's number as voters sign in with it."""
+    if not row["name"] or len(row["first_name"] + row["name"]) > 150:
+        raise Wrong(_("The name is missing, or far too long."), "name")
+    column = "voter_id"
+    try:
+        number = _number(row["voter_id"], doctors=doctors)
+        column = "email" if "email" in row else "phone"
+        if not row["email"] and not row["phone"]:
+            raise Wrong(_("Without an email address or a phone number, this person cannot sign in."), column)
+        for column, read in (("email", mail_address), ("phone", phone_number)):
+            if row[column]:
+                read(row[column])
+        column = "contests"
+        roll_import.read_voter(_on_the_roll(row, election), election)
+    except BadLine as fault:
+        raise Wrong(sentence(fault.phrase), column) from None
+    except (ValueError, ValidationError):
+        raise Wrong(_not_valid(column), column) from None
+    return number
+
+
+def _not_valid(column: str) -> str:
+    return {
+        "email": _("This is not an email address."),
+        "phone": _("This is not a phone number."),
+    }.get(column, _("The number is missing, or is not one: up to ten letters and digits."))
+
+
+def _number(cell: str, *, doctors: bool) -> str:
+    if doctors and not _RPPS.fullmatch(cell):
+        raise Wrong(_("The other numbers have eleven digits."), "voter_id")
+    return cell if doctors else plain_number(cell)
+
+
+def _on_the_roll(row: Row, election: Election) -> Row:
+    """Return a line as the library reads it."""
+    given = {name: row.get(name, "") for name in ("voter_id", "name", "first_name", "section")}
+    return given | {
+        "weight": row.get("weight") or "1",
+        "contests": _contests(row.get("contests", ""), election),
+    }
+
+
+def _contests(cell: str, election: Election) -> str:
+    """Return the contests that a cell means: those of a college, or with a title. One college votes in all."""
+    colleges = list(dict.fromkeys(one.college for one in election.contests))
+    ids = [one.id for one in election.contests]
+    items = [item for item in cell.split(";") if item.strip()]
+    if items and all(roll_import.id_from(item.partition(":")[0]) in ids for item in items):
+        return cell
+    found = [_meant(set(plain_words(item)), election, colleges) for item in items]
+    if found and all(found):
+        return ";".join(dict.fromkeys(one for some in found for one in some))
+    if len(colleges) == 1 and len(items) <= 1:
+        return ";".join(ids)
+    words = _("Say which college this person belongs to: %(colleges)s.")
+    raise Wrong(words % {"colleges": ", ".join(colleges)}, "contests")
+
+
+def _meant(words: set[str], election: Election, colleges: Sequence[str]) -> list[str]:
+    alike = [one for one in colleges if words == set(plain_words(one))]
+    alike = alike or [one for one in colleges if words and words <= set(plain_words(one))]
+    titled = [one.id for one in election.contests if words == set(plain_words(one.title))]
+    return [one.id for one in election.contests if [one.college] == alike] or titled * (len(titled) == 1)
+
+
+def accounts_of(dossier: Dossier) -> dict[str, dict[str, str]]:
+    """Return the voters' accounts by voter id. An identifier is derived from the election's key and the person."""
+    table = imported(dossier)
+    if table is None:
+        return {}
+    key, doctors, found = dossier.secret("identifiers"), table.are_doctors, {}
+    for given in table.rows.values():
+        row = defaultdict(str, given)
+        number = _number(row["voter_id"], doctors=doctors)
+        derived = hmac.digest(key, f"{number} {row['email']} {row['phone']}".encode(), "sha256")
+        found[read_id(row["voter_id"], "voter_id", MAX_VOTER)] = {
+            "first_name": row["first_name"],
+            "last_name": row["name"],
+            "email": row["email"] and mail_address(row["email"]),
+            "phone": row["phone"] and phone_number(row["phone"]),
+            "identifier": base64.b32encode(derived).decode()[:10].translate(_LETTERS),
+            **dict.fromkeys(("professional_number", "rpps", "openid_subject"), ""),
+            kind_of(number): number,
+        }
+    return found
+
+
+def number_name(dossier: Dossier) -> str:
+    """Return what the site calls the voters' number; doctors' numbers need no name."""
+    table = imported(dossier)
+    return "" if table and table.are_doctors else dossier.notes.number_name
+
+
+def model_table(election: Election) -> bytes:
+    """Return a spreadsheet to fill in."""
+    colleges = list(dict.fromkeys(one.college for one in election.contests))
+    rows = [
+        [_("Number"), _("Last name"), _("First name"), _("Email"), _("College")],
+        *([str(1001 + at), _("Example"), "A.", "a@example.org", one] for at, one in enumerate(colleges)),
+    ]
+    return write_table([row[: 4 + (len(colleges) > 1)] for row in rows], separator=";", mark=True)

@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Django's settings for the desk on a laptop: no database, no accounts. `start` sets the environment."""
+
+from __future__ import annotations
+
+import os
+import secrets
+from pathlib import Path
+
+from evote.languages import own_zone
+from voting_site import colours
+from voting_site.logs import LOGGING  # noqa: F401 - a setting
+
+HERE = Path(__file__).parents[2]
+DESK = Path(os.environ["EVOTE_DESK"])
+DESK_IS_LOCAL = True
+STICKS = Path(given) if (given := os.environ.get("EVOTE_STICKS")) else None
+ACCENT = colours.DEFAULT
+
+SECRET_KEY = secrets.token_hex(32)
+ALLOWED_HOSTS = ["127.0.0.1"]
+ROOT_URLCONF = "voting_site.desk.laptop.urls"
+MIDDLEWARE = [
+    "django.middleware.security.SecurityMiddleware",
+    "voting_site.headers.headers",
+    "django.middleware.locale.LocaleMiddleware",
+    "django.middleware.csrf.CsrfViewMiddleware",
+]
+TEMPLATES = [
+    {
+        "BACKEND": "django.template.backends.django.DjangoTemplates",
+        "DIRS": [HERE / "templates"],
+        "OPTIONS": {
+            "builtins": [
+                "django.templatetags.i18n",
+                *(f"voting_site.{one}" for one in ("asking", "assets", "hours", "figures")),
+            ],
+            "libraries": {"desk": "voting_site.desk.pages"},
+        },
+    }
+]
+CSRF_COOKIE_PATH = os.environ["EVOTE_DESK_PATH"]
+CSRF_COOKIE_AGE = None
+CSRF_COOKIE_SAMESITE = "Strict"
+CSRF_COOKIE_HTTPONLY = True
+CSRF_FAILURE_VIEW = "voting_site.desk.laptop.urls.expired"
+SECURE_REFERRER_POLICY = "same-origin"
+DATA_UPLOAD_MAX_MEMORY_SIZE = 16 << 20
+DATA_UPLOAD_MAX_NUMBER_FIELDS = 100_000
+DATA_UPLOAD_MAX_NUMBER_FILES = 10_000
+
+LANGUAGE_CODE = "fr"
+LANGUAGES = [("fr", "Français"), ("en", "English")]
+LOCALE_PATHS = [HERE / "locale"]
+TIME_ZONE = own_zone().key
+USE_TZ = True

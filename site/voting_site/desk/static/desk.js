@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: GPL-3.0-or-later
+// Comforts for the desk's pages, which also work without them.
+
+const all = (selector) => [...document.querySelectorAll(selector)];
+const one = (selector) => document.querySelector(selector);
+const pause = (milliseconds) => new Promise((go) => setTimeout(go, milliseconds));
+
+// Nothing secret outlives its page, and a page that comes back from the history is asked for again.
+addEventListener("pagehide", () => {
+  for (const field of all("[type=password], #password")) field.value = "";
+  for (const shown of all("[data-secret], p#password")) shown.remove();
+});
+addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
+
+// The field to correct, or the part that was just added.
+const focused = document.getElementById(document.body.dataset.focus);
+if (focused) {
+  focused.closest("details")?.toggleAttribute("open", true);
+  (focused.querySelector("input:not([type=hidden])") ?? focused).focus({ preventScroll: true });
+  focused.scrollIntoView({ block: "center" });
+}
+
+// A file dropped near its field goes into it; elsewhere the browser would leave the page to show it.
+for (const event of ["dragover", "drop"]) addEventListener(event, (dragged) => dragged.dataTransfer.types.includes("Files") && dragged.preventDefault());
+for (const field of all(".drop")) {
+  const [input, zone] = [field.querySelector("input"), field.closest(".entry") ?? field];
+  zone.addEventListener("dragover", () => field.classList.add("over"));
+  zone.addEventListener("dragleave", () => field.classList.remove("over"));
+  zone.addEventListener("drop", ({ dataTransfer }) => {
+    field.classList.remove("over");
+    if (!dataTransfer.files.length) return;
+    input.files = dataTransfer.files;
+    input.dispatchEvent(new Event("change", { bubbles: true }));
+  });
+}
+for (const input of all("input[data-at-once]")) input.addEventListener("change", () => input.files.length && input.form.requestSubmit());
+for (const control of all(":is(a, button)[data-at-once]")) {
+  history.replaceState(null, "", location.pathname);
+  control.click();
+}
+for (const bar of all("[data-while-sending]")) bar.closest("form").addEventListener("submit", () => (bar.hidden = false));
+for (const then of all("[data-then]")) {
+  then.disabled = true;
+  one("[data-first]").addEventListener("click", () => (then.disabled = false));
+}
+
+// What was typed is not left unsaved without a question.
+for (const form of all("[data-guarded]")) {
+  form.addEventListener("input", () => (form.dataset.guarded = "changed"));
+  form.addEventListener("submit", () => (form.dataset.guarded = ""));
+  addEventListener("beforeunload", (event) => form.dataset.guarded && event.preventDefault());
+}
+for (const field of all("[data-saved-as-typed]")) {
+  let saving = Promise.resolve();
+  field.addEventListener("input", () => {
+    const typed = field.value;
+    saving = saving.then(() => {
+      const body = new FormData(field.form);
+      body.set("unfinished", "");
+      if (typed === field.value) return fetch(location.href, { method: "POST", body, redirect: "manual" }).catch(() => {});
+    });
+  });
+}
+
+// On a server, typing counts as being there.
+if (document.body.dataset.awake) {
+  let told = Date.now();
+  addEventListener("input", () => {
+    if (Date.now() - told < 60_000) return;
+    told = Date.now();
+    fetch(document.body.dataset.awake);
+  });
+}
+
+/** Show how far work has come, until the session asks its next question. */
+async function follow(work) {
+  for (;;) {
+    const state = await fetch(work.dataset.from).then((answer) => answer.json());
+    if (!state.busy) return;
+    if (state.title && one("#working").textContent !== state.title) one("#working").textContent = state.title;
+    if (state.total) one("progress").value = state.done / state.total;
+    else one("progress").removeAttribute("value");
+  }
+}
+if (one("#work")) follow(one("#work")).catch(() => pause(2000)).then(() => location.reload());
+
+/** Show the trial site's messages as they come. */
+async function listen(list) {
+  for (let before = list.innerHTML.trim(); ; await pause(1000)) {
+    const answer = await fetch(list.dataset.from);
+    if (!answer.ok) return;
+    const now = (await answer.text()).trim();
+    if (now !== before) list.innerHTML = before = now; // escaped by the desk
+  }
+}
+if (one(".messages")) listen(one(".messages")).catch(() => {});
+
+// The preview behaves as the ballot does.
+if (one("#choice")) {
+  const choice = (await import("/static/site/choice.js")).choiceIn(one("#choice"));
+  one("#choice").addEventListener("submit", (event) => {
+    event.preventDefault();
+    if (!choice.check()) return;
+    one(".chosen").replaceChildren(...choice.recap());
+    one(".chosen").hidden = false;
+    one(".chosen").focus();
+  });
+}

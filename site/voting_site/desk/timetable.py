@@ -1,0 +1,74 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The page of hours."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Mapping
+from datetime import datetime
+from functools import cache
+from typing import Any
+from zoneinfo import ZoneInfo, available_timezones
+
+from django.utils.translation import gettext as _
+
+from evote.languages import own_zone, zone_of
+from evote.manifest import Draft
+from evote.manifest.template import daily_times
+from voting_site.desk.typed import Wrong
+
+_REGIONS = ("Africa/", "America/", "Asia/", "Atlantic/", "Australia/", "Europe/", "Indian/", "Pacific/")
+_YEAR = 366 * 86_400
+
+
+@cache
+def zones() -> list[tuple[str, str]]:
+    """Return the zones to choose from, by their city."""
+    named = (
+        (one, one.rpartition("/")[2].replace("_", " "))
+        for one in available_timezones()
+        if one.startswith(_REGIONS)
+    )
+    return [*sorted(named, key=lambda one: one[::-1]), ("UTC", "UTC")]
+
+
+def shown(draft: Draft) -> dict[str, str]:
+    """Return the fields for a draft."""
+    found = {"zone": own_zone().key}
+    for name in ("opens", "closes"):
+        moment = datetime.fromtimestamp(getattr(draft.timetable, name), own_zone())
+        found |= {f"{name}_day": f"{moment:%Y-%m-%d}", f"{name}_hour": f"{moment:%H:%M}"}
+    return found
+
+
+def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
+    """Return the draft with other hours. The grace period keeps its length, and ballots are published daily."""
+    zone, old = zone_of(form.get("zone", "")), draft.timetable
+    opens, closes = (_moment(form, name, zone, getattr(old, name)) for name in ("opens", "closes"))
+    if closes <= opens:
+        raise Wrong(_("The vote must close after it opens."), "closes_day")
+    if closes <= time.time():
+        raise Wrong(_("This time has already passed."), "closes_day")
+    if closes - opens > _YEAR:
+        raise Wrong(_("The vote would last more than a year. Check both years."), "closes_day")
+    if (opens, closes) == (old.opens, old.closes):
+        return draft
+    hours = old.replace(opens=opens, closes=closes, grace_ends=closes + old.grace_ends - old.closes)
+    return draft.replace(
+        timetable=hours, publication=draft.publication.replace(times=daily_times(opens, closes))
+    )
+
+
+def _moment(form: Mapping[str, Any], name: str, zone: ZoneInfo, before: int) -> int:
+    typed = f"{form.get(f'{name}_day', '')} {form.get(f'{name}_hour', '')[:5]}"
+    if typed == f"{datetime.fromtimestamp(before, zone):%Y-%m-%d %H:%M}":
+        return before
+    try:
+        moment = datetime.strptime(typed, "%Y-%m-%d %H:%M").replace(tzinfo=zone)
+    except ValueError:
+        moment = None
+    if moment is None or not 2000 < moment.year < 3000:
+        raise Wrong(_("Enter a day and a time."), f"{name}_day")
+    if moment.timestamp() != moment.replace(fold=1).timestamp():
+        raise Wrong(_("The clocks change at that time. Choose another one."), f"{name}_hour")
+    return int(moment.timestamp())

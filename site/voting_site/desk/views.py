@@ -1,0 +1,176 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The list of elections, and each election's page and files."""
+
+from __future__ import annotations
+
+import mimetypes
+import time
+from contextlib import suppress
+from typing import Any, Final, cast
+
+from django.conf import settings
+from django.http import FileResponse, Http404, HttpRequest, HttpResponse, StreamingHttpResponse
+from django.shortcuts import redirect
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from django.views.decorators.http import require_GET, require_http_methods
+
+from evote.box import BallotBox
+from evote.disk import is_file
+from evote.errors import EvoteError
+from evote.files import open_plain
+from evote.keys.handover import not_handed_over
+from evote.manifest.draft import DRAFT_FILE
+from voting_site.desk import electors, parcel, trial_site
+from voting_site.desk.conversation import running
+from voting_site.desk.pages import TROUBLES, as_wrong, of_election, page
+from voting_site.desk.rehearsal import FOR_PEOPLE
+from voting_site.desk.shelf import Dossier, dossiers, online, slug
+from voting_site.desk.standing import STAGES, Standing
+from voting_site.desk.typed import Wrong
+from voting_site.policy import POLICY, PUBLISHED_POLICY
+from voting_site.publishing import is_published, published
+
+_DOCUMENTS: Final = {
+    "minutes-fr.pdf": gettext_lazy("Minutes in French (PDF)"),
+    "minutes-en.pdf": gettext_lazy("Minutes in English (PDF)"),
+    "minutes-fr.html": gettext_lazy("Minutes in French (web page)"),
+    "minutes-en.html": gettext_lazy("Minutes in English (web page)"),
+    "results.csv": gettext_lazy("Results, for a spreadsheet"),
+    "cerfa.csv": gettext_lazy("Figures for the State’s works council form"),
+    "record.tar": gettext_lazy("The public record, for anybody to verify"),
+}
+_SECONDS_TO_RESTART: Final = 600
+_VOTERS_SHOWN: Final = 200
+
+
+@require_GET
+def index(request: HttpRequest) -> HttpResponse:
+    """All elections, each with what comes next."""
+    found = dossiers()
+    if [one.folder for one in found] == [settings.DESK]:
+        return redirect(found[0].url)
+    readable = [one for one in map(Standing, found) if not one.trouble]
+    left = parcel.superseded([one.dossier for one in readable])
+    shown = [one for one in readable if one.dossier not in left and not one.notes.rehearsal]
+    past = [
+        one
+        for one in shown
+        if not one.dossier.is_copy and one.stage == len(STAGES) - 1 and not one.next.button
+    ]
+    unreadable = [one for one in map(Standing, set(found) - {one.dossier for one in readable}) if one.trouble]
+    _remove_what_was_left(left)
+    return page(
+        request, "index", current=[one for one in shown if one not in past], past=past, unreadable=unreadable
+    )
+
+
+def _remove_what_was_left(left: list[Dossier]) -> None:
+    """On a server, wait until no process of the site can still be reading the folder."""
+    for one in left:
+        if not settings.DESK_IS_LOCAL:
+            served = one.folder in settings.ELECTIONS or one.folder.name == online().get("folder")
+            if served or time.time() - settings.DESK.stat().st_mtime < _SECONDS_TO_RESTART:
+                continue
+        with suppress(EvoteError, OSError):  # another request was quicker
+            parcel.remove_superseded(one)
+
+
+@require_GET
+@of_election
+def election(request: HttpRequest, standing: Standing) -> HttpResponse:
+    """Where an election stands, and what can be done with it."""
+    dossier = standing.dossier
+    if dossier.is_copy:
+        return page(request, "trustee", standing=standing)
+    files = published(dossier.folder)
+    shown: dict[str, Any] = {
+        "documents": {name: words for name, words in _DOCUMENTS.items() if is_file(files / name)}
+        if is_published(dossier.folder)
+        else {},
+        "rehearsal": dossier.rehearsal.exists and dossier.rehearsal,
+        "has_accounts": is_file(dossier.own(electors.IMPORTED)),
+    }
+    if standing.notes.away:
+        shown |= {"password": parcel.password_of(dossier), "at_once": "download" in request.GET}
+    elif dossier.was_opened:
+        shown["turnout"] = _turnout(dossier)
+    if settings.DESK_IS_LOCAL:
+        shown["left_together"] = ", ".join(
+            one.header.name for one in not_handed_over(dossier.folder).values()
+        )
+    if site := trial_site.site_of(dossier):
+        voters = list(electors.accounts_of(dossier).values())
+        shown |= {"site": site, "voters": voters[: FOR_PEOPLE if standing.notes.rehearsal else _VOTERS_SHOWN]}
+    return page(request, "election", standing=standing, **shown)
+
+
+def _turnout(dossier: Dossier) -> list[tuple[str, int, int]]:
+    with BallotBox.open(dossier.folder) as box:
+        voted, manifest = box.turnout(), box.public.manifest
+    return [(one.title, voted[one.id], manifest.voters_of(one.id)) for one in manifest.contests]
+
+
+@require_GET
+@of_election
+def messages(request: HttpRequest, standing: Standing) -> HttpResponse:
+    """What the trial site would have sent; the election's page asks for it by itself."""
+    return page(request, "parts/messages", site=trial_site.site_of(standing.dossier))
+
+
+@require_GET
+@of_election
+def file(request: HttpRequest, standing: Standing, file: str) -> FileResponse:
+    """The manifest, the minutes or another published file."""
+    folder = standing.dossier.folder
+    path = folder / file if file == DRAFT_FILE else published(folder) / file
+    if file not in (DRAFT_FILE, *_DOCUMENTS) or not is_file(path):
+        raise Http404
+    kind = mimetypes.guess_type(file)[0]
+    answer = FileResponse(open_plain(path), as_attachment=kind != "text/html", filename=file)
+    answer[POLICY] = PUBLISHED_POLICY
+    return answer
+
+
+@require_GET
+@of_election
+def send(request: HttpRequest, standing: Standing) -> StreamingHttpResponse:
+    """The file in which an election travels."""
+    if standing.dossier.is_copy or not standing.notes.away:
+        raise Http404
+    name = f"{slug(standing.election.event) or 'election'}-{standing.notes.journey}.evote"
+    headers = {"Content-Disposition": f'attachment; filename="{name}"'}
+    return StreamingHttpResponse(
+        parcel.pack(standing.dossier), content_type="application/octet-stream", headers=headers
+    )
+
+
+@require_http_methods(["GET", "POST"])
+def receive(request: HttpRequest, name: str = "") -> HttpResponse:
+    """Take in an election that another desk has handed over."""
+    if request.method == "GET":
+        return page(request, "receive", known=bool(name))
+    try:
+        if "parcel" not in request.FILES:
+            raise Wrong(_("First choose a file."), "parcel")
+        dossier = parcel.receive(cast("Any", request.FILES["parcel"]), request.POST.get("password", ""))
+    except TROUBLES as error:
+        wrong = as_wrong(error)
+        return page(request, "receive", wrong=wrong, known=bool(name) and wrong.place != "password")
+    return redirect(dossier.url)
+
+
+@require_http_methods(["GET", "POST"])
+@of_election
+def delete(request: HttpRequest, standing: Standing) -> HttpResponse:
+    """Delete a draft and its rehearsal, after asking."""
+    dossier = standing.dossier
+    if not standing.may_be_deleted or running(dossier):
+        return redirect(dossier.url)
+    if request.method == "GET":
+        return page(request, "delete", standing=standing)
+    if dossier.rehearsal.exists and dossier.rehearsal.notes.rehearsal:
+        trial_site.stop(dossier.rehearsal)
+        parcel.discard(dossier.rehearsal.folder)
+    parcel.discard(dossier.folder)
+    return redirect("desk:index")

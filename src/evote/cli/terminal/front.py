@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The terminal as the front of guided sessions and commands."""
+
+# ruff: noqa: D102, ARG002 - `Front` documents the methods
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from evote.cli.terminal import console, dialogue, new_codes
+from evote.cli.terminal.dialogue import tell
+from evote.cli.terminal.voice import language_in_use, spoken_text
+from evote.disk import printable
+from evote.languages import Language
+from evote.phrases import Phrase
+from evote.sessions.front import FindShare, Front, Wanted
+
+if TYPE_CHECKING:  # every command loads this module
+    from evote.manifest import Mode
+    from evote.tally.remarks import Remarks
+    from evote.verify.report import Report
+
+
+class Terminal(Front):
+    """Plain text in reading order, and typed answers."""
+
+    is_terminal = True
+    show_digest = staticmethod(console.say_digest)
+    show_command = staticmethod(dialogue.show_command)
+    waiting = staticmethod(console.waiting)
+    progress = staticmethod(console.progress_bar)
+    confirm = staticmethod(dialogue.confirm)
+    choose = staticmethod(dialogue.choose)
+    ask_hidden = staticmethod(dialogue.ask_hidden)
+    ask_new_secret = staticmethod(dialogue.ask_new_secret)
+    ask_new_code = staticmethod(new_codes.ask_new_code)
+
+    @property
+    def language(self) -> Language:
+        return language_in_use()
+
+    def begin(self, title: Phrase, does: Phrase, mode: Mode, steps: Sequence[Phrase]) -> None:
+        if steps:
+            number = steps.index(title) + 1
+            title = Phrase("Step {step} of {total} — {title}", step=number, total=len(steps), title=title)
+        dialogue.heading(title, mode)
+        tell(does)
+
+    def call(self, who: Phrase) -> None:
+        """Every prompt names the person already."""
+
+    def tell(self, text: Phrase) -> None:
+        tell(text)
+
+    def tell_each(self, items: Sequence[Phrase | str]) -> None:
+        for item in items:
+            tell("    {item}", item=item)
+
+    def show_failure(self, sentence: Phrase) -> None:
+        console.say()
+        tell(sentence)
+
+    def show_check(self, item: object, found: object, *, right: bool) -> None:
+        if right:
+            tell("  [ok]    {item}: {found}", item=item, found=found)
+        else:
+            tell("  [WRONG] {item}: {reason}", item=item, reason=found)
+
+    def show_report(self, report: Report) -> None:
+        from evote.cli.terminal.findings import print_report
+
+        print_report(report)
+
+    def ask(self, question: Phrase) -> str:
+        return dialogue.ask_line(spoken_text(question))
+
+    def ask_observations(self, remarks: Remarks) -> str:
+        from evote.cli.terminal.observations import write_observations
+
+        return write_observations(remarks)
+
+    def ask_path(self, question: Phrase, wanted: Wanted) -> Path:
+        return dialogue.ask_path(question)
+
+    def ask_share(self, question: Phrase, known: Path | None, find: FindShare) -> Path:
+        return dialogue.ask_path(question, known, before_a_code=True)
+
+    def wait_for_stick(self, who: Phrase) -> None:
+        dialogue.press_enter(Phrase("Plug in the USB stick of {who}, then press Enter.", who=who))
+
+    def hand_over(self, who: Phrase, share: Path) -> None:
+        tell("Written for {who}: {path}", who=who, path=printable(share))
+
+    def is_copy(self, share: Path) -> bool:
+        return False

@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Results in lines that can be read aloud."""
+
+from __future__ import annotations
+
+from evote.documents.telling import tell_outcome
+from evote.manifest import Election
+from evote.manifest.contests import AnyContest
+from evote.phrases import Phrase
+from evote.record.tally import AnyOutcome, SeatsRecord
+from evote.sessions.dialogue import (
+    tell,
+    tell_each,
+    tell_in_terminal,
+)
+from evote.tally.session import Outcome
+
+
+def say_results(election: Election, outcome: Outcome) -> None:
+    """Say the votes and seats of every contest."""
+    for contest in election.contests:
+        say_result(contest, outcome.seats[contest.id])
+    tell_in_terminal("")
+    records = [one for one in outcome.seats.values() if not isinstance(one, SeatsRecord)]
+    if any(each.vacant for one in records for each in one.questions):
+        tell_in_terminal(
+            "For the vacant seats, a second round can be prepared: evote new NEW --second-round FOLDER"
+        )
+    if any(one.strike for one in election.questions.values()):
+        tell_in_terminal("The figures for the State's form: evote results FOLDER --cerfa")
+
+
+def say_result(contest: AnyContest, seats: AnyOutcome) -> None:
+    """Say a contest's totals, then each list's votes, seats and elected candidates."""
+    tell_in_terminal("")
+    tell("{title}, {college}", title=contest.title, college=contest.college)
+    if seats.withheld:
+        tell("  Too few ballots to open, overall or of one weight, under the sealed plan.")
+        return
+    if not isinstance(seats, SeatsRecord):
+        for question, outcome in zip(contest.questions, seats.questions, strict=True):
+            if question.title != contest.title:
+                tell("  {line}", line=question.title)
+            tell_each(tell_outcome(question, outcome))
+        return
+    tell("  Votes cast: {cast}. Blank: {blank}.", cast=seats.votes_cast, blank=seats.blank)
+    for party, one in zip(contest.questions[0].options, seats.lists, strict=True):
+        tell(
+            "  {list}: {votes}, {seats}",
+            list=party.name,
+            votes=Phrase("{number} vote", "{number} votes", one.votes),
+            seats=Phrase("{number} seat", "{number} seats", one.seats),
+        )
+        tell_each(one.elected)
+    if seats.vacant:
+        tell("  Vacant: {seats}", seats=Phrase("{number} seat", "{number} seats", seats.vacant))

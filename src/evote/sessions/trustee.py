@@ -1,0 +1,135 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A trustee's session on their own machine, covering all their current tasks.
+
+Everything is verified and shown before the code is asked for.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+
+from evote.board.record_folder import ElectionFolder
+from evote.disk import is_folder, printable
+from evote.errors import StateError
+from evote.keys.handover import share_files
+from evote.keys.share_file import read_share_file
+from evote.manifest.draft import read_draft
+from evote.office.trustee import Duty, Proposal, Trustee, duties_of, keys_of_share, read_verified_closing
+from evote.phrases import Phrase
+from evote.record import layout
+from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
+from evote.sessions.dealing import say_fingerprint
+from evote.sessions.dialogue import (
+    confirm,
+    progress_bar,
+    read_aloud,
+    tell,
+    tell_each,
+    waiting,
+)
+from evote.sessions.front import front
+from evote.sessions.guide import Leave, attempt
+from evote.sessions.holder import destroy_share, read_out_act, take_part
+from evote.sessions.people import named
+from evote.sessions.signing import HELP_SHARES
+from evote.sessions.visitors import open_with_code
+from evote.tally.posted_shares import posted_trustees
+from evote.verify.audit import VerifiedClosing
+
+Work = Callable[[Trustee], None]
+
+
+def hold_trustee_session(directory: Path) -> None:
+    """Run a trustee's tasks in an exported election folder (BOX-12)."""
+    record = ElectionFolder(directory).record
+    sealed = record.has(layout.SEAL)
+    mode = record.election().manifest.mode if sealed else read_draft(directory).mode
+    does = Phrase(
+        "On this machine you carry out your own tasks, alone with your share and your code. Everything "
+        "is verified before the code is asked for."
+    )
+    front().begin(Phrase("A trustee's session"), does, mode, ())
+    known: Path | None = None
+
+    def serve() -> None:
+        nonlocal known
+        path = _ask_share_file(directory, known)
+        file = read_share_file(path)
+        known = path
+        _serve(directory, path, file)
+
+    attempt(serve, help_text=HELP_SHARES)
+    tell("Take this folder back to the bureau, and keep your share file with you.")
+
+
+def _serve(directory: Path, path: Path, file: KeyShareFile) -> None:
+    keys = keys_of_share(directory, file)
+    _, trustee = keys.trustee(file.header.trustee)
+    duties = list(duties_of(directory, keys, trustee.id))
+    if not duties:
+        tell("Nothing for {who} to do now.", who=named(trustee))
+        return
+    tell("Tasks for {who}:", who=named(trustee))
+    tell_each(one.text for one in duties)
+    work = [_prepare(directory, keys, trustee, one) for one in duties]
+    if not confirm("Do you agree?"):
+        raise Leave
+    holder = open_with_code(directory, path, keys, trustee)
+    for one in work:
+        one(holder)
+
+
+def _ask_share_file(directory: Path, known: Path | None) -> Path:
+    """Ask for a share file, or a folder that holds exactly one for this election."""
+    path = front().ask_share(Phrase("Your share file:"), known, lambda _: None)
+    right = []
+    for one, file in share_files(path) if is_folder(path) else ():
+        with suppress(StateError):
+            keys_of_share(directory, file)
+            right.append(one)
+    if is_folder(path) and len(right) != 1:
+        raise StateError(
+            "{folder} holds {number} share files of this election; is it your own stick? If not, specify "
+            "the file itself.",
+            folder=printable(path),
+            number=len(right),
+            check="KEY-8",
+        )
+    return right[0] if right else path
+
+
+def _prepare(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, duty: Duty) -> Work:
+    """Verify and show a duty; return the action to run once the share is open."""
+    match duty.step:
+        case "drill":
+            say_fingerprint(keys)
+            return take_part
+        case "sign":
+            return partial(_sign, read_out_act(directory, duty.act, None))
+        case "destroy":
+            return _destroy
+    with progress_bar("Verifying the record") as progress:
+        closing = read_verified_closing(directory, None, progress)
+    read_aloud("Closing root", closing.root, "It must be the one that the bureau has read aloud.")
+    if trustee.id in posted_trustees(directory, closing):
+        tell("Your part was already posted; it will be redone.")
+    return partial(_decrypt, closing)
+
+
+def _sign(proposal: Proposal, holder: Trustee) -> None:
+    holder.sign(proposal)
+    tell("Signed by {who}.", who=named(holder.person))
+
+
+def _decrypt(closing: VerifiedClosing, holder: Trustee) -> None:
+    with waiting("Decrypting"):
+        counts = Phrase("{number} count", "{number} counts", holder.decrypt(closing))
+    tell("{who} has decrypted their part of {counts}.", who=named(holder.person), counts=counts)
+
+
+def _destroy(holder: Trustee) -> None:
+    if confirm("Destroy your share for good?"):
+        destroy_share(holder, by_hand=front().is_copy(holder.file))

@@ -1,0 +1,177 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The browser, the program or the whole machine stops at random moments, and the desk goes on where it was.
+
+Killing every process stands for a power cut; `tests/session/power_cut.py` tries what a disk forgets.
+"""
+
+from __future__ import annotations
+
+import math
+import os
+import random
+import re
+import signal
+import time
+from collections import Counter
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Browser, Error
+
+from evote import BallotBox, Choice, Office, encrypt_ballot
+from evote.encoding import decode_base64url
+from evote.keys.ceremony import is_key_dealt, read_keys
+from evote.tally.remarks import Remarks
+from support.browsing import LARGE, launch
+from support.desk import HOLDERS, OBSERVATION, WRONG_CODE, Laptop, Organiser, Room, laptop
+
+KIND = "lists"
+IN_CLEAR = [one.encode() for one in (*HOLDERS.values(), WRONG_CODE)]
+
+
+class Stopped(Exception):
+    pass
+
+
+class Mishaps:
+    """Strikes a random time after a random press, and not too often in one step, or the deal would never end."""
+
+    def __init__(self, seed: int, wanted: int, gap: int) -> None:
+        self.chance, self.left, self.gap, self.until = random.Random(seed), wanted, gap, 2
+        self.by_step = Counter[str]()
+
+    def strikes(self, step: str) -> bool:
+        self.until -= 1
+        if self.until > 0 or not self.left or self.by_step[step] >= 3:
+            return False
+        self.by_step[step] += 1
+        self.left, self.until = self.left - 1, self.chance.randint(1, self.gap)
+        return True
+
+
+class Unlucky(Organiser):
+    mishaps: Mishaps
+
+    def press(self, button) -> None:
+        if not self.mishaps.strikes(self.page.title()):
+            return super().press(button)
+        (self.find(button) if isinstance(button, str) else button).evaluate("one => setTimeout(() => one.click())")
+        time.sleep(self.mishaps.chance.expovariate(1 / 0.15))
+        raise Stopped
+
+
+def go_on(at: Organiser, room: Room, machine: Laptop) -> bool:
+    """Do the one thing that the page offers; tell whether the election is finished."""
+    page = at.page.url.split("/")[-2]
+    if page == "session":
+        room.answer()
+    elif page == "new":
+        at.name(KIND)
+    elif page in ("ballots", "electors") and not at.page.locator(".faults, .notice.good").count():
+        getattr(at, page)(KIND)
+    elif page in ("hours", "bureau"):
+        getattr(at, page)()
+    elif at.page.locator(".faults").count():
+        at.mend()
+    elif at.page.get_by_text("Minutes and results").count():
+        return True
+    elif at.page.locator(".past a").count():
+        at.press(at.page.locator(".past a"))
+    else:
+        if at.page.get_by_role("button", name="Close and count").count():
+            room.counting = True
+            cast(folder_of(machine))
+        at.press(at.page.locator("main :is(.election, #next, form.flow, form.buttons) .button, main:not(:has(.election)) .title-row a").first)
+    return False
+
+
+def folder_of(machine: Laptop) -> Path | None:
+    found = [one.parent for one in machine.folder.glob("*/manifest.json")]
+    assert len(found) <= 1
+    return found[0] if found else None
+
+
+def cast(folder: Path) -> None:
+    with BallotBox.open(folder) as box:
+        (contest,) = box.public.manifest.contests
+        for voter in ("1001", "1005", "1010") if not box.turnout()[contest.id] else ():
+            ballot = encrypt_ballot(box.public, box.slot(voter, contest.id), Choice.list("avenir"))
+            box.cast(voter, ballot.to_bytes())
+
+
+def achieved(machine: Laptop) -> set[str]:
+    """Return all that must never be lost."""
+    if (folder := folder_of(machine)) is None:
+        return set()
+    to_do = (folder / "private" / "desk" / "notes.json").read_text()
+    found = {step for step in ("ballots", "hours", "electors", "bureau", "review") if f'"{step}"' not in to_do}
+    found |= Office(folder).agenda().done - {"order"}
+    found |= {read_keys(folder).digest().hex()} if is_key_dealt(folder) else set()
+    return found | ({OBSERVATION} if "closing" in found and OBSERVATION in Remarks(folder).proposed() else set())
+
+
+def verify_nothing_in_clear(machine: Laptop) -> None:
+    """No code, and no number that factors the key."""
+    folder = folder_of(machine)
+    n = int.from_bytes(read_keys(folder).modulus) if folder and is_key_dealt(folder) else 1
+    for path in (one for one in machine.home.rglob("*") if one.is_file()):
+        data = path.read_bytes()
+        assert not [one for one in IN_CLEAR if one in data], path
+        for word in re.findall(rb"[\w-]{40,}", data):
+            for read in (int, lambda text: int(text, 16), lambda text: int.from_bytes(decode_base64url(text))):
+                with suppress(ValueError):
+                    assert math.gcd(read(word.decode()), n) in (1, n), path
+
+
+def kill(browser: Browser) -> None:
+    for one in browser.new_browser_cdp_session().send("SystemInfo.getProcessInfo")["processInfo"]:
+        with suppress(ProcessLookupError):
+            os.kill(one["id"], signal.SIGKILL)
+    with suppress(Error):
+        browser.close()
+
+
+def hold_one(browser: Browser, home: Path, mishaps: Mishaps) -> None:
+    with laptop(home) as machine:
+        machine.plug_in(*(name.split()[0].upper() for name in HOLDERS))
+        room, own, before = Room(None, home / "Downloads"), launch(browser.browser_type), set()
+        while True:
+            room.at = at = Unlucky(own.new_context(**LARGE))
+            at.mishaps = mishaps
+            at.page.goto(machine.start())
+            try:
+                while not go_on(at, room, machine):
+                    pass
+                break
+            except Stopped:
+                what = mishaps.chance.choice(("browser", "program", "power"))
+            if what != "browser":
+                machine.stop(signal.SIGKILL if what == "power" else signal.SIGINT)
+                verify_nothing_in_clear(machine)
+                assert before <= (before := achieved(machine))
+            if what == "program":
+                at.page.context.close()
+            else:
+                kill(own)
+                own = launch(browser.browser_type)
+        own.close()
+        verify_nothing_in_clear(machine)
+        assert before | {OBSERVATION, "end"} <= achieved(machine)
+        office = Office(folder_of(machine))
+        assert office.verify().verified
+        assert [(one.id, one.votes) for one in next(iter(office.count().seats.values())).lists if one.votes] == [("avenir", 3)]
+        assert "Traceback" not in machine.said.read_text()
+
+
+def test_the_desk_goes_on_after_a_few_mishaps(browser: Browser, tmp_path: Path) -> None:
+    hold_one(browser, tmp_path, mishaps := Mishaps(1, 5, gap=30))
+    assert not mishaps.left
+
+
+@pytest.mark.slow
+def test_the_desk_goes_on_after_fifty_mishaps(browser: Browser, tmp_path: Path) -> None:
+    mishaps = Mishaps(2, 50, gap=7)
+    while mishaps.left:
+        mishaps.by_step.clear()
+        hold_one(browser, tmp_path / str(mishaps.left), mishaps)

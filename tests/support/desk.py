@@ -1,0 +1,501 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The organiser's desk in a process of its own, and people who use it in a real browser without typing a command.
+
+Also for scripts/make/desk_pictures.py.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from email import message_from_string, policy
+from io import BytesIO
+from pathlib import Path
+from zoneinfo import ZoneInfo
+
+import openpyxl
+from playwright.sync_api import BrowserContext, Locator, expect
+
+from evote.languages import say_in
+from support.browsing import PATIENCE, QUICKLY, Person, VotingSite, _wait_until_served
+from support.device import free_port
+
+HOLDERS = {
+    "Anne Lefèvre": "brume tilleul 47 cargo vitrail",
+    "Paul Garnier": "orage menthe 83 piston galet",
+    "Claire Petit": "falaise cumin 26 radar toupie",
+    "Samir Roux": "lagune sorbet 59 boulon figue",
+    "Lucie Fontaine": "sillage poivre 31 tandem hublot",
+}
+DOWNLOADER, ABSENT, FORGETFUL = "Claire Petit", "Paul Garnier", "Samir Roux"
+WRONG_CODE = "lagune sorbet 95 boulon figue"
+OBSERVATION = "Un électeur signale un courriel reçu en retard."
+TITLES = {
+    "works-council": "Élection du CSE 2027",
+    "referendum": "Accord sur le télétravail",
+    "lists": "Conseil de la faculté",
+}
+FIRST_NAMES = (
+    "Élise",
+    "Bruno",
+    "Gaëlle",
+    "Farid",
+    "Inès",
+    "Hugo",
+    "Léa",
+    "Marc",
+    "Nadia",
+    "Yann",
+    "Thérèse",
+    "Ugo",
+)
+LAST_NAMES = (
+    "Aubry",
+    "Benoît",
+    "Caron",
+    "Dumas",
+    "Étienne",
+    "Faure",
+    "Imbert",
+    "Klein",
+    "Noël",
+    "Vidal",
+    "Weber",
+    "Blanc",
+)
+PDF = b"%PDF-1.4\n1 0 obj<</Type/Catalog>>endobj\ntrailer<</Root 1 0 R>>\n%%EOF\n"
+
+
+def upload(name: str, data: bytes) -> dict:
+    return {"name": name, "mimeType": "application/octet-stream", "buffer": data}
+
+
+def workbook(rows: list[list[object]]) -> bytes:
+    book = openpyxl.Workbook()
+    for row in rows:
+        book.active.append(row)
+    book.save(file := BytesIO())
+    return file.getvalue()
+
+
+def electors_table(kind: str) -> dict:
+    """Twelve electors with a title on top and an empty row; one address lacks its @, and one number is there twice."""
+    rows = [
+        [1001 + at, last.upper(), first, f"e{1001 + at}@example.org"]
+        for at, (first, last) in enumerate(zip(FIRST_NAMES, reversed(LAST_NAMES), strict=True))
+    ]
+    rows[4][3], rows[9][0] = "e1005.example.org", 1002
+    table = [["Liste électorale"], [], ["MATRICULE", "Nom", "Prénom", "E-mail"], *rows[:6], [], *rows[6:]]
+    if kind == "works-council":
+        return upload("électeurs.xlsx", workbook(table))
+    text = "".join((";" if kind == "lists" else "\t").join(map(str, row)) + "\r\n" for row in table)
+    return upload("électeurs.csv", text.encode("cp1252" if kind == "lists" else "utf-16"))
+
+
+def candidates_table(kind: str) -> dict:
+    """Two lists of three for each contest."""
+    people = [
+        (last, first, f"{3 + at}/05/{1960 + 2 * at}")
+        for at, (first, last) in enumerate(zip(FIRST_NAMES, LAST_NAMES, strict=True))
+    ]
+    rows = [
+        [("Titulaires", "Suppléants")[at // 6], ("Ensemble", "Avenir")[at // 3 % 2], *one]
+        for at, one in enumerate(people)
+    ]
+    header = ["Scrutin", "Liste", "Nom", "Prénom", "Date de naissance"]
+    if kind == "lists":
+        return upload(
+            "candidats.xlsx", workbook([["Candidatures"], header[1:4], *(row[1:4] for row in rows[:6])])
+        )
+    return upload(
+        "candidats.csv", "".join(";".join(row) + "\r\n" for row in (header, *rows)).encode("cp1252")
+    )
+
+
+class Laptop:
+    """A machine with the desk's folder, and a stick for each holder."""
+
+    def __init__(self, home: Path, **environment: str) -> None:
+        self.home, self.folder, self.sticks = home, home / "Elections", home / "sticks"
+        self.said = home / "said.log"
+        own = {"HOME": str(home), "TMPDIR": str(home / "tmp"), "EVOTE_STATE_HOME": str(home / "state")}
+        self.environment = os.environ | {"PARAMETERS": "toy-512", "LANGUAGE": "en"} | own | environment
+        self.process: subprocess.Popen | None = None
+        for folder in (self.sticks, home / "tmp", home / "Downloads"):
+            folder.mkdir(parents=True, exist_ok=True)
+
+    def plug_in(self, *labels: str) -> None:
+        for label in labels:
+            (self.sticks / label).mkdir(exist_ok=True)
+
+    def start(self) -> str:
+        """Start the program, which may be running already; return the address that it prints."""
+        command = [sys.executable, "-m", "voting_site", "desk", "--no-browser", "--sticks", str(self.sticks)]
+        since = self.said.stat().st_size if self.said.exists() else 0
+        with self.said.open("ab") as log:
+            started = subprocess.Popen(
+                command, env=self.environment, stdout=log, stderr=log, start_new_session=True
+            )
+        end = time.monotonic() + 4 * PATIENCE
+        while not (found := re.search(rb"(http://\S+)\n", self.said.read_bytes()[since:])):
+            assert time.monotonic() < end, self.said.read_text()
+            assert not started.poll(), self.said.read_text()
+            time.sleep(0.05)
+        if self.process is None:
+            self.process = started
+        else:
+            assert started.wait(PATIENCE) == 0
+        return found[1].decode()
+
+    def stop(self, number: int = signal.SIGKILL) -> None:
+        """End the program and all that it has started."""
+        if self.process:
+            os.killpg(self.process.pid, number)
+            self.process.wait(PATIENCE)
+            self.process = None
+
+
+@contextmanager
+def laptop(home: Path, **environment: str) -> Iterator[Laptop]:
+    machine = Laptop(home, **environment)
+    try:
+        yield machine
+    finally:
+        machine.stop()
+
+
+@contextmanager
+def server(folder: Path) -> Iterator[tuple[VotingSite, str]]:
+    """Set up a site without an election, as its administrator does once; yield it and an organiser's first password."""
+    port, site = free_port(), folder / "site"
+    environment = os.environ | {
+        "EMAIL_BACKEND": "django.core.mail.backends.console.EmailBackend",
+        "PROOFS_AT_ONCE": "1",
+    }
+    program = [sys.executable, "-c", QUICKLY.format("voting_site")]
+    setup = [
+        "setup",
+        site,
+        "--desk",
+        "--host",
+        f"localhost:{port}",
+        "--without-tls",
+        "--organiser",
+        "Ateliers de démonstration",
+    ]
+    subprocess.run([*program, *setup], env=environment, check=True, capture_output=True)
+    officer = [
+        sys.executable,
+        "-c",
+        QUICKLY.format("django"),
+        "make_officer",
+        "secretariat",
+        "--role",
+        "organiser",
+        "--password-alone",
+    ]
+    settings = {"EVOTE_SITE": str(site), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
+    password = subprocess.run(
+        officer, env=environment | settings, check=True, capture_output=True, text=True
+    ).stdout.split()[-1]
+    with (said := folder / "site.log").open("wb") as log:
+        serve = [sys.executable, "-m", "voting_site", "serve", site]
+        process = subprocess.Popen(serve, env=environment, stdout=log, stderr=log, start_new_session=True)
+    try:
+        _wait_until_served(f"http://localhost:{port}", process, said)
+        yield VotingSite(f"http://localhost:{port}", site, said, process.pid), password
+    finally:
+        with suppress(ProcessLookupError):
+            os.killpg(process.pid, signal.SIGKILL)
+        process.wait()
+
+
+class Organiser(Person):
+    """Somebody at the desk. `seen` is called with a name for every page that they stop at."""
+
+    def __init__(
+        self,
+        context: BrowserContext,
+        language: str = "en",
+        seen: Callable[[Organiser, str], object] = lambda *_: None,
+    ) -> None:
+        super().__init__(context, None, "anna", language)
+        self.page.set_default_timeout(2 * PATIENCE * 1000)
+        self.look = lambda name: seen(self, name)
+        self.broken: list[str] = []
+        self.page.on("pageerror", lambda error: self.broken.append(str(error)))
+
+    def press(self, button: str | Locator) -> None:
+        """Press a button or link, and wait for the next page."""
+        with self.page.expect_navigation():
+            (self.find(button) if isinstance(button, str) else button).click()
+
+    def drop(self, field: str, file: dict) -> None:
+        """Choose a file that is read at once."""
+        with self.page.expect_navigation():
+            self.page.locator(field).set_input_files(file)
+
+    def prepare(self, kind: str, *, real: bool = False, minutes: int = 600) -> None:
+        """Fill in every page of a new election."""
+        self.look("start")
+        self.press("New election")
+        self.name(kind, real=real)
+        self.ballots(kind)
+        self.hours(minutes)
+        self.electors(kind)
+        self.bureau()
+        self.look("review")
+        self.press("This is correct")
+
+    def name(self, kind: str, *, real: bool = False) -> None:
+        self.write("Name of the election", TITLES.get(kind, kind))
+        self.tick(kind)
+        self.look("kind")
+        if not real:
+            self.page.get_by_text(self.word("Is the bureau practising?")).click()
+            self.page.locator("#trial").check()
+        self.press("Save and continue")
+
+    def ballots(self, kind: str) -> None:
+        if kind == "referendum":
+            self.write("Question", "Approuvez-vous l’accord sur le télétravail ?")
+            self.page.locator("#b0-0-lines").fill("Oui\nNon")
+        else:
+            for at, title in enumerate(("Titulaires", "Suppléants") if kind == "works-council" else ()):
+                self.page.locator(f"#b{at}-title").fill(title)
+            self.page.get_by_text(self.word("Read the candidates from a spreadsheet")).click()
+            self.drop("#table", candidates_table(kind))
+            for seats in self.field("Seats to fill").all():
+                seats.fill("3")
+            self.page.locator("#b0-0-0-file").set_input_files(upload("Profession de foi.pdf", PDF))
+        self.look("ballots")
+        self.press("Save and continue")
+
+    def hours(self, minutes: int = 600) -> None:
+        now = datetime.now(ZoneInfo("Europe/Paris"))
+        for name, moment in (("opens", now), ("closes", now + timedelta(minutes=minutes))):
+            self.page.locator(f"#{name}_day").fill(f"{moment:%Y-%m-%d}")
+            self.page.locator(f"#{name}_hour").fill(f"{moment:%H:%M}")
+        self.look("hours")
+        self.press("Save and continue")
+
+    def electors(self, kind: str) -> None:
+        self.drop("#table", electors_table(kind))
+        self.mend()
+
+    def mend(self) -> None:
+        expect(self.page.locator(".faults > li")).to_have_count(2)
+        self.look("electors")
+        for field_, value in zip(
+            self.page.locator(".marked input").all(), ("e1005@example.org", "1010"), strict=True
+        ):
+            field_.fill(value)
+        self.press("Save the corrections")
+        self.look("roll")
+        self.press("Continue")
+
+    def bureau(self) -> None:
+        for at, name in enumerate(HOLDERS):
+            self.page.locator(f"#name-{at}").fill(name)
+        self.look("bureau")
+        self.press("Save and continue")
+
+    def wait(self) -> None:
+        """Wait until the machine has finished its work."""
+        self.page.locator("main:not(:has(#work))").wait_for(timeout=10 * PATIENCE * 1000)
+        self.page.wait_for_load_state()
+
+    def hand_over(self, button: str, folder: Path) -> tuple[Path, str]:
+        """Press one button; return the file that the browser saves, and the password on the page."""
+        with self.page.expect_download() as download:
+            self.find(button).click()
+        download.value.save_as(file := folder / download.value.suggested_filename)
+        self.look("hand-over")
+        return file, self.page.locator("#password").text_content()
+
+    def receive(self, link: str, file: Path, password: str = "") -> None:
+        self.press(link)
+        self.page.locator("#parcel").set_input_files(file)
+        if password:
+            self.write("Transport password", password.lower())
+        self.look("receive")
+        self.press("Receive the election")
+        expect(self.page.locator("#next")).to_be_visible()
+
+    def sign_in_to_office(self, site: VotingSite, password: str) -> None:
+        self.page.goto(f"{site.url}/office/desk/")
+        self.page.locator("[name=username]").fill("secretariat")
+        self.page.locator("[name=password]").fill(password)
+        self.press(self.page.locator("main button"))
+        for field_ in self.page.locator("[type=password]").all():
+            field_.fill("un nouveau mot de passe")
+        self.press(self.page.locator("main button"))
+        self.heading("My elections")
+
+
+@dataclass
+class Room:
+    """The bureau around the desk. It knows nothing but what the page asks, so it can go on from anywhere."""
+
+    at: Organiser
+    downloads: Path
+    counting: bool = False
+    mistyped: bool = False
+    typed: list[str] = field(default_factory=list)
+    heard: list[str] = field(default_factory=list)
+
+    def says(self, template: str) -> str:
+        """Return the beginning of one of the library's texts."""
+        return " ".join(say_in(self.at.language, template).partition("{")[0].split()).rstrip(" :")
+
+    def sit(self, button: str) -> None:
+        """Hold a whole session."""
+        self.at.press(button)
+        while self.answer():
+            pass
+
+    def answer(self) -> bool:
+        """Answer the question on the page; tell whether there was one."""
+        self.at.wait()
+        found = self.at.run("""const form = document.querySelector("#question");
+            const text = (one) => one.textContent.replace(/\\s+/g, " ").trim();
+            return form && [form.dataset.kind, text(document.querySelector("h1")), text(form), text(document.querySelector("main > * > *")),
+                [...form.querySelectorAll("[name=way]")].map(text), [...document.querySelectorAll("[role=alert]")].map(text)]""")
+        if not found:
+            return False
+        kind, heading, asked, whole, ways, failures = found
+        self.heard.append(whole)
+        assert len(self.heard) < 2000, whole
+        assert not failures or "KEY-9" in failures[0], whole
+        self.at.look(f"{'count' if self.counting else 'ceremony'}-{kind}")
+        who = next((name for name in HOLDERS if name in heading), "")
+        getattr(self, f"_{kind}")(who, asked, ways)
+        return True
+
+    def _submit(self, selector: str = ".button") -> None:
+        self.at.press(self.at.page.locator(f"#question {selector}").first)
+
+    def _continue(self, *_: object) -> None:
+        self._submit()
+
+    _confirm = _continue
+
+    def _choose(self, _: str, asked: str, ways: list[str]) -> None:
+        def first(*templates: str) -> int | None:
+            return next(
+                (at for one in templates for at, way in enumerate(ways) if way.startswith(self.says(one))),
+                None,
+            )
+
+        people = [
+            at
+            for at, way in enumerate(ways)
+            if way.startswith(tuple(HOLDERS)) and not (self.counting and ABSENT in way)
+        ]
+        enough = first("Destroy no more shares now; later ones are entered in the archive")
+        chosen = first(
+            "To each holder's USB stick or folder in turn (recommended)",
+            "Lots were drawn by hand, from a hat: enter what was drawn",
+            "Trustees work at this machine: a common machine, which the minutes will record",
+        )
+        if asked.startswith(self.says("Drawn in place {place}:")):
+            chosen = 0
+        elif enough is not None and len(people) <= 2:
+            chosen = enough
+        assert people or chosen is not None, self.heard[-1]
+        self._submit(f"[name=way][value='{people[0] if chosen is None else chosen}']")
+
+    def _text(self, *_: object) -> None:
+        self.at.page.locator("#text").fill("Anne Lefèvre, Paul Garnier")
+        self._submit()
+
+    def _observations(self, *_: object) -> None:
+        self.at.page.locator("#text").fill(OBSERVATION)
+        self._submit()
+
+    def _secret(self, who: str, *_: object) -> None:
+        wrong = self.counting and who == FORGETFUL and not self.mistyped
+        self.mistyped |= wrong
+        for one in self.at.page.locator("[type=password]").all():
+            one.fill(WRONG_CODE if wrong else HOLDERS[who])
+        self.typed.append(who)
+        self._submit()
+
+    def _place(self, who: str, *_: object) -> None:
+        self._submit(
+            "[name=download]" if who == DOWNLOADER else f"[name=stick]:has-text('{who.split()[0].upper()}')"
+        )
+
+    def _download(self, *_: object) -> None:
+        with self.at.page.expect_download() as download:
+            self.at.find("Download my share").click()
+        download.value.save_as(self.downloads / "mine.share")
+        self._submit("[data-then]")
+
+    def _share(self, who: str, *_: object) -> None:
+        assert who == DOWNLOADER, self.heard[-1]
+        self.at.drop("#file", upload("mine.share", (self.downloads / "mine.share").read_bytes()))
+
+
+def vote(
+    context: BrowserContext,
+    address: str,
+    identifier: str,
+    number: str,
+    code: Callable[[], str],
+    choice: str,
+    language: str = "en",
+) -> None:
+    """Sign in to a site, and cast every ballot for one option; where names can be struck out, strike the first."""
+    voter = Person(context, None, "anna", language)
+    voter.page.goto(address.rstrip("/") + "/sign-in/")
+    voter.write("Voting identifier", identifier)
+    voter.page.locator("[name=number]").fill(number)
+    voter.click("Send me a sign-in code")
+    voter.write("Sign-in code", code())
+    voter.click("Sign in")
+    voter.heading("Hello")
+    ballots = voter.page.locator("main a[href^='/scrutins/']").evaluate_all("all => all.map(one => one.href)")
+    assert ballots
+    for ballot in dict.fromkeys(ballots):
+        voter.page.goto(ballot)
+        voter.tick(choice)
+        for box in voter.page.locator(".strike:visible [value='1']").all():
+            box.check()
+        voter.click("Continue")
+        voter.heading("Review your choice")
+        voter.confirm()
+    voter.page.close()
+
+
+def vote_on_the_laptop(at: Organiser, row: int, choice: str) -> None:
+    """Vote on the trial site with what the desk's page shows."""
+    _, identifier, number = at.page.locator(".voters tbody tr").nth(row).locator("td").all_inner_texts()
+    address = at.find("Open the voting site").get_attribute("href")
+
+    def code() -> str:
+        message = at.page.locator(".messages li", has_text=re.compile(rf"{number}@.*\d{{8}}")).first
+        return re.search(r"\d{8}", message.inner_text())[0]
+
+    with at.page.context.browser.new_context(locale=at.language) as context:
+        vote(context, address, identifier, number, code, choice, at.language)
+
+
+def mail_to(site: VotingSite, address: str, pattern: str) -> str:
+    """Wait for an email to somebody, and return the first group of a pattern in it."""
+    end = time.monotonic() + PATIENCE
+    while time.monotonic() < end:
+        for text in site.said.read_text(encoding="utf-8").split("-" * 79)[:-1]:
+            mail = message_from_string(text[text.index("Content-Type:") :], policy=policy.default)
+            if mail["To"] == address and (found := re.search(pattern, mail.get_payload())):
+                return found[1]
+        time.sleep(0.1)
+    raise AssertionError(site.said.read_text(encoding="utf-8"))
