@@ -9,13 +9,13 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
     "README": {
         "Start": "docs/README docs/glossary docs/limitations",
         "Commissioners": """
-            docs/tutorial/first-election docs/how-to/ballots
+            docs/how-to/desk docs/tutorial/first-election docs/how-to/ballots
             docs/how-to/rehearsal docs/how-to/acts docs/how-to/lots docs/how-to/trustee
             docs/how-to/incident docs/how-to/lost-shares docs/how-to/minutes
             docs/how-to/archive
         """,
         "En français": """
-            docs/tutorial/seance docs/fr/bulletins docs/fr/repetition docs/fr/actes docs/fr/tirage-au-sort
+            docs/tutorial/seance docs/fr/poste docs/fr/bulletins docs/fr/repetition docs/fr/actes docs/fr/tirage-au-sort
             docs/fr/detenteur docs/fr/incident docs/fr/fragments-perdus
             docs/fr/proces-verbaux docs/fr/archive docs/compliance/README
         """,
@@ -44,7 +44,7 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/spec/exchange docs/spec/archive docs/spec/tally docs/spec/seats docs/spec/drawing
             docs/spec/record docs/spec/acts docs/spec/checks
             docs/spec/answers docs/spec/documents docs/spec/languages
-            docs/spec/tables docs/spec/sessions
+            docs/spec/tables docs/spec/sessions docs/spec/desk docs/spec/site
         """,
     },
     "docs/adr/README": {

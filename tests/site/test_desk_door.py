@@ -38,7 +38,9 @@ def test_it_listens_on_the_loopback_address_alone(machine: Laptop) -> None:
     if not tables:
         pytest.skip("Only Linux lists its sockets there.")
     rows = [line.split() for table in tables for line in table.read_text().splitlines()]
-    assert [one[1] for one in rows if one[3] == "0A" and one[1].endswith(f":{port:04X}")] == [f"0100007F:{port:04X}"]
+    assert [one[1] for one in rows if one[3] == "0A" and one[1].endswith(f":{port:04X}")] == [
+        f"0100007F:{port:04X}"
+    ]
 
 
 def test_a_request_from_another_address_is_refused_even_with_the_token(tmp_path: Path) -> None:
@@ -78,15 +80,24 @@ def test_host_origin_and_token_are_each_checked(machine: Laptop) -> None:
         {"Sec-Fetch-Site": "cross-site"},
     ):
         assert client.get(home, headers=headers).status_code == 403, headers
-        assert client.post(f"{home}new/", data=form, headers={"Origin": own} | headers).status_code == 403, headers
+        assert client.post(f"{home}new/", data=form, headers={"Origin": own} | headers).status_code == 403, (
+            headers
+        )
     assert client.post(f"{home}new/", data=form).status_code == 403
-    assert client.post(f"{home}new/", data=form | {"csrfmiddlewaretoken": "a" * 64}, headers={"Origin": own}).status_code == 403
+    assert (
+        client.post(
+            f"{home}new/", data=form | {"csrfmiddlewaretoken": "a" * 64}, headers={"Origin": own}
+        ).status_code
+        == 403
+    )
     assert not list(machine.folder.glob("[!.]*"))
     assert client.post(f"{home}new/", data=form, headers={"Origin": own}).url.path.endswith("/essai/ballots/")
 
 
 @pytest.mark.parametrize("host", ["127.0.0.1", "localhost"])
-def test_another_page_in_the_same_browser_gets_nothing_though_it_knows_the_address(machine: Laptop, browser: Browser, host: str) -> None:
+def test_another_page_in_the_same_browser_gets_nothing_though_it_knows_the_address(
+    machine: Laptop, browser: Browser, host: str
+) -> None:
     cookies = []
 
     class Other(BaseHTTPRequestHandler):
@@ -95,7 +106,9 @@ def test_another_page_in_the_same_browser_gets_nothing_though_it_knows_the_addre
             self.send_response(200)
             self.send_header("Content-Type", "text/html")
             self.end_headers()
-            self.wfile.write(f'<form method="post" action="{home}new/"><input name="title" value="Intrus"><input name="example" value="board"><button>go</button></form><a href="{home}">link</a>'.encode())
+            self.wfile.write(
+                f'<form method="post" action="{home}new/"><input name="title" value="Intrus"><input name="example" value="board"><button>go</button></form><a href="{home}">link</a>'.encode()
+            )
 
         def log_message(self, *_: object) -> None:
             pass
@@ -107,7 +120,13 @@ def test_another_page_in_the_same_browser_gets_nothing_though_it_knows_the_addre
         home, page = at.page.url, context.new_page()
         for selector in ("button", "a"):
             page.goto(f"http://{host}:{other.server_port}/")
-            assert page.evaluate("home => fetch(home, { credentials: 'include' }).then(() => 'read', () => 'refused')", home) == "refused"
+            assert (
+                page.evaluate(
+                    "home => fetch(home, { credentials: 'include' }).then(() => 'read', () => 'refused')",
+                    home,
+                )
+                == "refused"
+            )
             with page.expect_navigation() as answered:
                 page.click(selector)
             assert answered.value.status == 403

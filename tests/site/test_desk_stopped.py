@@ -56,7 +56,9 @@ class Unlucky(Organiser):
     def press(self, button) -> None:
         if not self.mishaps.strikes(self.page.title()):
             return super().press(button)
-        (self.find(button) if isinstance(button, str) else button).evaluate("one => setTimeout(() => one.click())")
+        (self.find(button) if isinstance(button, str) else button).evaluate(
+            "one => setTimeout(() => one.click())"
+        )
         time.sleep(self.mishaps.chance.expovariate(1 / 0.15))
         raise Stopped
 
@@ -82,7 +84,11 @@ def go_on(at: Organiser, room: Room, machine: Laptop) -> bool:
         if at.page.get_by_role("button", name="Close and count").count():
             room.counting = True
             cast(folder_of(machine))
-        at.press(at.page.locator("main :is(.election, #next, form.flow, form.buttons) .button, main:not(:has(.election)) .title-row a").first)
+        at.press(
+            at.page.locator(
+                "main :is(.election, #next, form.flow, form.buttons) .button, main:not(:has(.election)) .title-row a"
+            ).first
+        )
     return False
 
 
@@ -105,10 +111,14 @@ def achieved(machine: Laptop) -> set[str]:
     if (folder := folder_of(machine)) is None:
         return set()
     to_do = (folder / "private" / "desk" / "notes.json").read_text()
-    found = {step for step in ("ballots", "hours", "electors", "bureau", "review") if f'"{step}"' not in to_do}
+    found = {
+        step for step in ("ballots", "hours", "electors", "bureau", "review") if f'"{step}"' not in to_do
+    }
     found |= Office(folder).agenda().done - {"order"}
     found |= {read_keys(folder).digest().hex()} if is_key_dealt(folder) else set()
-    return found | ({OBSERVATION} if "closing" in found and OBSERVATION in Remarks(folder).proposed() else set())
+    return found | (
+        {OBSERVATION} if "closing" in found and OBSERVATION in Remarks(folder).proposed() else set()
+    )
 
 
 def verify_nothing_in_clear(machine: Laptop) -> None:
@@ -119,7 +129,11 @@ def verify_nothing_in_clear(machine: Laptop) -> None:
         data = path.read_bytes()
         assert not [one for one in IN_CLEAR if one in data], path
         for word in re.findall(rb"[\w-]{40,}", data):
-            for read in (int, lambda text: int(text, 16), lambda text: int.from_bytes(decode_base64url(text))):
+            for read in (
+                int,
+                lambda text: int(text, 16),
+                lambda text: int.from_bytes(decode_base64url(text)),
+            ):
                 with suppress(ValueError):
                     assert math.gcd(read(word.decode()), n) in (1, n), path
 
@@ -160,7 +174,9 @@ def hold_one(browser: Browser, home: Path, mishaps: Mishaps) -> None:
         assert before | {OBSERVATION, "end"} <= achieved(machine)
         office = Office(folder_of(machine))
         assert office.verify().verified
-        assert [(one.id, one.votes) for one in next(iter(office.count().seats.values())).lists if one.votes] == [("avenir", 3)]
+        assert [
+            (one.id, one.votes) for one in next(iter(office.count().seats.values())).lists if one.votes
+        ] == [("avenir", 3)]
         assert "Traceback" not in machine.said.read_text()
 
 

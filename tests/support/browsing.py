@@ -26,7 +26,16 @@ from typing import Any
 import httpx
 import pytest
 from babel.messages.mofile import read_mo
-from playwright.sync_api import Browser, BrowserContext, BrowserType, Locator, Page, Request, expect, sync_playwright
+from playwright.sync_api import (
+    Browser,
+    BrowserContext,
+    BrowserType,
+    Locator,
+    Page,
+    Request,
+    expect,
+    sync_playwright,
+)
 
 from support.device import free_port
 from voting_site.demo import VOTERS, make_election

@@ -431,7 +431,9 @@ class Room:
 
     def _place(self, who: str, *_: object) -> None:
         self._submit(
-            "[name=download]" if who == DOWNLOADER else f"[name=stick]:has-text('{who.split()[0].upper()}')"
+            "[name=download]"
+            if who == DOWNLOADER
+            else f"[name=stick]:has-text('{who.split(maxsplit=1)[0].upper()}')"
         )
 
     def _download(self, *_: object) -> None:

@@ -164,7 +164,9 @@ def _header(file: IO[bytes]) -> tuple[bytes, dict[str, Any], SealedBox]:
 
 def _verify_later(known: list[Dossier], journey: int) -> None:
     latest = max((one.notes for one in known), key=lambda one: one.journey, default=None)
-    if latest and not (latest.away and journey > latest.journey):
+    if latest and not (
+        (latest.away or settings.DESK_IS_LOCAL) and journey > latest.journey + (not latest.away)
+    ):
         raise Wrong(
             _("This desk already has this election, as it is in the file or later. Nothing was changed."),
             "parcel",

@@ -148,7 +148,9 @@ class Standing:
         if running(self.dossier):
             return Next(_("A session is under way."), _("Return to the session"), page="session")
         if self.dossier.is_copy:
-            text = _("These files come from the bureau. Have your share of the key and your activation code ready.")
+            text = _(
+                "These files come from the bureau. Have your share of the key and your activation code ready."
+            )
             return Next(text, _("See what is due from me"), deed="trustee")
         if self.notes.away:
             where = (

@@ -174,3 +174,14 @@ def delete(request: HttpRequest, standing: Standing) -> HttpResponse:
         parcel.discard(dossier.rehearsal.folder)
     parcel.discard(dossier.folder)
     return redirect("desk:index")
+
+
+@require_http_methods(["GET", "POST"])
+@of_election
+def take_back(request: HttpRequest, standing: Standing) -> HttpResponse:
+    """On the laptop, undo a hand-over that went nowhere. A parcel that comes back all the same is still taken in."""
+    if standing.notes.away and request.method == "GET":
+        return page(request, "take-back", standing=standing)
+    if standing.notes.away:
+        standing.dossier.note(away=False, journey=standing.notes.journey - 1)
+    return redirect(standing.dossier.url)

@@ -86,7 +86,7 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
         note_common_folder(directory, common)
     codes = _ask_codes(draft)
     title = Phrase("Searching for two safe primes of {bits} bits", bits=draft.sizes.modulus_bits // 2)
-    tell("Creating the key. This can take a minute or two.")
+    tell_in_terminal("Creating the key. This can take a minute or two.")
     with waiting(title):
         dealt = deal_sealed(draft, codes)
     try:

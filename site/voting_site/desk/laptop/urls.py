@@ -16,6 +16,7 @@ _OWN = [
     ("elections/<slug:name>/session/", sittings.session, "session"),
     ("elections/<slug:name>/session/progress", sittings.progress, "progress"),
     ("elections/<slug:name>/session/share", sittings.share, "share"),
+    ("elections/<slug:name>/take-back/", views.take_back, "take-back"),
     ("elections/<slug:name>/messages", views.messages, "messages"),
 ]
 urlpatterns = [

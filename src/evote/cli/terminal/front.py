@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from evote.cli.terminal import console, dialogue, new_codes
-from evote.cli.terminal.dialogue import tell
 from evote.cli.terminal.voice import language_in_use, spoken_text
 from evote.disk import printable
 from evote.languages import Language
@@ -45,27 +44,27 @@ class Terminal(Front):
             number = steps.index(title) + 1
             title = Phrase("Step {step} of {total} — {title}", step=number, total=len(steps), title=title)
         dialogue.heading(title, mode)
-        tell(does)
+        dialogue.tell(does)
 
     def call(self, who: Phrase) -> None:
         """Every prompt names the person already."""
 
     def tell(self, text: Phrase) -> None:
-        tell(text)
+        dialogue.tell(text)
 
     def tell_each(self, items: Sequence[Phrase | str]) -> None:
         for item in items:
-            tell("    {item}", item=item)
+            self.tell(Phrase("    {item}", item=item))
 
     def show_failure(self, sentence: Phrase) -> None:
         console.say()
-        tell(sentence)
+        dialogue.tell(sentence)
 
     def show_check(self, item: object, found: object, *, right: bool) -> None:
         if right:
-            tell("  [ok]    {item}: {found}", item=item, found=found)
+            self.tell(Phrase("  [ok]    {item}: {found}", item=item, found=found))
         else:
-            tell("  [WRONG] {item}: {reason}", item=item, reason=found)
+            self.tell(Phrase("  [WRONG] {item}: {reason}", item=item, reason=found))
 
     def show_report(self, report: Report) -> None:
         from evote.cli.terminal.findings import print_report
@@ -90,7 +89,7 @@ class Terminal(Front):
         dialogue.press_enter(Phrase("Plug in the USB stick of {who}, then press Enter.", who=who))
 
     def hand_over(self, who: Phrase, share: Path) -> None:
-        tell("Written for {who}: {path}", who=who, path=printable(share))
+        self.tell(Phrase("Written for {who}: {path}", who=who, path=printable(share)))
 
     def is_copy(self, share: Path) -> bool:
         return False
