@@ -3,10 +3,11 @@
 
 from __future__ import annotations
 
+import asyncio
 import re
 import threading
 from collections.abc import Iterator
-from functools import partial
+from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -15,7 +16,6 @@ import httpx
 import pytest
 from playwright.sync_api import Browser
 from starlette.responses import PlainTextResponse
-from starlette.testclient import TestClient
 
 from support.desk import Laptop, Organiser, laptop
 from voting_site.desk.laptop.door import Door, new_entry
@@ -28,7 +28,7 @@ def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Laptop]:
 
 
 def enter(machine: Laptop) -> tuple[httpx.Client, str]:
-    client = httpx.Client(follow_redirects=True)
+    client = httpx.Client(follow_redirects=True, headers={"Connection": "close"})
     return client, str(client.get(machine.start()).raise_for_status().url)
 
 
@@ -45,14 +45,19 @@ def test_it_listens_on_the_loopback_address_alone(machine: Laptop) -> None:
 
 def test_a_request_from_another_address_is_refused_even_with_the_token(tmp_path: Path) -> None:
     door = Door(PlainTextResponse("inside"), "127.0.0.1:1", "/home", tmp_path / "entry")
-    client = partial(TestClient, door, "http://127.0.0.1:1")
     entry = new_entry(tmp_path / "entry")
-    assert client(client=("192.0.2.7", 5)).get(entry).status_code == 403
-    assert client(client=("127.0.0.1", 5)).get(entry).text == "inside"
+
+    async def ask(address: str) -> httpx.Response:
+        async with httpx.AsyncClient(transport=httpx.ASGITransport(door, client=(address, 5))) as client:
+            return await client.get(f"http://127.0.0.1:1{entry}", follow_redirects=True)
+
+    with ThreadPoolExecutor() as apart:  # this thread may have a browser's event loop
+        assert apart.submit(asyncio.run, ask("192.0.2.7")).result().status_code == 403
+        assert apart.submit(asyncio.run, ask("127.0.0.1")).result().text == "inside"
 
 
 def test_the_address_works_once_and_a_new_one_ends_the_old_visit(machine: Laptop) -> None:
-    address, client = machine.start(), httpx.Client(follow_redirects=True)
+    address, client = machine.start(), httpx.Client(follow_redirects=True, headers={"Connection": "close"})
     assert address.rpartition("/")[2].encode() not in (machine.folder / ".desk" / "entry").read_bytes()
     assert httpx.get(address[:-1]).status_code == 403
     home = client.get(address).raise_for_status().url

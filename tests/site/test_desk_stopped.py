@@ -174,9 +174,8 @@ def hold_one(browser: Browser, home: Path, mishaps: Mishaps) -> None:
         assert before | {OBSERVATION, "end"} <= achieved(machine)
         office = Office(folder_of(machine))
         assert office.verify().verified
-        assert [
-            (one.id, one.votes) for one in next(iter(office.count().seats.values())).lists if one.votes
-        ] == [("avenir", 3)]
+        (seats,) = office.count().seats.values()
+        assert [one.votes for one in seats.lists] == [0, 3]
         assert "Traceback" not in machine.said.read_text()
 
 
