@@ -6,9 +6,11 @@ from __future__ import annotations
 import os
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
+from threading import Timer
 from typing import Any
 
 from a2wsgi import WSGIMiddleware
+from django.conf import settings
 from django.core.wsgi import get_wsgi_application
 from starlette.applications import Starlette
 from starlette.exceptions import HTTPException
@@ -26,6 +28,7 @@ import voting_site.urls  # noqa: E402, F401 - now, and not for the first voter
 from evote.web import publishing  # noqa: E402 - after Django is set up
 from voting_site.accounts.sessions import forgetting  # noqa: E402
 from voting_site.box import make_api, places, proof_processes  # noqa: E402
+from voting_site.desk.views import SECONDS_TO_RESTART, remove_what_was_left  # noqa: E402
 from voting_site.digests import FOLDERS  # noqa: E402
 from voting_site.office.watch import watching  # noqa: E402
 from voting_site.policy import HEADERS, POLICY, PUBLISHED_POLICY  # noqa: E402
@@ -103,6 +106,10 @@ async def lifespan(_: Starlette) -> AsyncIterator[None]:
     async with AsyncExitStack() as stack:
         await stack.enter_async_context(forgetting())
         await stack.enter_async_context(watching())
+        if settings.DESK:  # an election that has come back leaves a folder behind
+            later = Timer(SECONDS_TO_RESTART + 5, remove_what_was_left)
+            later.start()
+            stack.callback(later.cancel)
         for place in places():
             await stack.enter_async_context(publishing(place.box))
         yield

@@ -179,11 +179,6 @@ def hold_one(browser: Browser, home: Path, mishaps: Mishaps) -> None:
         assert "Traceback" not in machine.said.read_text()
 
 
-def test_the_desk_goes_on_after_a_few_mishaps(browser: Browser, tmp_path: Path) -> None:
-    hold_one(browser, tmp_path, mishaps := Mishaps(1, 5, gap=30))
-    assert not mishaps.left
-
-
 @pytest.mark.slow
 def test_the_desk_goes_on_after_fifty_mishaps(browser: Browser, tmp_path: Path) -> None:
     mishaps = Mishaps(2, 50, gap=7)

@@ -32,6 +32,7 @@ from evote.manifest.contests import AnyContest
 from evote.manifest.questions import Threshold
 from evote.office.ages import Ages
 from evote.office.lists import MAX_PROFESSION_BYTES, in_drawn_order
+from evote.tables import whole_number
 from evote.tables.dates import holds_a_date
 from voting_site.desk.sheet import OLDEST, Asked, Ballot, Entry, candidates_in, kind_of, shown
 from voting_site.desk.shelf import slug, unique
@@ -226,6 +227,19 @@ def _ranks(question: Question, typed: Sequence[_Typed]) -> list[int]:
         if not age:
             words = _("Add the date of birth, as in “%(name)s ; 31/05/1964”, or settle ties by lot.")
             raise Wrong(words % {"name": name}, place)
+    ranks = {line: whole_number(one[2]) or 0 for line, one in people.items()}
+    if set(ranks.values()) <= {one.age_rank for each in question.options for one in each.candidates} and len(
+        set(ranks.values())
+    ) == len(ranks):
+        order = {
+            rank: place for place, rank in enumerate(sorted(ranks.values()), 1)
+        }  # somebody may have withdrawn
+        return [order[one] for one in ranks.values()]
+    if any(ranks.values()) and not all(ranks.values()):
+        words = _(
+            "Earlier dates of birth were not kept. Enter everybody’s again, or read the spreadsheet again."
+        )
+        raise Wrong(words, next(people[line][0] for line in ranks if not ranks[line]))
     faults = EveryFault("{reason}", "", "")
     with suppress(ParameterError):  # the first is named below
         ranks = Ages({line: one[2] for line, one in people.items()}, faults).ranks(

@@ -19,6 +19,7 @@ from django.utils.translation import gettext_lazy as _
 
 from evote.errors import EvoteError
 from evote.languages import Language, in_zone
+from evote.manifest import Election
 from evote.sessions.dialogue import failure_in_words
 from evote.sessions.guide import KEPT, Leave
 from evote.verify.log import Progress
@@ -70,7 +71,8 @@ class Conversation:
         onward: The election and page to go to once it has ended.
     """
 
-    def __init__(self, dossier: Dossier, language: Language, title: object) -> None:
+    def __init__(self, dossier: Dossier, language: Language, title: object, election: Election) -> None:
+        self.election = election  # as it was at the start: its stick may be unplugged meanwhile
         self.dossier, self.language, self.title = dossier, language, title
         self.does: object = ""
         self.steps: list[object] = []

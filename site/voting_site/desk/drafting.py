@@ -88,6 +88,11 @@ def _begin(request: HttpRequest) -> Dossier:
     return create(draft, example=kind, to_do=list(STEPS), zone=zone, **names)
 
 
+def _verify_no_session(dossier: Dossier) -> None:
+    if running(dossier):
+        raise Wrong(_("A session is under way. Pause it before you change the election."))
+
+
 def step(view: Callable[[HttpRequest, Standing, dict[str, Any]], bool]) -> View:
     """Make a page of the preparation from a function that fills in what it shows, and tells whether it has saved."""
     name = view.__name__.removesuffix("_page")
@@ -99,8 +104,7 @@ def step(view: Callable[[HttpRequest, Standing, dict[str, Any]], bool]) -> View:
         dossier, shown = standing.dossier, dict[str, Any]()
         if not standing.may_change:
             return redirect(dossier.url)
-        if request.method == "POST" and (talk := running(dossier)):
-            talk.leave()  # the bureau must hear the new draft
+        _verify_no_session(dossier)
         with gathered() as noticed:
             try:
                 if view(request, standing, shown):
@@ -147,8 +151,11 @@ def ballots_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]
             entry.statement = keep_statement(
                 dossier.folder, bytes_of(file, MAX_PROFESSION_BYTES, place), place
             )
-        elif not is_file(ElectionFolder(dossier.folder).professions / entry.statement.rpartition("/")[2]):
-            entry.statement = ""
+    professions = ElectionFolder(dossier.folder).professions
+    entries = [one for asked in questions for one in asked.parts if one.statement]
+    shown["lost"] = {
+        one.statement for one in entries if not is_file(professions / one.statement.rpartition("/")[2])
+    }
     if "table" in request.FILES or form.get("do") == "read":
         try:
             shown["read"] = sheet.fill_from_table(
@@ -160,6 +167,10 @@ def ballots_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]
         shown["focus"] = sheet.rearrange(ballots, form["do"])
         sheet.numbered(ballots)
     elif form:
+        for one in (one for one in entries if one.statement in shown["lost"]):
+            raise Wrong(
+                _("This statement’s file is not here. Add it again, or remove it."), f"{one.key}-file"
+            )
         _save_ballots(dossier, draft, with_ballots(dossier.folder, draft, ballots))
         return True
     return False
@@ -238,6 +249,7 @@ def _on_the_roll(dossier: Dossier) -> dict[str, Any]:
     table = electors.imported(dossier)
     return {
         "voters": count_roll(dossier.folder),
+        "by_ballot": electors.by_ballot(table, dossier.election) if table else [],
         "table": table,
         "first": list(table.rows.values())[:5] if table else [],
     }
@@ -291,6 +303,7 @@ def rename(request: HttpRequest, standing: Standing) -> HttpResponse:
     dossier, draft, form, wrong = standing.dossier, standing.dossier.office.draft, request.POST, None
     if not standing.may_change:
         return redirect(dossier.url)
+    _verify_no_session(dossier)
     if form:
         try:
             title = text_of(form.get("title", ""), "title", missing=_("Give the election a name."))

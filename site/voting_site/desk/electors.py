@@ -6,9 +6,10 @@ from __future__ import annotations
 import base64
 import hmac
 import re
-from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from functools import lru_cache
 from typing import Any, Final
 
 from django.core.exceptions import ValidationError
@@ -152,13 +153,27 @@ def take(dossier: Dossier, table: Electors) -> bool:
 
 def faults_of(table: Electors, election: Election) -> Iterator[Fault]:
     """Yield the first fault of every wrong line."""
-    doctors, lines = table.are_doctors, dict[str, str]()
+    doctors, lines = table.are_doctors, dict[object, str]()
+    several = len({_words(one.get("contests", "")) for one in table.rows.values()} - {frozenset()}) > 1
     for line, row in table.rows.items():
         try:
             if "doubt" in row:
                 words = _("This line has more cells than there are columns: “%(cells)s”. Check each field.")
                 raise Wrong(words % {"cells": row["doubt"]}, "name")
             number = _check(defaultdict(str, row), election, doctors=doctors)
+            if several and len(election.contests) > 1 and not _named(row.get("contests", ""), election):
+                words = _(
+                    "This college has no ballots of its own. Name it on the page of ballots, or remove this column "
+                    "if everybody has the same ballots."
+                )
+                raise Wrong(words, "contests")
+            person = (
+                _words(f"{row['name']} {row.get('first_name', '')}"),
+                row.get("email", "").lower(),
+                row.get("phone"),
+            )
+            if table.numbered and (first := lines.setdefault(person, line)) != line:
+                raise Wrong(_("This person is already on line %(line)s.") % {"line": first}, "name")
             if (first := lines.setdefault(number, line)) != line:
                 raise Wrong(_("This number is already on line %(line)s.") % {"line": first}, "voter_id")
         except Wrong as wrong:
@@ -210,26 +225,47 @@ def _on_the_roll(row: Row, election: Election) -> Row:
 
 
 def _contests(cell: str, election: Election) -> str:
-    """Return the contests that a cell means: those of a college, or with a title. One college votes in all."""
+    """Return the contests of a line, as the library reads them. With one college, everybody has every ballot."""
     colleges = list(dict.fromkeys(one.college for one in election.contests))
-    ids = [one.id for one in election.contests]
-    items = [item for item in cell.split(";") if item.strip()]
-    if items and all(roll_import.id_from(item.partition(":")[0]) in ids for item in items):
-        return cell
-    found = [_meant(set(plain_words(item)), election, colleges) for item in items]
-    if found and all(found):
-        return ";".join(dict.fromkeys(one for some in found for one in some))
-    if len(colleges) == 1 and len(items) <= 1:
-        return ";".join(ids)
+    if (named := _named(cell, election)) or len(colleges) == 1:
+        return ";".join(named or (one.id for one in election.contests))
     words = _("Say which college this person belongs to: %(colleges)s.")
     raise Wrong(words % {"colleges": ", ".join(colleges)}, "contests")
 
 
-def _meant(words: set[str], election: Election, colleges: Sequence[str]) -> list[str]:
-    alike = [one for one in colleges if words == set(plain_words(one))]
-    alike = alike or [one for one in colleges if words and words <= set(plain_words(one))]
-    titled = [one.id for one in election.contests if words == set(plain_words(one.title))]
-    return [one.id for one in election.contests if [one.college] == alike] or titled * (len(titled) == 1)
+def _named(cell: str, election: Election) -> list[str]:
+    """Return what a cell names: colleges, or else contests by title or id. Nothing is guessed from part of a name."""
+    found = []
+    for item in filter(str.strip, cell.split(";")):
+        words, name = _words(item), roll_import.id_from(item.partition(":")[0])
+        colleges = [one for one in election.contests if _words(one.college) == words]
+        titled = [one.id for one in election.contests if _words(one.title) == words]
+        if len({one.college for one in colleges}) == 1:
+            found += [one.id for one in colleges]
+        elif any(one.id == name for one in election.contests):
+            found.append(item.strip())
+        elif len(titled) == 1:
+            found += titled
+        else:
+            return []
+    return list(dict.fromkeys(found))
+
+
+@lru_cache(maxsize=1024)
+def _words(text: str) -> frozenset[str]:
+    """Return a name's words without plurals, and without the word «college»."""
+    return frozenset(one.removesuffix("s") for one in plain_words(text)) - {"college"}
+
+
+def by_ballot(table: Electors, election: Election) -> list[tuple[str, int]]:
+    """Return each contest's title, and how many may vote in it."""
+    items = (
+        item
+        for row in table.rows.values()
+        for item in _contests(row.get("contests", ""), election).split(";")
+    )
+    voters = Counter(roll_import.id_from(one.partition(":")[0]) for one in items)
+    return [(one.title, voters[one.id]) for one in election.contests]
 
 
 def accounts_of(dossier: Dossier) -> dict[str, dict[str, str]]:

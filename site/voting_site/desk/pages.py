@@ -20,6 +20,7 @@ from django.views.decorators.http import require_GET
 from evote.errors import EvoteError
 from evote.languages import in_zone, own_zone
 from evote.sessions.dialogue import failure_in_words
+from voting_site.desk.conversation import conversations, running
 from voting_site.desk.shelf import Dossier, dossier_named
 from voting_site.desk.standing import Standing
 from voting_site.desk.typed import Wrong, said
@@ -67,7 +68,8 @@ def of_election(view: View) -> View:
     def answer(request: HttpRequest, name: str, **more: str) -> HttpResponseBase:
         dossier = None
         try:
-            dossier = dossier_named(name)
+            dossier = next((one for one in list(conversations) if one.name == name and running(one)), None)
+            dossier = dossier or dossier_named(name)
             with in_zone(dossier.notes.zone), override(own_zone()):
                 return view(request, Standing(dossier), **more)
         except Http404:

@@ -208,12 +208,12 @@ def superseded(found: list[Dossier]) -> list[Dossier]:
     """Return the folders that stayed behind when an election left, now that it is back in another."""
     notes = {one: one.notes for one in found}
     latest = {one.id: one.journey for one in sorted(notes.values(), key=lambda one: one.journey)}
-    return [one for one, its in notes.items() if its.away and its.journey < latest[its.id]]
+    return [one for one, its in notes.items() if its.id and its.journey < latest[its.id]]
 
 
 def remove_superseded(dossier: Dossier) -> None:
-    """Remove such a folder, unless somebody has put share files there."""
-    if not any(is_file(one) for one in dossier.folder.rglob("*.share")):
+    """Remove such a folder, unless the desk has gone on working there, or somebody has put share files there."""
+    if dossier.notes.away and not any(is_file(one) for one in dossier.folder.rglob("*.share")):
         discard(dossier.folder)
 
 

@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Final
 
 from django.conf import settings
+from django.contrib.auth.models import User
 from django.core.files.uploadhandler import MemoryFileUploadHandler, TemporaryFileUploadHandler
 from django.core.mail import EmailMessage
 from django.http import Http404, HttpRequest, HttpResponse
@@ -61,7 +62,11 @@ def _put_online(standing: Standing) -> None:
     for other in _shown_now(dossier):
         words = _("The site still shows “%(event)s”. It can show another election once that one is counted.")
         raise Wrong(words % {"event": other.election.event})
-    if accounts := electors.accounts_of(dossier):  # otherwise they are loaded as for any election
+    election, accounts = standing.notes.id or dossier.folder.name, electors.accounts_of(dossier)
+    if online().get("election", election) != election:  # a number now means somebody else
+        hold({}, partial=False, complete=True)
+        User.objects.filter(is_staff=False).update(is_active=True)
+    if accounts:  # otherwise they are loaded as for any election
         try:
             hold(accounts, partial=False, complete=True)
         except Refused:
@@ -69,6 +74,7 @@ def _put_online(standing: Standing) -> None:
                 _("An officer of this site has a voter’s number as their name. Rename the officer.")
             ) from None
     shown = {
+        "election": election,
         "folder": dossier.folder.name,
         "number_name": electors.number_name(dossier),
         "zone": standing.notes.zone,
@@ -134,7 +140,7 @@ def invite(request: HttpRequest, standing: Standing) -> HttpResponse:
             voter = left.pop()
             sent = mail_now(_invitation(standing, reachable[voter], voter if table.numbered else ""))
             state["sent" if sent else "failed"].append(voter)
-        write_json(file, state)
+            write_json(file, state)
     failed = [
         f"{accounts[one]['first_name']} {accounts[one]['last_name']}"
         for one in state["failed"]

@@ -111,7 +111,9 @@ def shown(question: Question) -> Asked:
         kind=kind,
         title=question.title,
         seats=str(question.seats or ""),
-        most=str(question.most) if kind == "names" else "",
+        most=""
+        if kind != "names" or question.most == min(question.seats, len(question.options))
+        else str(question.most),
         method=getattr(rule, "method", Asked.method),
         struck=getattr(rule, "struck", ""),
         tie=OLDEST if ages else "lot",

@@ -92,6 +92,8 @@ def _allowed(standing: Standing) -> set[str]:
     found = {standing.next.deed}
     if standing.may_change and "ballots" not in standing.notes.to_do:
         found.add("rehearse")
+    if standing.stage == 2:
+        found.add("ceremony")
     if standing.is_trial and standing.stage > 1:
         found.add("serve")
     if standing.stage and not standing.notes.rehearsal:
@@ -114,7 +116,7 @@ def do(request: HttpRequest, standing: Standing, deed: str) -> HttpResponse:
             parcel.send_away(dossier)
             return redirect(f"{dossier.url}?download")
         title, session = _SITTINGS[deed]
-        conversations[dossier] = talk = Conversation(dossier, language(), title)
+        conversations[dossier] = talk = Conversation(dossier, language(), title, standing.election)
     talk.start(partial(_through_pages, talk, session))
     return redirect(dossier.page("session"))
 
@@ -139,6 +141,7 @@ def session(request: HttpRequest, standing: Standing) -> HttpResponse:
     if request.method == "POST":
         _answer(request, talk)
         return HttpResponse(status=303, headers={"Location": request.path})
+    vars(standing)["election"] = talk.election
     talk.language, question = language(), talk.question
     shown = {"lines": list(talk.lines), "sticks": [(printable(one.folder), one.label) for one in sticks()]}
     if question and question.kind == "observations":

@@ -91,6 +91,11 @@ class Standing:
         return not (self.dossier.is_copy or self.dossier.was_opened or frozen)
 
     @property
+    def may_come_back(self) -> bool:
+        """Whether a hand-over may be undone. Never once real votes may be elsewhere: the bureau would count none."""
+        return settings.DESK_IS_LOCAL and self.notes.away and (self.is_trial or not self.dossier.was_opened)
+
+    @property
     def may_be_deleted(self) -> bool:
         """Whether it is only a draft, for which nobody holds a key."""
         return (

@@ -21,6 +21,7 @@ from evote.errors import EvoteError
 from evote.files import open_plain
 from evote.keys.handover import not_handed_over
 from evote.manifest.draft import DRAFT_FILE
+from voting_site.configuration import ONLINE
 from voting_site.desk import electors, parcel, trial_site
 from voting_site.desk.conversation import running
 from voting_site.desk.pages import TROUBLES, as_wrong, of_election, page
@@ -40,7 +41,7 @@ _DOCUMENTS: Final = {
     "cerfa.csv": gettext_lazy("Figures for the State’s works council form"),
     "record.tar": gettext_lazy("The public record, for anybody to verify"),
 }
-_SECONDS_TO_RESTART: Final = 600
+SECONDS_TO_RESTART: Final = 300
 _VOTERS_SHOWN: Final = 200
 
 
@@ -59,18 +60,22 @@ def index(request: HttpRequest) -> HttpResponse:
         if not one.dossier.is_copy and one.stage == len(STAGES) - 1 and not one.next.button
     ]
     unreadable = [one for one in map(Standing, set(found) - {one.dossier for one in readable}) if one.trouble]
-    _remove_what_was_left(left)
+    remove_what_was_left()
     return page(
         request, "index", current=[one for one in shown if one not in past], past=past, unreadable=unreadable
     )
 
 
-def _remove_what_was_left(left: list[Dossier]) -> None:
-    """On a server, wait until no process of the site can still be reading the folder."""
-    for one in left:
+def remove_what_was_left() -> None:
+    """Remove the folders of elections that are back in another; on a server, once no process can be reading them."""
+    for one in parcel.superseded([one for one in dossiers() if not Standing(one).trouble]):
         if not settings.DESK_IS_LOCAL:
             served = one.folder in settings.ELECTIONS or one.folder.name == online().get("folder")
-            if served or time.time() - settings.DESK.stat().st_mtime < _SECONDS_TO_RESTART:
+            if (
+                served
+                or time.time() - (settings.DESK / ONLINE if online() else settings.DESK).stat().st_mtime
+                < SECONDS_TO_RESTART
+            ):
                 continue
         with suppress(EvoteError, OSError):  # another request was quicker
             parcel.remove_superseded(one)
@@ -157,6 +162,7 @@ def receive(request: HttpRequest, name: str = "") -> HttpResponse:
     except TROUBLES as error:
         wrong = as_wrong(error)
         return page(request, "receive", wrong=wrong, known=bool(name) and wrong.place != "password")
+    remove_what_was_left()
     return redirect(dossier.url)
 
 
@@ -180,8 +186,8 @@ def delete(request: HttpRequest, standing: Standing) -> HttpResponse:
 @of_election
 def take_back(request: HttpRequest, standing: Standing) -> HttpResponse:
     """On the laptop, undo a hand-over that went nowhere. A parcel that comes back all the same is still taken in."""
-    if standing.notes.away and request.method == "GET":
+    if standing.may_come_back and request.method == "GET":
         return page(request, "take-back", standing=standing)
-    if standing.notes.away:
+    if standing.may_come_back:
         standing.dossier.note(away=False, journey=standing.notes.journey - 1)
     return redirect(standing.dossier.url)

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
 from typing import Final
@@ -75,8 +75,8 @@ def write_share(file: KeyShareFile, folder: Path) -> Path:
     return path
 
 
-def hand_over(source: Path, file: KeyShareFile, folder: Path) -> Path:
-    """Move a share file to its holder's folder, and overwrite the one that is left behind.
+def hand_over(source: Path, file: KeyShareFile, folder: Path, take: Callable[[Path], object] = str) -> Path:
+    """Move a share file to its holder's folder; once `take` has returned, overwrite the one that is left behind.
 
     Raises:
         ParameterError: The destination is the source folder or is inside it (KEY-9).
@@ -86,6 +86,7 @@ def hand_over(source: Path, file: KeyShareFile, folder: Path) -> Path:
             "This is the common folder; choose one on the holder's own stick.", check="KEY-9"
         )
     path = write_share(file, folder)
+    take(path)
     destroy_share_file(source)
     return path
 

@@ -173,8 +173,8 @@ def hand_over_guided(directory: Path, draft: Draft, visitors: Visitors) -> bool:
         return False
     member, source, file = left[chosen]
     with suppress(Back):
-        visitors.places[member.id] = path = hand_over(source, file, _ask_folder_of(member))
-        front().hand_over(named(member), path)
+        take = partial(front().hand_over, named(member))
+        visitors.places[member.id] = hand_over(source, file, _ask_folder_of(member), take)
     if not not_handed_over(directory):
         tell(
             "Every holder has their share, and those in {folder} are overwritten. Destroy any copy of that folder.",
