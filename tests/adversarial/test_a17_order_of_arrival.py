@@ -50,9 +50,10 @@ def dump(path) -> str:
         database.close()
 
 
-def test_permuted_arrivals_leave_the_same_record(prepared, tmp_path) -> None:
+@pytest.mark.parametrize("every", [22, pytest.param(4, marks=pytest.mark.slow)])
+def test_permuted_arrivals_leave_the_same_record(prepared, tmp_path, every) -> None:
     honest = run(prepared, tmp_path / "honest", (0, 1, 2, 3))
-    for number, order in enumerate(itertools.islice(itertools.permutations(range(4)), 1, None, 4)):
+    for number, order in enumerate(itertools.islice(itertools.permutations(range(4)), 1, None, every)):
         other = run(prepared, tmp_path / str(number), order)
         assert other == honest  # record when published, record when closed, receipts
 

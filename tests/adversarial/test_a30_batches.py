@@ -84,12 +84,13 @@ def spoil_share(item, others, source: random.Random):
     )
 
 
-def test_a_thousand_shares_have_one_verdict() -> None:
+@pytest.mark.parametrize("count", [200, pytest.param(1000, marks=pytest.mark.slow)])
+def test_a_thousand_shares_have_one_verdict(count: int) -> None:
     source = random.Random(30)
     honest = list(shares(24))
     assert find_invalid_decryptions(honest) == {} == verdicts(verify_decryption, honest)
-    items = [spoil_share(source.choice(honest), honest, source) for _ in range(1000)]
-    for start in range(0, 1000, 100):
+    items = [spoil_share(source.choice(honest), honest, source) for _ in range(count)]
+    for start in range(0, count, 100):
         batch = items[start : start + 100]
         expected = verdicts(verify_decryption, batch)
         assert 50 < len(expected) < 100

@@ -25,13 +25,14 @@ THIRD = re.compile(
 
 
 @pytest.mark.parametrize("part", range(4))
-def test_a_fault_gives_the_true_answer_or_the_third(course, tmp_path, part) -> None:
+@pytest.mark.parametrize("faults", [1, pytest.param(3, marks=pytest.mark.slow)])
+def test_a_fault_gives_the_true_answer_or_the_third(course, tmp_path, part, faults) -> None:
     with computing_once():
         for place in range(part, len(STEPS), 4):
             (folder := tmp_path / str(place)).mkdir()
             with working_in(folder):
                 trials, source = Trials(STEPS[place], course[place]), random.Random(place)
-                for number, point in source.sample(list(enumerate(trials.points)), 3):
+                for number, point in source.sample(list(enumerate(trials.points)), faults):
                     outcome = trials.make(number, source.choice(errors_at(number, point)))
                     assert outcome in ("true", "third"), (STEPS[place].name, point)
 

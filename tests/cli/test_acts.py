@@ -257,7 +257,15 @@ def test_a_closing_that_is_taken_back_lets_people_vote(at) -> None:
 
 
 @pytest.mark.parametrize("every", [11, SLOW])
-@pytest.mark.parametrize("step", ["seal", "open", "close", "finish"])
+@pytest.mark.parametrize(
+    "step",
+    [
+        "close",
+        pytest.param("seal", marks=pytest.mark.slow),
+        pytest.param("open", marks=pytest.mark.slow),
+        pytest.param("finish", marks=pytest.mark.slow),
+    ],
+)
 def test_a_signed_act_is_killed_at_any_step_and_done_again(at, tmp_path, step, every) -> None:
     folder = at({"seal": "ready", "open": "sealed", "close": "voted", "finish": "quorum"}[step])
     command = ("tally", "finish") if step == "finish" else (step,)

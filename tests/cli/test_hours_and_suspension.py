@@ -269,7 +269,14 @@ def test_other_software_is_accepted(at, monkeypatch) -> None:
 
 
 @pytest.mark.parametrize("every", [11, SLOW])
-@pytest.mark.parametrize("change", ["hours", "suspend", "software"])
+@pytest.mark.parametrize(
+    "change",
+    [
+        "hours",
+        pytest.param("suspend", marks=pytest.mark.slow),
+        pytest.param("software", marks=pytest.mark.slow),
+    ],
+)
 def test_applying_is_killed_at_any_step_and_done_again(at, tmp_path, monkeypatch, change, every) -> None:
 
     folder = at("voted")

@@ -112,6 +112,7 @@ def test_everything_a_trustee_does_with_read_only_media(media, tmp_path) -> None
     succeed("tally", "finish", office)
 
 
+@pytest.mark.slow  # always: a step of the drill among all that a trustee does, above
 def test_the_drill_with_read_only_media(at, tmp_path) -> None:
     office, stick, safe, out = at("undrilled"), tmp_path / "stick", tmp_path / "safe", tmp_path / "out"
     shutil.rmtree(office / "inbox", ignore_errors=True)
@@ -174,7 +175,16 @@ def test_collecting_from_a_read_only_stick(media, tmp_path) -> None:
 # A stick that is pulled out
 
 
-@pytest.mark.parametrize("reads", [0, 1, 3, 9, 20])
+@pytest.mark.parametrize(
+    "reads",
+    [
+        1,
+        9,
+        pytest.param(0, marks=pytest.mark.slow),
+        pytest.param(3, marks=pytest.mark.slow),
+        pytest.param(20, marks=pytest.mark.slow),
+    ],
+)
 def test_a_stick_that_is_pulled_out_while_decrypting(media, tmp_path, reads: int) -> None:
     """One sentence, nothing posted that is half; with the stick put back the same command goes on."""
     office, stick, safe = media

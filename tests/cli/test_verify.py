@@ -111,7 +111,15 @@ def unchanged(record: Path) -> None:
     """Leave the record as it is."""
 
 
-@pytest.mark.parametrize("change", [unchanged, changed_ballot, changed_result, changed_share])
+@pytest.mark.parametrize(
+    "change",
+    [
+        unchanged,
+        changed_ballot,
+        pytest.param(changed_result, marks=pytest.mark.slow),
+        pytest.param(changed_share, marks=pytest.mark.slow),
+    ],
+)
 def test_optimised_python_gives_the_same_verdict(at, change) -> None:
     record = at("ended") / "record"
     change(record)

@@ -9,6 +9,7 @@ import re
 import shutil
 from pathlib import Path
 
+import pytest
 from benchmarks.browser import bench_election, election_files
 
 from evote.ballot import Choice, encrypt_ballot
@@ -76,8 +77,9 @@ def random_vote(election: PublicElection) -> tuple[Slot, str]:
     return Slot(contest.id, unit.sections[0], unit.id, random.randint(1, most)), choice
 
 
-def test_each_verifies_what_the_other_encrypts() -> None:
-    elections = {toy(): 500, bench_election("evote-3072", 10): 2}
+@pytest.mark.parametrize(("small", "real"), [(40, 1), pytest.param(500, 2, marks=pytest.mark.slow)])
+def test_each_verifies_what_the_other_encrypts(small: int, real: int) -> None:
+    elections = {toy(): small, bench_election("evote-3072", 10): real}
     questions = []
     for election, count in elections.items():
         powers = base_table(election.key)

@@ -82,7 +82,7 @@ def sign_in(url: str, voter: str) -> Device:
     return Device(f"{url}/vote", {"X-CSRFToken": cookies["csrftoken"]}, cookies)
 
 
-@pytest.mark.parametrize("server", SERVERS)
+@pytest.mark.parametrize("server", ["uvicorn", pytest.param("gunicorn", marks=pytest.mark.slow)])
 def test_a_voter_votes_in_the_site(server, site, run_server, election) -> None:
     with run_server(*SERVERS[server]) as (url, said):
         with Device(f"{url}/vote") as nobody:
@@ -120,7 +120,7 @@ def test_who_is_not_on_the_roll_or_sends_no_code_is_refused(site, run_server) ->
         assert said.read_text() == ""  # no error, and no time of anything
 
 
-@pytest.mark.parametrize("server", SERVERS)
+@pytest.mark.parametrize("server", ["uvicorn", pytest.param("gunicorn", marks=pytest.mark.slow)])
 def test_a_site_that_is_stopped_or_killed_leaves_no_process_behind(server, site, run_server) -> None:
     for stop in (signal.SIGTERM, signal.SIGKILL):
         with run_server(*SERVERS[server], stop=stop) as (url, _), sign_in(url, "ada") as ada:

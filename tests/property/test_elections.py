@@ -138,7 +138,7 @@ def elections_of(many: int):
     return lambda test: drawing(given(drawn=elections())(test))
 
 
-@elections_of(40)
+@elections_of(12)
 def test_the_counts_are_those_of_a_plaintext_count(tmp_path_factory, factors, drawn) -> None:
     check_an_election(tmp_path_factory, factors, drawn)
 

@@ -309,7 +309,7 @@ def changed_copy(
 
 
 PARTS = 25
-"""One of them runs always, the others with --run-slow."""
+"""A quarter of one runs always, all of them with --run-slow."""
 
 
 def run(world: World, tmp_path: Path, part: int, parts: int) -> None:
@@ -334,10 +334,11 @@ def run(world: World, tmp_path: Path, part: int, parts: int) -> None:
 
 
 @pytest.mark.parametrize(
-    "part", [0, *(pytest.param(part, marks=pytest.mark.slow) for part in range(1, PARTS))]
+    ("part", "parts"),
+    [(0, 4 * PARTS), *(pytest.param(part, PARTS, marks=pytest.mark.slow) for part in range(PARTS))],
 )
-def test_every_field_changed_is_refused_by_a_named_check(world, tmp_path, part) -> None:
-    run(world, tmp_path, part, PARTS)
+def test_every_field_changed_is_refused_by_a_named_check(world, tmp_path, part, parts) -> None:
+    run(world, tmp_path, part, parts)
 
 
 def other_files(world: World) -> list[str]:
@@ -388,7 +389,9 @@ def test_a_closing_checkpoint_of_another_size_is_refused(world, tmp_path) -> Non
     assert "ACT-5" in {finding.check for finding in audit_record(copy.record.path).failures}
 
 
-@pytest.mark.parametrize("count", [10, pytest.param(50, marks=pytest.mark.slow)])
+@pytest.mark.parametrize(
+    "count", [2, pytest.param(10, marks=pytest.mark.slow), pytest.param(50, marks=pytest.mark.slow)]
+)
 def test_mutations_through_the_command(world, tmp_path, count) -> None:
     every = list(all_mutations(world))
     chosen = random.Random(count).sample([one for one in every if not one[0].startswith("ballot")], count)

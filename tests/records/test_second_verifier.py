@@ -37,6 +37,7 @@ from vectors.answers import ELECTIONS, merges
 from .test_mutations import all_mutations, changed_copy, entries_of, world  # noqa: F401 - a fixture
 
 ROOT = Path(__file__).parents[2]
+OF_REAL_SIZE = {"real", "opened-alone", "unsigned-minutes", "closed-early", "one-share-twice"}
 
 
 @pytest.fixture(scope="module")
@@ -66,6 +67,8 @@ def test_it_uses_the_standard_library_alone() -> None:
 def test_both_agree_on_right_and_hostile_records(second, tmp_path, step) -> None:
     specimens = unpack(tmp_path)
     assert len(specimens) > 70
+    if step > 1:  # one record with a key of real size takes longer than all of the sample
+        specimens = [one for one in specimens if one.name not in OF_REAL_SIZE]
     for one in specimens[::step]:
         found = verdict(second, tmp_path / one.name, one.until, one.election)
         assert found == one.right, one.sentence
@@ -200,7 +203,7 @@ def with_questions(tmp_path_factory) -> Election:
     return made
 
 
-@pytest.mark.parametrize("number", [8, pytest.param(2000, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("number", [3, pytest.param(2000, marks=pytest.mark.slow)])
 @pytest.mark.parametrize("kind", ["world", "with_questions"])
 def test_both_agree_on_records_with_one_field_changed(second, request, kind, tmp_path, number) -> None:
     world = request.getfixturevalue(kind)  # noqa: F811

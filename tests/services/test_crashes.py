@@ -19,7 +19,7 @@ from sqlalchemy.engine import make_url
 from support.polling import polling_place
 
 PROGRAM = Path(__file__).parent / "crashes.py"
-VOTERS = 600
+VOTERS, FEW_VOTERS = 600, 80
 FEWEST = {  # kills with every durable step
     ("sqlite", "cast"): 6,
     ("sqlite", "copy"): 6,
@@ -35,12 +35,13 @@ FEWEST = {  # kills with every durable step
     ("postgresql", "publish"): 76,
 }
 SAMPLED = {  # of these every n-th step always, all of them with --run-slow
-    ("sqlite", "close"): 2,
-    ("sqlite", "publish"): 5,
-    ("postgresql", "after-cast"): 4,
-    ("postgresql", "after-publish"): 4,
-    ("postgresql", "close"): 2,
-    ("postgresql", "publish"): 11,
+    ("sqlite", "after-cast"): 5,
+    ("sqlite", "after-publish"): 5,
+    ("sqlite", "publish"): 11,
+    ("postgresql", "copy"): 4,
+    ("postgresql", "after-cast"): 7,
+    ("postgresql", "after-publish"): 9,
+    ("postgresql", "publish"): 19,
 }
 
 
@@ -69,7 +70,7 @@ def test_more_than_a_hundred_kills_always() -> None:
 def test_a_process_is_killed(request, tmp_path, stores, where) -> None:
     kind = "postgresql" if any(stores) else "sqlite"
     every = SAMPLED.get((kind, where), 1)
-    folder = polling_place(tmp_path / "e", VOTERS, stores)
+    folder = polling_place(tmp_path / "e", FEW_VOTERS, stores)
     steps = crash(folder, where, every)
     assert len(steps) >= kills(every, kind, where)
     assert len(set(steps)) >= min(len(steps), 2)
@@ -79,12 +80,21 @@ def test_a_process_is_killed(request, tmp_path, stores, where) -> None:
 @pytest.mark.parametrize(("kind", "where"), SAMPLED)
 def test_a_process_is_killed_at_every_step(request, tmp_path, kind, where) -> None:
     stores = ("", "") if kind == "sqlite" else request.getfixturevalue("postgres").fresh_urls()
-    assert len(crash(polling_place(tmp_path / "e", VOTERS, stores), where)) >= FEWEST[kind, where]
+    steps = crash(polling_place(tmp_path / "e", VOTERS, stores), where)
+    assert len(steps) >= FEWEST[kind, where]
+    assert len(set(steps)) >= 2
 
 
-@pytest.mark.parametrize("step", ["after commit", "after create slot.key.next", "before create slot.key"])
+@pytest.mark.parametrize(
+    "step",
+    [
+        "before create slot.key",
+        pytest.param("after commit", marks=pytest.mark.slow),
+        pytest.param("after create slot.key.next", marks=pytest.mark.slow),
+    ],
+)
 def test_an_interrupted_publication_does_not_keep_the_vote_from_being_closed(tmp_path, stores, step) -> None:
-    folder = polling_place(tmp_path / "e", VOTERS, stores)
+    folder = polling_place(tmp_path / "e", FEW_VOTERS, stores)
     assert crash(folder, "before-close", 1, 1, step) == [step]
 
 

@@ -68,7 +68,7 @@ def test_the_primary_is_killed_under_load(tmp_path, servers) -> None:
 @pytest.mark.parametrize(
     ("at_work", "seconds"),
     [
-        (True, 120),  # on a machine that has much else to do
+        pytest.param(True, 120, marks=pytest.mark.slow),  # on a machine that has much else to do
         pytest.param(True, 30, marks=pytest.mark.slow),
         pytest.param(False, 30, marks=pytest.mark.slow),
     ],

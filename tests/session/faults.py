@@ -372,16 +372,17 @@ def show(session: Session, what: str, error: Exception) -> None:
 
 def at_random(work: Path, disk: Disk, seed: int, count: int) -> None:
     """Hold elections in which anything may go wrong."""
-    begun = {
-        (mode, own): prepare(work / f"{mode}-{own}", mode, disk, own=own)
-        for mode, own in (("TEST", False), ("REAL", True))
-    }
-    shutil.copy(begun["TEST", False]["seal"].share("moreau"), work / "foreign.share")
+
+    @lru_cache
+    def begun(mode: str, *, own: bool) -> dict[str, Commission]:
+        return prepare(work / f"{mode}-{own}", mode, disk, own=own)
+
+    shutil.copy(begun("TEST", own=False)["seal"].share("moreau"), work / "foreign.share")
     for number in range(seed, seed + count):
         source = random.Random(number)
-        mode, own = source.choice(sorted(begun))
+        mode, own = source.choice([("REAL", True), ("TEST", False)])
         stage = source.choices(list(STAGES), list(STAGES.values()))[0]
-        session = Session(begun[mode, own][stage].copy(work / "now"), disk, source)
+        session = Session(begun(mode, own=own)[stage].copy(work / "now"), disk, source)
         session.commission.trace.clear()
         try:
             session.hold()

@@ -94,6 +94,7 @@ def test_a_hundred_thousand_ballots(tmp_path) -> None:
     check(world.record.path, 100_000)
 
 
+@pytest.mark.slow  # always: the interrupts of tests/answers/test_sweep.py
 def test_an_interrupted_run_ends_with_one_sentence(tmp_path) -> None:
     """As Ctrl-C does it: the command and its workers all get the signal."""
     record = make_record(tmp_path / "w", 20_000, 5, "toy-512", workers=1).record.path

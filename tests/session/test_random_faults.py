@@ -15,7 +15,9 @@ import pytest
 
 PROGRAM = Path(__file__).parent / "faults.py"
 PROCESSES = 2
-ALWAYS, SLOW = range(10, 14), 200
+ALWAYS = 11
+"""The seed of a rehearsal, for which no real election has to be prepared."""
+EVERY_KIND, SLOW = range(10, 14), 200
 """Seeds that have every kind of fault among them; how many others are tried with --run-slow."""
 KINDS = (
     "killed", "wrong clock", "full disk", "wrong code", "share", "read-only medium", "trustee absent", "faulty",
@@ -52,8 +54,14 @@ def check_sequences(folder: Path, first: int, count: int) -> None:
     assert set(faults) == set(KINDS), faults
 
 
+def test_one_random_sequence_of_faults_is_no_dead_end(tmp_path: Path) -> None:
+    (done,) = run(tmp_path, [("random", ALWAYS, 1)])
+    assert done["faults"]
+
+
+@pytest.mark.slow
 def test_no_random_sequence_of_faults_is_a_dead_end_or_a_wrong_opening(tmp_path: Path) -> None:
-    check_sequences(tmp_path, ALWAYS.start, len(ALWAYS))
+    check_sequences(tmp_path, EVERY_KIND.start, len(EVERY_KIND))
 
 
 @pytest.mark.slow

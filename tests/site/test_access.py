@@ -7,7 +7,7 @@ import os
 import shutil
 import subprocess
 from collections.abc import Iterator
-from itertools import product
+from itertools import cycle, product
 from pathlib import Path
 
 import httpx
@@ -70,15 +70,22 @@ def barriers(person: Person, axe: Path) -> list[tuple[str, object]]:
 
 
 @pytest.mark.parametrize(
-    ("language", "device", "size"),
+    ("language", "device", "size", "every"),
     [
-        pytest.param(*one, marks=() if one == ALWAYS else pytest.mark.slow)
-        for one in product(("fr", "en"), DEVICES, "123")
+        (*ALWAYS, 6),
+        *(pytest.param(*one, 1, marks=pytest.mark.slow) for one in product(("fr", "en"), DEVICES, "123")),
     ],
 )
 def test_no_page_has_a_barrier(
-    browser: Browser, axe: Path, tmp_path: Path, language: str, device: str, size: str
+    browser: Browser, axe: Path, tmp_path: Path, language: str, device: str, size: str, every: int
 ) -> None:
+    """All pages are visited, and every n-th is examined."""
+    turns = cycle(range(every))
+
+    def examine(person: Person) -> list[tuple[str, object]]:
+        person.page.wait_for_load_state()
+        return [] if next(turns) else barriers(person, axe)
+
     def somebody(site: VotingSite) -> Person:
         context = browser.new_context(**DEVICES[device], bypass_csp=True, reduced_motion="reduce")
         person = Person(context, site, "anna", language)
@@ -89,10 +96,10 @@ def test_no_page_has_a_barrier(
     references: list[str] = []
     with voting_site(tmp_path / "open") as site:
         voter, officer = somebody(site), somebody(site)
-        found = {page: barriers(voter, axe) for page in tour.the_guide(voter, references)}
-        found |= {page: barriers(officer, axe) for page in tour.the_office(officer)}
+        found = {page: examine(voter) for page in tour.the_guide(voter, references)}
+        found |= {page: examine(officer) for page in tour.the_office(officer)}
         site.count()
-        found |= {page: barriers(voter, axe) for page in tour.after_the_count(voter, references[0])}
+        found |= {page: examine(voter) for page in tour.after_the_count(voter, references[0])}
         voter.open_menu()
         found["menu"] = barriers(voter, axe)
         assert len(found) == 41
@@ -101,12 +108,15 @@ def test_no_page_has_a_barrier(
         assert "image-alt" in dict(barriers(voter, axe))
 
 
-def test_the_page_before_the_opening_has_no_barrier(browser: Browser, axe: Path, tmp_path: Path) -> None:
+@pytest.mark.parametrize("every", [6, pytest.param(1, marks=pytest.mark.slow)])
+def test_the_page_before_the_opening_has_no_barrier(
+    browser: Browser, axe: Path, tmp_path: Path, every: int
+) -> None:
     long_name = "Direction générale des établissements publics et de leurs personnels médicaux"
     with voting_site(tmp_path / "sealed", opens_in=86400, ORGANISER=long_name, ACCENT="#b0213a") as site:
         for device in DEVICES.values():
             person = Person(browser.new_context(**device, bypass_csp=True), site, "anna", "fr")
-            for language, size in product(("fr", "en"), "123"):
+            for language, size in list(product(("fr", "en"), "321"))[::every]:
                 person.visit(f"/?lang={language}&text={size}")
                 assert barriers(person, axe) == []
 

@@ -71,7 +71,8 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
 
 
 @pytest.mark.parametrize(
-    ("engine", "device", "name"), [("firefox", "large", "anna"), ("webkit", "phone", "lina")]
+    ("engine", "device", "name"),
+    [pytest.param("firefox", "large", "anna", marks=pytest.mark.slow), ("webkit", "phone", "lina")],
 )
 def test_a_voter_votes_and_checks_with_and_without_a_network(
     site: VotingSite, engine: str, device: str, name: str, tmp_path: Path

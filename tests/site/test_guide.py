@@ -285,7 +285,10 @@ CHANGES = {  # what somebody between the site and the voter changes -> what is f
 }
 
 
-def test_anybody_can_compare_what_is_served_with_the_seal(site: VotingSite, browser: Browser) -> None:
+@pytest.mark.parametrize("every", [4, pytest.param(1, marks=pytest.mark.slow)])
+def test_anybody_can_compare_what_is_served_with_the_seal(
+    site: VotingSite, browser: Browser, every: int
+) -> None:
     hugo = Person(browser.new_context(**LARGE), site, "hugo", "en")
     hugo.sign_in()
     session = next(one["value"] for one in hugo.page.context.cookies() if one["name"] == "sessionid")
@@ -293,7 +296,7 @@ def test_anybody_can_compare_what_is_served_with_the_seal(site: VotingSite, brow
     with ThreadingHTTPServer(("127.0.0.1", 0), Proxy) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         command = ["-m", "voting_site.served", f"http://127.0.0.1:{server.server_port}", election, session]
-        for change, finding in CHANGES.items():
+        for change, finding in list(CHANGES.items())[::every]:
             Proxy.url, Proxy.change = site.url, change
             done = subprocess.run([sys.executable, *command], capture_output=True, text=True, check=False)
             assert finding in done.stdout + done.stderr

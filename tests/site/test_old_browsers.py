@@ -81,7 +81,12 @@ def test_the_oldest_browsers_show_the_acknowledgement(site: VotingSite, browser:
 
 
 @pytest.mark.parametrize(
-    "missing", ["globalThis.DOMParser", "globalThis.Worker", "SubtleCrypto.prototype.digest"]
+    "missing",
+    [
+        "globalThis.Worker",
+        pytest.param("globalThis.DOMParser", marks=pytest.mark.slow),
+        pytest.param("SubtleCrypto.prototype.digest", marks=pytest.mark.slow),
+    ],
 )
 def test_who_could_get_no_acknowledgement_is_told_before_the_vote(
     site: VotingSite, browser: Browser, missing: str

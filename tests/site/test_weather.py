@@ -108,6 +108,7 @@ def test_an_answer_that_was_lost_comes_after_the_session_or_the_page(
     assert anna.page.evaluate("Object.keys(localStorage).filter((name) => name.length === 64)") == []
 
 
+@pytest.mark.slow  # always: one voter's page casts nothing for another, in tests/examples/test_django.py
 def test_two_voters_at_one_computer_keep_their_votes_apart(
     place: tuple[VotingSite, Proxy], browser: Browser
 ) -> None:

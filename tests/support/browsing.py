@@ -14,6 +14,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -55,6 +56,7 @@ from django.contrib.auth.hashers import PBKDF2PasswordHasher
 PBKDF2PasswordHasher.iterations = 1000
 runpy.run_module("{}", run_name="__main__")"""
 """Runs a module as `python -m` does, without half a second for every password."""
+_MIGRATED: list[bytes] = []
 expect.set_options(timeout=PATIENCE * 1000)
 
 
@@ -121,6 +123,8 @@ def voting_site(
     if not folder.exists():
         make_election(folder / "election", "toy-512", opens_in=opens_in)
         (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
+    if quick and not (folder / "site.db").exists():
+        _copy_migrated_database(folder)
     port = free_port()
     environment = {**os.environ, "PORT": str(port), "PROVIDER_PORT": str(free_port()), **settings}
     said = (logs or folder) / f"said-{port}.log"
@@ -135,6 +139,18 @@ def voting_site(
     finally:
         server.send_signal(signal.SIGINT)
         server.wait(12 * PATIENCE)
+
+
+def _copy_migrated_database(folder: Path) -> None:
+    """Give a site its empty tables, which are made once in this process."""
+    if not _MIGRATED:
+        with tempfile.TemporaryDirectory() as scratch:
+            made = Path(scratch) / "site.db"
+            done = command(VotingSite("", folder, folder), "migrate", SITE_DATABASE=str(made))
+            assert done.returncode == 0, done.stderr
+            _MIGRATED.append(made.read_bytes())
+    (folder / "site.db").touch(mode=0o600)
+    (folder / "site.db").write_bytes(_MIGRATED[0])
 
 
 def _wait_until_served(url: str, server: subprocess.Popen[bytes], said: Path) -> None:

@@ -7,6 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 CHECKS = (
     "not_a_server_error",
     "status_code_conformance",
@@ -16,14 +18,14 @@ CHECKS = (
 )
 
 
-def fuzz(site, folder: Path, *options: str) -> subprocess.CompletedProcess[str]:
+def fuzz(site, folder: Path, *options: str, examples: int = 15) -> subprocess.CompletedProcess[str]:
     """Let schemathesis loose on a site, signed in as a voter and as a member of the bureau."""
     command = [
         Path(sys.executable).with_name("schemathesis"), "run", f"{site.url}/v1/openapi.json",
         "--header", "Authorization: Bearer ada",
         "--header", "Bureau: garnier",
         "--checks", ",".join(CHECKS),
-        "--max-examples", "15",
+        "--max-examples", str(examples),
         "--seed", "4",
         "--continue-on-failure",
         "--no-color",
@@ -33,8 +35,12 @@ def fuzz(site, folder: Path, *options: str) -> subprocess.CompletedProcess[str]:
     )
 
 
-def test_schemathesis_finds_no_server_error(site, tmp_path) -> None:
-    run = fuzz(site, tmp_path, "--phases", "examples,coverage,fuzzing")
+@pytest.mark.parametrize(
+    ("phases", "examples"),
+    [("examples,fuzzing", 2), pytest.param("examples,coverage,fuzzing", 15, marks=pytest.mark.slow)],
+)
+def test_schemathesis_finds_no_server_error(site, tmp_path, phases, examples) -> None:
+    run = fuzz(site, tmp_path, "--phases", phases, examples=examples)
     assert run.returncode == 0, run.stdout + run.stderr
     assert "Selected: 13/13" in run.stdout
 

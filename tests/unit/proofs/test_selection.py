@@ -291,10 +291,11 @@ def mutate(item, source: random.Random):
     return item
 
 
-def test_a30_batch_and_one_by_one_agree_on_a_thousand_ballots() -> None:
+@pytest.mark.parametrize("count", [200, pytest.param(1000, marks=pytest.mark.slow)])
+def test_a30_batch_and_one_by_one_agree_on_a_thousand_ballots(count: int) -> None:
     source = random.Random(30)
     honest = [prove(factored_key()[0], option % OPTIONS) for option in range(20)]
-    items = [mutate(source.choice(honest), source) for _ in range(1000)]
+    items = [mutate(source.choice(honest), source) for _ in range(count)]
 
     def holds(item) -> bool:
         try:
@@ -304,8 +305,8 @@ def test_a30_batch_and_one_by_one_agree_on_a_thousand_ballots() -> None:
         return True
 
     expected = {index for index, item in enumerate(items) if not holds(item)}
-    assert 600 < len(expected) < 950
-    for start in range(0, 1000, 100):
+    assert 0.6 * count < len(expected) < 0.95 * count
+    for start in range(0, count, 100):
         found = find_invalid_selections(items[start : start + 100])
         assert set(found) == {index - start for index in expected if start <= index < start + 100}
 

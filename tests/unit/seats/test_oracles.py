@@ -10,6 +10,7 @@ from __future__ import annotations
 import random
 from collections.abc import Iterator
 from fractions import Fraction
+from itertools import islice
 
 import pytest
 
@@ -74,8 +75,9 @@ def hare(seats: int, lists: list[ListTally], lots: list[str], *, capped: bool) -
 @pytest.mark.parametrize(
     ("method", "oracle"), [(HIGHEST_AVERAGE, dhondt), (LARGEST_REMAINDER, hare)], ids=["dhondt", "hare"]
 )
-def test_ten_thousand_contests_against_an_oracle(method, oracle, incomplete) -> None:
-    for seats, lists, lots in random_contests(2024):
+@pytest.mark.parametrize("cases", [1000, pytest.param(CASES, marks=pytest.mark.slow)])
+def test_ten_thousand_contests_against_an_oracle(method, oracle, incomplete, cases) -> None:
+    for seats, lists, lots in islice(random_contests(2024), cases):
         found = allocate_seats(seats, lists, TIE_RULE, method=method, incomplete=incomplete, lots=lots)
         won = oracle(seats, lists, lots, capped=incomplete == "second")
         case = (seats, lists, lots)
