@@ -177,6 +177,7 @@ def everywhere(request: HttpRequest) -> dict[str, Any]:
         **_the_event(),
         "now": int(time.time()),
         "kiosk": settings.KIOSK,
+        "on_the_desk": settings.EMAIL_BACKEND.endswith(".MailToDesk"),
         "zone": settings.TIME_ZONE,
         "zone_words": zone_words(),
         "support": {

@@ -17,6 +17,7 @@ from typing import Final, LiteralString
 
 ENGLISH: Final = NullTranslations()
 _COMMAND: Final = re.compile(r"\bevote(?: (?:[\w.-]+|\{\w+\}))+")
+_OF: Final = re.compile(r"\bde (\{(name|names|who|others|wanted|silent|event)\})")
 _PATH: Final = re.compile(r"\{(directory|folder|path|record|file)\}")
 
 
@@ -56,7 +57,7 @@ class Phrase:
         if not values:
             return chosen
         filling = {name: _rendered(value, translations) for name, value in values.items()}
-        return _with_quoted_paths(chosen, filling).format(**filling)
+        return _with_quoted_paths(_elided(chosen, filling), filling).format(**filling)
 
     def __str__(self) -> str:
         return self.render()
@@ -66,6 +67,15 @@ class Phrase:
 
     def __repr__(self) -> str:
         return f"Phrase({str(self)!r})"
+
+
+def _elided(template: str, values: Mapping[str, object]) -> str:
+    """Write the French «de» as «d’» before a name that begins with a vowel."""
+
+    def joined(place: re.Match[str]) -> str:
+        return f"d’{place[1]}" if str(values[place[2]]).startswith(tuple("AÂEÉÈIÎOU")) else place[0]
+
+    return _OF.sub(joined, template)
 
 
 def _with_quoted_paths(template: str, values: Mapping[str, object]) -> str:

@@ -245,6 +245,46 @@ def test_wrong_hours_are_named(at: Visitor, changes: dict, words: str) -> None:
     assert words in at.text
 
 
+def test_going_back_from_the_second_page_leaves_one_election(at: Visitor) -> None:
+    at.begin("board", "Retour")
+    at.begin("association", "Retour")
+    assert [one.name for one in at.machine.folder.glob("retour*")] == ["retour"]
+    assert at.office.draft.contests[0].questions[1:]
+
+
+def test_a_clubs_table_is_read_and_its_oddities_are_named(at: Visitor) -> None:
+    at.go("new/")
+    at.send({"title": "Assemblée", "organiser": "Tennis club", "example": "board"})
+    assert at.office.draft.title == "Tennis club"
+    at.step("electors/")
+    rows = "N° de licence;Nom;Courriel;Tél.\n71;Ada;a@example.org;\n72;Bo;A@example.org;\n73;Cy;;0612345678\n;TOTAL;;\n"
+    at.send(table=rows.encode())
+    at.send()
+    assert sorted(voter_ids(at.office.folder)) == ["71", "72", "73"]
+    assert "one could vote for another: Ada, Bo." in at.text
+    assert "sends text messages: Cy." in at.text
+
+
+def test_a_random_code_survives_a_slip(at: Visitor) -> None:
+    office = at.open("slip", small(NOW).replace(mode="TEST", parameters="toy-512"))
+    office.import_roll([{"voter_id": "1", "name": "Ada", "contests": office.draft.contests[0].id}])
+    at.send(to="do/ceremony/")
+    at.wait()
+    at.choose("Yes")
+    at.choose("To each holder")
+    at.answer({"random": ""})
+    at.choose("Yes")
+    shown = at.text.partition("data-secret>")[2].partition("<")[0]
+    at.answer()
+    at.answer({"secret": shown.upper() + "x"})
+    assert f"data-secret>{shown}<" in at.text
+    at.answer()
+    at.answer({"secret": shown})
+    assert shown not in at.text
+    assert list(office.draft.policy.members)[1][1].name in at.text
+    at.send({"pause": ""})
+
+
 def test_hours_are_in_their_zone(at: Visitor) -> None:
     at.begin("referendum", "La Réunion")
     at.step("hours/")

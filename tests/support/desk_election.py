@@ -80,7 +80,7 @@ def hold_election(
         at.press("Close and count")
         at.wait()
         at.reads("Minutes and results")
-        expect(at.page.locator(".people strong").first).to_contain_text("13")
+        expect(at.page.locator(".figures").first).to_contain_text("13")
 
         machine.plug_in(*STICKS)
         room = Room(at, machine.home / "Downloads")
@@ -124,7 +124,7 @@ def hold_election(
         assert ABSENT not in room.typed
         at.look("minutes")
         with at.page.expect_download() as download:
-            at.click("Minutes in French (PDF)")
+            at.click("Download the minutes (PDF)")
         printed = " ".join(
             " ".join(
                 page.get_textpage().get_text_range() for page in pypdfium2.PdfDocument(download.value.path())

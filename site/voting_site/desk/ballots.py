@@ -85,7 +85,8 @@ def _contest(folder: Path, old: AnyContest, ballot: Ballot) -> AnyContest:
         was = before.get(asked.was) or _first_of(asked)
         alone = len(ballot.parts) == 1 and asked.kind in ("lists", "names")
         typed = title if alone and (not ballot.was or was.title == old.title) else asked.title
-        heading = text_of(typed, f"{asked.key}-title", missing=_("Write the question."))
+        missing = _("Say what is elected.") if asked.kind in ("lists", "names") else _("Write the question.")
+        heading = text_of(typed, f"{asked.key}-title", missing=missing)
         name = was.id if ballot.was and asked.was else unique(slug(heading, 30) or "question", taken)
         questions.append(_question(folder, was, asked).replace(id=name, title=heading))
     if isinstance(old, Contest):
@@ -108,7 +109,7 @@ def _question(folder: Path, old: Question, asked: Asked) -> Question:
     before, rule = shown(old), old.result
     changes: dict[str, object] = {}
     if old.seats:
-        changes["seats"] = number_of(asked.seats, f"{asked.key}-seats", 1000)
+        changes["seats"] = number_of(asked.seats, f"{asked.key}-seats", 1000, _("Seats to fill"))
         if asked.tie != before.tie:
             changes["tie_rule"] = (*(one for one in old.tie_rule if one not in ("lot", OLDEST)), asked.tie)
     changes |= {name: getattr(asked, name) for name in ("method", "struck") if hasattr(rule, name)}

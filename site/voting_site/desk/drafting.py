@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from functools import wraps
 from typing import Any, Final
 
@@ -35,7 +35,8 @@ from voting_site.desk.ballots import keep_statement, with_ballots
 from voting_site.desk.conversation import running
 from voting_site.desk.examples import EXAMPLES, as_real, first_draft
 from voting_site.desk.pages import TROUBLES, View, as_wrong, download, of_election, page
-from voting_site.desk.shelf import STEPS, Dossier, create
+from voting_site.desk.parcel import discard
+from voting_site.desk.shelf import STEPS, Dossier, create, dossiers
 from voting_site.desk.standing import Standing
 from voting_site.desk.typed import Wrong, bytes_of, text_of, tidy
 
@@ -56,7 +57,7 @@ _COLUMNS: Final = {
     "section": gettext_lazy("Section"),
     "weight": gettext_lazy("Weight"),
 }
-_MENDED_AT_ONCE: Final = 30
+_MENDED_AT_ONCE, _LISTED = 30, 300
 get_or_post = require_http_methods(["GET", "POST"])
 
 
@@ -82,10 +83,20 @@ def _begin(request: HttpRequest) -> Dossier:
         return create(draft, to_do=["electors", "review"], zone=zone)
     title = text_of(form.get("title", ""), "title", missing=_("Give the election a name."))
     if (kind := form.get("example", "")) not in EXAMPLES:
-        raise Wrong(_("Choose what voters decide between."), "example")
-    draft = first_draft(EXAMPLES[kind], title, real="trial" not in form)
-    names = {"organiser": tidy(form.get("organiser", ""))[:200], "number_name": EXAMPLES[kind].number_name}
+        raise Wrong(_("Choose a kind of vote."), "example")
+    organiser, example = _organiser(form), EXAMPLES[kind]
+    draft = first_draft(example, title, real="trial" not in form).replace(title=organiser or title)
+    for one in map(Standing, dossiers()):  # left behind by the browser's Back button
+        if not one.trouble and one.notes.to_do == list(STEPS) and one.election.event == title:
+            discard(one.dossier.folder)
+    names = {"organiser": organiser, "number_name": example.number_name}
     return create(draft, example=kind, to_do=list(STEPS), zone=zone, **names)
+
+
+def _organiser(form: Mapping[str, Any]) -> str:
+    """Return the organisation's name, which the minutes print beside the election's."""
+    typed = form.get("organiser", "") if settings.DESK_IS_LOCAL else settings.ORGANISER
+    return text_of(typed, "organiser", missing="") if tidy(typed) else ""
 
 
 def _verify_no_session(dossier: Dossier) -> None:
@@ -251,7 +262,8 @@ def _on_the_roll(dossier: Dossier) -> dict[str, Any]:
         "voters": count_roll(dossier.folder),
         "by_ballot": electors.by_ballot(table, dossier.election) if table else [],
         "table": table,
-        "first": list(table.rows.values())[:5] if table else [],
+        "first": list(table.rows.values())[:_LISTED] if table else [],
+        "remarks": list(electors.remarks_on(table)) if table else [],
     }
 
 
@@ -263,7 +275,11 @@ def bureau_page(request: HttpRequest, standing: Standing, shown: dict[str, Any])
     if request.POST:
         bureau = holders.from_form(request.POST)
     else:
-        bureau = holders.Bureau() if "bureau" in standing.notes.to_do else holders.shown(policy)
+        bureau = (
+            holders.usual(standing.notes.example)
+            if "bureau" in standing.notes.to_do
+            else holders.shown(policy)
+        )
     roles = dict.fromkeys((*holders.ROLES, *(one.role for _group, one in policy.members)))
     shown |= {
         "bureau": bureau,
@@ -271,7 +287,7 @@ def bureau_page(request: HttpRequest, standing: Standing, shown: dict[str, Any])
         "own_rule": not holders.is_expressible(policy) and quorum_in_words(policy),
     }
     if "more" in request.POST:
-        bureau.people.append(("", "delegate"))
+        bureau.people.append(("", holders.usual(standing.notes.example).people[-1][1]))
         shown["focus"] = f"name-{len(bureau.people) - 1}"
     elif request.POST:
         office.revise(office.draft.replace(policy=holders.policy_of(bureau, policy)))
@@ -289,6 +305,7 @@ def review_page(request: HttpRequest, standing: Standing, shown: dict[str, Any])
         "voters": count_roll(dossier.folder),
         "people": [(one.name, role_name(one.role)) for _group, one in draft.policy.members],
         "quorum": quorum_in_words(draft.policy),
+        "opens_small": any(one.accept_small for one in draft.contests),
         "doubts": [] if "ballots" in left else list(describe_doubts(list(namesakes(draft.questions)))),
     }
     if request.POST and left:
@@ -307,13 +324,14 @@ def rename(request: HttpRequest, standing: Standing) -> HttpResponse:
     if form:
         try:
             title = text_of(form.get("title", ""), "title", missing=_("Give the election a name."))
-            changed = draft.replace(event=title, title=title if draft.title == draft.event else draft.title)
+            organiser, own = _organiser(form), draft.title not in (draft.event, standing.notes.organiser)
+            changed = draft.replace(event=title, title=draft.title if own else organiser or title)
             if ("trial" in form) != standing.is_trial:
                 if "key" in standing.agenda.done:
                     raise Wrong(_("The key has been created, so this can no longer change."), "trial")
                 changed = changed.replace(mode="TEST") if "trial" in form else as_real(changed)
             dossier.office.revise(changed)
-            dossier.note(organiser=tidy(form.get("organiser", ""))[:200])
+            dossier.note(organiser=organiser)
             return redirect(dossier.page("review"))
         except TROUBLES as error:
             wrong = as_wrong(error)

@@ -34,13 +34,13 @@ COLUMNS: Final = (
     replace(
         _NUMBER,
         also=(
-            "number",
-            "numéro",
-            "n°",
-            "licence",
-            "rpps",
-            "staff number",
-            "membership number",
+            *("number", "numéro", "n°", "rpps", "staff number", "membership number", "member number"),
+            *(
+                f"{number}{of}"
+                for number in ("", "n° ", "n° de ", "numéro de ")
+                for of in ("licence", "membre")
+            ),
+            *("licence number", "n° adhérent", "n° d’adhérent", "numéro d’adhérent"),
             *_NUMBER.also,
         ),
         optional=True,
@@ -88,6 +88,11 @@ class Fault:
     row: Row
     column: str
     text: str
+
+    @property
+    def is_total(self) -> bool:
+        """Whether it is the line of totals under the table."""
+        return any(_words(one) in ({"total"}, {"totaux"}) for one in self.row.values())
 
 
 def read_table(name: str, data: bytes) -> Electors:
@@ -255,6 +260,24 @@ def _named(cell: str, election: Election) -> list[str]:
 def _words(text: str) -> frozenset[str]:
     """Return a name's words without plurals, and without the word «college»."""
     return frozenset(one.removesuffix("s") for one in plain_words(text)) - {"college"}
+
+
+def remarks_on(table: Electors) -> Iterator[str]:
+    """Yield what is allowed, but should be known."""
+    by_address: dict[str, list[str]] = defaultdict(list)
+    for row in table.rows.values():
+        by_address[row.get("email", "").lower()].append(f"{row.get('first_name', '')} {row['name']}".strip())
+    if without := by_address.pop("", None):
+        words = _(
+            "No email address, so they need their identifier by letter, and a site that sends text messages: %s."
+        )
+        yield words % _some(without)
+    if sharing := [name for names in by_address.values() if len(names) > 1 for name in names]:
+        yield _("These people share an email address, so one could vote for another: %s.") % _some(sharing)
+
+
+def _some(names: list[str]) -> str:
+    return ", ".join(names[:10]) + f" (+{len(names) - 10})" * (len(names) > 10)
 
 
 def by_ballot(table: Electors, election: Election) -> list[tuple[str, int]]:

@@ -77,7 +77,7 @@ EXAMPLES: Final = {
     "association": Example(
         _("A general meeting"),
         _("Motions and the committee on one ballot. For example: a sports club."),
-        "answers",
+        "meeting",
         kinds.association,
         MEMBERS,
         questions=(0, 2),

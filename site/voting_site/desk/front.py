@@ -25,8 +25,10 @@ from evote.verify.report import Report
 from voting_site.desk.conversation import Answer, Conversation
 from voting_site.desk.shelf import desk_file
 from voting_site.desk.sticks import sticks
+from voting_site.desk.typed import said
 
 _DIFFERENT = Phrase("The entries do not match; type both again.")
+_YES_OR_NO = (_("Yes"), _("No"))
 _TO_BE_READ = ("digest", "list", "right", "wrong")
 
 
@@ -101,14 +103,14 @@ class Pages(Front):
         return self._talk.working(title)
 
     def confirm(self, question: Phrase) -> bool:
-        return self._pick("confirm", question, [_("Yes"), _("No")]) == 0
+        return self._pick("confirm", question, _YES_OR_NO) == 0
 
     def choose(self, question: Phrase, ways: Sequence[Phrase]) -> int:
         self._talk.who = ""
         self.tidy()
         return self._pick("choose", question, ways)
 
-    def _pick(self, kind: str, question: Phrase, ways: Sequence[object]) -> int:
+    def _pick(self, kind: str, question: object, ways: Sequence[object]) -> int:
         numbers = list(map(str, range(len(ways))))
         while (chosen := self._talk.ask(kind, question, ways=ways).get("way")) not in numbers:
             pass
@@ -131,15 +133,14 @@ class Pages(Front):
 
     def ask_new_code(self, name: str, verify: Callable[[str], None]) -> str:
         question = Phrase("New activation code for {name} (hidden):", name=name)
-        alone = Phrase("Is the projector off, and is {name} the only one who can see the screen?", name=name)
+        alone = _("Is %(name)s the only one who can see this screen?") % {"name": name}
         while True:
             answer = self._talk.ask("secret", question, twice=True, new_code=True)
             code, again = _secret(answer, "secret"), _secret(answer, "again")
             if "random" in answer:
-                if not self.confirm(alone):
+                if self._pick("confirm", alone, _YES_OR_NO):
                     continue
-                self._talk.ask("random", code=(code := random_code()))
-                again = self.ask_hidden(Phrase("Type it again:"))
+                again = self._copied(code := random_code())
             try:
                 verify(code)
             except REFUSALS as error:
@@ -148,6 +149,15 @@ class Pages(Front):
             if again == code:
                 return code
             self.show_failure(_DIFFERENT)
+
+    def _copied(self, code: str) -> str:
+        """Show a random code until its holder types it back from their paper, or gives up."""
+        while True:
+            self._talk.ask("random", code=code)
+            answer = self._talk.ask("secret", _("Type the activation code that you have just written down"))
+            if (typed := _secret(answer, "secret")) in (code, ""):
+                return typed
+            self._talk.say("failure", _("That was not it. Compare with your paper, spaces included."))
 
     def ask_observations(self, remarks: Remarks) -> str:
         def keep(typed: str) -> None:
@@ -201,7 +211,8 @@ class Pages(Front):
             self._talk.ask("download", file=share)
             self.tidy()
         else:
-            self.tell(Phrase("Written for {who}: {path}", who=who, path=printable(share)))
+            words = _("The share of %(who)s is written to “%(where)s”, which can now be ejected.")
+            self._talk.say("text", words % {"who": said(who), "where": printable(share.parent.name)})
 
     def is_copy(self, share: Path) -> bool:
         return share.is_relative_to(self._passing)

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from itertools import count, takewhile
 from typing import Any, Final
 
@@ -30,12 +30,16 @@ class Bureau:
         rivals: Whether two groups with nobody in common may each be enough.
     """
 
-    people: list[tuple[str, str]] = field(
-        default_factory=lambda: [("", one) for one in (*ROLES[:3], *ROLES[2:3] * 2)]
-    )
+    people: list[tuple[str, str]]
     rule: str = "any"
     needed: str = ""
     rivals: bool = False
+
+
+def usual(example: str) -> Bureau:
+    """Return the empty page. Only lists send delegates."""
+    other = "delegate" if example in ("works-council", "lists") else "trustee"
+    return Bureau([("", one) for one in (*_OFFICERS, other, other, other)])
 
 
 def shown(policy: KeyPolicy) -> Bureau:

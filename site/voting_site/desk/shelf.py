@@ -157,6 +157,11 @@ class Dossier:
         return Dossier(self.folder.with_name(f"{self.folder.name}-rehearsal"))
 
     @property
+    def rehearsed(self) -> Dossier:
+        """The election of which this is the rehearsal."""
+        return Dossier(self.folder.with_name(self.folder.name.removesuffix("-rehearsal")))
+
+    @property
     def exists(self) -> bool:
         """Whether the folder holds an election."""
         return is_file(self.folder / DRAFT_FILE) or self.is_sealed

@@ -22,7 +22,7 @@ from evote.sessions.dialogue import failure_in_words
 from voting_site.desk.conversation import running
 from voting_site.desk.shelf import Dossier, Notes, online
 from voting_site.desk.typed import said
-from voting_site.hours import clock, moment
+from voting_site.hours import clock, day, moment, time_of_day
 from voting_site.publishing import is_published
 
 STAGES: Final = (
@@ -105,6 +105,12 @@ class Standing:
             and self.dossier.folder != settings.DESK
         )
 
+    @property
+    def is_untried(self) -> bool:
+        """Whether it is ready for the bureau, and has never been rehearsed."""
+        ready = self.stage == 1 and "key" not in self.agenda.done
+        return settings.DESK_IS_LOCAL and self.may_change and ready and not self.dossier.rehearsal.exists
+
     @cached_property
     def stage(self) -> int:
         """Its place among `STAGES`."""
@@ -140,6 +146,9 @@ class Standing:
         hours = (self.dossier.office.election if self.dossier.was_opened else self.election).timetable
         with in_zone(self.notes.zone), override(own_zone()):
             found = {name: clock(moment(getattr(hours, name))) for name in ("opens", "closes", "grace_ends")}
+            opens, closes = moment(hours.opens), moment(hours.closes)
+            if day(opens) == day(closes):
+                found |= {"day": day(opens), "first": time_of_day(opens), "last": time_of_day(closes)}
             return found | {"zone": said(zone_in_words(own_zone()))}
 
     @property
@@ -170,6 +179,8 @@ class Standing:
             )
         counted = self.stage == len(STAGES) - 1 and is_published(self.dossier.folder)
         if counted and (settings.DESK_IS_LOCAL or self.is_online):
+            if self.notes.rehearsal:
+                return Next(_("The rehearsal is over. Read its results and minutes, then leave it."))
             return Next(_("Print the minutes, and have the bureau sign them by hand."))
         return self._at_the_bureau() if settings.DESK_IS_LOCAL else self._on_the_server()
 
@@ -187,6 +198,12 @@ class Standing:
                 )
             case 2 if self.is_due:
                 return Next(_("The bureau can now open the vote."), _("Open the vote"), deed="ceremony")
+            case 2 if self.notes.journey < 2:
+                text = _(
+                    "Before the day, hand the election over to the voting site, and send the voters their identifiers "
+                    "from there. Bring it back in time for the bureau to open the vote on %(opens)s."
+                )
+                return Next(text % self.hours, hand_over, deed="hand-over")
             case 2:
                 return Next(
                     _("Nothing to do yet. The bureau meets again to open the vote on %(opens)s.") % self.hours

@@ -48,7 +48,7 @@ def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
     if closes <= opens:
         raise Wrong(_("The vote must close after it opens."), "closes_day")
     if closes <= time.time():
-        raise Wrong(_("This time has already passed."), "closes_day")
+        raise Wrong(_("This date and time have already passed."), "closes_day")
     if closes - opens > _YEAR:
         raise Wrong(_("The vote would last more than a year. Check both years."), "closes_day")
     if (opens, closes) == (old.opens, old.closes):

@@ -52,11 +52,13 @@ def text_of(typed: str, place: str, *, missing: str) -> str:
     return text
 
 
-def number_of(typed: str, place: str, most: int) -> int:
+def number_of(typed: str, place: str, most: int, label: str = "") -> int:
     """Return a whole number from 1."""
     text = typed.strip()
     if not (text.isascii() and text.isdecimal() and len(text) < 6 and 1 <= int(text) <= most):
-        raise Wrong(_("Enter a number from 1 to %(most)s.") % {"most": most}, place)
+        raise Wrong(
+            f"{label} – " * bool(label) + _("Enter a number from 1 to %(most)s.") % {"most": most}, place
+        )
     return int(text)
 
 

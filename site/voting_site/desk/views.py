@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_GET, require_http_methods
 
+from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
 from evote.disk import is_file
 from evote.errors import EvoteError
@@ -29,6 +30,8 @@ from voting_site.desk.rehearsal import FOR_PEOPLE
 from voting_site.desk.shelf import Dossier, dossiers, online, slug
 from voting_site.desk.standing import STAGES, Standing
 from voting_site.desk.typed import Wrong
+from voting_site.hours import language
+from voting_site.pages.outcomes import shown_contest
 from voting_site.policy import POLICY, PUBLISHED_POLICY
 from voting_site.publishing import is_published, published
 
@@ -54,6 +57,8 @@ def index(request: HttpRequest) -> HttpResponse:
     readable = [one for one in map(Standing, found) if not one.trouble]
     left = parcel.superseded([one.dossier for one in readable])
     shown = [one for one in readable if one.dossier not in left and not one.notes.rehearsal]
+    own = {one.election.origin for one in shown if not one.dossier.is_copy}
+    shown = [one for one in shown if not (one.dossier.is_copy and one.election.origin in own)]
     past = [
         one
         for one in shown
@@ -96,6 +101,11 @@ def election(request: HttpRequest, standing: Standing) -> HttpResponse:
         "rehearsal": dossier.rehearsal.exists and dossier.rehearsal,
         "has_accounts": is_file(dossier.own(electors.IMPORTED)),
     }
+    if shown["documents"]:
+        record = ElectionFolder(dossier.folder).record
+        public = record.election()
+        shown["results"] = [shown_contest(record, public, one) for one in public.manifest.contests]
+        shown["minutes_file"] = f"minutes-{language()}.pdf"
     if standing.notes.away:
         shown |= {"password": parcel.password_of(dossier), "at_once": "download" in request.GET}
     elif dossier.was_opened:
@@ -107,6 +117,9 @@ def election(request: HttpRequest, standing: Standing) -> HttpResponse:
     if site := trial_site.site_of(dossier):
         voters = list(electors.accounts_of(dossier).values())
         shown |= {"site": site, "voters": voters[: FOR_PEOPLE if standing.notes.rehearsal else _VOTERS_SHOWN]}
+        french, _bar, english = (electors.number_name(dossier) or "RPPS|RPPS").partition("|")
+        shown["number_name"] = french if language() == "fr" else english
+    shown["second"] = "site" in shown or standing.is_untried
     return page(request, "election", standing=standing, **shown)
 
 

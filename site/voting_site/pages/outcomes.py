@@ -8,16 +8,20 @@ from fractions import Fraction
 from functools import cached_property
 from itertools import cycle
 from math import ceil
+from typing import Any
 
 from django.utils.translation import ngettext
 
-from evote.documents.reading import QuestionReading
+from evote.board.record_folder import RecordFolder
+from evote.documents.reading import QuestionReading, read_contest
 from evote.documents.telling import verdict
 from evote.documents.words import TENTHS
 from evote.languages import say_in
 from evote.manifest import AnswerRule, MostVotesRule, Option, SeatsRule
+from evote.manifest.contests import AnyContest
+from evote.record.election import PublicElection
 from evote.record.tally import ListOutcome, QuestionOutcome
-from voting_site.asking import Asked
+from voting_site.asking import Asked, asked
 from voting_site.hours import language
 from voting_site.pages.chamber import chamber
 
@@ -140,3 +144,17 @@ class Shown:
             Name(one.name, struck, ballots - struck, place in elected)
             for place, (one, struck) in enumerate(both)
         )
+
+
+def shown_contest(
+    record: RecordFolder, election: PublicElection, contest: AnyContest, suffix: str = ""
+) -> dict[str, Any]:
+    """Return a contest's minutes and, if it was opened, its questions; `suffix` ends its anchor."""
+    reading = read_contest(record, election, contest)
+    questions = [] if reading.outcome.withheld else list(map(Shown, asked(contest), reading.questions))
+    return {
+        "anchor": contest.id + suffix,
+        "contest": contest,
+        "minutes": reading.minutes,
+        "questions": questions,
+    }

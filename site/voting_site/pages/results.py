@@ -3,22 +3,17 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_GET
 
-from evote.documents.reading import read_contest
-from evote.manifest.contests import AnyContest
 from evote.record import layout
 from evote.record.acts import MinutesAct
-from voting_site.asking import asked
-from voting_site.box import Place, places
+from voting_site.box import places
 from voting_site.context import phase
 from voting_site.hours import moment
-from voting_site.pages.outcomes import Shown
+from voting_site.pages.outcomes import shown_contest
 
 FILES = {
     "minutes-fr.pdf": _("Minutes in French (PDF)"),
@@ -32,14 +27,6 @@ FILES = {
 }
 
 
-def shown_contest(place: Place, contest: AnyContest) -> dict[str, Any]:
-    """Return a contest's minutes and, if it was opened, its questions."""
-    reading = read_contest(place.record, place.box.public, contest)
-    questions = [] if reading.outcome.withheld else list(map(Shown, asked(contest), reading.questions))
-    anchor = f"{contest.id}-{place.name}"
-    return {"anchor": anchor, "contest": contest, "minutes": reading.minutes, "questions": questions}
-
-
 @require_GET
 def results(request: HttpRequest) -> HttpResponse:
     """Votes, seats, who is elected and turnout of every contest, and the files to download."""
@@ -47,7 +34,10 @@ def results(request: HttpRequest) -> HttpResponse:
     elections = [
         {
             "place": place,
-            "contests": [shown_contest(place, one) for one in place.box.public.manifest.contests],
+            "contests": [
+                shown_contest(place.record, place.box.public, one, f"-{place.name}")
+                for one in place.box.public.manifest.contests
+            ],
             "files": [(name, words) for name, words in FILES.items() if (place.published / name).is_file()],
         }
         for place in counted

@@ -132,8 +132,10 @@ def describe_doubts(doubts: Iterable[Phrase]) -> Lines:
 def describe_minimum(manifest: Manifest) -> Lines:
     """Yield the minimum number of ballots per result, and where the signers waive that protection (WGT)."""
     least = Phrase("{number} ballot", "{number} ballots", manifest.counting.minimum)
-    yield Phrase("Minimum for a result to be opened: {least}.", least=least)
-    if small := [one.id for one in manifest.contests if one.accept_small]:
+    small = [one.id for one in manifest.contests if one.accept_small]
+    if len(small) < len(manifest.contests):
+        yield Phrase("Minimum for a result to be opened: {least}.", least=least)
+    if small:
         yield Phrase(
             "No minimum (accept_small), so the result may reveal how people voted: {contests}.",
             contests=", ".join(small),

@@ -89,9 +89,14 @@ def _one_person_counts_twice(group: Group) -> bool:
 def waived_rules(policy: KeyPolicy) -> list[Phrase]:
     """Return the shape rules that a policy breaks but does not require, so that the bureau can be warned.
 
+    The rule on delegates is the French public service's: a bureau without any, or too small to meet it, is not warned.
+
     Spec: MAN-8
     """
-    return [sentence for rule, sentence in _broken_rules(policy).items() if rule not in policy.shape_rules]
+    roles = [one.role for _, one in policy.members if one.role != "substitute"]
+    foreign = "delegate" not in roles or len(roles) < 6
+    settled = {*policy.shape_rules, *(["delegates-two-thirds"] if foreign else [])}
+    return [sentence for rule, sentence in _broken_rules(policy).items() if rule not in settled]
 
 
 def _verify_shape(policy: KeyPolicy) -> None:

@@ -18,7 +18,7 @@ from evote.errors import REFUSALS, EvoteError, StateError
 from evote.keys.ceremony import DRILL_FILE, KEYS_FILE
 from evote.keys.holders import verify_same_holders
 from evote.languages import hour_in_words
-from evote.manifest import Draft, Manifest, roll_digest, verify_drawn
+from evote.manifest import Draft, Manifest, SeatsRule, roll_digest, verify_drawn
 from evote.manifest.candidates import namesakes, verify_candidates
 from evote.manifest.company import FEW, name_few, name_unsure
 from evote.manifest.draft import odd_hours, read_draft
@@ -138,11 +138,15 @@ class _Ceremony:
 def _lists(premises: Premises, draft: Draft) -> Phrase:
     verify_candidates(draft.questions)
     professions = read_professions(premises.directory, draft)
-    lists = sum(bool(one.candidates) for one in draft.options)
+    of_lists = [one for one in draft.questions.values() if isinstance(one.result, SeatsRule)]
+    lists = sum(len(one.options) for one in of_lists)
+    people = sum(len(one.candidates) for one in draft.options)
     return Phrase(
         "{contests}, {lists}, {files}",
         contests=Phrase("{number} contest", "{number} contests", len(draft.contests)),
-        lists=Phrase("{number} list", "{number} lists", lists),
+        lists=Phrase("{number} list", "{number} lists", lists)
+        if lists
+        else Phrase("{number} candidate", "{number} candidates", people),
         files=Phrase("{number} profession de foi", "{number} professions de foi", len(professions)),
     )
 
@@ -150,6 +154,8 @@ def _lists(premises: Premises, draft: Draft) -> Phrase:
 def _order(draft: Draft) -> Phrase:
     verify_drawn(draft)
     contests = [one for one in draft.questions.values() if one.needs_drawing or one.drawing]
+    if not contests:
+        return Phrase("nothing to draw")
     drawn = sum(bool(contest.drawing) for contest in contests)
     return Phrase("drawn by lot in {drawn} of {number} contests", drawn=drawn, number=len(contests))
 

@@ -23,7 +23,6 @@ _ROLES: Final = {
 _GROUPS: Final = {
     frozenset({"president", "secretary"}): Phrase("the president and the secretary"),
     frozenset({"delegate"}): Phrase("the delegates"),
-    frozenset({"president", "secretary", "delegate"}): Phrase("the bureau"),
 }
 
 
@@ -35,7 +34,7 @@ def role_name(role: str) -> Phrase | str:
 def group_name(group: KeyGroup) -> Phrase | str:
     """Return a group's display name based on its roles, or else its id."""
     roles = frozenset(one.role for one in group.trustees if one.role != "substitute")
-    return _GROUPS.get(roles, group.id)
+    return Phrase("the bureau") if roles > {"president", "secretary"} else _GROUPS.get(roles, group.id)
 
 
 def holders_at(group: KeyGroup, index: int) -> tuple[TrusteeRecord, ...]:

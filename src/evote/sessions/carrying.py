@@ -20,10 +20,11 @@ from evote.sessions.dialogue import (
     confirm,
     failure_in_words,
     tell,
+    tell_in_terminal,
 )
 from evote.sessions.front import Back, front
 
-STICK: Final = Phrase("A USB stick: take files to the trustees' own machines, or bring them back")
+STICK: Final = Phrase("A holder uses their own machine: carry the files on a spare USB stick")
 
 
 def carry(directory: Path, trustees_command: Phrase) -> None:
@@ -74,12 +75,15 @@ def carry(directory: Path, trustees_command: Phrase) -> None:
 def say_collected(found: Collected) -> None:
     """Report the files collected, already present and refused."""
     for name, file in found.brought:
-        if name:
-            tell("Collected: {file} from {name}.", file=file, name=name)
-        else:
+        if not name:
             tell("Collected: {file}.", file=file)
+        elif front().is_terminal:
+            tell("Collected: {file} from {name}.", file=file, name=name)
+    if not front().is_terminal:
+        for name in dict.fromkeys(name for name, _ in found.brought if name):
+            tell("The work of {name} has been collected.", name=name)
     if found.kept:
-        tell(
+        tell_in_terminal(
             Phrase(
                 "{number} file was already here, identical or equivalent.",
                 "{number} files were here already, identical or equivalent.",

@@ -95,7 +95,7 @@ class CeremonySession:
         return draft, (
             self._look(draft, done=self.looked_at or "key" in done),
             self._roll(draft, done="roll" in done),
-            *((self._order(draft, done="order" in done),) if draft.mode == "REAL" else ()),
+            *((self._order(draft, done="order" in done),) if _has_order(draft) else ()),
             self._deal(draft, keys, done="key" in done),
             *((self._hand_over(draft),) if common_folders(self.office.folder) else ()),
             self._contribute(draft, due, names, done="contributions" in done),
@@ -192,8 +192,8 @@ class CeremonySession:
         return GuidedStep(
             title=Phrase("The key is created and handed out"),
             does=Phrase(
-                "This machine creates the election key, splits it among the holders, and forgets it. It has "
-                "no network. Each holder chooses an activation code and leaves with their own share file. "
+                "This machine creates the election key, splits it among the holders, and forgets it. Turn its "
+                "network off first. Each holder chooses an activation code and leaves with their own share file. "
                 "Opening the box will require: {quorum}.",
                 quorum=quorum_in_words(draft.policy),
             ),
@@ -317,6 +317,10 @@ _HELP_SHARES = Phrase(
     "Is the USB stick plugged in, and is it this trustee's own? Type the code exactly as it was chosen: check Caps "
     "Lock and the keyboard layout. If a share or code is lost, no harm is done yet: deal a new key."
 )
+
+
+def _has_order(draft: Draft) -> bool:
+    return draft.mode == "REAL" and any(one.needs_drawing for one in draft.questions.values())
 
 
 def _entries_like(draft: Draft) -> str:

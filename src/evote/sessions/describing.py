@@ -13,7 +13,12 @@ from evote.sessions.people import named, quorum_in_words
 
 def describe_draft(draft: Draft) -> None:
     """Say what will be sealed."""
-    tell("{event}: {title}", event=draft.event, title=draft.title)
+    same = draft.event == draft.title
+    tell(
+        Phrase("{text}", text=draft.event)
+        if same
+        else Phrase("{event}: {title}", event=draft.event, title=draft.title)
+    )
     tell("Opens: {time}", time=hour_in_words(draft.timetable.opens))
     tell("Closes: {time}", time=hour_in_words(draft.timetable.closes))
     _describe_contests(draft)

@@ -62,7 +62,7 @@ def hold_trustee_session(directory: Path) -> None:
         _serve(directory, path, file)
 
     attempt(serve, help_text=HELP_SHARES)
-    tell("Take this folder back to the bureau, and keep your share file with you.")
+    tell("You have finished. Take the bureau's files back to it, and keep your share with you.")
 
 
 def _serve(directory: Path, path: Path, file: KeyShareFile) -> None:
@@ -90,7 +90,13 @@ def _ask_share_file(directory: Path, known: Path | None) -> Path:
         with suppress(StateError):
             keys_of_share(directory, file)
             right.append(one)
-    if is_folder(path) and len(right) != 1:
+    if is_folder(path) and not right:
+        raise StateError(
+            "{folder} holds no share of this election. Plug in your own stick, not the bureau's.",
+            folder=printable(path),
+            check="KEY-8",
+        )
+    if len(right) > 1:
         raise StateError(
             "{folder} holds {number} share files of this election; is it your own stick? If not, specify "
             "the file itself.",

@@ -129,3 +129,8 @@ def test_french_is_there() -> None:
     assert translations("fr").gettext("Permission denied") == "Permission refusée"
     assert say_in("fr", StateError("The vote is not closed.")) == "Le vote n’est pas clos."
     assert say_in("en", StateError("The vote is not closed.")) == "The vote is not closed."
+
+
+def test_french_elides_before_a_name_that_begins_with_a_vowel() -> None:
+    said = [say_in("fr", Phrase("Commitment of {name}:", name=one)) for one in ("Élise", "Paul")]
+    assert said == ["Engagement d’Élise\u00a0:", "Engagement de Paul\u00a0:"]

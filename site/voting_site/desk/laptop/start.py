@@ -53,7 +53,10 @@ def run(folder: Path, sticks: Path | None, *, browse: bool) -> None:
         routes = [Mount("/static/site", StaticFiles(directory=FOLDERS["site"])), Mount(home, pages)]
         door = Door(Router(routes), host, home, own / "entry")
         print(
-            _("Your elections are kept in %(folder)s. Leave this window open while you work.")
+            _(
+                "Your elections are kept in %(folder)s. Leave this window open while you work. "
+                "To come back, run the same command again."
+            )
             % {"folder": folder}
         )
         _open(host, own, browse=browse)

@@ -34,6 +34,7 @@ for (const field of all(".drop")) {
   });
 }
 for (const input of all("input[data-at-once]")) input.addEventListener("change", () => input.files.length && input.form.requestSubmit());
+for (const needless of all("[data-without-script]")) needless.remove();
 for (const control of all(":is(a, button)[data-at-once]")) {
   history.replaceState(null, "", location.pathname);
   control.click();

@@ -26,7 +26,6 @@ class Terminal(Front):
 
     is_terminal = True
     show_digest = staticmethod(console.say_digest)
-    show_command = staticmethod(dialogue.show_command)
     waiting = staticmethod(console.waiting)
     progress = staticmethod(console.progress_bar)
     confirm = staticmethod(dialogue.confirm)
@@ -51,6 +50,9 @@ class Terminal(Front):
 
     def tell(self, text: Phrase) -> None:
         dialogue.tell(text)
+
+    def show_command(self, command: Phrase) -> None:
+        dialogue.show_command(command)
 
     def tell_each(self, items: Sequence[Phrase | str]) -> None:
         for item in items:
