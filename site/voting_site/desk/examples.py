@@ -68,7 +68,7 @@ EXAMPLES: Final = {
         VOTERS,
     ),
     "referendum": Example(
-        _("Questions"),
+        _("A referendum"),
         _("Voters answer yes or no. For example: a company agreement."),
         "answers",
         kinds.referendum,
