@@ -274,11 +274,13 @@ evote/keys  =REAL|TEST mode; text parameters; =dealer|distributed ceremony; byte
 holders  id id; 1-20 threshold size; modn*1-20 commitments; holder*1-60 trustees
 holder  1-20 index; id id; text name role; digest key
 certificate  modn*0-16 roots; modn*0-256 square_roots
+evote/circle  2-2 version; digest attempt keys; bool accepts_unreviewed; voucher*3-9 participants
+voucher  text name; id? trustee; digest key; bytes64 signature
 evote/drill  digest keys; evote/drill-contribution*0-200 contributions; evote/drill-shares*0-200 shares;
     modn*48-48 roots
 evote/drill-contribution  digest keys value; 1-20 group member
 evote/drill-shares  digest keys seed; 1-20 group member; proven*48-48 values
-proven  modn share value_commitment key_commitment; response response
+proven  modn share value_commitment key_commitment; bytes response
 evote/ballot  digest election; id contest unit; positive weight; modn2 ciphertext; proof proof
 proof  modn2*2-256 a; challenge*2-256 e; selection*2-256 z
 evote/ballot:2  - ciphertext; modn2*1-200 ciphertexts; proof:2 proof
@@ -394,7 +396,7 @@ def typed(kind: str, value: Any, bits: int, at: str) -> Any:
         lengths = {"digest": [32], "bytes64": [64], "signed": range(65)}.get(kind, [len(data)])
         right = (data or not value) and len(data) in lengths
         widths = {"modn": bits // 8, "modn2": bits // 4, "challenge": KAPPA // 8,
-                  "selection": (bits // 2 + KAPPA + SIGMA) // 8, "response": (bits + KAPPA + SIGMA) // 8 + 1}
+                  "selection": (bits // 2 + KAPPA + SIGMA) // 8}
         check(not right or len(data) == widths.get(kind, len(data)), f"PAR-3 {at}")
         value = int.from_bytes(data) if kind in widths else data
     check(right, f"ENC-5 {at}")
@@ -913,7 +915,7 @@ class Verifier:
         self.bits, self.trustees = SETS[m.parameters], {t.id: t for g in keys.groups for t in g.trustees}
         public = [trustee.key for trustee in self.trustees.values()]
         check(distinct(public) and all(map(usable, public)), "KEY-7 signing keys")
-        check(keys.ceremony == "dealer" and keys.share_bits == self.bits, "KEY-7 keys.json")
+        check(keys.share_bits == self.bits + 320 * (keys.ceremony == "distributed"), "KEY-7 keys.json")
         check(n % 2 and n.bit_length() == self.bits == 8 * len(keys.modulus), "MOD-1 modulus")
         self.n, self.nn, self.delta = n, n * n, math.factorial(max(group.size for group in keys.groups))
         self.H2 = pow(hash_to_unit(n, "h", 0), 4 * n, self.nn)  # KEY-1: H²
@@ -956,6 +958,20 @@ class Verifier:
         secret = math.prod(group.commitments[0] for group in self.keys.groups)
         check(pow(secret, self.n, self.n) == self.v, "KEY-6 keys.json")
 
+    def circle(self) -> None:
+        """3. All who made the key without a dealer have signed for it."""
+        if self.keys.ceremony == "dealer":
+            return
+        circle, at = self.read("circle.json", "circle"), "DKG-9 circle.json"
+        people, holders = circle.participants, {t.key: (t.id, t.name) for t in self.trustees.values()}
+        check(circle["keys"] == self.keys.sha and (circle.accepts_unreviewed or self.keys.mode == "TEST"), at)
+        check(any(p.trustee for p in people) and distinct([p.key for p in people]), at)
+        check(all(holders.get(p.key, ("", p.name)) == (p.trustee, p.name) and usable(p.key) for p in people), at)
+        named = [part for p in people for part in (p.name, p.trustee, p.key)]
+        message = H("circle-joined", circle.attempt, self.keys.sha, bytes([circle.accepts_unreviewed]), *named)
+        check(all(signed(p.key, message, p.signature) for p in people), at)
+        self.notes.append(f"key made by a circle, they state: {', '.join(p.name for p in people)}")
+
     def drill(self) -> None:
         """4. The key opens with every required quorum."""
         drill, keys, n, at = self.read("drill.json", "drill"), self.keys.sha, self.n, "drill.json"
@@ -989,7 +1005,9 @@ class Verifier:
         """DEC-1 to DEC-4: the share of x is made with the key share that the key record commits to."""
         n, key, share, z = self.n, self.verification[place], proof.share, proof.response
         t1, t2 = proof.value_commitment, proof.key_commitment
-        check(self.invertible(share, t1, t2) and z < 2 ** (self.bits + KAPPA + SIGMA + 1), f"DEC-1 {at}")
+        check(len(z) == (self.keys.share_bits + KAPPA + SIGMA) // 8 + 1, f"PAR-3 {at}")
+        z = int.from_bytes(z)
+        check(self.invertible(share, t1, t2) and z < 2 ** (self.keys.share_bits + KAPPA + SIGMA + 1), f"DEC-1 {at}")
         check(2 * share < n, f"DEC-2 {at}")
         numbers = [be(number, self.bits // 8) for number in (key, share, t1, t2)]
         e = int.from_bytes(H(domain, *context, *(be(i, 4) for i in place), *numbers))
@@ -1212,6 +1230,7 @@ class Verifier:
         """8. Every file is known and committed."""
         known = {f"{name}.json" for name in "seal manifest keys drill open close minutes end".split()}
         known |= {"README.txt", "checkpoint", "checkpoints/close", *self.below("tile/", "ballots/")}
+        known |= {"circle.json"} if self.keys.ceremony == "distributed" else set()
         known |= {f"professions/{file}" for file, _ in self.professions}
         sums = [name for c in self.manifest.contests for unit in c.units for name in sum_names(c, unit.id)]
         known |= {f"shares/{name}/{trustee}.json" for name in sums for trustee in self.trustees}

@@ -36,7 +36,8 @@ FOLDER = Path(__file__).parents[2] / "docs" / "spec" / "schemas"
 DIALECT = "https://json-schema.org/draft/2020-12/schema"
 DOCUMENTS: tuple[type[Document], ...] = (
     # files of a record
-    acts.Seal, Manifest, keys.KeyRecord, keys.Drill, acts.Opening, amendments.Amendment, ballot.Ballot, acts.Closing,
+    acts.Seal, Manifest, keys.KeyRecord, keys.CircleRecord, keys.Drill,
+    acts.Opening, amendments.Amendment, ballot.Ballot, acts.Closing,
     tally.Sum, tally.DecryptionShare, tally.Result, Drawing, tally.SeatsRecord, minutes.Minutes, acts.MinutesAct,
     tally.QuestionsRecord, minutes.QuestionMinutes, statements.ShareDestruction, events.Event, acts.End,
     # what people hand to each other beside it

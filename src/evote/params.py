@@ -66,6 +66,10 @@ class ParameterSet:
         """How many bits all counters of one contest may take together (PAR-4)."""
         return self.modulus_bits // 2 - 2
 
+    def share_bits(self, ceremony: str) -> int:
+        """Length B of a key share. A circle shares over the integers, which takes more."""
+        return self.modulus_bits + (0 if ceremony == "dealer" else 320)
+
     def mask_bits(self, share_bits: int) -> int:
         """Length of the mask that hides a key share of `share_bits` bits in a decryption proof."""
         return share_bits + self.challenge_bits + self.slack_bits

@@ -78,6 +78,8 @@ export class Election {
     const trustees = keys.groups.flatMap((group) => group.trustees);
     require(trustees.every((one) => isUsableKey(readBase64url(one.key))), "KEY-7", wrong);
     require(new Set(trustees.map((one) => one.key)).size === trustees.length, "KEY-7", wrong);
+    const bits = 8 * readBase64url(keys.modulus).length;
+    require(keys.share_bits === bits + (keys.ceremony === "dealer" ? 0 : 320), "KEY-7", wrong);
     require(manifest.mode === keys.mode, "KEY-14", wrong);
     require(manifest.parameters === keys.parameters, "KEY-8", wrong);
     const planned = manifest.policy.groups.map((group) => [group.id, group.threshold, group.members]);

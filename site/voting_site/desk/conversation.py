@@ -143,6 +143,12 @@ class Conversation:
         self.lines = []
         return answer
 
+    def rest(self, seconds: float) -> None:
+        """Wait for something else than an answer; raise `Leave` if the session is paused meanwhile."""
+        with self._changed:
+            if self._changed.wait_for(lambda: self._leaving, seconds):
+                raise Leave
+
     @contextmanager
     def working(self, title: object) -> Iterator[Progress]:
         """Show that work is going on, and yield a function that says how far it has come."""

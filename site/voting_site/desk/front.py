@@ -102,6 +102,9 @@ class Pages(Front):
     def progress(self, title: Phrase) -> AbstractContextManager[Progress]:
         return self._talk.working(title)
 
+    def rest(self, seconds: float) -> None:
+        self._talk.rest(seconds)
+
     def confirm(self, question: Phrase) -> bool:
         return self._pick("confirm", question, _YES_OR_NO) == 0
 

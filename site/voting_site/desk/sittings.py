@@ -173,7 +173,7 @@ def progress(request: HttpRequest, standing: Standing) -> JsonResponse:
     talk.settle()
     work = talk.work
     state = {"title": said(work.title), "done": work.done, "total": work.total} if work else {}
-    return JsonResponse({"busy": not (talk.question or talk.ended), **state})
+    return JsonResponse({"busy": not (talk.question or talk.ended), "lines": len(talk.lines), **state})
 
 
 @require_GET

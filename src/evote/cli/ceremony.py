@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands of the key ceremony: the guided session, and deal, check, drill, codes for unattended runs."""
+"""Commands of the key ceremony: the guided session, and its single steps for unattended runs."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ import click
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say, waiting
 from evote.cli.terminal.holder import check_share, open_holder
+from evote.cli.terminal.keyboard import is_attended
 from evote.cli.terminal.new_codes import ask_new_code
 from evote.cli.terminal.options import (
     A_FILE,
@@ -23,8 +24,13 @@ from evote.cli.terminal.options import (
     out_option,
     share_option,
 )
-from evote.cli.terminal.reading import ask_unseen, read_codes
+from evote.cli.terminal.reading import ask_code, ask_unseen, read_codes
+from evote.cli.terminal.voice import Refusal
+from evote.disk import is_file
+from evote.files import make_folder, read_document
 from evote.keys.ceremony import (
+    ceremony_folder,
+    dealing,
     is_dealt_anew,
     read_keys,
     read_verified_keys,
@@ -32,6 +38,7 @@ from evote.keys.ceremony import (
 )
 from evote.keys.codes import random_code
 from evote.keys.drill_progress import read_drill_progress
+from evote.keys.handover import write_share
 from evote.keys.share_file import read_share_file
 from evote.manifest import Draft
 from evote.manifest.draft import read_draft
@@ -39,8 +46,10 @@ from evote.notices import notice
 from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.record import layout
+from evote.record.keys import KeyShareFile
 from evote.record.quorum import names_at
 from evote.sessions.dealing import say_fingerprint
+from evote.sessions.dialogue import confirm
 from evote.sessions.people import named
 
 
@@ -108,6 +117,178 @@ def _choose_codes(draft: Draft) -> dict[str, str]:
         verify = partial(verify_code_of, member, others=chosen, draft=draft)
         chosen[member.id] = ask_new_code(named(member), verify, partial(ask_unseen, option="--codes"))
     return chosen
+
+
+medium_option = click.option(
+    "--medium", type=A_FOLDER, help="The stick that goes round, instead of a network."
+)
+
+
+@ceremony.command()
+@folder_argument
+@click.option("--absent", multiple=True, type=click.Path(path_type=Path),
+              help="The copy in which an absent holder ran evote ceremony expect. Repeatable.")  # fmt: skip
+@click.option(
+    "--observer", multiple=True, metavar="NAME", help="Somebody who takes part without a share. Repeatable."
+)
+@click.option(
+    "--first", default="", metavar="TRUSTEE", help="Who counts twice in an even circle; by default the first."
+)
+@medium_option
+@click.option("--listen", default="", metavar="ADDRESS", help="Listen on this address only.")
+@click.option(
+    "--port", default=8642, show_default=True, type=click.IntRange(0, 65535), help="The port to listen on."
+)
+@click.option(
+    "--accept-unreviewed", is_flag=True, help="The bureau accepts that the protocol is not reviewed yet."
+)
+@click.option("--again", is_flag=True, help="Deal a new key; the earlier shares become useless.")
+@actor_option
+def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], first: str, medium: Path | None,
+          listen: str, port: int, actor: str, *, accept_unreviewed: bool, again: bool) -> None:  # fmt: skip
+    """Invite the holders to make the key without a dealer, pass their messages on, and keep the public key.
+
+    This machine learns nothing secret. Each participant runs evote ceremony join on a machine of their own.
+
+    Example: evote ceremony relay election
+    """
+    from evote.circle.invitation import Invitation
+    from evote.sessions import circle
+
+    invitation = Invitation.of(
+        read_draft(directory),
+        absent=[one for place in absent for one in circle.read_expected(place)],
+        observers=observer,
+        first=first,
+        by_stick=bool(medium),
+        accepts_unreviewed=accept_unreviewed,
+    )
+    with dealing(directory, again=again):
+        circle.say_trust(invitation)
+        if medium:
+            circle.host_by_stick(directory, invitation, actor, medium)
+        else:
+            circle.host_by_relay(directory, invitation, actor, listen, port)
+    say_fingerprint(read_keys(directory))
+    say("Next: each trustee runs, twice: evote ceremony check {directory} --share FILE", directory=directory)
+
+
+@ceremony.command()
+@folder_argument
+@click.option("--as", "who", required=True, metavar="TRUSTEE", help="Your id, or an observer's name.")
+@click.option("--relay", "address", metavar="ADDRESS", help="The address that the relay shows.")
+@medium_option
+@click.option("--out", "home", type=A_FOLDER, help="The folder for your share file.")
+@code_file_option
+@click.option("--yes", is_flag=True, help="Ask nothing; compare the attempt's fingerprint afterwards.")
+def join(directory: Path, who: str, address: str | None, medium: Path | None, home: Path | None,
+         code_file: Path | None, *, yes: bool) -> None:  # fmt: skip
+    """Make the key together with the other holders, on your own machine and your copy of the election.
+
+    Nothing secret is written before the end. After an interruption, the office begins a new attempt.
+
+    Example: evote ceremony join copy --as moreau --relay 192.168.1.20:8642 --out /media/usb
+    """
+    from evote.circle.carriers import RelayClient, Stick
+    from evote.circle.meeting import await_invitation
+    from evote.circle.seat import Seat
+    from evote.sessions import circle, circling
+
+    if bool(address) == bool(medium):
+        raise Refusal("Give either --relay or --medium.")
+    if not yes and not is_attended():
+        raise Refusal("There is no terminal for the questions; add --yes.")
+    draft, carrier = read_draft(directory), Stick(medium) if medium else RelayClient(address or "")
+    with circle.showing_waits() as wait:
+        invitation = await_invitation(carrier, wait)
+    circle.verify_invited(draft, invitation)
+    me, code = invitation.number_of(who), ""
+    circle.say_trust(invitation)
+    if not yes and not confirm("Do you agree?"):
+        raise SystemExit(1)
+    if trustee := invitation.participants[me - 1].trustee:
+        if home is None:
+            raise Refusal("Say with --out where your share file goes.")
+        code = _own_code(draft, trustee, code_file)
+        make_folder(home)  # before anybody waits for it
+
+    def save(file: KeyShareFile) -> Path:
+        say(
+            "Written for {who}: {path}",
+            who=file.header.name,
+            path=(path := write_share(file, home or Path())),
+        )
+        return path
+
+    agree = str if yes else circling.agree_on_attempt
+    finished = circle.join_circle(directory, carrier, Seat(invitation, me), code, agree=agree, save=save)
+    circling.say_made(finished.keys.digest())
+
+
+def _own_code(draft: Draft, trustee: str, code_file: Path | None) -> str:
+    member = draft.policy.find(trustee)[1]
+    verify = partial(verify_code_of, member, others={}, draft=draft)
+    if code_file is None:
+        return ask_new_code(named(member), verify, partial(ask_unseen, option="--code-file"))
+    verify(code := ask_code(member.name, code_file), rehearsed=draft.mode == "TEST")
+    return code
+
+
+@ceremony.command()
+@folder_argument
+@click.option("--as", "who", required=True, metavar="TRUSTEE", help="Your id.")
+@click.option("--out", "home", required=True, type=A_FOLDER, help="The folder for your share file.")
+@code_file_option
+def expect(directory: Path, who: str, home: Path, code_file: Path | None) -> None:
+    """Prepare to get a share from a circle that you will not attend.
+
+    Give your copy of the election back to the office, and keep the file that is written to --out.
+
+    Example: evote ceremony expect copy --as roux --out /media/usb
+    """
+    from evote.sessions import circle
+
+    draft = read_draft(directory)
+    path = circle.expect(directory, draft, who, _own_code(draft, who, code_file), home)
+    say("Written for {who}: {path}", who=named(draft.policy.find(who)[1]), path=path)
+
+
+@ceremony.command()
+@folder_argument
+@click.option("--expected", required=True, type=A_FILE, help="The file that evote ceremony expect wrote.")
+@code_file_option
+def fetch(directory: Path, expected: Path, code_file: Path | None) -> None:
+    """Get your share from a circle that you did not attend, with a new copy of the election.
+
+    Example: evote ceremony fetch copy --expected /media/usb/roux-1a2b3c4d.expected
+    """
+    from evote.circle.absent import ExpectedFile
+    from evote.sessions import circle
+
+    member = read_draft(directory).policy.find(read_document(expected, ExpectedFile).public.trustee)[1]
+    path = circle.fetch(directory, expected, ask_code(member.name, code_file))
+    say("Written for {who}: {path}", who=named(member), path=path)
+    say_fingerprint(read_keys(directory))
+
+
+@ceremony.command(name="open")
+@folder_argument
+@medium_option
+def open_attempt(directory: Path, medium: Path | None) -> None:
+    """Compute a refused attempt again, and name whoever has lied. Exit with 1 if somebody is named.
+
+    Example: evote ceremony open election
+    """
+    from evote.circle.blame import Opened
+    from evote.circle.carriers import Stick
+    from evote.circle.meeting import opened_on
+    from evote.sessions import circle
+
+    path = ceremony_folder(directory) / circle.OPENED_FILE
+    if not medium and not is_file(path):
+        raise Refusal("No attempt has been opened there.")
+    if circle.say_verdict(opened_on(Stick(medium)) if medium else read_document(path, Opened)):
+        raise SystemExit(1)
 
 
 @ceremony.command()

@@ -38,11 +38,16 @@ def framed_digest(domain: str, items: Iterable[bytes]) -> bytes:
 
     Spec: FS-1
     """
+    return hashlib.sha256(frame(domain, items)).digest()
+
+
+def frame(domain: str, items: Iterable[bytes]) -> bytes:
+    """Return what `framed_digest` hashes."""
     name, parts = domain.encode(), list(items)
     framed = [u32(len(name)), name, u32(len(parts))]
     for part in parts:
         framed += (u32(len(part)), part)
-    return hashlib.sha256(b"".join(framed)).digest()
+    return b"".join(framed)
 
 
 def challenge(domain: str, items: Iterable[bytes]) -> mpz:

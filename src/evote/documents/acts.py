@@ -106,6 +106,8 @@ def _describe_seal(act: Seal, election: PublicElection) -> Lines:
     yield from describe_doubts(namesakes(manifest.questions))
     yield from describe_minimum(manifest)
     yield from tell_drawings(manifest.drawings)
+    if election.keys.is_distributed:
+        yield Phrase("The key was made by a circle, with a protocol not yet reviewed from outside.")
     yield Phrase("Fingerprint of the public key, to compare aloud:")
     yield act.keys
     if software() != manifest.software:

@@ -43,15 +43,17 @@ from evote.manifest import Draft, Member
 from evote.record import layout
 from evote.record.events import Operation
 from evote.record.key_share import KeyShare
-from evote.record.keys import Drill, KeyRecord, KeyShareFile
+from evote.record.keys import CircleRecord, Drill, KeyRecord, KeyShareFile
 from evote.record.quorum import names_at
 from evote.verify.drill import verify_drill
-from evote.verify.keys import verify_key_record
+from evote.verify.keys import verify_circle, verify_key_record
 
 KEYS_FILE: Final = "keys.json"
 DRILL_FILE: Final = "drill.json"
 SUPERSEDED: Final = "superseded"
-CEREMONY_FILES: Final = (KEYS_FILE, DRILL_FILE, SUPERSEDED)
+SENT_FILE: Final = "sent.json"
+CIRCLE_FILES: Final = (layout.CIRCLE, SENT_FILE)
+CEREMONY_FILES: Final = (KEYS_FILE, *CIRCLE_FILES, DRILL_FILE, SUPERSEDED)
 """The files of `ceremony/`. Anything else found there, such as a share file, is never copied."""
 _MAX_SUPERSEDED: Final = 1 << 20
 
@@ -87,6 +89,19 @@ def read_verified_keys(directory: Path, draft: Draft) -> KeyRecord:
     verify_same_holders(directory, keys, draft)
     verify_key_record(keys, draft)
     return keys
+
+
+def read_circle(directory: Path, keys: KeyRecord) -> CircleRecord | None:
+    """Read and verify who vouches for a key; a dealer's has nobody.
+
+    Spec: DKG-9
+    """
+    if not keys.is_distributed:
+        return None
+    if not is_file(path := ceremony_folder(directory) / layout.CIRCLE):
+        raise StateError("The key was made by a circle, but ceremony/circle.json is missing.", check="DKG-9")
+    verify_circle(keys, circle := read_document(path, CircleRecord))
+    return circle
 
 
 def verify_code_of(
@@ -175,8 +190,11 @@ def keep_deal(
     record: KeyRecord,
     *,
     actor: str = SERVICE,
+    beside: Mapping[str, bytes] | None = None,
 ) -> None:
     """Replace the previous deal once every holder has their new share. Safe to repeat after a failed write.
+
+    `beside` holds the files of the circle that made the key, if one did, by name.
 
     Raises:
         StateError: The log of operations is damaged or full (EVT-1, EVT-2).
@@ -188,7 +206,11 @@ def keep_deal(
     if is_key_dealt(directory) and (before := read_keys(directory)) != record:
         known = {*superseded_keys(directory), before.digest().hex()} - {record.digest().hex()}
         write_durably(folder / SUPERSEDED, "\n".join(sorted(known)).encode())
+    for name, data in (beside or {}).items():
+        write_durably(folder / name, data)
     write_durably(folder / KEYS_FILE, record.to_bytes())
+    for name in set(CIRCLE_FILES) - set(beside or ()):
+        remove_file(folder / name)
     remove_file(folder / DRILL_FILE)
     remove_tree(directory / INBOX)  # its files belong to the earlier key
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from evote.crypto.group import verification_base
-from evote.crypto.integers import secret_power
+from evote.crypto.integers import decode_number, secret_power
 from evote.crypto.sealing import SealingCost, seal, unseal
 from evote.crypto.signing import SigningKey
 from evote.errors import EncodingError, FaultyTrustee, ParameterError
@@ -70,7 +70,7 @@ def open_key_share(keys: KeyRecord, file: KeyShareFile, code: str) -> KeyShare:
     data = unseal(sealed.box, code, header.to_bytes())
     try:
         secret = KeyShareSecret.from_bytes(data)
-        value = keys.public_key.read_number(secret.key_share)
+        value = decode_number(secret.key_share, (keys.share_bits + 7) // 8)
     except EncodingError:
         raise FaultyTrustee("The share file holds no key share.", check="KEY-5", subject=trustee.id) from None
     signing_key = SigningKey.from_seed(secret.signing_seed)

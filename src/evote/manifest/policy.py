@@ -7,7 +7,7 @@ Spec: MAN
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Annotated, Any, Literal, Self
+from typing import Annotated, Any, Literal, Protocol, Self
 
 from evote.encoding import Field, Identifier, Part, Text
 from evote.errors import ParameterError
@@ -88,3 +88,19 @@ class KeyPolicy(Part):
     def members(self) -> tuple[tuple[int, Member], ...]:
         """All (group index, member), in order."""
         return tuple((g, member) for g, group in enumerate(self.groups, 1) for member in group.members)
+
+
+class KeyPlan(Protocol):
+    """What a key is made for: a draft, a manifest, or the invitation to a circle."""
+
+    @property
+    def mode(self) -> str:
+        """`REAL` or `TEST`."""
+
+    @property
+    def parameters(self) -> str:
+        """The name of the parameter set."""
+
+    @property
+    def policy(self) -> KeyPolicy:
+        """Who holds the key."""

@@ -15,7 +15,7 @@ from evote.box import locks
 from evote.box.premises import Premises
 from evote.box.stores.places import Places
 from evote.errors import REFUSALS, EvoteError, StateError
-from evote.keys.ceremony import DRILL_FILE, KEYS_FILE
+from evote.keys.ceremony import DRILL_FILE, KEYS_FILE, read_circle
 from evote.keys.holders import verify_same_holders
 from evote.languages import hour_in_words
 from evote.manifest import Draft, Manifest, SeatsRule, roll_digest, verify_drawn
@@ -116,6 +116,11 @@ class _Ceremony:
     def key(self) -> Phrase:
         keys = self._keys()
         certified = Phrase("certified; {number} shares", number=len(keys.trustees))
+        if circle := read_circle(self.directory, keys):
+            names = ", ".join(one.name for one in circle.participants)
+            certified = Phrase(
+                "{certified}; made without a dealer, by {names}", certified=certified, names=names
+            )
         waived = waived_rules(self.draft.policy)
         if not waived:
             return certified

@@ -24,7 +24,15 @@ from evote.disk import entries_of, exists, is_file, is_folder, is_link, name_bel
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, WrongFile
 from evote.files import holds, read_bounded, remove_file, write_durably
-from evote.keys.ceremony import CEREMONY_FILES, dealing, keep_deal, superseded_keys
+from evote.keys.ceremony import (
+    CEREMONY_FILES,
+    CIRCLE_FILES,
+    ceremony_folder,
+    dealing,
+    keep_deal,
+    read_circle,
+    superseded_keys,
+)
 from evote.keys.handover import share_files
 from evote.manifest.draft import DRAFT_FILE, read_draft
 from evote.notices import notice
@@ -83,7 +91,7 @@ def collect_posts(directory: Path, folder: Path, *, new_key: bool = False, actor
     key = _look_for_key(directory, folder, found, new_key=new_key)
     if key is not None:
         with dealing(directory, again=True):
-            keep_deal(directory, key, actor=actor)
+            keep_deal(directory, key, actor=actor, beside=_circle_files(folder, key))
         found.brought.append(("", DEALT_KEYS))
     for path, document in _look(directory, folder, found):
         write_durably(path, document.to_bytes())
@@ -248,6 +256,7 @@ def _look_for_key(directory: Path, folder: Path, found: Collected, *, new_key: b
         if not new_key and keys.digest().hex() in superseded_keys(directory):
             return None  # it went out with an earlier export
         verify_key_record(keys, draft)
+        _circle_files(folder, keys)
         if is_file(here) and not new_key:
             raise StateError(
                 "Another key is already here; if this one replaces it, add --new-key.", check="EXC-5"
@@ -256,6 +265,15 @@ def _look_for_key(directory: Path, folder: Path, found: Collected, *, new_key: b
         found.refused.append((DEALT_KEYS, error))
         return None
     return keys
+
+
+def _circle_files(folder: Path, keys: KeyRecord) -> dict[str, bytes]:
+    """Return what comes with a circle's key. Absent holders check for themselves what was sent to them."""
+    paths = [ceremony_folder(folder) / name for name in CIRCLE_FILES] if keys.is_distributed else []
+    if any(map(is_link, paths)):
+        raise WrongFile("It is a symbolic link.", check="EXC-2")
+    read_circle(folder, keys)
+    return {one.name: read_bounded(one, MAX_FILE_BYTES) for one in paths if is_file(one)}
 
 
 def _look(directory: Path, folder: Path, found: Collected) -> Iterator[tuple[Path, Document]]:

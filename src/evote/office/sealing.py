@@ -26,6 +26,7 @@ from evote.box.stores.places import Places
 from evote.disk import is_folder
 from evote.errors import StateError, StorageError
 from evote.files import remove_file
+from evote.keys.ceremony import read_circle
 from evote.keys.holders import verify_same_holders
 from evote.manifest import Manifest
 from evote.office.preparation import (
@@ -47,7 +48,7 @@ from evote.office.resealing import (
 from evote.record import layout
 from evote.record.acts import Seal
 from evote.record.election import PublicElection
-from evote.record.keys import Drill, KeyRecord
+from evote.record.keys import CircleRecord, Drill, KeyRecord
 from evote.verify.drill import verify_drill
 from evote.verify.keys import verify_key_record
 
@@ -60,6 +61,7 @@ class Prepared:
     keys: KeyRecord
     drill: Drill
     professions: dict[str, bytes]
+    circle: CircleRecord | None
 
 
 def seal_election(
@@ -121,7 +123,7 @@ def _prepare(premises: Premises) -> Prepared:
     verify_untouched(premises)
     verify_two_roles(premises)
     verify_hours(premises, manifest)
-    return Prepared(manifest, keys, drill, professions)
+    return Prepared(manifest, keys, drill, professions, read_circle(directory, keys))
 
 
 def _seal(premises: Premises, reason: str, actor: str, *, signed: bool) -> PublicElection:
@@ -203,6 +205,10 @@ def _write(record: RecordFolder, prepared: Prepared) -> None:
     documents = (prepared.manifest, prepared.keys, prepared.drill)
     for name, document in zip(layout.SET_UP_FILES, documents, strict=True):
         record.write(name, document)
+    if prepared.circle:
+        record.write(layout.CIRCLE, prepared.circle)
+    else:
+        remove_file(record.path / layout.CIRCLE)  # of an interrupted sealing with another key
 
 
 def _clear_professions(record: RecordFolder, professions: dict[str, bytes]) -> None:

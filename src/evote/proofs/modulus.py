@@ -48,7 +48,8 @@ class ModulusCertificate:
     square_roots: tuple[mpz, ...]
 
 
-def _root_challenges(key: PublicKey) -> list[mpz]:
+def root_challenges(key: PublicKey) -> list[mpz]:
+    """Return the units of which the certificate has n-th roots."""
     width = key.parameters.number_bytes
     return [hash_to_unit(key.n, width, b"gcd", index) for index in range(1, MOD_ROOTS + 1)]
 
@@ -61,8 +62,9 @@ def _units_with_symbol(key: PublicKey, label: bytes, symbol: int) -> Iterator[mp
             yield value
 
 
-def _square_challenges(key: PublicKey) -> list[mpz]:
-    return list(islice(_units_with_symbol(key, b"blum", 1), MOD_SQUARES))
+def square_challenges(key: PublicKey, number: int = MOD_SQUARES) -> list[mpz]:
+    """Return the first units of which the certificate has square roots, up to sign."""
+    return list(islice(_units_with_symbol(key, b"blum", 1), number))
 
 
 def _passes_as_prime(key: PublicKey) -> bool:
@@ -84,8 +86,8 @@ def prove_modulus(key: PublicKey, p: mpz, q: mpz) -> ModulusCertificate:
     order = (p - 1) * (q - 1)
     root_exponent = inverse(key.n, order)
     square_exponent = (order // 4 + 1) // 2  # gives the square root that is itself a square
-    roots = [secret_power(y, root_exponent, key.n) for y in _root_challenges(key)]
-    squares = [y if jacobi(y, p) == 1 else key.n - y for y in _square_challenges(key)]
+    roots = [secret_power(y, root_exponent, key.n) for y in root_challenges(key)]
+    squares = [y if jacobi(y, p) == 1 else key.n - y for y in square_challenges(key)]
     return ModulusCertificate(tuple(roots), tuple(secret_power(y, square_exponent, key.n) for y in squares))
 
 
@@ -117,10 +119,10 @@ def verify_modulus(key: PublicKey, certificate: ModulusCertificate) -> None:
     if not all(is_unit(value, n) for value in (*certificate.roots, *certificate.square_roots)):
         raise InvalidProof("The modulus certificate holds a value that is not a unit.", check="MOD-6")
     # MOD-7. n-th powers permute the units: gcd(n, phi(n)) = 1.
-    for root, y in zip(certificate.roots, _root_challenges(key), strict=True):
+    for root, y in zip(certificate.roots, root_challenges(key), strict=True):
         if power(root, n, n) != y:
             raise InvalidProof("The modulus certificate has an invalid n-th root.", check="MOD-7")
     # MOD-8. Half of the classes of Jacobi symbol 1 are squares up to sign: two prime factors, 3 modulo 4.
-    for root, y in zip(certificate.square_roots, _square_challenges(key), strict=True):
+    for root, y in zip(certificate.square_roots, square_challenges(key), strict=True):
         if root * root % n not in (y, n - y):
             raise InvalidProof("The modulus certificate has an invalid square root.", check="MOD-8")

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`keys.json`, the drill, and the file that holds a trustee's key share.
+"""`keys.json`, `circle.json`, the drill, and the file that holds a trustee's key share.
 
-Spec: KEY, DRL
+Spec: KEY, DKG, DRL
 """
 
 from __future__ import annotations
@@ -14,7 +14,19 @@ from typing import Annotated, ClassVar, Literal
 from evote.crypto.group import PublicKey, delta
 from evote.crypto.integers import decode_number, encode_number, mpz, power
 from evote.crypto.sealing import SealedBox
-from evote.encoding import Bytes, Count, Digest, Document, Field, Identifier, Part, PublicKeyBytes, Text
+from evote.crypto.transcript import framed_digest
+from evote.encoding import (
+    Bytes,
+    Count,
+    Digest,
+    Document,
+    Field,
+    Identifier,
+    Part,
+    PublicKeyBytes,
+    SignatureBytes,
+    Text,
+)
 from evote.errors import ParameterError
 from evote.manifest import Mode
 from evote.params import DRILL_VALUES, MAX_GROUP_SIZE, MOD_ROOTS, MOD_SQUARES, parameter_set
@@ -98,6 +110,11 @@ class KeyRecord(Document):
             tuple(key.read_number(root) for root in self.certificate.square_roots),
         )
 
+    @property
+    def is_distributed(self) -> bool:
+        """Whether a circle made it, and no dealer."""
+        return self.ceremony == "distributed"
+
     def commitments(self, group: int) -> tuple[mpz, ...]:
         """Return a group's commitments as numbers; `group` from 1."""
         return tuple(self.public_key.read_number(data) for data in self.groups[group - 1].commitments)
@@ -153,6 +170,42 @@ class KeyRecord(Document):
             if present < group.threshold:
                 missing[group.id] = group.threshold - present
         return missing
+
+
+class Voucher(Part):
+    """A participant of the circle that made a key. `trustee` is their id, or empty if they hold no share."""
+
+    name: Text
+    trustee: Annotated[str, Field(max_length=64)]
+    key: PublicKeyBytes
+    signature: SignatureBytes
+
+
+class CircleRecord(Document):
+    """`circle.json`: who vouches that a key was made without a dealer.
+
+    Attributes:
+        accepts_unreviewed: Whether the bureau has accepted that nobody from outside has reviewed the protocol.
+    """
+
+    type: Literal["evote/circle"] = "evote/circle"
+    version: Literal[2] = 2
+    attempt: Digest
+    keys: Digest
+    accepts_unreviewed: bool
+    participants: Annotated[tuple[Voucher, ...], Field(min_length=3, max_length=9)]
+
+    def statement(self) -> bytes:
+        """Return what every participant signs.
+
+        Spec: DKG-P11
+        """
+        people = (
+            part for one in self.participants for part in (one.name.encode(), one.trustee.encode(), one.key)
+        )
+        return framed_digest(
+            "evote/v1/circle-joined", (self.attempt, self.keys, bytes([self.accepts_unreviewed]), *people)
+        )
 
 
 class ProvenShare(Part):

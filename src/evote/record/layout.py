@@ -13,6 +13,7 @@ SEAL: Final = "seal.json"
 MANIFEST: Final = "manifest.json"
 KEYS: Final = "keys.json"
 DRILL: Final = "drill.json"
+CIRCLE: Final = "circle.json"  # only if a circle made the key
 OPEN: Final = "open.json"
 CLOSE: Final = "close.json"
 MINUTES: Final = "minutes.json"

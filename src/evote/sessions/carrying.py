@@ -37,10 +37,17 @@ def carry(directory: Path, trustees_command: Phrase) -> None:
     chosen = choose("What do you want to do?", ways)
     if ways[chosen] is BACK:
         raise Back
-    office = Office(directory, SERVICE)
     if chosen == 1:
-        say_collected(office.collect(front().ask_path(Phrase("Folder on the stick:"), "stick")))
-        return
+        say_collected(
+            Office(directory, SERVICE).collect(front().ask_path(Phrase("Folder on the stick:"), "stick"))
+        )
+    else:
+        export_to_stick(directory, trustees_command)
+
+
+def export_to_stick(directory: Path, trustees_command: Phrase) -> None:
+    """Write the trustees' files to a stick, collecting first what it holds of theirs."""
+    office = Office(directory, SERVICE)
     folder = ask_folder("Folder on the stick:", "stick")
     if owners := sorted({file.header.name for _, file in share_files(folder)}):
         tell(

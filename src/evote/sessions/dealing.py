@@ -26,6 +26,7 @@ from evote.keys.share_file import read_share_file
 from evote.manifest import Draft, Member
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, KeyShareFile
+from evote.sessions.circling import hold_circle
 from evote.sessions.dialogue import (
     ask_folder,
     choose,
@@ -80,7 +81,16 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
     separate = Phrase("To each holder's USB stick or folder in turn (recommended)")
     together = Phrase("All into one folder, to be handed out afterwards")
     common = None
-    if choose("Where do the share files go?", (separate, together)) == 1:
+    in_a_circle = Phrase("Do without a dealer: the holders make the key together, each on their own machine")
+    tell(
+        "As the dealer, this machine has the whole key for a moment, and you trust it to forget. In a circle no "
+        "machine ever has it, and you trust that no majority of the participants cheats."
+    )
+    chosen = choose("Where do the share files go?", (separate, together, in_a_circle))
+    if chosen == 2:
+        hold_circle(directory, draft, actor)
+        return
+    if chosen == 1:
         common = ask_folder("Folder for all share files:", "stick")
         make_folder(common)  # before anybody types a code
         note_common_folder(directory, common)

@@ -84,6 +84,10 @@ class Front(ABC):
         """Show how far work has come, as the yielded function reports it."""
 
     @abstractmethod
+    def rest(self, seconds: float) -> None:
+        """Do nothing for a moment, during which the user may leave."""
+
+    @abstractmethod
     def confirm(self, question: Phrase) -> bool:
         """Ask for yes or no, with no default."""
 

@@ -11,9 +11,11 @@ from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
+from evote.board.acts_folder import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
-from evote.disk import is_folder, printable
+from evote.disk import is_file, is_folder, printable
 from evote.errors import StateError
+from evote.keys.ceremony import SENT_FILE, ceremony_folder, is_key_dealt, read_keys
 from evote.keys.handover import share_files
 from evote.keys.share_file import read_share_file
 from evote.manifest.draft import read_draft
@@ -21,9 +23,12 @@ from evote.office.trustee import Duty, Proposal, Trustee, duties_of, keys_of_sha
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
+from evote.sessions.circling import circle_ways, fetch_guided
 from evote.sessions.dealing import say_fingerprint
 from evote.sessions.dialogue import (
+    Way,
     confirm,
+    offer,
     progress_bar,
     read_aloud,
     tell,
@@ -61,7 +66,18 @@ def hold_trustee_session(directory: Path) -> None:
         known = path
         _serve(directory, path, file)
 
-    attempt(serve, help_text=HELP_SHARES)
+    def choose_a_task() -> None:
+        ways: list[Way] = [(Phrase("Open my share, and do what is due"), serve)] * is_key_dealt(directory)
+        ways += [
+            (Phrase("I was absent from the circle: fetch my share"), partial(fetch_guided, directory))
+        ] * is_file(ceremony_folder(directory) / SENT_FILE)
+        offer("What do you want to do?", [*ways, *circle_ways(directory, read_draft(directory))])
+
+    by_a_dealer = is_key_dealt(directory) and not read_keys(directory).is_distributed
+    attempt(
+        serve if sealed or by_a_dealer or ActsFolder(directory).has(SEAL) else choose_a_task,
+        help_text=HELP_SHARES,
+    )
     tell("You have finished. Take the bureau's files back to it, and keep your share with you.")
 
 

@@ -15,6 +15,7 @@ from evote.office.trustee import Trustee
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.sessions.dialogue import (
+    confirm,
     say_failure,
     tell,
     tell_in_terminal,
@@ -53,6 +54,7 @@ class Visitors:
     directory: Path
     folder: Path | None = None
     places: dict[str, Path] = field(default_factory=dict)
+    warned: bool = False
 
     def ask_share_file(self, keys: KeyRecord, trustee: TrusteeRecord) -> Path:
         """Ask a trustee for their share file; given a folder, find their file for this key."""
@@ -86,6 +88,13 @@ class Visitors:
         if the trustee gives up.
         """
         verify()
+        if keys.is_distributed and not self.warned:
+            self.warned = confirm(
+                "No machine has had this key. One on which a quorum opens their shares could keep it, and read every "
+                "ballot. Open shares here all the same?"
+            )
+            if not self.warned:
+                raise Back
         front().call(named(trustee))
         path = self.ask_share_file(keys, trustee)
         file = read_share_file(path)

@@ -64,7 +64,7 @@ def is_known_file(election: PublicElection, name: str) -> bool:
 def _possible_files(election: PublicElection) -> Iterator[str]:
     manifest = election.manifest
     yield from (layout.SEAL, *layout.SET_UP_FILES, layout.README, layout.OPEN, layout.CLOSE, layout.END)
-    yield from (layout.CLOSING_CHECKPOINT, layout.MINUTES)
+    yield from (layout.CLOSING_CHECKPOINT, layout.MINUTES, *[layout.CIRCLE] * election.keys.is_distributed)
     yield from (layout.destruction_path(trustee.id) for trustee in election.keys.trustees)
     for contest in manifest.contests:
         yield layout.seats_path(contest.id)

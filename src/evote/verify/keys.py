@@ -1,24 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The public check of the election key.
 
-Spec: KEY-6, KEY-7, KEY-8, KEY-14, MOD
+Spec: KEY-6, KEY-7, KEY-8, KEY-14, MOD, DKG-9
 """
 
 from __future__ import annotations
 
 from evote.crypto.group import verification_base
 from evote.crypto.integers import is_unit, power, product
-from evote.crypto.signing import is_public_key
+from evote.crypto.signing import is_public_key, verify_signature
 from evote.errors import InvalidProof, VerificationError
-from evote.manifest import Election
+from evote.manifest.policy import KeyPlan
 from evote.proofs.modulus import verify_modulus
-from evote.record.keys import KeyRecord
+from evote.record.keys import CircleRecord, KeyRecord
 
 
-def verify_key_record(keys: KeyRecord, plan: Election) -> None:
+def verify_key_record(keys: KeyRecord, plan: KeyPlan) -> None:
     """Check that a key record is valid for an election. Only the drill shows that the key can decrypt.
-
-    What this cannot show, that the key opens what it should, is shown by the drill.
 
     Args:
         keys: Untrusted.
@@ -35,7 +33,7 @@ def verify_key_record(keys: KeyRecord, plan: Election) -> None:
     key = keys.public_key
     n = key.n
     # KEY-7. Counts, ranges, units; one signing key for each trustee.
-    if keys.ceremony != "dealer" or keys.share_bits != key.parameters.modulus_bits:
+    if keys.share_bits != key.parameters.share_bits(keys.ceremony):
         raise VerificationError("The bound on key shares does not match the ceremony.", check="KEY-7")
     for g, group in enumerate(keys.groups, 1):
         if len(group.commitments) != group.threshold:
@@ -67,7 +65,7 @@ def verify_key_record(keys: KeyRecord, plan: Election) -> None:
         raise InvalidProof("The commitments do not belong to the modulus.", check="KEY-6")
 
 
-def verify_made_for(keys: KeyRecord, plan: Election) -> None:
+def verify_made_for(keys: KeyRecord, plan: KeyPlan) -> None:
     """Check mode, parameter set, groups, thresholds and trustees."""
     if keys.mode != plan.mode:
         raise VerificationError(
@@ -86,3 +84,29 @@ def verify_made_for(keys: KeyRecord, plan: Election) -> None:
     ]
     if keys.parameters != plan.parameters or dealt != planned:
         raise VerificationError("The keys were dealt for a policy other than the manifest's.", check="KEY-8")
+
+
+def verify_circle(keys: KeyRecord, circle: CircleRecord) -> None:
+    """Raise `VerificationError` unless all participants vouch for this key, the trustees among them as themselves.
+
+    Spec: DKG-9
+    """
+    people, holders = circle.participants, {one.id: (one.name, one.key) for one in keys.trustees}
+    if not keys.is_distributed or circle.keys != keys.digest():
+        raise VerificationError("The circle vouches for another key.", check="DKG-9")
+    if keys.mode == "REAL" and not circle.accepts_unreviewed:
+        raise VerificationError("The bureau has not accepted the unreviewed protocol.", check="DKG-9")
+    trustees = [one for one in people if one.trustee]
+    observers = {one.key for one in people if not one.trustee}
+    if (
+        not trustees
+        or any(holders.get(one.trustee) != (one.name, one.key) for one in trustees)
+        or len({one.key for one in people}) < len(people)
+        or not all(map(is_public_key, observers))
+        or observers & {one.key for one in keys.trustees}
+    ):
+        raise VerificationError(
+            "The participants of the circle do not match the key's trustees.", check="DKG-9"
+        )
+    for one in people:
+        verify_signature(one.key, circle.statement(), one.signature, check="DKG-9", subject=one.name)

@@ -15,6 +15,7 @@ from evote.manifest.company import FEW, name_few
 from evote.params import LEGACY_PARAMETERS
 from evote.phrases import Phrase, utc
 from evote.record.incidents import Incident, incidents
+from evote.record.keys import CircleRecord
 from evote.verify.lots import tell_drawings
 from evote.verify.report import Report
 from evote.verify.state import AuditState
@@ -60,6 +61,14 @@ def add_notes(report: Report, state: AuditState) -> None:
     _note_company(report, manifest)
     for drawings in (manifest.drawings, state.ties):
         report.remarks += tell_drawings(drawings)
+
+
+def note_circle(report: Report, circle: CircleRecord) -> None:
+    """Note who vouches for a key without a dealer; nobody can prove that there was none."""
+    report.note(
+        "These people state that they made the key together, by a protocol not yet reviewed from outside: {names}.",
+        names=", ".join(one.name for one in circle.participants),
+    )
 
 
 def _note_company(report: Report, manifest: Manifest) -> None:

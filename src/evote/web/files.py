@@ -32,7 +32,7 @@ from evote.web.service import Here
 router = APIRouter(tags=["files"])
 RecordName = Annotated[str, Path(max_length=200, examples=["checkpoint", "tile/0/000"])]
 _CHUNK: Final = 1 << 16
-_OF_THE_SEALING: Final = frozenset({layout.SEAL, *layout.SET_UP_FILES, layout.README})
+_OF_THE_SEALING: Final = frozenset({layout.SEAL, *layout.SET_UP_FILES, layout.CIRCLE, layout.README})
 _KEEP: Final = "public, max-age=31536000, immutable"
 _ASK_AGAIN: Final = "public, no-cache"
 _DEVICE_FILE: Final[dict[int | str, dict[str, Any]]] = {

@@ -95,14 +95,14 @@ def best_certificate(key: PublicKey, *primes: mpz) -> ModulusCertificate:
     for one in primes:
         order *= one - 1
     roots = []
-    for y in modulus._root_challenges(key):
+    for y in modulus.root_challenges(key):
         common = gmpy2.gcd(key.n, order)
         exponent = (
             gmpy2.invert(key.n // common, order // common) if common > 1 else gmpy2.invert(key.n, order)
         )
         roots.append(gmpy2.powmod(y, exponent, key.n))
     squares = []
-    for y in modulus._square_challenges(key):
+    for y in modulus.square_challenges(key):
         found = None
         for value in (y, key.n - y):
             residues = []
@@ -194,7 +194,7 @@ def test_a23_p_squared_q_is_refused() -> None:
     order = p * (p - 1) * (q - 1)
     assert gmpy2.gcd(key.n, order) == p
     exponent = gmpy2.invert(key.n // p, order // p)
-    roots = tuple(gmpy2.powmod(y, exponent, key.n) for y in modulus._root_challenges(key))
+    roots = tuple(gmpy2.powmod(y, exponent, key.n) for y in modulus.root_challenges(key))
     refused(key, ModulusCertificate(roots, (mpz(1),) * MOD_SQUARES), "MOD-7")
 
 
@@ -214,7 +214,7 @@ def test_a24_incomplete_certificates_are_refused(field: str) -> None:
 
 def test_a24_all_derived_challenges_differ() -> None:
     key = factored_key()[0]
-    derived = [*modulus._root_challenges(key), *modulus._square_challenges(key)]
+    derived = [*modulus.root_challenges(key), *modulus.square_challenges(key)]
     assert len(set(derived)) == MOD_ROOTS + MOD_SQUARES == 136
-    assert all(jacobi(y, key.n) == 1 for y in modulus._square_challenges(key))
-    assert set(derived).isdisjoint(modulus._root_challenges(factored_key(1)[0]))
+    assert all(jacobi(y, key.n) == 1 for y in modulus.square_challenges(key))
+    assert set(derived).isdisjoint(modulus.root_challenges(factored_key(1)[0]))

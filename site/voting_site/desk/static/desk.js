@@ -77,7 +77,7 @@ if (document.body.dataset.awake) {
 async function follow(work) {
   for (;;) {
     const state = await fetch(work.dataset.from).then((answer) => answer.json());
-    if (!state.busy) return;
+    if (!state.busy || state.lines !== Number(work.dataset.lines)) return;
     if (state.title && one("#working").textContent !== state.title) one("#working").textContent = state.title;
     if (state.total) one("progress").value = state.done / state.total;
     else one("progress").removeAttribute("value");

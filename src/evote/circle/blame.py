@@ -1,0 +1,145 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Opening a refused attempt: with everybody's secret, anybody can compute every message again.
+
+Spec: DKG
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from itertools import count
+from typing import Annotated, ClassVar, Final, Literal
+
+from evote.circle.invitation import Invitation
+from evote.circle.messages import (
+    OPENING,
+    Seen,
+    Transcript,
+    body_of,
+    is_signed,
+    most_rounds,
+    next_chain,
+    read_body,
+    seen_of,
+)
+from evote.circle.protocol import steps
+from evote.circle.seat import Messages
+from evote.crypto.signing import SIGNATURE_BYTES
+from evote.encoding import Bytes, Document, Field
+from evote.errors import ProtocolError
+
+_SEEN: Final = 32 + SIGNATURE_BYTES
+
+
+class Opened(Document):
+    """`ceremony/opened.json`: a refused attempt. `openings` has each participant's, or nothing in its place."""
+
+    max_bytes: ClassVar[int] = 64 << 20
+
+    type: Literal["evote/circle-opened"] = "evote/circle-opened"
+    version: Literal[2] = 2
+    invitation: Invitation
+    first: Messages
+    openings: Annotated[tuple[Bytes, ...], Field(min_length=3, max_length=9)]
+
+
+@dataclass(frozen=True)
+class Verdict:
+    """What an opening shows.
+
+    Attributes:
+        kind: `two messages` for one round; a `lie` in round `round`; who is `unopened`; or `nobody` has lied.
+        named: Numbers of participants.
+    """
+
+    kind: Literal["two messages", "lie", "unopened", "nobody"]
+    named: tuple[int, ...] = ()
+    round: str = ""
+
+
+@dataclass(frozen=True)
+class Opening:
+    """A participant's secret, empty if they had signed for the key already, and the rounds as they saw them."""
+
+    secret: bytes
+    view: list[list[Seen]]
+
+
+def read_opening(transcript: Transcript, sender: int, message: bytes) -> Opening | None:
+    """Return an opening, if this participant has signed it for this attempt."""
+    if not transcript.first or not is_signed(
+        transcript.signing_keys[sender - 1], transcript.attempt, OPENING, sender, seen_of(message)
+    ):
+        return None
+    _, items = read_body(message[SIGNATURE_BYTES:], most_rounds(transcript.invitation) + 1) or (b"", [])
+    size = _SEEN * len(transcript.first)
+    rounds = [one for one in items[1:] if len(one) == size]
+    view = [
+        [Seen(one[at : at + 32], one[at + 32 : at + _SEEN]) for at in range(0, size, _SEEN)] for one in rounds
+    ]
+    return Opening(items[0] if items and len(items[0]) == 32 else b"", view)
+
+
+def judge(opened: Opened) -> Verdict:
+    """Name who has broken the protocol. Only what somebody has signed is held against them."""
+    invitation = opened.invitation
+    invitation.verify()
+    transcript, people = Transcript(invitation), invitation.circle.people
+    if not len(opened.first) == len(opened.openings) == len(people):
+        raise ProtocolError(
+            "A message has the wrong number of items, or one that is out of range.", check="DKG-1"
+        )
+    try:
+        transcript.add(opened.first)
+    except ProtocolError:
+        if not transcript.first:
+            raise
+    openings = {j: one for j in people if (one := read_opening(transcript, j, opened.openings[j - 1]))}
+    rounds, twice = _agreed(transcript, [transcript.view, *(one.view for one in openings.values())])
+    if twice:
+        return Verdict("two messages", twice)
+    if len(set(rounds[-1])) == 1 and len(rounds) > 1:  # all had accepted, after which nobody need open
+        return Verdict("nobody")
+    if unopened := tuple(j for j in people if j not in openings or not openings[j].secret):
+        return Verdict("unopened", unopened)
+    return _first_lie(transcript, openings, rounds)
+
+
+def _agreed(
+    transcript: Transcript, views: Sequence[Sequence[Sequence[Seen]]]
+) -> tuple[list[list[bytes]], tuple[int, ...]]:
+    """Return the digests of all complete rounds, and who signed two bodies in the next."""
+    rounds: list[list[bytes]] = []
+    chain = transcript.chains[0]
+    for number in count(1):
+        seen = [view[number - 1] for view in views if len(view) >= number]
+        bodies = [
+            {one.digest for one in {each[j - 1] for each in seen} if is_signed(key, chain, number, j, one)}
+            for j, key in enumerate(transcript.signing_keys, 1)
+        ]
+        if any(len(one) != 1 for one in bodies):
+            break
+        rounds.append([one.pop() for one in bodies])
+        chain = next_chain(chain, rounds[-1])
+    return rounds, tuple(j for j, one in enumerate(bodies, 1) if len(one) > 1)
+
+
+def _first_lie(
+    transcript: Transcript, openings: Mapping[int, Opening], rounds: Sequence[Sequence[bytes]]
+) -> Verdict:
+    """Play all participants. After a lie honest messages differ too, so only the first round that differs counts."""
+    invitation = transcript.invitation
+    played = [steps(invitation, j, one.secret, transcript.signing_keys[j - 1]) for j, one in openings.items()]
+    said = [next(one) for one in played]
+    with suppress(ProtocolError, StopIteration):  # an honest search can fail too
+        for number, digests in enumerate(rounds, 1):
+            right = [hashlib.sha256(body_of(*one)).digest() for one in said]
+            if liars := tuple(j for j in openings if right[j - 1] != digests[j - 1]):
+                return Verdict("lie", liars, said[0][0])
+            if number < len(rounds):
+                posts = [items for _, items in said]
+                said = [one.send(posts) for one in played]
+    return Verdict("nobody")

@@ -1,0 +1,277 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Making the key in a circle, for commands and sessions: the office's, a participant's and an absent holder's part."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from typing import Final
+
+from evote.circle.absent import ExpectedFile, expect_share, fetch_share
+from evote.circle.blame import Opened, judge
+from evote.circle.carriers import Carrier, Stick
+from evote.circle.invitation import Expected, Invitation
+from evote.circle.meeting import Meeting, Refused, Wait
+from evote.circle.relay import Relay, serving
+from evote.circle.seat import Finished, Onlooker, Seat, Sent
+from evote.crypto.sealing import STANDARD_COST, TOY_COST, SealingCost
+from evote.disk import exists, is_file, paths_in, printable
+from evote.errors import ParameterError, ProtocolError, StateError
+from evote.files import read_document, write_durably
+from evote.keys.ceremony import SENT_FILE, ceremony_folder, keep_deal, read_circle, read_verified_keys
+from evote.keys.handover import write_share
+from evote.keys.share_file import seal_key_share
+from evote.keys.share_medium import destroy_share_file
+from evote.manifest import Draft
+from evote.manifest.draft import DRAFT_FILE, read_draft
+from evote.params import ParameterSet
+from evote.phrases import Phrase
+from evote.record import layout
+from evote.record.keys import KeyShareFile
+from evote.sessions.dialogue import read_aloud, read_out, tell, tell_each, waiting
+from evote.sessions.front import front
+
+OPENED_FILE: Final = "opened.json"
+EXPECTED: Final = "expected"
+UNREVIEWED: Final = Phrase("No cryptographer from outside has reviewed the circle's protocol yet.")
+_MOST_SETS: Final = 12
+
+
+def say_trust(invitation: Invitation) -> None:
+    """Say who takes part, and who could take the key together."""
+    tell("The key of '{event}' is made by these people, each on their own machine:", event=invitation.event)
+    tell_each(
+        one.name if one.trustee else Phrase("{name} (observer, without a share)", name=one.name)
+        for one in invitation.participants
+    )
+    for one in invitation.absent:
+        name = invitation.policy.find(one.trustee)[1].name
+        read_out(
+            [
+                Phrase(
+                    "{name} is absent. Ask them whether this is the fingerprint of their keys:", name=name
+                ),
+                one.digest(),
+            ]
+        )
+    if sets := invitation.could_take_the_key():
+        tell("Besides a lawful quorum, these people could take the key unseen, if they all cheat now:")
+        tell_each(", ".join(map(invitation.name, one)) for one in sets[:_MOST_SETS])
+        if len(sets) > _MOST_SETS:
+            tell("and {number} more", number=len(sets) - _MOST_SETS)
+    else:
+        tell("Only people who are a lawful quorum anyway could take the key.")
+    tell("Machines that one person has prepared count as one.")
+    tell(UNREVIEWED)
+
+
+@contextmanager
+def showing_waits() -> Iterator[Wait]:
+    """Yield a function that shows what is awaited for as long as that holds."""
+    with ExitStack() as shown:
+        last = ""
+
+        def wait(what: Phrase) -> None:
+            nonlocal last
+            if last != str(what):
+                last = str(what)
+                shown.close()
+                shown.enter_context(waiting(what))
+            front().rest(0.1)
+
+        yield wait
+
+
+def host_by_relay(directory: Path, invitation: Invitation, actor: str, host: str, port: int) -> None:
+    """Be the relay of an attempt, and keep its key. The caller holds `dealing`."""
+    relay = Relay(invitation)
+    with serving(relay, host, port) as address:
+        tell("Each participant joins with this address: {address}", address=address)
+        try:
+            _host(directory, relay, invitation, actor)
+        except ProtocolError:
+            relay.linger()
+            raise
+        relay.linger()
+
+
+def host_by_stick(directory: Path, invitation: Invitation, actor: str, folder: Path) -> None:
+    """Write the invitation to a stick, and keep the key that it brings back. The caller holds `dealing`."""
+    (stick := Stick(folder)).invite(invitation)
+    tell(
+        "The stick goes from one participant to the next, about twelve times round. Then bring it back here."
+    )
+    _host(directory, stick, invitation, actor)
+
+
+def _host(directory: Path, carrier: Carrier, invitation: Invitation, actor: str) -> None:
+    onlooker = Onlooker(invitation)
+    with _blaming(directory, carrier):
+        _round(carrier, onlooker)
+        _say_attempt(onlooker)
+        with showing_waits() as wait:
+            finished = Meeting(carrier, onlooker, wait).finish()
+    _keep(directory, finished, actor)
+
+
+def _round(carrier: Carrier, place: Onlooker) -> None:
+    with showing_waits() as wait:
+        Meeting(carrier, place, wait).round()
+
+
+def _say_attempt(place: Onlooker) -> None:
+    read_aloud(
+        "Fingerprint of this attempt", place.transcript.attempt, "It must be the same on every machine."
+    )
+
+
+def _keep(directory: Path, finished: Finished, actor: str) -> None:
+    beside = {layout.CIRCLE: finished.circle.to_bytes()}
+    beside |= {SENT_FILE: finished.sent.to_bytes()} if finished.sent.invitation.absent else {}
+    keep_deal(directory, finished.keys, actor=actor, beside=beside)
+
+
+def verify_invited(draft: Draft, invitation: Invitation) -> None:
+    """Raise `ParameterError` unless a circle makes the key of this draft."""
+    if (invitation.mode, invitation.parameters, invitation.policy) != (
+        draft.mode,
+        draft.parameters,
+        draft.policy,
+    ):
+        raise ParameterError(
+            "This circle is for another bureau or election than this folder's.", check="KEY-8"
+        )
+
+
+def join_circle(
+    directory: Path,
+    carrier: Carrier,
+    seat: Seat,
+    code: str,
+    *,
+    agree: Callable[[], object],
+    save: Callable[[KeyShareFile], Path],
+) -> Finished:
+    """Take part in an attempt. Nothing secret is written before the key is made, and then only under the code.
+
+    Args:
+        directory: The participant's copy of the election; it gets the key record, if it is at hand.
+        code: A holder's activation code; secret.
+        agree: Called after the attempt's fingerprint is shown; it raises if that differs elsewhere.
+        save: Writes the share file.
+    """
+    invitation = seat.invitation
+    with _blaming(directory, carrier):
+        _round(carrier, seat)
+        _say_attempt(seat)
+        agree()
+        with showing_waits() as wait:
+            meeting = Meeting(carrier, seat, wait)
+            while seat.message:
+                wait(Phrase("Making the key"))
+                meeting.round()
+        keys, secret = seat.made()
+        trustee = invitation.participants[seat.me - 1].trustee
+        path = secret and save(seal_key_share(keys, trustee, secret, code, _cost(invitation.sizes)))
+        seat.vouch()
+        try:
+            with showing_waits() as wait:
+                finished = Meeting(carrier, seat, wait).finish()
+        except Refused:
+            if path:
+                tell("If the office has not received this key, {path} is void.", path=printable(path))
+            raise
+    if is_file(directory / DRAFT_FILE) and not carrier.goes_round:
+        _keep(directory, finished, "")
+    return finished
+
+
+def _cost(sizes: ParameterSet) -> SealingCost:
+    return TOY_COST if sizes.toy else STANDARD_COST
+
+
+@contextmanager
+def _blaming(directory: Path, carrier: Carrier) -> Iterator[None]:
+    """Keep the openings of a refused attempt, and say whom they name."""
+    try:
+        yield
+    except Refused as refused:
+        opened = refused.opened
+        if opened and carrier.goes_round and not all(opened.openings):
+            tell(
+                "Pass the stick round once more. Then the office can see why: evote ceremony open DIR --medium STICK"
+            )
+        elif opened and refused.error.check != "DKG-9":
+            if is_file(directory / DRAFT_FILE):
+                write_durably(ceremony_folder(directory) / OPENED_FILE, opened.to_bytes())
+            say_verdict(opened)
+        raise refused.error from None
+
+
+def say_verdict(opened: Opened) -> bool:
+    """Compute a refused attempt again and say whom that names; tell whether it names anybody."""
+    with waiting("Computing every message again"):
+        verdict = judge(opened)
+    names = ", ".join(map(opened.invitation.name, verdict.named))
+    match verdict.kind:
+        case "two messages":
+            tell("Named: {names}, whose machine signed two different messages for one round.", names=names)
+        case "lie":
+            tell(
+                "Named: {names}, whose machine signed a wrong message in the round '{round}'.",
+                names=names,
+                round=verdict.round,
+            )
+        case "unopened":
+            tell(
+                "Not opened on the machine of {names}. Until it is, nobody can be cleared or blamed.",
+                names=names,
+            )
+        case "nobody":
+            tell(
+                "No signed message is wrong: one was damaged on its way, a machine gave up, or the search was unlucky."
+            )
+    tell(
+        "This key is thrown away; no ballot was encrypted for it. Begin a new attempt. "
+        "Anyone can be left out as absent."
+    )
+    return bool(verdict.named)
+
+
+def expect(directory: Path, draft: Draft, trustee: str, code: str, folder: Path) -> Path:
+    """Make an absent holder's keys: the secret ones go to their own folder, the public ones into the copy."""
+    file = expect_share(draft.policy.find(trustee)[1].id, code, _cost(draft.sizes))
+    path = folder / f"{trustee}-{file.public.digest().hex()[:8]}.expected"
+    write_durably(path, file.to_bytes(), mode=0o600)
+    write_durably(directory / EXPECTED / f"{trustee}.json", file.public.to_bytes())
+    read_aloud(
+        "Fingerprint of your keys", file.public.digest(), "Write it down: the circle will ask you for it."
+    )
+    return path
+
+
+def read_expected(folder: Path) -> list[Expected]:
+    """Return the keys of absent holders in a copy of the election, or in one file."""
+    paths = [folder] if is_file(folder) else paths_in(folder / EXPECTED, "*.json")
+    if not paths:
+        raise StateError(
+            "{folder} holds no keys of an absent holder.", folder=printable(folder), check="DKG-1"
+        )
+    return [read_document(one, Expected) for one in paths]
+
+
+def fetch(directory: Path, path: Path, code: str) -> Path:
+    """Turn an absent holder's file into their share file, next to it and under the same code."""
+    draft = read_draft(directory)
+    keys = read_verified_keys(directory, draft)
+    circle, sent = read_circle(directory, keys), ceremony_folder(directory) / SENT_FILE
+    if circle is None or not exists(sent):
+        raise StateError("No circle has sent a share to an absent holder for this key.", check="DKG-6")
+    file = read_document(path, ExpectedFile)
+    secret = fetch_share(keys, circle, read_document(sent, Sent), file, code)
+    written = write_share(
+        seal_key_share(keys, file.public.trustee, secret, code, _cost(draft.sizes)), path.parent
+    )
+    destroy_share_file(path)  # with the public files, it would give the share again
+    return written
