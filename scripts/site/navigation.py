@@ -10,13 +10,13 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
         "Start": "docs/README docs/glossary docs/limitations",
         "Commissioners": """
             docs/how-to/desk docs/tutorial/first-election docs/how-to/ballots
-            docs/how-to/rehearsal docs/how-to/acts docs/how-to/lots docs/how-to/trustee
+            docs/how-to/rehearsal docs/how-to/acts docs/how-to/lots docs/how-to/trustee docs/how-to/circle
             docs/how-to/incident docs/how-to/lost-shares docs/how-to/minutes
             docs/how-to/archive
         """,
         "En français": """
             docs/tutorial/seance docs/fr/poste docs/fr/bulletins docs/fr/repetition docs/fr/actes docs/fr/tirage-au-sort
-            docs/fr/detenteur docs/fr/incident docs/fr/fragments-perdus
+            docs/fr/detenteur docs/fr/cercle docs/fr/incident docs/fr/fragments-perdus
             docs/fr/proces-verbaux docs/fr/archive docs/compliance/README
         """,
         "Integrators": """
@@ -37,6 +37,7 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
     "docs/spec/README": {
         "": """
             docs/spec/verifying docs/spec/parameters docs/spec/encoding docs/spec/transcript docs/spec/keys
+            docs/spec/circle
             docs/spec/manifest docs/spec/questions
             docs/spec/selection docs/spec/ballot docs/spec/board docs/spec/witness
             docs/spec/reference docs/spec/box docs/spec/office

@@ -11,6 +11,7 @@ from evote.circle.blame import Opened, Verdict, judge
 from evote.circle.invitation import Expected, Invitation
 from evote.circle.messages import Posts, body_of, read_body, signed
 from evote.circle.seat import Seat
+from evote.crypto.boxes import BoxKey
 from evote.crypto.signing import SIGNATURE_BYTES, SigningKey
 from evote.errors import ProtocolError
 from evote.manifest import Draft, Group, KeyPolicy, Member
@@ -18,8 +19,8 @@ from evote.manifest.template import small
 
 Lie = Callable[[str, Posts], object]
 """Is given a round's name and everybody's items before they are posted, and changes the liar's."""
-EARLY = {3: 0, 4: 0, 5: 0, 6: 0, 7: 0}
-"""Size of the circle -> a seed with which `invited(size, batch=2)` finds its key in the first batch."""
+EARLY = {3: 96, 4: 134, 5: 21, 6: 120, 7: 36}
+"""Size of the circle -> a seed with which `invited(size)` finds its key in the first batch."""
 
 
 def bureau_of(size: int, parameters: str = "toy-512") -> Draft:
@@ -37,7 +38,9 @@ def bureau_of(size: int, parameters: str = "toy-512") -> Draft:
     return small(1_800_000_000).replace(mode="TEST", parameters=parameters, policy=policy)
 
 
-def invited(size: int, batch: int = 2, absent: Sequence[Expected] = (), observers: Sequence[str] = ()) -> Invitation:
+def invited(
+    size: int, batch: int = 8, absent: Sequence[Expected] = (), observers: Sequence[str] = ()
+) -> Invitation:
     """Return the same invitation every time."""
     draft = bureau_of(size + len(absent) - len(observers))
     return Invitation.of(draft, absent=absent, observers=observers).replace(nonce=bytes(32), batch=batch)
@@ -45,6 +48,14 @@ def invited(size: int, batch: int = 2, absent: Sequence[Expected] = (), observer
 
 def seeded(*what: object) -> bytes:
     return hashlib.sha256(repr(what).encode()).digest()
+
+
+def absentee(trustee: str) -> Expected:
+    """Return the keys of an absent holder, whose X25519 secret is `seeded("box", trustee)`."""
+    signing = SigningKey.from_seed(seeded("signing", trustee))
+    return Expected.make(
+        trustee=trustee, box_key=BoxKey(seeded("box", trustee)).public, signing_key=signing.public
+    )
 
 
 def flipped(data: bytes, bit: int = 0) -> bytes:
@@ -86,7 +97,9 @@ class Attempt:
 
     def sign(self, sender: int, name: str, items: Sequence[bytes]) -> bytes:
         transcript = self.seats[sender - 1].transcript
-        return signed(self.keys[sender], transcript.chains[-1], transcript.number, sender, body_of(name, items))
+        return signed(
+            self.keys[sender], transcript.chains[-1], transcript.number, sender, body_of(name, items)
+        )
 
     def round(self, carry: Callable[[int, list[bytes]], list[bytes]] = lambda _, all_: all_) -> None:
         """Hold a round; `carry` returns what each participant is shown."""

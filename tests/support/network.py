@@ -6,7 +6,8 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
 
 import pytest
 
@@ -74,3 +75,50 @@ def machine() -> Iterator[Machine]:
         pytest.skip(f"no network namespaces here: {error.stderr.strip()}")
     yield made
     made.remove()
+
+
+class Hall:
+    """Machines on one switch that leads nowhere else. The first has the switch, at `address`.
+
+    Where no namespaces can be made, they are all this machine, and `is_real` is false.
+    """
+
+    def __init__(self, names: Sequence[str]) -> None:
+        self._spaces = {one: f"evote-{os.getpid()}-{at}" for at, one in enumerate(names, 1)}
+        self.address, self.is_real = "198.18.0.1", True
+        hub, *others = self._spaces.values()
+        try:
+            for one in self._spaces.values():
+                _ip("netns", "add", one)
+            _ip("-n", hub, "link", "add", "cable", "type", "bridge")
+            for at, one in enumerate(others):
+                _ip(
+                    "-n",
+                    hub,
+                    "link",
+                    "add",
+                    f"port{at}",
+                    "type",
+                    "veth",
+                    "peer",
+                    "name",
+                    "cable",
+                    "netns",
+                    one,
+                )
+                _ip("-n", hub, "link", "set", f"port{at}", "master", "cable", "up")
+            for at, one in enumerate(self._spaces.values(), 1):
+                _ip("-n", one, "address", "add", f"198.18.0.{at}/24", "dev", "cable")
+                _ip("-n", one, "link", "set", "cable", "up")
+        except (OSError, subprocess.CalledProcessError):
+            self.remove()
+            self.address, self.is_real = "127.0.0.1", False
+
+    def inside(self, name: str) -> list[str]:
+        """Return what goes before a command to run it on a machine."""
+        return ["nsenter", f"--net=/run/netns/{self._spaces[name]}"] if self.is_real else []
+
+    def remove(self) -> None:
+        for one in self._spaces.values():
+            with suppress(OSError, subprocess.CalledProcessError):
+                _ip("netns", "delete", one)

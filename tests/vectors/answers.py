@@ -24,6 +24,11 @@ from evote.board.reader import LogReader
 from evote.board.tiles import TileEdge, entries_path, pack_entries, tile_path, tile_widths
 from evote.board.witness_protocol import Submission, judge_growth
 from evote.box.stores.roll import voter_salt
+from evote.circle.absent import fetched
+from evote.circle.invitation import Invitation
+from evote.circle.messages import read_body
+from evote.circle.seat import Seat
+from evote.crypto.boxes import BoxKey
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner, read_cosignatures
 from evote.crypto.fixed_base import chain_power, signed_power
 from evote.crypto.group import PublicKey, verification_base
@@ -690,6 +695,36 @@ def question_outcomes(given: Given) -> Gives:
     return {"outcome": plain(derive_outcome(election_of(given), counted, {}).questions[0])}
 
 
+def circles(given: Given) -> Gives:
+    invitation = read(Invitation, given["invitation"])
+    seats = [
+        Seat(invitation, me, bytes_of(one["secret"]), SigningKey.from_seed(bytes_of(one["signing_seed"])))
+        for me, one in enumerate(given["participants"], 1)
+    ]
+    rounds, shares = [], {}
+    while not (finished := seats[0].finished):
+        for seat in (one for one in seats if one.message is None):
+            if secret := seat.made()[1]:
+                shares[invitation.participants[seat.me - 1].trustee] = text_of(secret.key_share)
+            seat.vouch()
+        messages = [one.message for one in seats]
+        name = read_body(messages[0][64:], 1 << 20)[0].decode()
+        rounds.append({"name": name, "messages": [text_of(one) for one in messages]})
+        for seat in seats:
+            seat.hear(messages)
+    for public, one in zip(invitation.absent, given["absent"], strict=True):
+        secret = fetched(
+            finished.keys, finished.circle, finished.sent, public, BoxKey(bytes_of(one["box_secret"]))
+        )
+        shares[public.trustee] = text_of(secret)
+    return {
+        "rounds": rounds,
+        "keys": plain(finished.keys),
+        "circle": plain(finished.circle),
+        "shares": shares,
+    }
+
+
 ANSWERS: dict[str, Callable[[Given], Gives]] = {
     one.__name__.replace("_", "-"): one
     for one in (
@@ -698,7 +733,7 @@ ANSWERS: dict[str, Callable[[Given], Gives]] = {
         references, codes, qr_codes, receipts, note_keys, note_signatures, notes, checkpoints, cosigning, cosignatures,
         witness_requests, trees, inclusion, consistency, tile_names, tiles, logs, attendance, attendance_proofs, places, attendance_lists, merges,
         sums, decryption, decryption_proofs, decryption_shares, openings, results, seats, unions, seats_records, minutes, drawings,
-        ballot_plans, question_ballots, question_outcomes,
+        ballot_plans, question_ballots, question_outcomes, circles,
     )
 }  # fmt: skip
 """File name without `.json` -> what the library makes of a case."""

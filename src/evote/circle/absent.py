@@ -52,29 +52,35 @@ def expect_share(trustee: str, code: str, cost: SealingCost) -> ExpectedFile:
 def fetch_share(
     keys: KeyRecord, circle: CircleRecord, sent: Sent, file: ExpectedFile, code: str
 ) -> KeyShareSecret:
-    """Add up what the participants have sent, checking each part against its sender's commitments.
+    """Open an absent holder's file (KEY-9), and return what goes into their share file; see `fetched`."""
+    secret = unseal(file.sealed.box, code, file.public.to_bytes())
+    share = fetched(keys, circle, sent, file.public, BoxKey(secret[:32]))
+    return KeyShareSecret.make(key_share=share, signing_seed=secret[32:])
+
+
+def fetched(keys: KeyRecord, circle: CircleRecord, sent: Sent, public: Expected, own: BoxKey) -> bytes:
+    """Add up what the participants have sent, checking each part against its sender's commitments; secret.
 
     Args:
         keys: Verified, like `circle`.
         sent: Untrusted.
 
     Raises:
-        StateError: The code is wrong (KEY-9), or the circle used other keys for this holder (DKG-6).
+        StateError: The circle used other keys for this holder (DKG-6).
         FaultyTrustee: A participant has signed a wrong part; `subject` is their name (DKG-6).
     """
-    invitation, trustee, n = sent.invitation, file.public.trustee, keys.public_key.n
+    invitation, trustee, n = sent.invitation, public.trustee, keys.public_key.n
     transcript, posts = _read_deal(circle, sent)
-    if file.public not in invitation.absent:
+    if public not in invitation.absent or keys.trustee(trustee)[1].key != public.signing_key:
         raise StateError(
             "The circle did not send this share to these keys. If they are yours, somebody else may have the share: "
             "tell the bureau, which must make a new key.",
             check="DKG-6",
         )
-    secret = unseal(file.sealed.box, code, file.public.to_bytes())
     position, v = keys.trustee(trustee)[0], verification_base(keys.public_key, keys.clearing)
     start = sum(group.threshold for group in keys.groups[: position.group - 1])
     share = number(sent.rest) * (position.group == 1)
-    parts = opened_boxes(invitation, circle.attempt, trustee, BoxKey(secret[:32]), transcript.box_keys, posts)
+    parts = opened_boxes(invitation, circle.attempt, trustee, own, transcript.box_keys, posts)
     for sender, (part, items) in enumerate(zip(parts, posts, strict=True), 1):
         commitments = map(number, items[start : start + keys.groups[position.group - 1].threshold])
         wanted = product((power(one, mpz(position.member) ** k, n) for k, one in enumerate(commitments)), n)
@@ -89,7 +95,7 @@ def fetch_share(
         share += part
     if share >> keys.share_bits or secret_power(v, share, n) != position.verification_key:
         raise _not_sent()
-    return KeyShareSecret.make(key_share=encode_number(share, keys.share_bits // 8), signing_seed=secret[32:])
+    return encode_number(share, keys.share_bits // 8)
 
 
 def _read_deal(circle: CircleRecord, sent: Sent) -> tuple[Transcript, Posts]:

@@ -160,7 +160,9 @@ def without_small_factors(numbers: Mapping[int, mpz], bound: int) -> dict[int, m
         numbers = {}
         while some := dict(islice(left, _AT_ONCE)):
             rests = _remainders(primes, list(some.values()))
-            numbers |= {at: one for (at, one), rest in zip(some.items(), rests, strict=True) if gcd(one, rest) == 1}
+            numbers |= {
+                at: one for (at, one), rest in zip(some.items(), rests, strict=True) if gcd(one, rest) == 1
+            }
     return dict(numbers)
 
 

@@ -1,0 +1,13 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The benchmark of the circle runs."""
+
+from __future__ import annotations
+
+from benchmarks.circle import row, run
+
+
+def test_it_measures_every_participant() -> None:
+    found = run("toy-512", 3)
+    assert all(0 < search < whole for search, whole in zip(found.searching, found.seconds, strict=True))
+    assert found.rounds >= 11
+    assert row("toy-512", [found]).startswith("| 512 | 3 | ")

@@ -1,0 +1,306 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whoever lies in a circle is refused, and named by the opening."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Iterator
+from functools import cache
+from math import prod
+
+import gmpy2
+import pytest
+
+from evote.circle import modulus
+from evote.circle.absent import fetched
+from evote.circle.blame import Verdict, judge
+from evote.circle.messages import Posts, read_body
+from evote.circle.protocol import clearing_of, share_label
+from evote.circle.rounds import number
+from evote.crypto.boxes import BoxKey
+from evote.crypto.group import PublicKey, verification_base
+from evote.crypto.integers import mpz
+from evote.crypto.primes import small_primes
+from evote.crypto.transcript import framed_digest, u32
+from evote.errors import EvoteError, FaultyTrustee, StateError
+from evote.proofs.modulus import root_challenges, square_challenges
+from evote.verify.keys import verify_circle
+from support.circle import EARLY, Attempt, absentee, flipped, invited, seeded
+
+SIZES = [3, 4, *(pytest.param(size, marks=pytest.mark.slow) for size in (5, 6, 7))]
+SEARCH = ("products", "tests")
+
+
+@cache
+def honest(size: int) -> Attempt:
+    return Attempt(invited(size), EARLY[size]).run()
+
+
+def items_of(message: bytes) -> list[bytes]:
+    return read_body(message[64:], 1 << 20)[1]
+
+
+def lying(size: int, liar: int, when: str, place: int, bit: int = 0) -> Attempt:
+    """Return an attempt in which one bit of one item is changed, once, and signed."""
+    left = [when]
+
+    def lie(name: str, posts: Posts) -> None:
+        if name in left:
+            left.clear()
+            posts[liar - 1][place] = flipped(posts[liar - 1][place], bit)
+
+    return Attempt(invited(size), EARLY[size], liar, lie)
+
+
+def box_key(attempt: Attempt, participant: int) -> BoxKey:
+    return BoxKey(framed_digest("evote/v1/circle-x25519", [attempt.secrets[participant]]))
+
+
+def resealed(attempt: Attempt, reader: bytes, box: bytes, label: tuple[bytes, ...], shift: int) -> bytes:
+    own = box_key(attempt, attempt.liar)
+    content = own.open(reader, box, *label)
+    return own.seal(reader, int(number(content) + shift).to_bytes(len(content)), *label)
+
+
+@pytest.mark.parametrize("size", range(3, 8))
+@pytest.mark.parametrize(
+    ("when", "place", "check"),
+    [
+        ("confirm", -1, "DKG-2"),
+        ("roots", 0, "DKG-3"),
+        ("roots", -1, "DKG-4"),  # a summand of aq + r
+        ("first pieces", 0, "DKG-4"),
+        ("first pieces", -1, "DKG-5"),  # of theta
+        ("second pieces", 0, "DKG-4"),
+        ("second pieces", -1, "DKG-5"),  # of e
+        ("deal", 0, "DKG-5"),  # a commitment
+        ("deal", "root", "DKG-5"),
+        ("deal", -1, "DKG-6"),
+        ("accept", 0, "DKG-7"),
+    ],
+)
+def test_each_lie_is_refused_by_its_check(size: int, when: str, place: int | str, check: str) -> None:
+    attempt = lying(size, 1, when, -size - 1 if place == "root" else place).run()
+    assert attempt.checks == {check}
+    assert attempt.verdict() == Verdict("lie", (1,), when)
+
+
+@pytest.mark.parametrize("size", range(3, 8))
+@pytest.mark.parametrize(("when", "check"), [("parts", "DKG-2"), ("deal", "DKG-6")])
+def test_a_box_with_another_part_or_share(size: int, when: str, check: str) -> None:
+    def lie(name: str, posts: Posts) -> None:
+        if name == when:
+            seen = attempt.seats[0].transcript
+            parts = seen.attempt, b"parts", u32(2), u32(size)
+            label = parts if when == "parts" else share_label(seen.attempt, f"h{size}", 2)
+            posts[1][-1] = resealed(attempt, seen.box_keys[-1], posts[1][-1], label, 1)
+
+    (attempt := Attempt(invited(size), EARLY[size], 2, lie)).run()
+    assert attempt.checks == {check}
+    assert attempt.verdict() == Verdict("lie", (2,), when)
+
+
+@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("when", SEARCH)
+def test_who_spoils_the_search_is_named(size: int, when: str) -> None:
+    def lie(name: str, posts: Posts) -> None:
+        if name == when:
+            posts[1][:] = map(flipped, posts[1])
+
+    attempt = Attempt(invited(size, batch=460), 0, 2, lie).run()
+    assert attempt.checks == {"DKG-8"}
+    assert attempt.verdict() == Verdict("lie", (2,), when)
+
+
+def fields(size: int, every: int) -> Iterator[tuple[str, int, int, int]]:
+    """Yield round, sender, place and a bit of items that are not empty: all, or every round's last and a few more."""
+    chance = random.Random(size)
+    for name, messages in honest(size).rounds:
+        for sender, message in enumerate(messages, 1):
+            for place, item in enumerate(items := items_of(message)):
+                if item and ((sender, place) == (size, len(items) - 1) or chance.randrange(every) == 0):
+                    yield name, sender, place, chance.randrange(8 * len(item))
+
+
+@pytest.mark.parametrize(
+    ("size", "every"),
+    [(3, 40), (4, 80), *(pytest.param(size, 1, marks=pytest.mark.slow) for size in range(3, 8))],
+)
+def test_any_field_with_one_bit_changed_and_signed(size: int, every: int) -> None:
+    """In the search, a wrong item only spoils a candidate; it is named if the attempt is opened."""
+    for name, liar, place, bit in fields(size, every):
+        attempt = lying(size, liar, name, place, bit).run("first pieces" if name in SEARCH else "")
+        if name == "joined":  # after which nobody opens
+            assert {(one.check, one.subject) for one in attempt.refused.values()} == {
+                ("DKG-9", f"Holder {liar}")
+            }
+        elif (name, place) == ("keys", 1):  # it then fails its own signature
+            assert [f"Holder {liar} " in str(one) for one in attempt.refused.values()] == [True] * size
+        else:
+            assert attempt.refused or name in SEARCH, (name, liar, place, bit)
+            assert attempt.verdict() == Verdict("lie", (liar,), name), (place, bit)
+
+
+@pytest.mark.parametrize("size", range(3, 8))
+def test_a_bit_changed_on_the_way_is_refused_and_blames_nobody(size: int) -> None:
+    chance = random.Random(size)
+    for name, _ in honest(size).rounds:
+        attempt, sender = Attempt(invited(size), EARLY[size]).run(name), chance.randrange(size)
+
+        def carry(_: int, messages: list[bytes], sender: int = sender) -> list[bytes]:
+            messages[sender] = flipped(messages[sender], chance.randrange(1 << 30))
+            return messages
+
+        attempt.round(carry)
+        assert [one.check for one in attempt.refused.values()] == ["DKG-1"] * size
+        assert f"Holder {sender + 1} " in str(attempt.refused[(sender + 1) % size + 1])
+        assert name == "keys" or attempt.verdict() == Verdict("nobody")
+
+
+@pytest.mark.parametrize("size", range(3, 8))
+def test_two_messages_for_one_round_name_their_signer(size: int) -> None:
+    attempt = Attempt(invited(size), EARLY[size]).run("products")
+    name, posts = attempt.said()
+    other = attempt.sign(2, name, [flipped(posts[1][0]), *posts[1][1:]])
+    attempt.round(lambda me, messages: [messages[0], other, *messages[2:]] if me == 1 else messages)
+    attempt.round()
+    assert attempt.checks == {"DKG-1"}
+    assert attempt.verdict() == Verdict("two messages", (2,))
+
+
+def test_who_does_not_open_is_named_and_a_false_secret_is_a_lie() -> None:
+    opened = lying(4, 3, "roots", -1).run().opened()
+    silent = [*opened.openings[:2], b"", opened.openings[3]]
+    assert judge(opened.replace(openings=silent)) == Verdict("unopened", (3,))
+    attempt = lying(4, 3, "roots", -1).run()
+    attempt.seats[2]._secret = bytes(32)
+    assert attempt.verdict() == Verdict("lie", (3,), "keys")
+
+
+def test_who_has_signed_for_the_key_never_opens_it() -> None:
+    attempt = Attempt(invited(3), EARLY[3]).run("joined")
+    assert not [one for one in attempt.secrets.values() if one in b"".join(attempt.opened().openings)]
+
+
+def test_an_absent_holder_names_who_sent_a_wrong_part() -> None:
+    away = absentee("h4")
+
+    def lie(name: str, posts: Posts) -> None:
+        if name == "deal":
+            label = share_label(attempt.seats[0].transcript.attempt, "h4", 2)
+            posts[1][-1] = resealed(attempt, away.box_key, posts[1][-1], label, 1)
+
+    attempt = Attempt(invited(3, absent=[away]), 35, 2, lie)
+    made = attempt.run().seats[0].finished
+    with pytest.raises(FaultyTrustee) as refusal:
+        fetched(made.keys, made.circle, made.sent, away, BoxKey(seeded("box", "h4")))
+    assert (refusal.value.check, refusal.value.subject) == ("DKG-6", "Holder 2")
+    with pytest.raises(StateError, match="somebody else may have the share"):
+        fetched(
+            made.keys,
+            made.circle,
+            made.sent,
+            away.replace(box_key=BoxKey(bytes(32)).public),
+            BoxKey(bytes(32)),
+        )
+
+
+def test_the_circle_file_needs_everybody_as_themselves() -> None:
+    made = honest(4).seats[0].finished
+    first, *others = made.circle.participants
+    for change in (
+        {"participants": others},
+        {"participants": [*others, first]},
+        {"participants": [first.replace(name="Another"), *others]},
+        {"participants": [first.replace(trustee=""), *others]},
+        {"participants": [first.replace(signature=flipped(first.signature)), *others]},
+        {"attempt": bytes(32)},
+        {"keys": bytes(32)},
+        {"accepts_unreviewed": True},
+    ):
+        with pytest.raises(EvoteError) as refusal:
+            verify_circle(made.keys, made.circle.replace(**change))
+        assert refusal.value.check == "DKG-9"
+
+
+class OwnModulus:
+    """Participant 1 posts last in every round, and puts in a modulus in which they can take logarithms.
+
+    They use only their own secret and what is posted.
+    """
+
+    def __init__(self, size: int) -> None:
+        chance, primes = random.Random(0), [one for one in small_primes() if 1024 < one < 4096]
+        chance.shuffle(primes)
+        self.factors = [self._smooth(chance, primes[at::2], rest) for at, rest in enumerate((3, 7))]
+        self.attempt = Attempt(invited(size), 0, 1, self)
+        self.n = prod(2 * prod(one) + 1 for one in self.factors)
+        self.key = PublicKey(self.attempt.invitation.sizes, mpz(self.n))
+        self.order, self.rest = prod(map(prod, self.factors)), 0
+
+    @staticmethod
+    def _smooth(chance: random.Random, primes: list[int], rest: int) -> list[int]:
+        while True:
+            p = 2 * prod(some := chance.sample(primes, 23)) + 1
+            if p >> 254 == 3 and p % 8 == rest and gmpy2.is_prime(p):
+                return some
+
+    def _logarithm(self, base: int, value: int) -> int:
+        found = 0
+        for r in (r for one in self.factors for r in one):
+            cofactor = self.order // r
+            g, h = pow(base, cofactor, self.n), pow(value, cofactor, self.n)
+            x, reached = 0, 1
+            while reached != h:
+                x, reached = x + 1, reached * g % self.n
+            found += x * cofactor * pow(cofactor, -1, r)
+        return found % self.order
+
+    def _theirs(self, posts: Posts, place: int, who: list[int]) -> int:
+        return prod(int.from_bytes(posts[j - 1][place]) for j in who if posts[j - 1][place]) % self.n
+
+    def __call__(self, name: str, posts: Posts) -> None:
+        n, own, invitation = self.n, posts[0], self.attempt.invitation
+        others, people = invitation.circle.others, list(invitation.circle.people)
+        if name == "products":
+            own[0] = ((n - sum(int.from_bytes(one[0]) for one in posts[1:])) % 2**512).to_bytes(64)
+        elif name in ("tests", "roots"):
+            for place, y in enumerate(square_challenges(self.key, 1 if name == "tests" else 128)):
+                below = self._theirs(posts, place, [j for j in people[1:] if j not in others])
+                root = pow(int(y), (self.order + 1) // 2, n)
+                own[place] = (self._theirs(posts, place, others) * pow(below * root, -1, n) % n).to_bytes(64)
+        elif name == "second pieces":
+            self.rest = (sum(int.from_bytes(one[-1]) for one in posts) + pow(n, -1, 2**768)) % 2**768
+        elif name == "deal":
+            self._mend_the_deal(posts, people)
+
+    def _mend_the_deal(self, posts: Posts, people: list[int]) -> None:
+        n, own, invitation, seen = self.n, posts[0], self.attempt.invitation, self.attempt.seats[0].transcript
+        v, d = int(verification_base(self.key, clearing_of(invitation))), pow(n, -1, 4 * self.order)
+        committed = self._theirs(posts, 0, people) * self._theirs(posts, 1, people) * pow(v, self.rest, n)
+        shift = (d - self._logarithm(v, committed)) % self.order
+        own[0] = (int.from_bytes(own[0]) * pow(v, shift, n) % n).to_bytes(64)
+        boxes = len(own) - len(people)
+        for place, gamma in enumerate(map(int, root_challenges(self.key)), boxes - 8):
+            mended = pow(gamma, d - self.rest, n) * pow(self._theirs(posts, place, people[1:]), -1, n)
+            own[place] = (mended % n).to_bytes(64)
+        for at in (0, 1):  # the first group
+            label = share_label(seen.attempt, f"h{at + 1}", 1)
+            own[boxes + at] = resealed(self.attempt, seen.box_keys[at], own[boxes + at], label, shift)
+
+
+@pytest.mark.parametrize("size", range(3, 8))
+def test_a_chosen_modulus_is_refused(size: int) -> None:
+    attempt = OwnModulus(size).attempt.run()
+    assert (attempt.checks, attempt.rounds[-1][0]) == ({"DKG-4"}, "second pieces")
+    assert attempt.verdict() == Verdict("lie", (1,), "products")
+
+
+@pytest.mark.parametrize("size", [3, 6])
+def test_without_dkg_4_the_chosen_modulus_passes_everything_else(size: int, monkeypatch) -> None:
+    monkeypatch.setattr(modulus, "verify_product", lambda _: None)
+    liar = OwnModulus(size)
+    assert liar.attempt.run().refused == {}
+    assert liar.attempt.seats[1].finished.keys.public_key.n == liar.n
+    with pytest.raises(AssertionError):
+        test_a_chosen_modulus_is_refused(size)
