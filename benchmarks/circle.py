@@ -8,7 +8,6 @@ The search is a lottery, so the time for the expected number of candidates is gi
 The product of the small primes is made once for all, which saves each of them under a second.
 """
 
-# ruff: noqa: T201
 from __future__ import annotations
 
 import argparse
@@ -92,6 +91,11 @@ def row(parameters: str, runs: Sequence[Run]) -> str:
     )
 
 
+def _say(line: str) -> None:
+    sys.stdout.write(f"{line}\n")
+    sys.stdout.flush()
+
+
 def main() -> None:
     """Print a table."""
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
@@ -99,16 +103,16 @@ def main() -> None:
     parser.add_argument("--workers", type=int, default=1, help="runs at once")
     parser.add_argument("--parameters", nargs="+", default=list(MOST_SECONDS))
     options = parser.parse_args()
-    print(f"{machine()}\n\nMeans of {options.runs} runs, for the busiest participant.\n")
-    print(
+    _say(f"{machine()}\n\nMeans of {options.runs} runs, for the busiest participant.\n")
+    _say(
         "| bits | people | seconds | range | candidates | seconds, if as many as expected | messages | MB posted |"
     )
-    print("|---" * 8 + "|")
+    _say("|---" * 8 + "|")
     with ProcessPoolExecutor(options.workers) as pool:
         for parameters in options.parameters:
             for size in (3, 6):
                 runs = pool.map(run, [parameters] * options.runs, [size] * options.runs)
-                print(row(parameters, list(runs)), flush=True)
+                _say(row(parameters, list(runs)))
 
 
 if __name__ == "__main__":

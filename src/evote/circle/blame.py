@@ -32,6 +32,8 @@ from evote.encoding import Bytes, Document, Field
 from evote.errors import ProtocolError
 
 _SEEN: Final = 32 + SIGNATURE_BYTES
+_NO_TESTS: Final = hashlib.sha256(body_of("tests", [])).digest()
+"""Apart from this one, only the body that accepts a key is the same from everybody."""
 
 
 class Opened(Document):
@@ -101,10 +103,9 @@ def judge(opened: Opened) -> Verdict:
     rounds, twice = _agreed(transcript, [transcript.view, *(one.view for one in openings.values())])
     if twice:
         return Verdict("two messages", twice)
-    if len(set(rounds[-1])) == 1 and len(rounds) > 1:  # all had accepted, after which nobody need open
-        return Verdict("nobody")
     if unopened := tuple(j for j in people if j not in openings or not openings[j].secret):
-        return Verdict("unopened", unopened)
+        accepted = any(len(set(one)) == 1 and one[0] != _NO_TESTS for one in rounds)
+        return Verdict("nobody") if accepted else Verdict("unopened", unopened)
     return _first_lie(transcript, openings, rounds)
 
 

@@ -52,13 +52,11 @@ class Terminal(Front):
     def tell(self, text: Phrase) -> None:
         dialogue.tell(text)
 
-<<<<<<< HEAD
     def show_command(self, command: Phrase) -> None:
         dialogue.show_command(command)
-=======
+
     def rest(self, seconds: float) -> None:
         time.sleep(seconds)
->>>>>>> 30acd44 (Make the key in a circle, without a dealer)
 
     def tell_each(self, items: Sequence[Phrase | str]) -> None:
         for item in items:
