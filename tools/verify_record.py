@@ -274,7 +274,9 @@ evote/keys  =REAL|TEST mode; text parameters; =dealer|distributed ceremony; byte
 holders  id id; 1-20 threshold size; modn*1-20 commitments; holder*1-60 trustees
 holder  1-20 index; id id; text name role; digest key
 certificate  modn*0-16 roots; modn*0-256 square_roots
-evote/circle  2-2 version; digest attempt keys; bool accepts_unreviewed; voucher*3-9 participants
+evote/circle  2-2 version; digest attempt keys; bool accepts_unreviewed; voucher*3-9 participants;
+    absence*0-600 absent
+absence  id trustee; bytes64 signature
 voucher  text name; id? trustee; digest key; bytes64 signature
 evote/drill  digest keys; evote/drill-contribution*0-200 contributions; evote/drill-shares*0-200 shares;
     modn*48-48 roots
@@ -970,6 +972,9 @@ class Verifier:
         named = [part for p in people for part in (p.name, p.trustee, p.key)]
         message = H("circle-joined", circle.attempt, self.keys.sha, bytes([circle.accepts_unreviewed]), *named)
         check(all(signed(p.key, message, p.signature) for p in people), at)
+        check(sorted(p.trustee for p in (*people, *circle.absent) if p.trustee) == sorted(self.trustees), at)
+        for one in circle.absent:
+            check(signed(self.trustees[one.trustee].key, H("circle-absent", one.trustee), one.signature), at)
         self.notes.append(f"key made by a circle, they state: {', '.join(p.name for p in people)}")
 
     def drill(self) -> None:

@@ -49,6 +49,8 @@ Published objects, such as a `Draft` or a `Contest`, are frozen: build one with 
 def commands(command: click.Command = main, *path: str) -> Iterator[str]:
     """Yield the English help of a command and of those below it."""
     shown = CliRunner().invoke(main, ["--lang", "en", *path, "--help"], prog_name="evote", terminal_width=84)
+    if shown.exit_code:
+        raise RuntimeError(path) from shown.exception
     yield " ".join(["###" if path[1:] else "##", "evote", *path])
     yield f"```text\n{shown.output}```"
     if isinstance(command, click.Group):

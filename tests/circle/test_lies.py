@@ -21,6 +21,7 @@ from evote.crypto.boxes import BoxKey
 from evote.crypto.group import PublicKey, verification_base
 from evote.crypto.integers import mpz
 from evote.crypto.primes import small_primes
+from evote.crypto.signing import SigningKey
 from evote.crypto.transcript import framed_digest, u32
 from evote.errors import EvoteError, FaultyTrustee, StateError
 from evote.proofs.modulus import root_challenges, square_challenges
@@ -190,7 +191,7 @@ def test_an_absent_holder_names_who_sent_a_wrong_part() -> None:
             label = share_label(attempt.seats[0].transcript.attempt, "h4", 2)
             posts[1][-1] = resealed(attempt, away.box_key, posts[1][-1], label, 1)
 
-    attempt = Attempt(invited(3, absent=[away]), 35, 2, lie)
+    attempt = Attempt(invited(3, absent=[away]), 21, 2, lie)
     made = attempt.run().seats[0].finished
     with pytest.raises(FaultyTrustee) as refusal:
         fetched(made.keys, made.circle, made.sent, away, BoxKey(seeded("box", "h4")))
@@ -220,6 +221,24 @@ def test_the_circle_file_needs_everybody_as_themselves() -> None:
     ):
         with pytest.raises(EvoteError) as refusal:
             verify_circle(made.keys, made.circle.replace(**change))
+        assert refusal.value.check == "DKG-9"
+
+
+def test_one_holder_cannot_vouch_alone_for_a_key_that_an_observer_has_opened() -> None:
+    attempt = honest(4)
+    made, invented = attempt.seats[0].finished, [SigningKey.generate() for _ in range(3)]
+    first, *others = made.circle.participants
+    people = [
+        first,
+        *(one.replace(trustee="", key=key.public) for one, key in zip(others, invented, strict=True)),
+    ]
+    claimed = [{"trustee": one.trustee, "signature": one.signature} for one in others]
+    for absent in ([], claimed):
+        forged = made.circle.replace(participants=people, absent=absent)
+        signatures = [key.sign(forged.statement()) for key in (attempt.keys[1], *invented)]
+        signed = [one.replace(signature=signature) for one, signature in zip(people, signatures, strict=True)]
+        with pytest.raises(EvoteError) as refusal:
+            verify_circle(made.keys, forged.replace(participants=signed))
         assert refusal.value.check == "DKG-9"
 
 

@@ -20,7 +20,7 @@ from evote.circle.meeting import Meeting, Refused, await_invitation
 from evote.circle.messages import read_body
 from evote.circle.relay import Relay, serving
 from evote.circle.seat import Seat
-from evote.errors import StateError
+from evote.errors import ProtocolError, StateError, WrongFile
 from evote.keys.ceremony import is_key_dealt, read_keys
 from support.circle import EARLY, Attempt, bureau_of, flipped, invited
 from support.honest_server import tree
@@ -78,9 +78,7 @@ def test_killed_at_any_step_nothing_is_written_and_nothing_is_used_again(
             process.wait()
             assert tree(room.base / "h1") == before
             messages = [relay.read("", number, 1, 0) for number in range(1, last + 1)]
-            said += [
-                item for one in messages for item in set(read_body(one[64:], 1 << 20)[1]) if len(item) >= 32
-            ]
+            said += {item for one in messages for item in read_body(one[64:], 1 << 20)[1] if len(item) >= 32}
             assert room.join("h1", "--relay", address).wait(120) == 1
             assert "An attempt is never resumed" in room.said("h1")
     assert len(set(said)) == len(said)
@@ -89,7 +87,8 @@ def test_killed_at_any_step_nothing_is_written_and_nothing_is_used_again(
 def test_a_killed_relay_leaves_no_key_and_the_next_attempt_makes_one(room: Room) -> None:
     relay, address = room.relay("127.0.0.1")
     waiting = room.join("h1", "--relay", address)
-    until(lambda: "waiting for" in room.said("h1"))
+    client = RelayClient(address)
+    until(lambda: client.senders(name_of(await_invitation(client, nap)), 1))
     relay.kill()
     relay.wait()
     assert not is_key_dealt(room.office.folder)
@@ -152,56 +151,82 @@ def test_one_stick_that_is_in_one_machine_at_a_time(tmp_path: Path) -> None:
     assert passes[0] <= 10 * 4
 
 
-def test_the_relay_keeps_its_places_and_limits() -> None:
-    relay = Relay(invitation := invited(3))
+def test_the_relay_takes_only_what_is_signed_for_its_place() -> None:
+    relay, attempt = Relay(invitation := invited(3)), Attempt(invited(3)).run("confirm")
+    (_, first), (_, second) = attempt.rounds
     with serving(relay, "127.0.0.1", 0) as address:
         client, name = RelayClient(address), name_of(invitation)
-        client.post(name, 1, 1, b"first")
-        client.post(name, 1, 1, b"first")
+        client.post(name, 1, 1, first[0])
+        client.post(name, 1, 1, first[0])
         for arguments, error in (
-            ((name, 1, 1, b"second"), StateError),
-            (("0" * 16, 1, 2, b"x"), StateError),
-            ((name, 2, 1, b"early"), Away),
-            ((name, 1, 4, b"stranger"), Away),
+            ((name, 1, 1, Seat(invitation, 1).message), StateError),
+            (("0" * 16, 1, 2, first[1]), StateError),
+            ((name, 2, 1, second[0]), ProtocolError),
+            ((name, 1, 4, first[1]), ProtocolError),
+            ((name, 1, 2, first[2]), ProtocolError),
+            ((name, 0, 3, b"x"), ProtocolError),
             ((name, 1, 2, bytes(5 << 20)), Away),
         ):
             with pytest.raises(error):
                 client.post(*arguments)
+        for sender in (2, 3):
+            client.post(name, 1, sender, first[sender - 1])
+        with pytest.raises(ProtocolError):
+            client.post(name, 0, 3, attempt.seats[1].opening())
+        client.post(name, 0, 3, attempt.seats[2].opening())
         with closing(http.client.HTTPConnection(address)) as connection:
             connection.request("GET", "/../invitation")
             assert connection.getresponse().status == 404
-        assert (client.senders(name, 1), client.senders(name, 2), client.read(name, 1, 1, 9)) == (
-            {1},
-            set(),
-            b"first",
-        )
-        assert client.read(name, 1, 1, 3) == b""
+        assert [client.senders(name, one) for one in range(3)] == [{3}, {1, 2, 3}, set()]
+        assert (client.read(name, 1, 1, 999), client.read(name, 1, 1, 3)) == (first[0], b"")
+
+
+def test_a_link_on_the_stick_is_not_followed(tmp_path: Path) -> None:
+    (tmp_path / "circle").symlink_to(tmp_path)
+    with pytest.raises(WrongFile):
+        Stick(tmp_path).invite(invited(3))
+
+
+def test_an_absent_holders_keys_serve_one_key_and_the_office_may_take_part(tmp_path: Path) -> None:
+    with closing(Room(tmp_path, bureau_of(4))) as room:
+        room.succeed("h4", "ceremony", "expect", "election", "--as", "h4", *room.own)
+        absent = ("--absent", room.base / "h4" / "election")
+        relay, address = room.relay("127.0.0.1", *absent)
+        own = ("ceremony", "join", room.office.folder, "--as", "h1", "--relay", address, *room.own, "--yes")
+        joined = [
+            room.start("h1", *own),
+            room.join("h2", "--relay", address),
+            room.join("h3", "--relay", address),
+        ]
+        assert [one.wait(120) for one in (*joined, relay)] == [0] * 4
+        assert room.start("office", "ceremony", "relay", "election", "--again", *absent).wait(120) == 1
+        assert "they must prepare new ones" in room.said("office")
 
 
 def test_the_guided_sessions_make_a_key_by_stick(room: Room) -> None:
     (stick := room.base / "stick").mkdir()
     office = Terminal(room.base / "office", "ceremony", "election")
-    office.answer("Is all of this correct?", "yes")
-    office.answer("Do without a dealer", "3")
-    office.answer("one USB stick that goes round", "3")
-    office.answer("accept this, and the unreviewed protocol?", "yes")
+    office.answer("Is all of this correct? (yes/no)", "yes")
+    office.answer("Your choice (number):", "3")
+    office.answer("Your choice (number):", "3")
+    office.answer("accept this, and the unreviewed protocol? (yes/no)", "yes")
     office.answer("Folder on the stick:", str(stick))
     others = [room.join(one, "--medium", stick) for one in ("h2", "h3")]
     holder = Terminal(room.base / "h1", "ceremony", "election")
-    holder.answer("with the stick that goes round", "2")
+    holder.answer("Your choice (number):", "2")
     holder.answer("Folder on the stick:", str(stick))
-    holder.answer("Do you agree?", "yes")
-    holder.answer("Who are you?", "1")
+    holder.answer("Do you agree? (yes/no)", "yes")
+    holder.answer("Your choice (number):", "1")
     holder.answer_hidden("(hidden):", "brume tilleul 47 cargo vitrail")
     holder.answer_hidden("again", "brume tilleul 47 cargo vitrail")
-    holder.answer("Is it the same on every machine?", "yes")
-    holder.see("Holder 1")
+    holder.answer("Is it the same on every machine? (yes/no)", "yes")
+    holder.answer("Enter")
     holder.answer("Its folder:", str(room.base / "h1"))
     holder.see("Switch this machine off")
     assert [holder.end(), *(one.wait(120) for one in others)] == [0] * 3
     office.see("Each share is checked: first round")
-    office.answer("Who is next?", "1")
-    office.answer("Open shares here all the same?", "no")
+    office.answer("Your choice (number):", "1")
+    office.answer("Open shares here all the same? (yes/no)", "no")
     office.kill()
     assert read_keys(room.office.folder).is_distributed
     assert (room.base / "h1" / "h1.share").exists()

@@ -5,8 +5,10 @@ from __future__ import annotations
 
 import ast
 import json
+import shutil
 import time
 from collections.abc import Iterator
+from contextlib import closing
 from html import unescape
 from html.parser import HTMLParser
 from pathlib import Path
@@ -16,13 +18,17 @@ import httpx
 import pytest
 from babel.messages.pofile import read_po
 
+from circle.room import Room, until
 from evote import Office
 from evote.errors import StateError
+from evote.keys.ceremony import read_keys
+from evote.keys.share_file import read_share_file
 from evote.languages import CATALOGUES
 from evote.manifest.kinds import KINDS
 from evote.manifest.template import cspm_2024, small
 from evote.office.setup import voter_ids
 from evote.trial.bureau import hold_ceremony
+from support.circle import bureau_of
 from support.desk import HOLDERS, PDF, Laptop, laptop
 from voting_site.digests import PACKAGE
 
@@ -367,6 +373,48 @@ def test_a_trustees_desk_shows_what_is_due_and_nothing_else(visitors: list[Visit
     trustee.answer({"secret": codes["petit"]})
     assert "Signed by Claire Petit" in trustee.text
     assert [name for name, _ in office.collect(stick).brought] == ["Claire Petit"]
+
+
+def test_a_circle_on_the_desks(visitors: list[Visitor], tmp_path: Path) -> None:
+    """The bureau's desk is the relay, one holder uses a desk, and two use commands."""
+    bureau, own = visitors
+    with closing(Room(tmp_path, bureau_of(3))) as room:
+        shutil.copytree(room.office.folder, bureau.machine.folder / "circle")
+        bureau.go("elections/circle/")
+        bureau.send(to="do/ceremony/")
+        bureau.wait()
+        bureau.choose("Yes")
+        assert "In a circle no machine ever has it" in bureau.text
+        bureau.choose("Do without a dealer")
+        bureau.choose("Begin, over the local network")
+        assert "could take the key unseen" in bureau.text
+        assert "Holder 1, Holder 2" in bureau.text
+        bureau.send({"way": "0"})
+        until(lambda: bureau.go(str(bureau.page.url)) or "joins with this address" in bureau.text)
+        joined = [room.join(one, "--relay", "127.0.0.1") for one in ("h2", "h3")]
+
+        shutil.copytree(room.base / "h1" / "election", own.machine.folder / "circle")
+        own.go("elections/circle/")
+        own.send(to="do/trustee/")
+        own.wait()
+        own.choose("Join the circle over the local network")
+        own.answer({"text": "127.0.0.1"})
+        own.choose("Yes")
+        own.choose("Holder 1")
+        own.answer(dict.fromkeys(("secret", "again"), HOLDERS["Anne Lefèvre"]))
+        assert "Fingerprint of this attempt" in own.text
+        own.choose("Yes")
+        own.answer({"typed": "", "path": str(tmp_path / "h1")})
+        assert "Switch this machine off" in own.text
+        own.answer()
+        assert [one.wait(120) for one in joined] == [0, 0]
+    bureau.wait()
+    assert "Fingerprint of the public key" in bureau.text
+    bureau.send({"pause": ""})
+    assert (
+        read_share_file(tmp_path / "h1" / "h1.share").header.keys == read_keys(bureau.office.folder).digest()
+    )
+    assert not list(bureau.office.folder.rglob("*.share"))
 
 
 def test_an_election_travels_whole_once_and_without_its_shares(visitors: list[Visitor]) -> None:

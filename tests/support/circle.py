@@ -52,9 +52,8 @@ def seeded(*what: object) -> bytes:
 
 def absentee(trustee: str) -> Expected:
     """Return the keys of an absent holder, whose X25519 secret is `seeded("box", trustee)`."""
-    signing = SigningKey.from_seed(seeded("signing", trustee))
-    return Expected.make(
-        trustee=trustee, box_key=BoxKey(seeded("box", trustee)).public, signing_key=signing.public
+    return Expected.of(
+        trustee, BoxKey(seeded("box", trustee)), SigningKey.from_seed(seeded("signing", trustee))
     )
 
 

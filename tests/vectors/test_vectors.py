@@ -82,6 +82,12 @@ def test_the_second_verifier_gives_the_same_verdicts(name: str) -> None:
         assert rule == case["check"] or {rule, case["check"]} in READING, case["change"]
 
 
+def test_a_second_program_gives_the_bytes_of_the_circles() -> None:
+    command = [sys.executable, ROOT / "tools" / "circle_attempt.py", FOLDER / "circles.json"]
+    run = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert run.returncode == 0, run.stdout + run.stderr
+
+
 def test_the_vectors_do_not_change_when_they_are_made_again() -> None:
     run = subprocess.run(
         [sys.executable, "tests/vectors/make.py", "--check"],

@@ -39,11 +39,7 @@ class ExpectedFile(Document):
 def expect_share(trustee: str, code: str, cost: SealingCost) -> ExpectedFile:
     """Make an absent holder's keys; its `public` part goes to the office."""
     secret = secrets.token_bytes(64)
-    public = Expected.make(
-        trustee=trustee,
-        box_key=BoxKey(secret[:32]).public,
-        signing_key=SigningKey.from_seed(secret[32:]).public,
-    )
+    public = Expected.of(trustee, BoxKey(secret[:32]), SigningKey.from_seed(secret[32:]))
     return ExpectedFile.make(
         public=public, sealed=SealedSecret.of(seal(secret, code, public.to_bytes(), cost=cost))
     )
@@ -112,7 +108,10 @@ def _read_deal(circle: CircleRecord, sent: Sent) -> tuple[Transcript, Posts]:
         ):
             raise _not_sent()
         posts.append(items)
-    if transcript.attempt != circle.attempt:
+    if (transcript.attempt, transcript.signing_keys) != (
+        circle.attempt,
+        [one.key for one in circle.participants],
+    ):
         raise _not_sent()
     return transcript, posts
 

@@ -15,7 +15,6 @@ from typing import Annotated, ClassVar, Final, Literal
 
 from evote.circle.invitation import Invitation
 from evote.circle.messages import (
-    OPENING,
     Seen,
     Transcript,
     body_of,
@@ -23,7 +22,6 @@ from evote.circle.messages import (
     most_rounds,
     next_chain,
     read_body,
-    seen_of,
 )
 from evote.circle.protocol import steps
 from evote.circle.seat import Messages
@@ -46,6 +44,21 @@ class Opened(Document):
     invitation: Invitation
     first: Messages
     openings: Annotated[tuple[Bytes, ...], Field(min_length=3, max_length=9)]
+
+    def transcript(self) -> Transcript:
+        """Return round 1, checked. Anybody can make one up: only its fingerprint ties it to people."""
+        self.invitation.verify()
+        transcript = Transcript(self.invitation)
+        if not len(self.first) == len(self.openings) == len(self.invitation.participants):
+            raise ProtocolError(
+                "A message has the wrong number of items, or one that is out of range.", check="DKG-1"
+            )
+        try:
+            transcript.add(self.first)
+        except ProtocolError:
+            if not transcript.first:
+                raise
+        return transcript
 
 
 @dataclass(frozen=True)
@@ -72,9 +85,7 @@ class Opening:
 
 def read_opening(transcript: Transcript, sender: int, message: bytes) -> Opening | None:
     """Return an opening, if this participant has signed it for this attempt."""
-    if not transcript.first or not is_signed(
-        transcript.signing_keys[sender - 1], transcript.attempt, OPENING, sender, seen_of(message)
-    ):
+    if not transcript.is_opening(sender, message):
         return None
     _, items = read_body(message[SIGNATURE_BYTES:], most_rounds(transcript.invitation) + 1) or (b"", [])
     size = _SEEN * len(transcript.first)
@@ -87,18 +98,7 @@ def read_opening(transcript: Transcript, sender: int, message: bytes) -> Opening
 
 def judge(opened: Opened) -> Verdict:
     """Name who has broken the protocol. Only what somebody has signed is held against them."""
-    invitation = opened.invitation
-    invitation.verify()
-    transcript, people = Transcript(invitation), invitation.circle.people
-    if not len(opened.first) == len(opened.openings) == len(people):
-        raise ProtocolError(
-            "A message has the wrong number of items, or one that is out of range.", check="DKG-1"
-        )
-    try:
-        transcript.add(opened.first)
-    except ProtocolError:
-        if not transcript.first:
-            raise
+    transcript, people = opened.transcript(), opened.invitation.circle.people
     openings = {j: one for j in people if (one := read_opening(transcript, j, opened.openings[j - 1]))}
     rounds, twice = _agreed(transcript, [transcript.view, *(one.view for one in openings.values())])
     if twice:

@@ -17,8 +17,8 @@ from typing import Final
 from urllib.parse import urlsplit
 
 from evote.circle.invitation import Invitation
-from evote.disk import exists, is_file, paths_in, printable
-from evote.errors import ParameterError, StateError, StorageError, WrongFile
+from evote.disk import exists, is_file, is_link, paths_in, printable
+from evote.errors import ParameterError, ProtocolError, StateError, StorageError, WrongFile
 from evote.files import holds, read_bounded, remove_tree, write_durably
 
 PORT: Final = 8642
@@ -35,6 +35,11 @@ def taken() -> StateError:
         "This place in the circle is taken. An attempt is never resumed: the office must begin a new one.",
         check="DKG-1",
     )
+
+
+def unsigned() -> ProtocolError:
+    """Return the refusal of a message that is not signed for its place."""
+    return ProtocolError("This machine's message was replaced on its way.", check="DKG-1")
 
 
 def replaced() -> StateError:
@@ -82,9 +87,14 @@ class Stick(Carrier):
         """Begin an attempt, in place of any earlier one."""
         if not exists(self._folder.parent):
             raise WrongFile("{path}: the folder is missing.", path=printable(self._folder.parent))
+        self._refuse_link()
         if is_file(self._invitation):
             remove_tree(self._folder)
         write_durably(self._invitation, invitation.to_bytes())
+
+    def _refuse_link(self) -> None:
+        if is_link(self._folder):
+            raise WrongFile("It is a symbolic link.", check="EXC-4", subject=printable(self._folder))
 
     @contextmanager
     def _plugged_in(self, attempt: str) -> Iterator[Path]:
@@ -98,6 +108,7 @@ class Stick(Carrier):
 
     def invitation(self) -> bytes:
         """Return the current invitation."""
+        self._refuse_link()
         try:
             return read_bounded(self._invitation, Invitation.max_bytes)
         except StorageError:
@@ -147,8 +158,8 @@ class RelayClient(Carrier):
                 is_whole = len(data) > limit or not answer.length
         except (OSError, ValueError, http.client.HTTPException):
             raise Away from None
-        if answer.status in (HTTPStatus.CONFLICT, HTTPStatus.GONE):
-            raise taken() if answer.status == HTTPStatus.CONFLICT else replaced()
+        if refusal := {409: taken, 410: replaced, 403: unsigned}.get(answer.status):
+            raise refusal()
         if answer.status != HTTPStatus.OK or not is_whole:
             raise Away
         return b"" if len(data) > limit else data

@@ -8,18 +8,20 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Sequence
+from contextlib import suppress
 from functools import cached_property
 from itertools import combinations
 from typing import Annotated, Final, Literal, Self
 
-from evote.crypto.boxes import is_box_key
+from evote.crypto.boxes import BoxKey, is_box_key
 from evote.crypto.pieces import Circle
-from evote.crypto.signing import is_public_key
-from evote.encoding import Digest, Document, Field, Identifier, Part, PublicKeyBytes, Text
-from evote.errors import ParameterError
+from evote.crypto.signing import SigningKey, is_public_key, verify_signature
+from evote.encoding import Digest, Document, Field, Identifier, Part, PublicKeyBytes, SignatureBytes, Text
+from evote.errors import InvalidSignature, ParameterError
 from evote.manifest import Election, KeyPolicy, Mode
 from evote.manifest.policy_rules import verify_policy
 from evote.params import ParameterSet, parameter_set
+from evote.record.keys import Absence
 
 FEWEST, MOST = 3, 9
 _EXPECTED: Final = {512: 460, 2048: 7300, 3072: 16_400, 4096: 29_200}
@@ -42,6 +44,21 @@ class Expected(Document):
     trustee: Identifier
     box_key: PublicKeyBytes
     signing_key: PublicKeyBytes
+    signature: SignatureBytes
+
+    @classmethod
+    def of(cls, trustee: str, box_key: BoxKey, key: SigningKey) -> Self:
+        """Publish a holder's keys, with their statement that they will be absent."""
+        signature = key.sign(Absence.statement(trustee))
+        return cls.make(trustee=trustee, box_key=box_key.public, signing_key=key.public, signature=signature)
+
+    @property
+    def is_usable(self) -> bool:
+        """Whether both keys are sound, and the statement is signed."""
+        with suppress(InvalidSignature):
+            verify_signature(self.signing_key, Absence.statement(self.trustee), self.signature, check="DKG-1")
+            return is_box_key(self.box_key) and is_public_key(self.signing_key)
+        return False
 
 
 class Invitation(Document):
@@ -112,18 +129,17 @@ class Invitation(Document):
         keys = [key for one in self.absent for key in (one.box_key, one.signing_key)]
         if (
             not trustees
-            or sorted(one.trustee for one in (*trustees, *self.absent))
+            or sorted([one.trustee for one in trustees] + [one.trustee for one in self.absent])
             != sorted(one.id for _, one in self.policy.members)
             or len(names) < len(self.policy.members)
             or any(names[one.trustee] != one.name for one in trustees)
+            or any(one.name in names.values() for one in self.participants if not one.trustee)
             or len({one.name.casefold() for one in self.participants}) < len(self.participants)
         ):
             raise ParameterError(
                 "Every holder must take part or be expected, and nobody twice.", check="DKG-1"
             )
-        if len(set(keys)) < len(keys) or not all(
-            is_box_key(one.box_key) and is_public_key(one.signing_key) for one in self.absent
-        ):
+        if len(set(keys)) < len(keys) or not all(one.is_usable for one in self.absent):
             raise ParameterError(
                 "The keys of an absent holder cannot be used; they must make new ones.", check="DKG-1"
             )

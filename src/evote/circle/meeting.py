@@ -117,7 +117,7 @@ class Meeting:
             try:
                 if seat and unposted:
                     self._openings[seat.me] = unposted
-                    with suppress(StateError):  # somebody has taken its place
+                    with suppress(StateError, ProtocolError):  # the carrier has put something else there
                         self._carrier.post(self._name, OPENING, seat.me, unposted)
                     unposted = None
                 self._read_openings()

@@ -117,21 +117,34 @@ class Transcript:
         """The chain after round 1: it binds the invitation and everybody's keys, and is read aloud."""
         return self.chains[1]
 
+    def _own_key(self, message: bytes) -> bytes:
+        _, items = read_body(message[SIGNATURE_BYTES:], most_items(self.invitation)) or (b"", [])
+        return items[-1] if items else b""
+
+    def is_from(self, sender: int, message: bytes) -> bool:
+        """Tell whether a participant has signed a message for the next round; the first brings their key."""
+        key = self.signing_keys[sender - 1] if self.first else self._own_key(message)
+        return is_public_key(key) and is_signed(key, self.chains[-1], self.number, sender, seen_of(message))
+
+    def is_opening(self, sender: int, message: bytes) -> bool:
+        """Tell whether a participant has signed a message as their opening of this attempt."""
+        return bool(self.first) and is_signed(
+            self.signing_keys[sender - 1], self.attempt, OPENING, sender, seen_of(message)
+        )
+
     def add(self, messages: Sequence[bytes]) -> tuple[str, Posts]:
         """Check the messages of the next round; return its name and their items."""
-        most = most_items(self.invitation)
-        bodies = [read_body(one[SIGNATURE_BYTES:], most) for one in messages]
-        keys = self.signing_keys or [body[1][-1] if body and body[1] else b"" for body in bodies]
+        bodies = [read_body(one[SIGNATURE_BYTES:], most_items(self.invitation)) for one in messages]
         seen = list(map(seen_of, messages))
-        for sender, (key, one) in enumerate(zip(keys, seen, strict=True), 1):
-            if not (is_public_key(key) and is_signed(key, self.chains[-1], self.number, sender, one)):
+        for sender, message in enumerate(messages, 1):
+            if not self.is_from(sender, message):
                 raise ProtocolError(
                     "The message of {name} was damaged on its way, or not everybody has seen the same messages.",
                     name=self.invitation.name(sender),
                     check="DKG-1",
                 )
         if not self.first:
-            self.first, self.signing_keys = list(messages), keys
+            self.first, self.signing_keys = list(messages), list(map(self._own_key, messages))
             self.box_keys = [body[1][0] for body in bodies if body]
         self.view.append(seen)
         self.chains.append(next_chain(self.chains[-1], [one.digest for one in seen]))

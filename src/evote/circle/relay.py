@@ -17,10 +17,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from socketserver import TCPServer
 from typing import Any, Final
 
-from evote.circle.carriers import Carrier, name_of, taken
+from evote.circle.carriers import Carrier, name_of, taken, unsigned
 from evote.circle.invitation import Invitation
-from evote.circle.messages import OPENING, most_bytes, most_rounds
-from evote.errors import StateError, storage_error
+from evote.circle.messages import OPENING, Transcript, most_bytes, most_rounds
+from evote.errors import ProtocolError, StateError, storage_error
 
 _PATH: Final = re.compile(r"/([0-9a-f]{16})/([0-9]{1,6})(?:/([1-9]))?")
 _QUIET: Final = 2.0  # seconds without a request, after which everybody has what they need
@@ -28,29 +28,36 @@ _LONGEST_STAY: Final = 60.0
 
 
 class Relay(Carrier):
-    """The messages of one attempt. A round takes none before the previous one is complete."""
+    """The messages of one attempt. It takes only what is signed for its place, so nobody can block another's."""
 
     goes_round = False
 
     def __init__(self, invitation: Invitation) -> None:
         self.invited, self.name = invitation, name_of(invitation)
         self.asked = time.monotonic()
+        self._transcript, self._lock = Transcript(invitation), threading.Lock()
         self._rounds: dict[int, dict[int, bytes]] = {}
 
     def invitation(self) -> bytes:
         """Return the invitation."""
         return self.invited.to_bytes()
 
-    def takes(self, number: int, sender: int) -> bool:
-        """Tell whether there is a place for such a message now."""
-        people = self.invited.circle.people
-        is_due = number in (OPENING, 1) or len(self._rounds.get(number - 1, ())) == len(people)
-        return sender in people and is_due and number <= most_rounds(self.invited)
-
     def post(self, attempt: str, number: int, sender: int, message: bytes) -> None:  # noqa: ARG002
-        """Keep a message, unless its place is taken."""
-        if self._rounds.setdefault(number, {}).setdefault(sender, message) != message:
-            raise taken()
+        """Keep a message, unless its place is taken or it is not signed for it."""
+        transcript, people = self._transcript, self.invited.circle.people
+        with self._lock:
+            if kept := self._rounds.get(number, {}).get(sender):
+                if kept != message:
+                    raise taken()
+                return
+            is_due = number == transcript.number <= most_rounds(self.invited)
+            is_right = transcript.is_opening if number == OPENING else transcript.is_from
+            if not (sender in people and (is_due or number == OPENING) and is_right(sender, message)):
+                raise unsigned()
+            (posted := self._rounds.setdefault(number, {}))[sender] = message
+            if is_due and len(posted) == len(people):
+                with suppress(ProtocolError):  # the participants will refuse it
+                    transcript.add([posted[one] for one in people])
 
     def senders(self, attempt: str, number: int) -> set[int]:  # noqa: ARG002
         """Return who has posted in a round."""
@@ -102,13 +109,14 @@ class _Requests(BaseHTTPRequestHandler):
             return
         message = self.rfile.read(int(length))
         if place := self._place():
-            status = HTTPStatus.BAD_REQUEST
-            if len(message) == int(length) and relay.takes(*place):
-                status = HTTPStatus.CONFLICT
-                with suppress(StateError):
-                    relay.post("", *place, message)
-                    status = HTTPStatus.OK
-            self._answer(status)
+            try:
+                relay.post("", *place, message)
+            except StateError:
+                self._answer(HTTPStatus.CONFLICT)
+            except ProtocolError:
+                self._answer(HTTPStatus.FORBIDDEN)
+            else:
+                self._answer(HTTPStatus.OK)
 
     def _place(self) -> tuple[int, int] | None:
         found = _PATH.fullmatch(self.path)

@@ -9,7 +9,7 @@ Spec: DKG-1
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Iterable, Sequence
-from typing import TypeVar
+from typing import TypeAlias, TypeVar
 
 from evote.circle.messages import Items, Posts
 from evote.crypto.integers import encode_number, mpz
@@ -17,7 +17,7 @@ from evote.errors import ProtocolError
 
 Result = TypeVar("Result")
 Steps = Generator[tuple[str, Items], Posts, Result]
-Bound = mpz | int
+Bound: TypeAlias = mpz | int
 """What an item must be: a number below this `mpz`, in its width; or so many bytes."""
 
 

@@ -78,6 +78,7 @@ class Onlooker:
             keys=keys.digest(),
             accepts_unreviewed=self.invitation.accepts_unreviewed,
             participants=[dict(one) | {"key": key, "signature": signature} for one, key, signature in people],
+            absent=[{"trustee": one.trustee, "signature": one.signature} for one in self.invitation.absent],
         )
 
     def _finish(self, posts: Posts) -> Finished:

@@ -181,6 +181,18 @@ class Voucher(Part):
     signature: SignatureBytes
 
 
+class Absence(Part):
+    """A trustee's statement, made beforehand, that they take no part in the circle."""
+
+    trustee: Identifier
+    signature: SignatureBytes
+
+    @staticmethod
+    def statement(trustee: str) -> bytes:
+        """Return what is signed. A participant's key never signs it, so nobody can drop them from `circle.json`."""
+        return framed_digest("evote/v1/circle-absent", [trustee.encode()])
+
+
 class CircleRecord(Document):
     """`circle.json`: who vouches that a key was made without a dealer.
 
@@ -194,6 +206,7 @@ class CircleRecord(Document):
     keys: Digest
     accepts_unreviewed: bool
     participants: Annotated[tuple[Voucher, ...], Field(min_length=3, max_length=9)]
+    absent: Annotated[tuple[Absence, ...], Field(max_length=600)]
 
     def statement(self) -> bytes:
         """Return what every participant signs.

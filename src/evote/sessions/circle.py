@@ -8,6 +8,7 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Final
 
+from evote.board.record_folder import ElectionFolder
 from evote.circle.absent import ExpectedFile, expect_share, fetch_share
 from evote.circle.blame import Opened, judge
 from evote.circle.carriers import Carrier, Stick
@@ -35,7 +36,6 @@ from evote.sessions.front import front
 OPENED_FILE: Final = "opened.json"
 EXPECTED: Final = "expected"
 UNREVIEWED: Final = Phrase("No cryptographer from outside has reviewed the circle's protocol yet.")
-_MOST_SETS: Final = 12
 
 
 def say_trust(invitation: Invitation) -> None:
@@ -57,9 +57,7 @@ def say_trust(invitation: Invitation) -> None:
         )
     if sets := invitation.could_take_the_key():
         tell("Besides a lawful quorum, these people could take the key unseen, if they all cheat now:")
-        tell_each(", ".join(map(invitation.name, one)) for one in sets[:_MOST_SETS])
-        if len(sets) > _MOST_SETS:
-            tell("and {number} more", number=len(sets) - _MOST_SETS)
+        tell_each(", ".join(map(invitation.name, one)) for one in sets)
     else:
         tell("Only people who are a lawful quorum anyway could take the key.")
     tell("Machines that one person has prepared count as one.")
@@ -83,8 +81,22 @@ def showing_waits() -> Iterator[Wait]:
         yield wait
 
 
+def _verify_expected_anew(directory: Path, invitation: Invitation) -> None:
+    """Refuse an absent holder's keys that the previous key has used: fetching has destroyed their secret half."""
+    path = ceremony_folder(directory) / SENT_FILE
+    for one in read_document(path, Sent).invitation.absent if is_file(path) else ():
+        if one in invitation.absent:
+            name = invitation.policy.find(one.trustee)[1].name
+            raise StateError(
+                "The keys of {name} served for the previous key; they must prepare new ones.",
+                name=name,
+                check="DKG-1",
+            )
+
+
 def host_by_relay(directory: Path, invitation: Invitation, actor: str, host: str, port: int) -> None:
     """Be the relay of an attempt, and keep its key. The caller holds `dealing`."""
+    _verify_expected_anew(directory, invitation)
     relay = Relay(invitation)
     with serving(relay, host, port) as address:
         tell("Each participant joins with this address: {address}", address=address)
@@ -98,10 +110,9 @@ def host_by_relay(directory: Path, invitation: Invitation, actor: str, host: str
 
 def host_by_stick(directory: Path, invitation: Invitation, actor: str, folder: Path) -> None:
     """Write the invitation to a stick, and keep the key that it brings back. The caller holds `dealing`."""
+    _verify_expected_anew(directory, invitation)
     (stick := Stick(folder)).invite(invitation)
-    tell(
-        "The stick goes from one participant to the next, about twelve times round. Then bring it back here."
-    )
+    tell("The stick goes from one participant to the next, about nine times round. Then bring it back here.")
     _host(directory, stick, invitation, actor)
 
 
@@ -165,24 +176,26 @@ def join_circle(
     with _blaming(directory, carrier):
         _round(carrier, seat)
         _say_attempt(seat)
+        if carrier.goes_round:  # only then has every machine shown it
+            _round(carrier, seat)
         agree()
         with showing_waits() as wait:
             meeting = Meeting(carrier, seat, wait)
             while seat.message:
                 wait(Phrase("Making the key"))
                 meeting.round()
-        keys, secret = seat.made()
-        trustee = invitation.participants[seat.me - 1].trustee
-        path = secret and save(seal_key_share(keys, trustee, secret, code, _cost(invitation.sizes)))
-        seat.vouch()
-        try:
-            with showing_waits() as wait:
-                finished = Meeting(carrier, seat, wait).finish()
-        except Refused:
-            if path:
-                tell("If the office has not received this key, {path} is void.", path=printable(path))
-            raise
-    if is_file(directory / DRAFT_FILE) and not carrier.goes_round:
+    keys, secret = seat.made()
+    trustee = invitation.participants[seat.me - 1].trustee
+    path = secret and save(seal_key_share(keys, trustee, secret, code, _cost(invitation.sizes)))
+    seat.vouch()
+    try:
+        with showing_waits() as wait:
+            finished = Meeting(carrier, seat, wait).finish()
+    except Refused as refused:
+        if path:
+            tell("Keep {path} until the office says whether it has this key.", path=printable(path))
+        raise refused.error from None
+    if is_file(directory / DRAFT_FILE) and not (carrier.goes_round or ElectionFolder(directory).is_office):
         _keep(directory, finished, "")
     return finished
 
@@ -214,6 +227,11 @@ def say_verdict(opened: Opened) -> bool:
     with waiting("Computing every message again"):
         verdict = judge(opened)
     names = ", ".join(map(opened.invitation.name, verdict.named))
+    read_aloud(
+        "Fingerprint of this attempt",
+        opened.transcript().attempt,
+        "What follows holds only if this is the fingerprint that the participants compared.",
+    )
     match verdict.kind:
         case "two messages":
             tell("Named: {names}, whose machine signed two different messages for one round.", names=names)
@@ -234,7 +252,7 @@ def say_verdict(opened: Opened) -> bool:
             )
     tell(
         "This key is thrown away; no ballot was encrypted for it. Begin a new attempt. "
-        "Anyone can be left out as absent."
+        "A liar can be left out as absent."
     )
     return bool(verdict.named)
 

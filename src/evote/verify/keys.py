@@ -87,7 +87,7 @@ def verify_made_for(keys: KeyRecord, plan: KeyPlan) -> None:
 
 
 def verify_circle(keys: KeyRecord, circle: CircleRecord) -> None:
-    """Raise `VerificationError` unless all participants vouch for this key, the trustees among them as themselves.
+    """Raise `VerificationError` unless all participants vouch for this key, and every other trustee was absent.
 
     Spec: DKG-9
     """
@@ -100,6 +100,8 @@ def verify_circle(keys: KeyRecord, circle: CircleRecord) -> None:
     observers = {one.key for one in people if not one.trustee}
     if (
         not trustees
+        or sorted([one.trustee for one in trustees] + [one.trustee for one in circle.absent])
+        != sorted(holders)
         or any(holders.get(one.trustee) != (one.name, one.key) for one in trustees)
         or len({one.key for one in people}) < len(people)
         or not all(map(is_public_key, observers))
@@ -110,3 +112,6 @@ def verify_circle(keys: KeyRecord, circle: CircleRecord) -> None:
         )
     for one in people:
         verify_signature(one.key, circle.statement(), one.signature, check="DKG-9", subject=one.name)
+    for away in circle.absent:
+        name, key = holders[away.trustee]
+        verify_signature(key, away.statement(away.trustee), away.signature, check="DKG-9", subject=name)
