@@ -7,6 +7,7 @@ Usage: python tools/circle_attempt.py tests/vectors/circles.json
 import json
 import sys
 from base64 import urlsafe_b64decode, urlsafe_b64encode
+from collections import defaultdict
 from collections.abc import Iterator
 from hashlib import sha256, shake_256
 from itertools import combinations, count, islice, zip_longest
@@ -97,6 +98,7 @@ class Circle:
         self.holding = {a: [j for j in people if j not in a] for a in sets}
         self.led = {j: [a for a in sets if self.holding[a][0] == j] for j in people}
         self.rounds: list[Json] = []
+        self.queued: Items = defaultdict(list)
         self.chain = sha256(canonical(self.invitation)).digest()
 
         own = dict(enumerate(given["participants"], 1))
@@ -120,8 +122,9 @@ class Circle:
         confirmation = {a: digest("circle-confirm", self.key[a]) for a in sets}
         self.post("confirm", {j: [b"" if j in a else confirmation[a] for a in sets] for j in people})
 
-    def post(self, name: str, items: Items) -> None:
-        bodies = {j: frame(name, *items[j]) for j in self.people}
+    def post(self, name: str, items: Items | None = None) -> None:
+        """One round: everybody posts their `items`, then whatever is queued for them."""
+        bodies = {j: frame(name, *(items[j] if items else []), *self.queued.pop(j, [])) for j in self.people}
         hashes = {j: sha256(body).digest() for j, body in bodies.items()}
         signed = {j: digest("circle-message", self.chain, len(self.rounds) + 1, j, hashes[j]) for j in self.people}
         messages = [encode(self.signer[j].sign(signed[j]) + bodies[j]) for j in self.people]
@@ -135,7 +138,8 @@ class Circle:
     def drawn(self, what: str, c: int, i: int, bits: int) -> Shared:
         return {a: draw(self.key[a], what, c, i, bits) for a in self.sets}
 
-    def summands(self, x: Shared, y: Shared, w: Shared, m: int, what: str, c: int) -> dict[int, int]:
+    def multiply(self, x: Shared, y: Shared, w: Shared, m: int, what: str, c: int) -> int:
+        """Queue everybody's summand of xy + w modulo m. Their sum."""
         total = {j: sum(w.get(a, 0) for a in self.led[j]) for j in self.people}
         for a in x:
             for b in y:
@@ -144,7 +148,9 @@ class Circle:
             masks = [draw(self.key[a], what, c, j, m.bit_length() + 128) for j in holding]
             for i, j in enumerate(holding):
                 total[j] += masks[i] - masks[(i + 1) % len(holding)]
-        return {j: total[j] % m for j in self.people}
+        for j in self.people:
+            self.queued[j].append((total[j] % m).to_bytes(self.wide if m == self.mu else self.size))
+        return sum(total.values()) % m
 
     def factor(self, what: str, c: int, residue: int) -> Shared:
         primes = odd_primes(100)
@@ -160,61 +166,38 @@ class Circle:
             pieces[a] = m * (d % 2**f) + x % m
         return pieces
 
-    def powers(self, values: list[tuple[int, int, Shared, Shared]]) -> tuple[Items, list[int | None]]:
-        """For each (y, n, p, q): what everybody posts, and the root if it is right."""
+    def root(self, i: int, y: int, n: int, p: Shared, q: Shared) -> int | None:
+        """Queue the powers of y, the value number i of its round. Its root, if that is right."""
         others = [j for j in self.people if not self.led[j]]
-        items: Items = {j: [] for j in self.people}
-        roots: list[int | None] = []
-        for i, (y, n, p, q) in enumerate(values):
-            power = {j: pow(y, sum(p[a] + q[a] for a in led) // 8, n) for j, led in self.led.items() if led}
-            divisor, other = prod(power.values()), others[i % len(others)]
-            power[other] = pow(y, (n + 5 - p[()] - q[()]) // 8, n)
-            for j in self.people:
-                items[j].append(power[j].to_bytes(self.size) if j in power else b"")
-            root = power[other] * pow(divisor, -1, n) % n
-            roots.append(root if root * root % n in (y, n - y) else None)
-        return items, roots
+        power = {j: pow(y, sum(p[a] + q[a] for a in led) // 8, n) for j, led in self.led.items() if led}
+        divisor, other = prod(power.values()), others[i % len(others)]
+        power[other] = pow(y, (n + 5 - p[()] - q[()]) // 8, n)
+        for j in self.people:
+            self.queued[j].append(power[j].to_bytes(self.size) if j in power else b"")
+        root = power[other] * pow(divisor, -1, n) % n
+        return root if root * root % n in (y, n - y) else None
 
     def search(self) -> tuple[int, int, Shared, Shared]:
         """DKG-P4 and DKG-P5: c, n, p and q."""
         primes, batch = odd_primes(self.bound), self.invitation["batch"]
-        start = 0
+        candidates = count()
         while True:
-            items: Items = {j: [] for j in self.people}
             left = []
-            for c in range(start, start + batch):
+            for c in islice(candidates, batch):
                 p, q = self.factor("p", c, 3), self.factor("q", c, 7)
-                summands = self.summands(p, q, {}, 2**self.bits, "n", c)
-                for j in self.people:
-                    items[j].append(summands[j].to_bytes(self.size))
-                n = sum(summands.values()) % 2**self.bits
+                n = self.multiply(p, q, {}, 2**self.bits, "n", c)
                 if n.bit_length() == self.bits and n % 8 == 5 and all(n % r for r in primes):
                     left.append((c, n, p, q))
-            self.post("products", items)
-            items, roots = self.powers([(next(blum_values(n)), n, p, q) for _, n, p, q in left])
-            self.post("tests", items)
+            self.post("products")
+            roots = [self.root(i, next(blum_values(n)), n, p, q) for i, (_, n, p, q) in enumerate(left)]
+            self.post("tests")
             for candidate, root in zip(left, roots, strict=True):
                 if root:
                     return candidate
-            start += batch
 
 
-def check_product(circle: Circle, c: int, n: int, p: Shared, q: Shared) -> tuple[list[int | None], Shared, Shared]:
-    """DKG-P6: the square roots, and the pieces rho and zeta that the next two rounds post."""
-    mu, wide = circle.mu, circle.wide
-    items, roots = circle.powers([(y, n, p, q) for y in islice(blum_values(n), 128)])
-    mask, r = circle.drawn("a", c, 0, circle.bits + 256), circle.drawn("r", c, 0, circle.bits + 256)
-    summands = circle.summands(mask, q, r, mu, "aq", c)
-    circle.post("roots", {j: [*items[j], summands[j].to_bytes(wide)] for j in circle.people})
-    m = sum(summands.values()) % mu
-    t = int.from_bytes(digest("circle-check", circle.attempt, n.to_bytes(circle.size), m.to_bytes(wide)))
-    rho = {a: (t * p[a] + mask[a]) % mu for a in circle.sets}
-    b = (t * p[()] + sum(rho.values())) % mu
-    return roots, rho, {a: (b * q[a] + r[a]) % mu for a in circle.sets}
-
-
-def deal(circle: Circle, given: Json, g: int, f: list[Shared], e: int, items: Items) -> tuple[list[Json], Json]:
-    """The boxes of DKG-P9 for group g, appended to `items`: its trustees in keys.json, and their shares."""
+def deal(circle: Circle, given: Json, g: int, f: list[Shared], e: int) -> tuple[list[Json], Json]:
+    """Queue the boxes of DKG-P9 for group g. Its trustees in keys.json, and their shares."""
     invitation, width = circle.invitation, (circle.bits + 320) // 8
     present = {one["trustee"]: j for j, one in enumerate(invitation["participants"], 1)}
     absent = {one["trustee"]: one | own for one, own in zip(invitation["absent"], given["absent"], strict=True)}
@@ -232,7 +215,7 @@ def deal(circle: Circle, given: Json, g: int, f: list[Shared], e: int, items: It
         for j in circle.people:
             sent = sum(value[a] for a in circle.led[j] if a not in held).to_bytes(width)
             box = circle.box(circle.boxer[j], box_key, "share", holder, j).encrypt(NONCE, sent, None)
-            items[j].append(box)
+            circle.queued[j].append(box)
             share += int.from_bytes(circle.box(opener, circle.box_key[j], "share", holder, j).decrypt(NONCE, box, None))
         shares[holder] = encode(share.to_bytes(width))
         trustees.append(member | {"key": key})
@@ -249,7 +232,8 @@ def join(circle: Circle, keys: Json) -> Json:
     circle.post("joined", {j: [signature[j]] for j in named})
     signers = [named[j] | {"key": encode(circle.signing_key[j]), "signature": encode(signature[j])} for j in named]
     head = {"type": "evote/circle", "version": 2, "attempt": encode(circle.attempt), "keys": encode(fingerprint)}
-    return head | {"accepts_unreviewed": consent, "participants": signers}
+    absent = [{"trustee": one["trustee"], "signature": one["signature"]} for one in circle.invitation["absent"]]
+    return head | {"accepts_unreviewed": consent, "participants": signers, "absent": absent}
 
 
 def play(given: Json) -> Json:
@@ -259,14 +243,21 @@ def play(given: Json) -> Json:
     sizes = {g: len({member["index"] for member in group["members"]}) for g, group in groups.items()}
     delta = factorial(max(sizes.values()))
     c, n, p, q = circle.search()
-    square_roots, rho, zeta = check_product(circle, c, n, p, q)
+
+    # DKG-P6
+    square_roots = [circle.root(i, y, n, p, q) for i, y in enumerate(islice(blum_values(n), 128))]
+    mask, r = circle.drawn("a", c, 0, bits + 256), circle.drawn("r", c, 0, bits + 256)
+    m = circle.multiply(mask, q, r, mu, "aq", c)
+    circle.post("roots")
+    t = int.from_bytes(digest("circle-check", circle.attempt, n.to_bytes(size), m.to_bytes(wide)))
 
     # DKG-P7
     u = {a: x % n for a, x in circle.drawn("u", c, 0, bits + 128).items()}
     phi = {a: -p[a] - q[a] + (0 if a else n + 1) for a in p}
-    sums = circle.summands(u, phi, {}, n, "theta", c)
-    circle.post("first pieces", {j: [*(rho[a].to_bytes(wide) for a in led[j]), sums[j].to_bytes(size)] for j in people})
-    theta = sum(sums.values()) % n
+    theta = circle.multiply(u, phi, {}, n, "theta", c)
+    rho = {a: (t * p[a] + mask[a]) % mu for a in circle.sets}
+    circle.post("first pieces", {j: [rho[a].to_bytes(wide) for a in led[j]] for j in people})
+    b = (t * p[()] + sum(rho.values())) % mu
 
     # DKG-P8
     f = {g: [{a: delta * x for a, x in circle.drawn("f", g, 0, bits + 144).items()}] for g in groups}
@@ -275,29 +266,27 @@ def play(given: Json) -> Json:
     w = {a: sum(f[g][0][a] for g in groups) for a in circle.sets}
     psi = {(): 2**160 * n} | {a: -pow(theta * delta, -1, n) * x % n for a, x in u.items()}
     chi = {a: delta * x * pow(n, -1, mu) % mu for a, x in psi.items()}
-    sums = circle.summands(chi, phi, {a: -x for a, x in w.items()}, mu, "D", c)
-    circle.post("second pieces", {j: [x.to_bytes(wide) for x in (*(zeta[a] for a in led[j]), sums[j])] for j in people})
-    e = (sum(sums.values()) + pow(n, -1, mu)) % mu
+    e = (circle.multiply(chi, phi, {a: -x for a, x in w.items()}, mu, "D", c) + pow(n, -1, mu)) % mu
+    circle.post("second pieces", {j: [((b * q[a] + r[a]) % mu).to_bytes(wide) for a in led[j]] for j in people})
 
     # DKG-P9
     v = pow(hash_to_unit(n, "v", 0), 2 * delta, n)
-    items: Items = {j: [] for j in people}
 
     def joint_power(base: int, exponent: Shared, public: int) -> str:
         posted = {j: pow(base, sum(exponent[a] for a in led[j]), n) for j in people}
         for j in people:
-            items[j].append(posted[j].to_bytes(size))
+            circle.queued[j].append(posted[j].to_bytes(size))
         return encode((prod(posted.values()) * pow(base, public, n) % n).to_bytes(size))
 
     commitments = {g: [joint_power(v, x, e if (g, i) == (1, 0) else 0) for i, x in enumerate(f[g])] for g in groups}
     roots = [joint_power(hash_to_unit(n, "gcd", i), w, e) for i in range(1, 9)]
     shares, records = {}, []
     for g, group in groups.items():
-        trustees, dealt = deal(circle, given, g, f[g], e, items)
+        trustees, dealt = deal(circle, given, g, f[g], e)
         shares |= dealt
         record = {"id": group["id"], "threshold": group["threshold"], "size": sizes[g]}
         records.append(record | {"commitments": commitments[g], "trustees": trustees})
-    circle.post("deal", items)
+    circle.post("deal")
 
     # DKG-P10
     keys: Json = {name: circle.invitation[name] for name in ("mode", "parameters")}
