@@ -19,11 +19,15 @@ import pytest
 from click.testing import CliRunner
 
 import evote
+from evote.circle.invitation import Invitation
 from evote.cli import main
 from evote.errors import REFUSALS
+from evote.keys.ceremony import keep_deal
 from evote.manifest import Publication, Timetable
-from evote.manifest.draft import write_draft
+from evote.manifest.draft import read_draft, write_draft
 from evote.manifest.template import small
+from evote.sessions.circle import read_expected
+from support.circle import Attempt
 from support.simulator import PROFESSION, contest, draft
 from support.witnesses import name_witnesses
 
@@ -97,6 +101,8 @@ def _prepare(_: Ending) -> None:
         witness_quorum=1,
     )
     write_draft(Path("e"), plan)
+    Path("copy").mkdir()
+    write_draft(Path("copy"), plan)
     Path("e/professions/a.txt").write_bytes(PROFESSION)
     texts = {
         "roll.csv": "voter_id,name,contests\n"
@@ -155,10 +161,25 @@ def _people(step: str) -> list[Step]:
     ]
 
 
+def _hold_circles(_: Ending) -> None:
+    """Make a key in the copy, without its first holder, and leave the openings of another attempt."""
+    folder = Path("copy")
+    invitation = Invitation.of(read_draft(folder), absent=read_expected(folder), observers=["Ada"])
+    made = Attempt(invitation).run().seats[0].finished
+    keep_deal(
+        folder, made.keys, beside={"circle.json": made.circle.to_bytes(), "sent.json": made.sent.to_bytes()}
+    )
+    (folder / "ceremony" / "opened.json").write_bytes(Attempt(invitation).run("products").opened().to_bytes())
+    next(Path("away").iterdir()).rename("away/mine.expected")
+
+
 FIRST = HOLDERS[0]
 STEPS = [
     Step("new e --template small", then=_prepare),
     Step("new rehearsal --from e"),
+    Step(f"ceremony expect copy --as {FIRST} --out away --code-file {FIRST}.code", then=_hold_circles),
+    Step(f"ceremony fetch copy --expected away/mine.expected --code-file {FIRST}.code"),
+    Step("ceremony open copy"),
     Step("stores rehearsal --register sqlite:///r.db --box sqlite:///b.db"),
     Step("witness new w --name witness.example/w"),
     Step("lists import e lists.csv"),

@@ -44,7 +44,8 @@ def test_the_course_holds_every_command_that_works_on_an_election() -> None:
         inner = group.commands.items() if isinstance(group, click.Group) else ()
         names |= {f"{name} {one}" for one, command in inner if not command.hidden} or {name}
     left = {name for name in names if not any(step.name.startswith(name) for step in STEPS)}
-    assert left == {"bench", "demo", "selftest", "ceremony codes", "witness serve"}
+    serving = {"witness serve", "ceremony relay", "ceremony join"}  # they wait for other machines
+    assert left == {"bench", "demo", "selftest", "ceremony codes", *serving}
 
 
 def test_an_interrupt_is_one_sentence(tmp_path) -> None:

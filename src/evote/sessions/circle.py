@@ -21,7 +21,7 @@ from evote.disk import exists, is_file, paths_in, printable
 from evote.errors import ParameterError, ProtocolError, StateError
 from evote.files import read_document, write_durably
 from evote.keys.ceremony import SENT_FILE, ceremony_folder, keep_deal, read_circle, read_verified_keys
-from evote.keys.handover import write_share
+from evote.keys.handover import share_files, write_share
 from evote.keys.share_file import seal_key_share
 from evote.keys.share_medium import destroy_share_file
 from evote.manifest import Draft
@@ -288,8 +288,8 @@ def fetch(directory: Path, path: Path, code: str) -> Path:
         raise StateError("No circle has sent a share to an absent holder for this key.", check="DKG-6")
     file = read_document(path, ExpectedFile)
     secret = fetch_share(keys, circle, read_document(sent, Sent), file, code)
-    written = write_share(
-        seal_key_share(keys, file.public.trustee, secret, code, _cost(draft.sizes)), path.parent
-    )
+    share = seal_key_share(keys, file.public.trustee, secret, code, _cost(draft.sizes))
+    earlier = (one for one, found in share_files(path.parent) if found.header == share.header)
+    written = next(earlier, None) or write_share(share, path.parent)
     destroy_share_file(path)  # with the public files, it would give the share again
     return written
