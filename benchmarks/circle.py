@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure a key made without a dealer: each participant's computing time, messages and megabytes.
 
-python -m benchmarks.circle              # ten runs each at 2048 and 3072 bits, for 3 and 6 people: an hour of one core
+python -m benchmarks.circle    # ten runs each at 2048 and 3072 bits, for 3 and 6 people: forty minutes of one core
 
 The participants of a run take turns in one process. Each does all their own work, and is charged its processor time.
 The search is a lottery, so the time for the expected number of candidates is given beside the mean of the runs.

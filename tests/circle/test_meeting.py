@@ -80,7 +80,7 @@ def test_killed_at_any_step_nothing_is_written_and_nothing_is_used_again(
             messages = [relay.read("", number, 1, 0) for number in range(1, last + 1)]
             said += {item for one in messages for item in read_body(one[64:], 1 << 20)[1] if len(item) >= 32}
             assert room.join("h1", "--relay", address).wait(120) == 1
-            assert "An attempt is never resumed" in room.said("h1")
+            assert "the office must begin a new attempt" in room.said("h1")
     assert len(set(said)) == len(said)
 
 

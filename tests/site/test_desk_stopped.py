@@ -86,7 +86,7 @@ def go_on(at: Organiser, room: Room, machine: Laptop) -> bool:
             cast(folder_of(machine))
         at.press(
             at.page.locator(
-                "main :is(.election, #next, form.flow, form.buttons) .button, main:not(:has(.election)) .title-row a"
+                "main :is(.election, #next, form.flow, form.buttons:not([action])) .button, main:not(:has(.election)) .title-row a"
             ).first
         )
     return False

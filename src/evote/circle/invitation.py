@@ -21,6 +21,7 @@ from evote.errors import InvalidSignature, ParameterError
 from evote.manifest import Election, KeyPolicy, Mode
 from evote.manifest.policy_rules import verify_policy
 from evote.params import ParameterSet, parameter_set
+from evote.phrases import Phrase
 from evote.record.keys import Absence
 
 FEWEST, MOST = 3, 9
@@ -100,10 +101,13 @@ class Invitation(Document):
         ]
         people += [{"name": one, "trustee": ""} for one in observers]
         if not FEWEST <= len(people) <= MOST:
+            remedy = (
+                Phrase("invite observers") if len(people) < FEWEST else Phrase("let some holders be absent")
+            )
             raise ParameterError(
-                "A circle has three to nine participants, not {number}: invite observers, "
-                "or let some holders be absent.",
+                "A circle has three to nine participants, not {number}: {remedy}.",
                 number=len(people),
+                remedy=remedy,
                 check="DKG-1",
             )
         expected = _EXPECTED[draft.sizes.modulus_bits]
@@ -176,6 +180,10 @@ class Invitation(Document):
         for number, one in enumerate(self.participants, 1):
             if who.casefold() in (one.trustee or None, one.name.casefold()):
                 return number
+        if who in (one.trustee for one in self.absent):
+            raise ParameterError(
+                "{who!r} is declared absent, and fetches the share afterwards.", who=who, check="DKG-1"
+            )
         names = ", ".join(one.trustee or one.name for one in self.participants)
         raise ParameterError(
             "{who!r} is not in this circle; it has {names}.", who=who, names=names, check="DKG-1"

@@ -22,7 +22,7 @@ from evote.phrases import Phrase
 Wait = Callable[[Phrase], object]
 """Says what is awaited, and returns after a moment; it may raise to give up."""
 _PATIENCE: Final = 60.0  # seconds for the others to open, where they can at once
-_FOR_THE_RELAY: Final = Phrase("Waiting for the relay to answer")
+_FOR_THE_RELAY: Final = Phrase("No answer from the relay yet: check its address, and that it is running")
 _FOR_THE_STICK: Final = Phrase("Waiting for the stick that goes round")
 
 
@@ -93,11 +93,11 @@ class Meeting:
         names = ", ".join(map(self._invitation.name, missing))
         if self._carrier.goes_round:
             return Phrase(
-                "Round {number}: eject the stick and pass it on. Still to come: {names}",
+                "Step {number}: eject the stick and pass it on. Still to come: {names}",
                 number=number,
                 names=names,
             )
-        return Phrase("Round {number}: waiting for {names}", number=number, names=names)
+        return Phrase("Step {number}: waiting for {names}", number=number, names=names)
 
     def _read_openings(self) -> bool:
         people = set(self._invitation.circle.people)
@@ -144,4 +144,4 @@ def opened_on(carrier: Carrier) -> Opened:
             return Opened.make(invitation=invitation, first=first, openings=openings)
     except Away:
         pass
-    raise StateError("No attempt has been opened there.", check="DKG-1")
+    raise StateError("There is no refused attempt to examine.", check="DKG-1")

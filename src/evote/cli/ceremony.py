@@ -132,7 +132,10 @@ medium_option = click.option(
     "--observer", multiple=True, metavar="NAME", help="Somebody who takes part without a share. Repeatable."
 )
 @click.option(
-    "--first", default="", metavar="TRUSTEE", help="Who counts twice in an even circle; by default the first."
+    "--first",
+    default="",
+    metavar="TRUSTEE",
+    help="Who counts as two in a majority of an even circle; by default the first.",
 )
 @medium_option
 @click.option("--listen", default="", metavar="ADDRESS", help="Listen on this address only.")
@@ -170,7 +173,10 @@ def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], 
         else:
             circle.host_by_relay(directory, invitation, actor, listen, port)
     say_fingerprint(read_keys(directory))
-    say("Next: each trustee runs, twice: evote ceremony check {directory} --share FILE", directory=directory)
+    say(
+        "Next: the drill, for which each holder needs a new copy: evote export {directory} STICK",
+        directory=directory,
+    )
 
 
 @ceremony.command()
@@ -203,12 +209,13 @@ def join(directory: Path, who: str, address: str | None, medium: Path | None, ho
         invitation = await_invitation(carrier, wait)
     circle.verify_invited(draft, invitation)
     me, code = invitation.number_of(who), ""
+    circle.verify_vacant(carrier, invitation, me)
+    if (trustee := invitation.participants[me - 1].trustee) and home is None:
+        raise Refusal("Say with --out where your share file goes.")
     circle.say_trust(invitation)
     if not yes and not confirm("Do you agree?"):
         raise SystemExit(1)
-    if trustee := invitation.participants[me - 1].trustee:
-        if home is None:
-            raise Refusal("Say with --out where your share file goes.")
+    if trustee and home:
         code = _own_code(draft, trustee, code_file)
         make_folder(home)  # before anybody waits for it
 
@@ -286,7 +293,7 @@ def open_attempt(directory: Path, medium: Path | None) -> None:
 
     path = ceremony_folder(directory) / circle.OPENED_FILE
     if not medium and not is_file(path):
-        raise Refusal("No attempt has been opened there.")
+        raise Refusal("There is no refused attempt to examine.")
     if circle.say_verdict(opened_on(Stick(medium)) if medium else read_document(path, Opened)):
         raise SystemExit(1)
 

@@ -67,12 +67,15 @@ def export_to_stick(directory: Path, trustees_command: Phrase) -> None:
         say_collected(office.collect(folder))
         done = office.export(folder)
     tell(
-        "{folder} holds {number} files of the election. None of them is secret.",
-        folder=folder,
-        number=done.files,
+        Phrase(
+            "{folder} holds {number} file of the election, which is not secret.",
+            "{folder} holds {number} files of the election. None of them is secret.",
+            done.files,
+            folder=folder,
+        )
     )
     if front().is_terminal:
-        tell("Each trustee runs this on their own machine, with this stick and their own share:")
+        tell("Each trustee runs this on their own machine, with this stick:")
         front().show_command(trustees_command)
     else:
         tell("Each trustee plugs this stick into their own machine, where their desk shows what is due.")

@@ -4,14 +4,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Final
 
 from evote.board.record_folder import ElectionFolder
 from evote.circle.absent import ExpectedFile, expect_share, fetch_share
 from evote.circle.blame import Opened, judge
-from evote.circle.carriers import Carrier, Stick
+from evote.circle.carriers import Away, Carrier, Stick, name_of
 from evote.circle.invitation import Expected, Invitation
 from evote.circle.meeting import Meeting, Refused, Wait
 from evote.circle.relay import Relay, serving
@@ -20,7 +20,14 @@ from evote.crypto.sealing import STANDARD_COST, TOY_COST, SealingCost
 from evote.disk import exists, is_file, paths_in, printable
 from evote.errors import ParameterError, ProtocolError, StateError
 from evote.files import read_document, write_durably
-from evote.keys.ceremony import SENT_FILE, ceremony_folder, keep_deal, read_circle, read_verified_keys
+from evote.keys.ceremony import (
+    SENT_FILE,
+    ceremony_folder,
+    is_key_dealt,
+    keep_deal,
+    read_circle,
+    read_verified_keys,
+)
 from evote.keys.handover import share_files, write_share
 from evote.keys.share_file import seal_key_share
 from evote.keys.share_medium import destroy_share_file
@@ -60,7 +67,7 @@ def say_trust(invitation: Invitation) -> None:
         tell_each(", ".join(map(invitation.name, one)) for one in sets)
     else:
         tell("Only people who are a lawful quorum anyway could take the key.")
-    tell("Machines that one person has prepared count as one.")
+    tell("Whoever set up several of these machines could cheat on all of them.")
     tell(UNREVIEWED)
 
 
@@ -112,7 +119,10 @@ def host_by_stick(directory: Path, invitation: Invitation, actor: str, folder: P
     """Write the invitation to a stick, and keep the key that it brings back. The caller holds `dealing`."""
     _verify_expected_anew(directory, invitation)
     (stick := Stick(folder)).invite(invitation)
-    tell("The stick goes from one participant to the next, about nine times round. Then bring it back here.")
+    tell(
+        "The stick goes from one participant to the next, for eleven steps, which take an hour or so. "
+        "Then bring it back here."
+    )
     _host(directory, stick, invitation, actor)
 
 
@@ -151,8 +161,20 @@ def verify_invited(draft: Draft, invitation: Invitation) -> None:
         draft.policy,
     ):
         raise ParameterError(
-            "This circle is for another bureau or election than this folder's.", check="KEY-8"
+            "This circle is for another bureau or election than this folder's; ask for a new copy.",
+            check="KEY-8",
         )
+
+
+def verify_vacant(carrier: Carrier, invitation: Invitation, me: int) -> None:
+    """Refuse a place in which somebody has posted, before its holder is asked for anything."""
+    with suppress(Away):
+        if me in carrier.senders(name_of(invitation), 1):
+            raise StateError(
+                "Somebody has already joined as {name}. If that was you, the office must begin a new attempt.",
+                name=invitation.name(me),
+                check="DKG-1",
+            )
 
 
 def join_circle(
@@ -209,6 +231,9 @@ def _blaming(directory: Path, carrier: Carrier) -> Iterator[None]:
     """Keep the openings of a refused attempt, and say whom they name."""
     try:
         yield
+    except KeyboardInterrupt:
+        tell("This attempt is over: the office begins a new one, and then everybody joins again.")
+        raise
     except Refused as refused:
         opened = refused.opened
         if opened and carrier.goes_round and not all(opened.openings):
@@ -282,6 +307,8 @@ def read_expected(folder: Path) -> list[Expected]:
 def fetch(directory: Path, path: Path, code: str) -> Path:
     """Turn an absent holder's file into their share file, next to it and under the same code."""
     draft = read_draft(directory)
+    if not is_key_dealt(directory):
+        raise StateError("This copy is older than the circle; ask the office for a new one.", check="KEY-8")
     keys = read_verified_keys(directory, draft)
     circle, sent = read_circle(directory, keys), ceremony_folder(directory) / SENT_FILE
     if circle is None or not exists(sent):

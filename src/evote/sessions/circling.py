@@ -87,7 +87,7 @@ def hold_circle(directory: Path, draft: Draft, actor: str) -> None:
             Phrase("Invite an observer, who takes part without getting a share"),
             lambda: observers.append(ask("Participant's name:")),
         ),
-        (Phrase("Choose who counts twice"), put_first),
+        (Phrase("Choose who counts as two people when a majority is counted"), put_first),
         (Phrase("See why an attempt by stick was refused"), explain),
         (LATER, leave),
     ]
@@ -130,6 +130,7 @@ def _join(directory: Path, draft: Draft, carrier: Carrier) -> None:
     if not confirm("Do you agree?"):
         raise Back
     me = 1 + choose("Who are you?", [Phrase("{who}", who=one.name) for one in invitation.participants])
+    circle.verify_vacant(carrier, invitation, me)
     trustee = invitation.participants[me - 1].trustee
     code = _new_code(draft, draft.policy.find(trustee)[1]) if trustee else ""
 

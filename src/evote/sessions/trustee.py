@@ -71,6 +71,8 @@ def hold_trustee_session(directory: Path) -> None:
         ways += [
             (Phrase("I was absent from the circle: fetch my share"), partial(fetch_guided, directory))
         ] * is_file(ceremony_folder(directory) / SENT_FILE)
+        if not ways:
+            tell("This copy has no key yet. If the circle has already met, ask the office for a new copy.")
         offer("What do you want to do?", [*ways, *circle_ways(directory, read_draft(directory))])
 
     by_a_dealer = is_key_dealt(directory) and not read_keys(directory).is_distributed
