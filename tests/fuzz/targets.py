@@ -32,14 +32,19 @@ from evote.board.lookup import check_reference_in, find_code_in
 from evote.board.tiles import is_log_path, pack_ballot, pack_entries, place_of, unpack_entries
 from evote.board.witness import Witness
 from evote.board.witness_protocol import Submission
+from evote.circle.absent import fetched
+from evote.circle.blame import Opened, judge
+from evote.circle.messages import signed
+from evote.circle.seat import Sent
 from evote.cli.terminal.reading import read_codes
 from evote.cli.verifying import inspecting
 from evote.cli.verifying.selftest import ARCHIVE, unpack
+from evote.crypto.boxes import BoxKey
 from evote.crypto.cosignatures import WitnessKey, add_cosignatures, read_cosignatures
 from evote.crypto.notes import NoteKey, open_note
 from evote.crypto.sealing import TOY_COST
 from evote.encoding import Document, canonical_json, decode_base64url, encode_base64url
-from evote.errors import EvoteError
+from evote.errors import EvoteError, FaultyTrustee
 from evote.keys.share_file import open_key_share
 from evote.manifest import Draft, verify_election
 from evote.manifest.kinds import KINDS
@@ -70,6 +75,7 @@ from fuzz.material import (
     workplace,
 )
 from records.honest import Election, questions
+from support.circle import Attempt, absentee, invited, seeded
 from support.simulator import OPENS
 from vectors.answers import ANSWERS
 
@@ -338,12 +344,44 @@ def kinds() -> dict[str, list[type[Document]]]:
     return found
 
 
+@cache
+def circle() -> Attempt:
+    """Return a finished attempt with an absent holder."""
+    return Attempt(invited(3, absent=[absentee("h4")]), 21).run()
+
+
+@target(lambda: [bytes([at]) + one[1][64:] for at, (_, one) in enumerate(circle().rounds)], changes=40)
+def circle_messages(data: bytes) -> None:
+    """The number of a round, then any body that a participant signs in it."""
+    attempt = Attempt(circle().invitation, circle().seed)
+    attempt.run(circle().rounds[sum(data[:1]) % len(circle().rounds)][0])
+    seat = attempt.seats[1]
+    seat.message = signed(attempt.keys[2], seat.transcript.chains[-1], seat.transcript.number, 2, data[1:])
+    attempt.seats[0].hear([one.message for one in attempt.seats])
+
+
+@target(lambda: [Attempt(invited(3)).run("products").opened().to_bytes()], changes=100)
+def circle_openings(data: bytes) -> None:
+    """No change makes a liar of somebody."""
+    assert judge(Opened.from_bytes(data)).kind in ("nobody", "unopened")
+
+
+@target(lambda: [circle().seats[0].finished.sent.to_bytes()], changes=100)
+def circle_shares(data: bytes) -> None:
+    """An absent holder gets their share or a refusal, and accuses nobody."""
+    made = circle().seats[0].finished
+    try:
+        fetched(made.keys, made.circle, Sent.from_bytes(data), absentee("h4"), BoxKey(seeded("box", "h4")))
+    except FaultyTrustee as error:
+        raise AssertionError(data) from error
+
+
 def all_documents() -> list[bytes]:
     """Return every document of the record, of the test vectors, and what else there is."""
     found = chain.from_iterable(documents_in(vectors(name)) for name in ANSWERS)
     published = [data for name, data in record().items() if name.endswith(".json")]
     signature = ActSignature.make(act=bytes(32), trustee="moreau", signature=bytes(64))
-    others = (small(OPENS), signature, site().complaint())
+    others = (small(OPENS), signature, site().complaint(), circle().seats[0].finished.circle)
     published += [path.read_bytes() for path in sorted(asked().record.path.glob("*/*.json"))]
     return [*published, *as_bytes(found), *(one.to_bytes() for one in others)]
 
