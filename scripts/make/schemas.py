@@ -17,6 +17,7 @@ from typing import Any
 from pydantic.json_schema import GenerateJsonSchema, JsonSchemaValue
 from pydantic_core.core_schema import BeforeValidatorFunctionSchema, BytesSchema, ModelSchema, NullableSchema
 
+from evote.circle.invitation import Expected, Invitation
 from evote.encoding import Document
 from evote.manifest import Draft, Drawing, Manifest
 from evote.record import (
@@ -42,7 +43,7 @@ DOCUMENTS: tuple[type[Document], ...] = (
     tally.QuestionsRecord, minutes.QuestionMinutes, statements.ShareDestruction, events.Event, acts.End,
     # what people hand to each other beside it
     Draft, keys.DrillContribution, keys.DrillShares, signatures.ActSignature, statements.ShareCheck, keys.KeyShareFile,
-    attendance.AttendanceProof,
+    attendance.AttendanceProof, Invitation, Expected,
 )  # fmt: skip
 
 

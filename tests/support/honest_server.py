@@ -85,7 +85,7 @@ def seal_past_the_rules(premises: Premises, mode: str = "REAL", signers: tuple[s
     draft = read_draft(premises.directory)
     deal, shares, drill = dealt(draft.parameters, draft.policy, draft.mode)
     manifest = preparation.build_manifest(premises).replace(mode=mode)
-    prepared = sealing.Prepared(manifest, deal.record, drill, {})
+    prepared = sealing.Prepared(manifest, deal.record, drill, {}, None)
     keys = create_service_keys(premises.private, manifest.origin)
     sealing._write(premises.record, prepared)
     premises.register.assign_units(manifest.counting.units)

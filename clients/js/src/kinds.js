@@ -197,7 +197,9 @@ export const MANIFEST = new Kind(
  * @typedef {object} Keys
  * @property {"REAL" | "TEST"} mode
  * @property {string} parameters
+ * @property {"dealer" | "distributed"} ceremony
  * @property {string} modulus
+ * @property {number} share_bits
  * @property {{ id: string, threshold: number, size: number, trustees: Trustee[] }[]} groups
  * @property {{ roots: string[], square_roots: string[] }} certificate
  */

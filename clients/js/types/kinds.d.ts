@@ -20,7 +20,9 @@ export const MANIFEST: Kind<Manifest>;
  * @typedef {object} Keys
  * @property {"REAL" | "TEST"} mode
  * @property {string} parameters
+ * @property {"dealer" | "distributed"} ceremony
  * @property {string} modulus
+ * @property {number} share_bits
  * @property {{ id: string, threshold: number, size: number, trustees: Trustee[] }[]} groups
  * @property {{ roots: string[], square_roots: string[] }} certificate
  */
@@ -218,7 +220,9 @@ export type Trustee = {
 export type Keys = {
     mode: "REAL" | "TEST";
     parameters: string;
+    ceremony: "dealer" | "distributed";
     modulus: string;
+    share_bits: number;
     groups: {
         id: string;
         threshold: number;

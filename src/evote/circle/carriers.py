@@ -111,7 +111,7 @@ class Stick(Carrier):
         self._refuse_link()
         try:
             return read_bounded(self._invitation, Invitation.max_bytes)
-        except StorageError:
+        except StorageError:  # it is in another machine
             raise Away from None
 
     def post(self, attempt: str, number: int, sender: int, message: bytes) -> None:
@@ -156,7 +156,7 @@ class RelayClient(Carrier):
                 answer = connection.getresponse()
                 data = answer.read(limit + 1)
                 is_whole = len(data) > limit or not answer.length
-        except (OSError, ValueError, http.client.HTTPException):
+        except (OSError, ValueError, http.client.HTTPException):  # it may come back
             raise Away from None
         if refusal := {409: taken, 410: replaced, 403: unsigned}.get(answer.status):
             raise refusal()

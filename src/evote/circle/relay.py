@@ -155,7 +155,7 @@ def serving(relay: Relay, host: str, port: int) -> Iterator[str]:
 
 def _own_address() -> str:
     """Return this machine's address on its usual network, or else its name. Choosing a route sends nothing."""
-    with suppress(OSError), socket.socket(type=socket.SOCK_DGRAM) as probe:
+    with suppress(OSError), socket.socket(type=socket.SOCK_DGRAM) as probe:  # no route
         probe.setsockopt(socket.SOL_SOCKET, socket.SO_BROADCAST, 1)
         probe.connect(("<broadcast>", 9))
         return str(probe.getsockname()[0])
