@@ -192,7 +192,7 @@ class CeremonySession:
         return GuidedStep(
             title=Phrase("The key is created and handed out"),
             does=Phrase(
-                "This machine creates the election key, splits it among the holders, and forgets it. Turn its "
+                "The election key is created and split among the holders. If this machine deals it, turn its "
                 "network off first. Each holder chooses an activation code and leaves with their own share file. "
                 "Opening the box will require: {quorum}.",
                 quorum=quorum_in_words(draft.policy),
