@@ -256,7 +256,7 @@ def test_paths_are_read_as_they_are_pasted(at, tmp_path) -> None:
     person = sit(at("undrilled"), "ceremony")
     escaped = re.sub(r"([ '()])", r"\\\1", str(stick))
     for pasted in (shlex.quote(str(stick)), f'"{stick}" ', f"«\xa0{stick}\xa0»", escaped, stick.as_uri()):
-        choose(person, "A USB stick")
+        choose(person, "on a spare USB stick")
         choose(person, "Write the files")
         person.answer("Folder on the stick:", pasted)
         assert person.see("None of them is secret", "Create it?") == "None of them is secret"

@@ -152,15 +152,15 @@ def test_a_lost_quorum_is_noticed(at, tmp_path) -> None:
 def test_a_stick_is_not_made_on_this_computer_and_its_menu_has_a_way_back(at, tmp_path) -> None:
     folder, stick = at("closed"), tmp_path / "stick"
     person = start(folder, tmp_path / "state")
-    choose(person, "A USB stick")
+    choose(person, "on a spare USB stick")
     choose(person, "Back")
-    choose(person, "A USB stick")
+    choose(person, "on a spare USB stick")
     choose(person, "Write the files")
     person.answer("Folder on the stick:", str(stick))
     person.answer("Create it? (yes/no)", "no")
     person.answer("Folder on the stick:", "0")
     assert not stick.exists()
-    choose(person, "A USB stick")
+    choose(person, "on a spare USB stick")
     choose(person, "Write the files")
     person.answer("Folder on the stick:", str(stick))
     person.answer("Create it? (yes/no)", "yes")

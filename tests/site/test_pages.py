@@ -198,6 +198,20 @@ def test_who_is_there_stays_signed_in_and_nobody_else(site: VotingSite, browser:
     expect(hugo.page).to_have_url(f"{site.url}/?left")
 
 
+def test_signing_out_on_a_slow_network_is_not_taken_for_another_tab(
+    site: VotingSite, browser: Browser
+) -> None:
+    """The answer erases the browser's storage while the page is still there, waiting for the next one."""
+    anna = Person(browser.new_context(**LARGE), site, "anna", "en")
+    anna.sign_in()
+    anna.page.wait_for_load_state()
+    slow = {"offline": False, "latency": 1500, "downloadThroughput": -1, "uploadThroughput": -1}
+    anna.page.context.new_cdp_session(anna.page).send("Network.emulateNetworkConditions", slow)
+    with anna.page.expect_navigation(wait_until="commit"):
+        anna.click("Sign out")
+    assert anna.page.url == f"{site.url}/signed-out/"
+
+
 def test_what_cannot_be_had_again_stays_without_its_voter(site: VotingSite, browser: Browser) -> None:
     lina = Person(browser.new_context(**LARGE), site, "lina", "en")
     lina.page.clock.install()

@@ -175,6 +175,7 @@ def _for_organisers(view: View) -> View:
     """Only an organiser's request is read beyond the site's usual limit on files."""
 
     @csrf_exempt
+    @require_http_methods(["GET", "POST"])
     @for_duty("voting_site.prepare_elections")
     def answer(request: HttpRequest, **given: str) -> HttpResponse:
         if not settings.DESK:

@@ -90,6 +90,8 @@ function stayOrLeave() {
   let told = Date.now(); // the server, which counts requests alone
   let seen = 0; // what a page shows that has signed out
   let exit; // where such a page goes in the end
+  let asked = 0; // to sign out, here: the answer erases the storage before the next page has come
+  addEventListener("submit", ({ target }) => target.action === button.form.action && (asked = Date.now()));
   const renew = () => {
     seen = Date.now();
     if (!exit && last()[0] === who) active();
@@ -129,6 +131,7 @@ function stayOrLeave() {
 
   function leave(left) {
     if (exit && Math.abs(Date.now() - seen) <= session) return;
+    if (left && Math.abs(Date.now() - asked) < 30_000) return;
     clearInterval(timer);
     if (left) return location.replace(exit ?? "/?left");
     ended();
