@@ -87,7 +87,10 @@ def test_times_do_not_tell_who_exists(site: VotingSite) -> None:
     def alike(page: str) -> bool:
         return abs(quickest[page, HUGO["identifier"]] - quickest[page, "NOBODY22"]) < 0.005
 
-    for trial in range(16):
+    for trial in range(200):  # on a busy machine few answers come undisturbed
+        if trial % 16 == 0:  # past the limit on codes, nothing would be sent
+            with closing(sqlite3.connect(site.folder / "site.db")) as database, database:
+                database.execute("DELETE FROM accounts_trial")
         for identifier in (HUGO["identifier"], "NOBODY22"):
             stranger = Stranger(site)
             stranger.http.get("/sign-in/")

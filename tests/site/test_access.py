@@ -16,6 +16,7 @@ from playwright.sync_api import Browser, Locator, expect
 
 from support import tour
 from support.browsing import LARGE, PHONE, Person, VotingSite, voting_site
+from support.desk_election import hold_election
 
 AXE = "axe-core@4.14.1"
 DEVICES = {"phone": PHONE, "large": LARGE}
@@ -49,7 +50,7 @@ def axe(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def barriers(person: Person, axe: Path) -> list[tuple[str, object]]:
     """Return which of all axe-core's rules the page breaks, and what does not fit the screen."""
     person.page.wait_for_load_state()
-    person.page.add_script_tag(path=axe)
+    person.page.evaluate(axe.read_text(encoding="utf-8"))
     found = person.page.evaluate(
         "axe.run({resultTypes: ['violations', 'incomplete'], rules: {'target-size': {enabled: true}}})"
     )
@@ -119,6 +120,18 @@ def test_the_page_before_the_opening_has_no_barrier(
             for language, size in list(product(("fr", "en"), "321"))[::every]:
                 person.visit(f"/?lang={language}&text={size}")
                 assert barriers(person, axe) == []
+
+
+@pytest.mark.slow
+def test_no_page_of_the_desk_has_a_barrier(browser: Browser, axe: Path, tmp_path: Path) -> None:
+    found: dict[str, list[tuple[str, object]]] = {}
+
+    def examine(person: Person, page: str) -> None:
+        found.setdefault(page, []).extend(barriers(person, axe))
+
+    hold_election(browser, tmp_path, "works-council", real=False, language="fr", seen=examine)
+    assert len(found) > 15
+    assert {page: faults for page, faults in found.items() if faults} == {}
 
 
 def test_a_keyboard_is_enough_to_vote(site: VotingSite, browser: Browser) -> None:
