@@ -271,6 +271,16 @@ def test_a_clubs_table_is_read_and_its_oddities_are_named(at: Visitor) -> None:
     assert "sends text messages: Cy." in at.text
 
 
+def test_voters_are_asked_for_their_number_as_the_table_calls_it(at: Visitor) -> None:
+    at.open("licences", KINDS["board"](NOW))
+    at.step("electors/")
+    at.send(table="N° de licence;Nom;Courriel\n71;Ada;a@example.org\n".encode())
+    at.step("")
+    at.send(to="do/rehearse/")
+    at.wait()
+    assert "<th>Licence number</th>" in at.text
+
+
 def test_a_random_code_survives_a_slip(at: Visitor) -> None:
     office = at.open("slip", small(NOW).replace(mode="TEST", parameters="toy-512"))
     office.import_roll([{"voter_id": "1", "name": "Ada", "contests": office.draft.contests[0].id}])

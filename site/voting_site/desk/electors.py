@@ -25,6 +25,7 @@ from evote.tables.cells import tidy_cell
 from evote.tables.reading import read_cells
 from voting_site.accounts.contacts import mail_address, phone_number
 from voting_site.accounts.numbers import kind_of, plain_number
+from voting_site.desk.examples import LICENCES, MEMBERS, STAFF
 from voting_site.desk.shelf import Dossier, read_json, write_json
 from voting_site.desk.typed import Wrong, sentence
 
@@ -55,6 +56,7 @@ COLUMNS: Final = (
     ),
     Column("phone", ("mobile", "téléphone", "tél", "portable"), optional=True),
 )
+_NUMBER_NAMES: Final = {"licence": LICENCES, "matricule": STAFF, "staff": STAFF, "adherent": MEMBERS}
 _RPPS: Final = re.compile("[0-9]{11}")
 _LETTERS: Final = str.maketrans("IO", "89")  # these look like digits
 _WAITING, IMPORTED = "electors-to-mend.json", "electors.json"
@@ -68,11 +70,13 @@ class Electors:
     Attributes:
         rows: By their line in the file. `doubt` marks a line whose cells did not fit the columns.
         numbered: Whether the desk gave the numbers, because the file has none.
+        number_name: What the heading calls the number, if that tells voters which one it is.
     """
 
     file: str
     rows: dict[str, Row] = field(default_factory=dict)
     numbered: bool = False
+    number_name: str = ""
 
     @property
     def are_doctors(self) -> bool:
@@ -107,6 +111,8 @@ def read_table(name: str, data: bytes) -> Electors:
             "table",
         )
     found = Electors(name, numbered="voter_id" not in header.places)
+    heading = _words(header.heading("voter_id"))
+    found.number_name = next((_NUMBER_NAMES[word] for word in _NUMBER_NAMES if word in heading), "")
     for number, (line, cells) in enumerate(lines, 1001):
         row = {
             column: tidy_cell(cells[at]) if at < len(cells) else "" for column, at in header.places.items()
@@ -316,7 +322,9 @@ def accounts_of(dossier: Dossier) -> dict[str, dict[str, str]]:
 def number_name(dossier: Dossier) -> str:
     """Return what the site calls the voters' number; doctors' numbers need no name."""
     table = imported(dossier)
-    return "" if table and table.are_doctors else dossier.notes.number_name
+    if table and table.are_doctors:
+        return ""
+    return (table and table.number_name) or dossier.notes.number_name
 
 
 def model_table(election: Election) -> bytes:

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 
 STAFF: Final = "Matricule | Staff number"
 MEMBERS: Final = "Numéro d’adhérent | Membership number"
+LICENCES: Final = "Numéro de licence | Licence number"
 VOTERS: Final = "Numéro d’électeur | Voter number"
 
 

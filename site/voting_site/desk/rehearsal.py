@@ -40,7 +40,8 @@ def rehearse(talk: Conversation) -> Dossier:
     make_folder(made.folder.parent, mode=0o700)
     draft, notes = _rehearsed(real.office.draft), real.notes
     create_election_folder(made.folder, draft, profession_files(real.folder, draft))
-    made.note(rehearsal=True, zone=notes.zone, organiser=notes.organiser, number_name=notes.number_name)
+    number_name = electors.number_name(real) or notes.number_name  # made-up voters are no doctors
+    made.note(rehearsal=True, zone=notes.zone, organiser=notes.organiser, number_name=number_name)
     table = _electors(draft)
     electors.take(made, table)
     with talk.working(_("Creating a key, which takes about a minute")):

@@ -75,6 +75,10 @@ class Header:
         self._read = [(one, self.places[one.name]) for one in columns if one.name in self.places]
         self._empty = dict.fromkeys(self.places, "")
 
+    def heading(self, column: str) -> str:
+        """Return what the table calls a column; nothing if it is absent."""
+        return self._cells[self.places[column]] if column in self.places else ""
+
     def is_repeated(self, cells: Sequence[str]) -> bool:
         """Tell whether a row repeats this header, as in concatenated files."""
         return cells[1:] == self._cells[1:] and _key(cells[0]) == _key(self._cells[0])
