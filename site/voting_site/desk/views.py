@@ -118,7 +118,7 @@ def election(request: HttpRequest, standing: Standing) -> HttpResponse:
         voters = list(electors.accounts_of(dossier).values())
         shown |= {"site": site, "voters": voters[: FOR_PEOPLE if standing.notes.rehearsal else _VOTERS_SHOWN]}
         french, _bar, english = (electors.number_name(dossier) or "RPPS|RPPS").partition("|")
-        shown["number_name"] = french if language() == "fr" else english
+        shown["number_name"] = (french if language() == "fr" else english).strip()
     shown["second"] = "site" in shown or standing.is_untried
     return page(request, "election", standing=standing, **shown)
 
