@@ -26,7 +26,7 @@ from evote.manifest.contests import AnyContest
 from voting_site.asking import Subject, subject_of
 from voting_site.box import Place, places
 from voting_site.headers import TEXT_SIZES
-from voting_site.hours import language, moment, zone_words
+from voting_site.hours import in_language, moment, zone_words
 
 KIOSK_SECONDS = 120  # without a sign of life, then somebody else may stand there
 PHASES = ("open", "grace", "before", "closed", "counted")
@@ -149,12 +149,6 @@ def connect(place: Place, voter: str, states: dict[str, VoterStatus]) -> dict[st
 def subject() -> Subject:
     """Return what the ballots of all elections are about."""
     return subject_of(one for place in places() for one in place.box.public.manifest.contests)
-
-
-def in_language(setting: str) -> str:
-    """Return the reader's half of a setting written as «French | English», or all of it."""
-    french, _, english = setting.partition("|")
-    return (english if english and language() == "en" else french).strip()
 
 
 def _the_event() -> dict[str, Any]:

@@ -28,6 +28,12 @@ def language() -> Language:
     return "fr" if get_language() == "fr" else "en"
 
 
+def in_language(setting: str) -> str:
+    """Return the reader's half of a setting written as «French | English», or all of it."""
+    french, _, english = setting.partition("|")
+    return (english if english and language() == "en" else french).strip()
+
+
 def moment(seconds: float) -> datetime:
     """Return the time that the library gives in POSIX seconds."""
     return datetime.fromtimestamp(seconds, UTC)

@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy as _
 
 from voting_site.accounts.models import known_kinds, read_number
 from voting_site.accounts.numbers import kind_of, normal_identifier
-from voting_site.context import in_language
+from voting_site.hours import in_language
 
 LABELS = {
     "rpps": _("RPPS number"),

@@ -27,13 +27,13 @@ from voting_site import serve
 from voting_site.accounts.sending import mail_now, signed
 from voting_site.accounts.table import Refused, hold
 from voting_site.configuration import ONLINE
-from voting_site.context import in_language
 from voting_site.desk import electors, parcel
 from voting_site.desk.pages import View, download, of_election, page
 from voting_site.desk.shelf import Dossier, desk_file, online, read_json, write_json
 from voting_site.desk.standing import Standing
 from voting_site.desk.typed import Wrong
 from voting_site.desk.urls import COMMON
+from voting_site.hours import in_language
 from voting_site.office.officers import for_duty
 
 _SECONDS_OF_MAIL: Final = 10  # in one request; the page then asks for more

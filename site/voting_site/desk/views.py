@@ -30,7 +30,7 @@ from voting_site.desk.rehearsal import FOR_PEOPLE
 from voting_site.desk.shelf import Dossier, dossiers, online, slug
 from voting_site.desk.standing import STAGES, Standing
 from voting_site.desk.typed import Wrong
-from voting_site.hours import language
+from voting_site.hours import in_language, language
 from voting_site.pages.outcomes import shown_contest
 from voting_site.policy import POLICY, PUBLISHED_POLICY
 from voting_site.publishing import is_published, published
@@ -117,8 +117,7 @@ def election(request: HttpRequest, standing: Standing) -> HttpResponse:
     if site := trial_site.site_of(dossier):
         voters = list(electors.accounts_of(dossier).values())
         shown |= {"site": site, "voters": voters[: FOR_PEOPLE if standing.notes.rehearsal else _VOTERS_SHOWN]}
-        french, _bar, english = (electors.number_name(dossier) or "RPPS|RPPS").partition("|")
-        shown["number_name"] = (french if language() == "fr" else english).strip()
+        shown["number_name"] = in_language(electors.number_name(dossier) or "RPPS")
     shown["second"] = "site" in shown or standing.is_untried
     return page(request, "election", standing=standing, **shown)
 

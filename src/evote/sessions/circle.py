@@ -232,7 +232,7 @@ def _blaming(directory: Path, carrier: Carrier) -> Iterator[None]:
     try:
         yield
     except KeyboardInterrupt:
-        tell("This attempt is over. Wait until the office has begun a new one: everybody then joins again.")
+        tell("This attempt is over: the office begins a new one, and then everybody joins again.")
         raise
     except Refused as refused:
         opened = refused.opened
