@@ -39,16 +39,20 @@ STICKS = [name.split()[0].upper() for name in HOLDERS]
 
 
 def until_all_show(site: VotingSite, path: str, text: str) -> None:
-    """The site replaces its processes one after the other."""
-    end, times = time.monotonic() + 4 * PATIENCE, 0
-    while times < 12:
-        times = (
-            times + 1
-            if text in httpx.get(site.url + path, headers={"Accept-Language": "en"}, timeout=PATIENCE).text
-            else 0
-        )
+    """The site replaces its processes one after the other; only its log tells that no old one is left."""
+
+    def replaced() -> bool:
+        first, *restarts = site.said.read_text(encoding="utf-8").split("Received SIGHUP")
+        ended = "".join(restarts).count("Finished server process")
+        return bool(restarts) and ended >= len(restarts) * first.count("Started server process")
+
+    def shown() -> bool:
+        return text in httpx.get(site.url + path, headers={"Accept-Language": "en"}, timeout=PATIENCE).text
+
+    end = time.monotonic() + 4 * PATIENCE
+    while not (shown() and replaced()):
         assert time.monotonic() < end, site.said.read_text()
-        time.sleep(0.1 if times else 0.5)
+        time.sleep(0.5)
 
 
 def hold_election(
