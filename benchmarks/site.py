@@ -34,7 +34,7 @@ from evote.box import BallotBox
 from evote.crypto.fixed_base import base_table
 from evote.record.ballot import Slot
 from evote.record.reference import Receipt, Reference
-from support.device import free_port
+from support.ports import reserved_port
 from support.postgres import Servers, find_programs
 from voting_site.demo import HEADER, make_election
 
@@ -130,7 +130,7 @@ def measure(work: Path, voters: int, parameters: str) -> str:
         cluster.sql("CREATE DATABASE site")
         service = f"[site]\nhost={servers.folder}\nport={cluster.port}\nuser=postgres\ndbname=site\n"
         (work / "services").write_text(service, encoding="utf-8")
-        port = free_port()
+        port = reserved_port()
         environment = os.environ | {
             "PYTHONPATH": os.pathsep.join(map(str, (ROOT, ROOT / "src", ROOT / "examples", ROOT / "tests"))),
             "ELECTIONS": str(folder),

@@ -50,7 +50,7 @@ def dump(path) -> str:
         database.close()
 
 
-@pytest.mark.parametrize("every", [22, pytest.param(4, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("every", [22, pytest.param(4, marks=pytest.mark.exhaustive)])
 def test_permuted_arrivals_leave_the_same_record(prepared, tmp_path, every) -> None:
     honest = run(prepared, tmp_path / "honest", (0, 1, 2, 3))
     for number, order in enumerate(itertools.islice(itertools.permutations(range(4)), 1, None, every)):

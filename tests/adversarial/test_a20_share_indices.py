@@ -130,7 +130,7 @@ def test_a_value_that_is_no_unit_has_no_root(x: int, w: int) -> None:
         root_from_combination(mpz(x), mpz(w), KEYS.clearing, KEY.n)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_same_at_2048_bits() -> None:
     deal, shares, _ = dealt("evote-2048")
     keys, key = deal.record, deal.record.public_key

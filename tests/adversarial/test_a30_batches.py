@@ -84,7 +84,7 @@ def spoil_share(item, others, source: random.Random):
     )
 
 
-@pytest.mark.parametrize("count", [200, pytest.param(1000, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("count", [200, pytest.param(1000, marks=pytest.mark.exhaustive)])
 def test_a_thousand_shares_have_one_verdict(count: int) -> None:
     source = random.Random(30)
     honest = list(shares(24))

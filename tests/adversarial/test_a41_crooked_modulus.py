@@ -121,7 +121,7 @@ def test_a_forged_ballot_is_taken_and_the_opening_leaves_the_range() -> None:
     check_that_the_count_does_not_change(13, certified=False)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_same_with_a_factor_that_the_certificate_lets_pass() -> None:
     """A factor of 21 bits, a million tries."""
     check_that_the_count_does_not_change(21, certified=True)

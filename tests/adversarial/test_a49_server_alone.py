@@ -64,7 +64,7 @@ def ended(world: World, signers: Sequence[str], tmp_path) -> World:
     return copy
 
 
-@pytest.mark.slow  # always: the right record «real» in tests/records/test_hostile.py
+@pytest.mark.exhaustive  # always: the right record «real» in tests/records/test_hostile.py
 def test_a_real_election_that_the_bureau_signed_is_verified(real, tmp_path) -> None:
     world = ended(real, LAWFUL, tmp_path)
     assert world.tally().ended

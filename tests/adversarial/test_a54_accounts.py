@@ -230,7 +230,7 @@ def test_who_tries_officers_names_keeps_no_voter_waiting(site: VotingSite) -> No
     )
 
 
-@pytest.mark.slow  # always: providers that hang, in tests/site/test_codes.py and test_identity.py
+@pytest.mark.exhaustive  # always: providers that hang, in tests/site/test_codes.py and test_identity.py
 def test_providers_that_answer_nothing_stop_no_code(tmp_path: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as mute:
         port = mute.getsockname()[1]

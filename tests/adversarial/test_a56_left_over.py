@@ -234,7 +234,7 @@ def end(left: Left, site: VotingSite) -> None:
 
 
 @pytest.fixture(
-    scope="module", params=[shared_chromium, pytest.param(shared_firefox, marks=pytest.mark.slow)]
+    scope="module", params=[shared_chromium, pytest.param(shared_firefox, marks=pytest.mark.exhaustive)]
 )
 def left(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Left]:
     root = tmp_path_factory.mktemp("left") / "over"

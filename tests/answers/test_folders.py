@@ -59,7 +59,7 @@ def carry(top: Path) -> None:
 
 
 @pytest.mark.skipif(not shutil.which("mcopy"), reason="FAT needs mtools")
-@pytest.mark.slow  # always: the littered archive and the unzipped secrets, below
+@pytest.mark.exhaustive  # always: the littered archive and the unzipped secrets, below
 def test_a_whole_election_in_littered_folders_that_go_through_fat_and_zip(before) -> None:
     with computing_once():
         for step in STEPS:

@@ -25,7 +25,7 @@ THIRD = re.compile(
 
 
 @pytest.mark.parametrize("part", range(4))
-@pytest.mark.parametrize("faults", [1, pytest.param(3, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("faults", [1, pytest.param(3, marks=pytest.mark.exhaustive)])
 def test_a_fault_gives_the_true_answer_or_the_third(course, tmp_path, part, faults) -> None:
     with computing_once():
         for place in range(part, len(STEPS), 4):

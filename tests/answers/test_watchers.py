@@ -12,7 +12,7 @@ from answers.course import Step, command
 from cli.conftest import present_draft
 from evote.office.sealing import seal_election
 from support.honest_server import set_up
-from support.witnesses import WitnessProcess, answering, free_ports, name_witnesses, reply
+from support.witnesses import WitnessProcess, answering, name_witnesses, reply, reserved_ports
 
 
 def watch(place: str) -> int:
@@ -59,7 +59,7 @@ def test_every_fork_leaves_its_evidence_with_a_monitor(before) -> None:
 
 
 def test_a_backup_is_restored_while_the_witnesses_are_away(before) -> None:
-    ports = free_ports(3)
+    ports = reserved_ports(3)
     named = name_witnesses(Path(), [f"http://127.0.0.1:{port}" for port in ports])
     seal_election(set_up(Path("e"), present_draft().replace(witnesses=named, witness_quorum=2)))
 

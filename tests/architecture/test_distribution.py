@@ -41,7 +41,7 @@ def build(folder: Path, mode: int, time: int) -> dict[str, bytes]:
     return {path.name: path.read_bytes() for path in (folder / "dist").iterdir()}
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_wheel_is_built_twice_alike_and_runs_alone(tmp_path: Path) -> None:
     (tmp_path / "one").mkdir()
     (tmp_path / "another").mkdir()
@@ -80,7 +80,7 @@ def test_what_an_installed_package_says_holds_without_a_clone() -> None:
     assert "pip install fastapi" in done.stderr.splitlines()[-1]
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_lowest_versions_that_are_allowed_work(tmp_path: Path) -> None:
     subprocess.run(
         [ROOT / "scripts" / "lowest.sh", "tests/released"],

@@ -101,7 +101,7 @@ def test_links_between_pages_lead_somewhere() -> None:
     assert not dead, "\n".join(dead)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_site_is_whole(site: Path) -> None:
     assert faults(site) == []
 

@@ -33,7 +33,7 @@ def verdicts(room: Room, record: Path) -> list[list[str]]:
     return [[failure["check"] for failure in one["failures"]][:1] for one in reports]
 
 
-@pytest.mark.parametrize("parameters", ["toy-512", pytest.param("evote-3072", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("parameters", ["toy-512", pytest.param("evote-3072", marks=pytest.mark.exhaustive)])
 def test_a_circle_of_six_with_one_absent_at_the_ceremony_and_one_at_the_count(
     tmp_path: Path, parameters: str
 ) -> None:

@@ -28,7 +28,7 @@ from evote.proofs.modulus import root_challenges, square_challenges
 from evote.verify.keys import verify_circle
 from support.circle import EARLY, Attempt, absentee, flipped, invited, seeded
 
-SIZES = [3, 4, *(pytest.param(size, marks=pytest.mark.slow) for size in (5, 6, 7))]
+SIZES = [3, 4, *(pytest.param(size, marks=pytest.mark.exhaustive) for size in (5, 6, 7))]
 SEARCH = ("products", "tests")
 
 
@@ -125,7 +125,7 @@ def fields(size: int, every: int) -> Iterator[tuple[str, int, int, int]]:
 
 @pytest.mark.parametrize(
     ("size", "every"),
-    [(3, 40), (4, 80), *(pytest.param(size, 1, marks=pytest.mark.slow) for size in range(3, 8))],
+    [(3, 40), (4, 80), *(pytest.param(size, 1, marks=pytest.mark.exhaustive) for size in range(3, 8))],
 )
 def test_any_field_with_one_bit_changed_and_signed(size: int, every: int) -> None:
     """In the search, a wrong item only spoils a candidate; it is named if the attempt is opened."""

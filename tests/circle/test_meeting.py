@@ -62,7 +62,7 @@ def sit(carrier: Carrier, seat: Seat, until_round: str = "", wait=nap) -> Seat:
     return seat
 
 
-@pytest.mark.parametrize("steps", [("keys", "accept"), pytest.param(ROUNDS, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("steps", [("keys", "accept"), pytest.param(ROUNDS, marks=pytest.mark.exhaustive)])
 def test_killed_at_any_step_nothing_is_written_and_nothing_is_used_again(
     room: Room, steps: tuple[str, ...]
 ) -> None:

@@ -261,9 +261,9 @@ def test_a_closing_that_is_taken_back_lets_people_vote(at) -> None:
     "step",
     [
         "close",
-        pytest.param("seal", marks=pytest.mark.slow),
-        pytest.param("open", marks=pytest.mark.slow),
-        pytest.param("finish", marks=pytest.mark.slow),
+        pytest.param("seal", marks=pytest.mark.exhaustive),
+        pytest.param("open", marks=pytest.mark.exhaustive),
+        pytest.param("finish", marks=pytest.mark.exhaustive),
     ],
 )
 def test_a_signed_act_is_killed_at_any_step_and_done_again(at, tmp_path, step, every) -> None:
@@ -313,7 +313,7 @@ def real(tmp_path_factory) -> Path:
     return folder
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_real_election_is_the_bureaus_from_the_seal_to_the_minutes(real, tmp_path, monkeypatch) -> None:
     folder, home = copy(real, tmp_path / "election"), tmp_path / "stick"
     early = forged(copy(real, tmp_path / "forged"))

@@ -273,8 +273,8 @@ def test_other_software_is_accepted(at, monkeypatch) -> None:
     "change",
     [
         "hours",
-        pytest.param("suspend", marks=pytest.mark.slow),
-        pytest.param("software", marks=pytest.mark.slow),
+        pytest.param("suspend", marks=pytest.mark.exhaustive),
+        pytest.param("software", marks=pytest.mark.exhaustive),
     ],
 )
 def test_applying_is_killed_at_any_step_and_done_again(at, tmp_path, monkeypatch, change, every) -> None:

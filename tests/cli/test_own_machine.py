@@ -112,7 +112,7 @@ def test_everything_a_trustee_does_with_read_only_media(media, tmp_path) -> None
     succeed("tally", "finish", office)
 
 
-@pytest.mark.slow  # always: a step of the drill among all that a trustee does, above
+@pytest.mark.exhaustive  # always: a step of the drill among all that a trustee does, above
 def test_the_drill_with_read_only_media(at, tmp_path) -> None:
     office, stick, safe, out = at("undrilled"), tmp_path / "stick", tmp_path / "safe", tmp_path / "out"
     shutil.rmtree(office / "inbox", ignore_errors=True)
@@ -180,9 +180,9 @@ def test_collecting_from_a_read_only_stick(media, tmp_path) -> None:
     [
         1,
         9,
-        pytest.param(0, marks=pytest.mark.slow),
-        pytest.param(3, marks=pytest.mark.slow),
-        pytest.param(20, marks=pytest.mark.slow),
+        pytest.param(0, marks=pytest.mark.exhaustive),
+        pytest.param(3, marks=pytest.mark.exhaustive),
+        pytest.param(20, marks=pytest.mark.exhaustive),
     ],
 )
 def test_a_stick_that_is_pulled_out_while_decrypting(media, tmp_path, reads: int) -> None:

@@ -276,7 +276,7 @@ def test_a_template_is_held_from_beginning_to_end(tmp_path: Path, template: str)
     assert "\nVERIFIED\n" in said
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_works_council_of_300_voters_at_full_strength(tmp_path: Path) -> None:
     succeed("demo", tmp_path / "e", "--template", "works-council", "--voters", 300)
     succeed("minutes", tmp_path / "e", "--out", tmp_path)

@@ -230,7 +230,7 @@ def test_a_replay_refuses_what_does_not_fit(tmp_path: Path, arguments, status: i
     assert not (tmp_path / "election").exists()
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_replay_of_2024_at_its_real_size(tmp_path: Path) -> None:
     said = succeed("demo", "--replay", "cspm-2024", tmp_path / "election", "--seed", 1)
     assert "94,379 electors, 9,438 voters, 25,418 ballots." in said

@@ -116,8 +116,8 @@ def unchanged(record: Path) -> None:
     [
         unchanged,
         changed_ballot,
-        pytest.param(changed_result, marks=pytest.mark.slow),
-        pytest.param(changed_share, marks=pytest.mark.slow),
+        pytest.param(changed_result, marks=pytest.mark.exhaustive),
+        pytest.param(changed_share, marks=pytest.mark.exhaustive),
     ],
 )
 def test_optimised_python_gives_the_same_verdict(at, change) -> None:

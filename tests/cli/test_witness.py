@@ -25,7 +25,7 @@ from evote.crypto.signing import SigningKey
 from evote.errors import StorageError
 from evote.record import layout
 from support.honest_server import copy, set_up
-from support.witnesses import Forest, WitnessProcess, free_ports, name_witnesses, serving
+from support.witnesses import Forest, WitnessProcess, name_witnesses, reserved_ports, serving
 
 from .conftest import present_draft, run, succeed, write_shares
 
@@ -175,7 +175,7 @@ def finish(election: Path) -> str:
 
 
 def test_an_election_with_three_witnesses_one_of_them_down(tmp_path) -> None:
-    ports = free_ports(3)
+    ports = reserved_ports(3)
     election = set_up_election(tmp_path, [f"http://127.0.0.1:{port}" for port in ports])
     record = RecordFolder(election / "record")
     manifest = record.election().manifest
@@ -198,7 +198,7 @@ def test_an_election_with_three_witnesses_one_of_them_down(tmp_path) -> None:
 
 
 def test_a_closing_without_quorum_is_refused_by_trustees_and_mended(tmp_path) -> None:
-    ports = free_ports(2)
+    ports = reserved_ports(2)
     election = set_up_election(tmp_path, [f"http://127.0.0.1:{port}" for port in ports] + [""])
     record = RecordFolder(election / "record")
     vote(election)
@@ -275,7 +275,7 @@ def test_board_cosign_refuses(at, tmp_path) -> None:
 
 
 def test_a_restored_backup_does_not_start(tmp_path) -> None:
-    (port,) = free_ports(1)
+    (port,) = reserved_ports(1)
     election = set_up_election(tmp_path, [f"http://127.0.0.1:{port}"], quorum=1)
     with serving(tmp_path / "w0", election / "record", port=port):
         vote(election)

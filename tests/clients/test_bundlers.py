@@ -193,7 +193,7 @@ def vote_in_french_by_keyboard_and_lose_the_receipt(portal: Portal, axe: Path) -
         assert (page.url, page.evaluate("sessionStorage.length")) == (f"{portal.url}/r", 0)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("major", [5, 6, 7])
 def test_older_vite(portal: Portal, clone: Path, project: Path, major: int) -> None:
     install(project, f"git+{clone.as_uri()}#path:clients/js", f"vite@{major}")
@@ -201,7 +201,7 @@ def test_older_vite(portal: Portal, clone: Path, project: Path, major: int) -> N
     portal.vote("ada", "one")
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_next(portal: Portal, clone: Path, project: Path) -> None:
     install(project, packed(clone), "next@16", "react@19", "react-dom@19")
     (project / "app").mkdir()

@@ -77,7 +77,7 @@ def random_vote(election: PublicElection) -> tuple[Slot, str]:
     return Slot(contest.id, unit.sections[0], unit.id, random.randint(1, most)), choice
 
 
-@pytest.mark.parametrize(("small", "real"), [(40, 1), pytest.param(500, 2, marks=pytest.mark.slow)])
+@pytest.mark.parametrize(("small", "real"), [(40, 1), pytest.param(500, 2, marks=pytest.mark.exhaustive)])
 def test_each_verifies_what_the_other_encrypts(small: int, real: int) -> None:
     elections = {toy(): small, bench_election("evote-3072", 10): real}
     questions = []

@@ -71,7 +71,7 @@ def held(world: simulator.World, statement: SelectionStatement) -> Counter[Label
     return +counters
 
 
-@pytest.mark.parametrize("count", [FEW, pytest.param(500, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("count", [FEW, pytest.param(500, marks=pytest.mark.exhaustive)])
 @pytest.mark.parametrize("kind", CONTESTS)
 def test_each_verifies_what_the_other_encrypts(
     kind: str, count: int, keyed: tuple[Any, ...], tmp_path: Path, monkeypatch: pytest.MonkeyPatch

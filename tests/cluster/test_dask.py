@@ -127,7 +127,7 @@ def wait_until_busy(address: str) -> None:
 
 
 @pytest.mark.parametrize(("victims", "scheduler"), [(1, False), (2, False), (2, True)])
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_workers_killed_midway_change_no_verdict(
     world, expected, cluster, victims: int, scheduler: bool
 ) -> None:
@@ -160,8 +160,8 @@ def test_no_cluster_is_one_sentence(world) -> None:
             assert json.loads(output)["unchecked"].startswith(f"There is no cluster at {address}")
 
 
-@pytest.mark.parametrize("who", [pytest.param("worker", marks=pytest.mark.slow), "scheduler"])
-@pytest.mark.slow
+@pytest.mark.parametrize("who", [pytest.param("worker", marks=pytest.mark.exhaustive), "scheduler"])
+@pytest.mark.exhaustive
 def test_what_freezes_midway_changes_no_verdict(world, expected, cluster, who) -> None:
     running = verify(world, cluster.address)
     wait_until_busy(cluster.address)
@@ -190,7 +190,7 @@ def test_workers_of_another_version_and_paused_ones_settle_nothing(world, expect
     assert verdict(verify(world, cluster.address))[0] == expected
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_cluster_agrees_on_a_thousand_mutated_ballots(cluster, tmp_path) -> None:
     """Each altered in one bit of a number of its proof, among as many that are right."""
     source = random.Random(2024)

@@ -18,7 +18,7 @@ import pytest
 
 from support import honest_server as office
 from support.browsing import browser  # noqa: F401 - a fixture
-from support.device import free_port
+from support.ports import reserved_port
 from support.website import CODES, EXAMPLES, current_plan
 
 
@@ -54,7 +54,7 @@ def run_server(environment: dict[str, str], tmp_path: Path) -> Callable[..., obj
 
     @contextmanager
     def run(*command: str, stop: int = signal.SIGTERM) -> Iterator[tuple[str, Path]]:
-        port = free_port()
+        port = reserved_port()
         said = tmp_path / f"server-{port}.log"
         words = [word.format(port=port) for word in command]
         with said.open("wb") as log:

@@ -18,7 +18,8 @@ import pytest
 from evote.box import BallotBox
 from evote.verify import audit_record
 from support import honest_server as office
-from support.device import Device, free_port
+from support.device import Device
+from support.ports import reserved_port
 from support.postgres import Cluster, url_of
 from support.website import CODES, EXAMPLES, current_plan
 
@@ -46,7 +47,7 @@ def site(environment: dict[str, str], tmp_path: Path, made_databases: dict[str, 
     """Give the site its own database and users; return what runs Python inside the site."""
     database = tmp_path / "site.db"
     environment["SITE_DATABASE"] = str(database)
-    environment["MAIL_PORT"] = str(free_port())  # nobody listens: mails fail
+    environment["MAIL_PORT"] = str(reserved_port())  # nobody listens: mails fail
     environment["DJANGO_SETTINGS_MODULE"] = "django_site.settings"
 
     def run(*words: str) -> str:
@@ -82,7 +83,7 @@ def sign_in(url: str, voter: str) -> Device:
     return Device(f"{url}/vote", {"X-CSRFToken": cookies["csrftoken"]}, cookies)
 
 
-@pytest.mark.parametrize("server", ["uvicorn", pytest.param("gunicorn", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("server", ["uvicorn", pytest.param("gunicorn", marks=pytest.mark.exhaustive)])
 def test_a_voter_votes_in_the_site(server, site, run_server, election) -> None:
     with run_server(*SERVERS[server]) as (url, said):
         with Device(f"{url}/vote") as nobody:
@@ -120,7 +121,7 @@ def test_who_is_not_on_the_roll_or_sends_no_code_is_refused(site, run_server) ->
         assert said.read_text() == ""  # no error, and no time of anything
 
 
-@pytest.mark.parametrize("server", ["uvicorn", pytest.param("gunicorn", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("server", ["uvicorn", pytest.param("gunicorn", marks=pytest.mark.exhaustive)])
 def test_a_site_that_is_stopped_or_killed_leaves_no_process_behind(server, site, run_server) -> None:
     for stop in (signal.SIGTERM, signal.SIGKILL):
         with run_server(*SERVERS[server], stop=stop) as (url, _), sign_in(url, "ada") as ada:

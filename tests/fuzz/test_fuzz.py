@@ -44,7 +44,7 @@ def test_every_published_document_has_a_seed() -> None:
     assert {kind.model_fields["type"].default for kind in DOCUMENTS} <= kinds().keys() - missing
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", TARGETS)
 def test_a_minute_guided_by_coverage_breaks_nothing(name: str, tmp_path: Path) -> None:
     command = [sys.executable, Path(__file__).with_name("run.py"), name, "60"]

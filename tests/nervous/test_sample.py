@@ -10,7 +10,7 @@ import pytest
 from nervous.elections import Story, hold
 
 
-@pytest.mark.slow  # always: tests/session/test_tutorial.py and tests/cli/test_ceremony_session.py
+@pytest.mark.exhaustive  # always: tests/session/test_tutorial.py and tests/cli/test_ceremony_session.py
 def test_a_nervous_bureau_ends_with_minutes_that_hold_all_that_was_said(tmp_path) -> None:
     bureau = hold(
         Story("fr", one_folder=True, hat=True), tmp_path, set(), cycle([False] * 32 + [True]).__next__

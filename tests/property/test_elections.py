@@ -143,7 +143,7 @@ def test_the_counts_are_those_of_a_plaintext_count(tmp_path_factory, factors, dr
     check_an_election(tmp_path_factory, factors, drawn)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @elections_of(500)
 def test_so_they_are_in_many_elections(tmp_path_factory, factors, drawn) -> None:
     check_an_election(tmp_path_factory, factors, drawn)

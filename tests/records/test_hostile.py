@@ -152,7 +152,7 @@ def test_the_command_gives_the_same_verdict(packed, name: str) -> None:
         assert json.loads(answer.stdout)["failures"][0]["check"] in told[name].checks
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_this_installation_passes_its_selftest() -> None:
     answer = run("selftest")
     assert answer.returncode == 0, answer.stdout

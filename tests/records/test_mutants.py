@@ -16,7 +16,7 @@ import pytest
 ROOT = Path(__file__).parents[2]
 
 
-@pytest.mark.slow  # always: the written bytes themselves, in tests/vectors
+@pytest.mark.exhaustive  # always: the written bytes themselves, in tests/vectors
 @pytest.mark.parametrize("options", [("--hashed",), ()], ids=["hashed", "all"])
 def test_every_mutant_is_killed_or_explained(options: tuple[str, ...]) -> None:
     run = subprocess.run(

@@ -335,7 +335,7 @@ def run(world: World, tmp_path: Path, part: int, parts: int) -> None:
 
 @pytest.mark.parametrize(
     ("part", "parts"),
-    [(0, 4 * PARTS), *(pytest.param(part, PARTS, marks=pytest.mark.slow) for part in range(PARTS))],
+    [(0, 4 * PARTS), *(pytest.param(part, PARTS, marks=pytest.mark.exhaustive) for part in range(PARTS))],
 )
 def test_every_field_changed_is_refused_by_a_named_check(world, tmp_path, part, parts) -> None:
     run(world, tmp_path, part, parts)
@@ -390,7 +390,8 @@ def test_a_closing_checkpoint_of_another_size_is_refused(world, tmp_path) -> Non
 
 
 @pytest.mark.parametrize(
-    "count", [2, pytest.param(10, marks=pytest.mark.slow), pytest.param(50, marks=pytest.mark.slow)]
+    "count",
+    [2, pytest.param(10, marks=pytest.mark.exhaustive), pytest.param(50, marks=pytest.mark.exhaustive)],
 )
 def test_mutations_through_the_command(world, tmp_path, count) -> None:
     every = list(all_mutations(world))

@@ -63,7 +63,7 @@ def test_it_uses_the_standard_library_alone() -> None:
     }
 
 
-@pytest.mark.parametrize("step", [17, pytest.param(1, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("step", [17, pytest.param(1, marks=pytest.mark.exhaustive)])
 def test_both_agree_on_right_and_hostile_records(second, tmp_path, step) -> None:
     specimens = unpack(tmp_path)
     assert len(specimens) > 70
@@ -95,7 +95,7 @@ def second_seats(second: ModuleType, one: Outcome) -> tuple[bytes, str]:
         return b"", str(refusal).split()[0]
 
 
-@pytest.mark.parametrize("number", [500, pytest.param(10_000, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("number", [500, pytest.param(10_000, marks=pytest.mark.exhaustive)])
 def test_both_agree_on_random_outcomes_with_ties_and_lots(second, number) -> None:
     drawn = 0
     for one in random_outcomes(number, number):
@@ -113,7 +113,7 @@ def first_rule(manifest: object) -> str:
     return ""
 
 
-@pytest.mark.parametrize("number", [400, pytest.param(10_000, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("number", [400, pytest.param(10_000, marks=pytest.mark.exhaustive)])
 def test_both_agree_on_manifests_with_random_edits(number) -> None:
     """Which of several broken rules is named does not matter."""
     refused = Counter()
@@ -125,7 +125,7 @@ def test_both_agree_on_manifests_with_random_edits(number) -> None:
     assert len(refused) > 10
 
 
-@pytest.mark.parametrize("number", [200, pytest.param(10_000, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("number", [200, pytest.param(10_000, marks=pytest.mark.exhaustive)])
 def test_both_open_the_same_groups_of_units(number, monkeypatch) -> None:
     """With and without sealed weights; small numbers, so that most units are too small."""
     source = random.Random(number)
@@ -203,7 +203,7 @@ def with_questions(tmp_path_factory) -> Election:
     return made
 
 
-@pytest.mark.parametrize("number", [3, pytest.param(2000, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("number", [3, pytest.param(2000, marks=pytest.mark.exhaustive)])
 @pytest.mark.parametrize("kind", ["world", "with_questions"])
 def test_both_agree_on_records_with_one_field_changed(second, request, kind, tmp_path, number) -> None:
     world = request.getfixturevalue(kind)  # noqa: F811
@@ -251,7 +251,7 @@ def test_a_file_of_which_only_a_part_arrives_is_not_judged(second, world, tmp_pa
     assert (judge.findings, judge.unchecked) == ([], "OSError: keys.json: 1 bytes did not arrive")
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_example_record() -> None:
     done = subprocess.run(
         [sys.executable, str(TOOL), str(ROOT / "examples" / "record")],

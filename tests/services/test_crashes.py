@@ -76,7 +76,7 @@ def test_a_process_is_killed(request, tmp_path, stores, where) -> None:
     assert len(set(steps)) >= min(len(steps), 2)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("kind", "where"), SAMPLED)
 def test_a_process_is_killed_at_every_step(request, tmp_path, kind, where) -> None:
     stores = ("", "") if kind == "sqlite" else request.getfixturevalue("postgres").fresh_urls()
@@ -89,8 +89,8 @@ def test_a_process_is_killed_at_every_step(request, tmp_path, kind, where) -> No
     "step",
     [
         "before create slot.key",
-        pytest.param("after commit", marks=pytest.mark.slow),
-        pytest.param("after create slot.key.next", marks=pytest.mark.slow),
+        pytest.param("after commit", marks=pytest.mark.exhaustive),
+        pytest.param("after create slot.key.next", marks=pytest.mark.exhaustive),
     ],
 )
 def test_an_interrupted_publication_does_not_keep_the_vote_from_being_closed(tmp_path, stores, step) -> None:
@@ -108,7 +108,7 @@ SLOW_COMMITS = """
     ("where", "table", "fewest"),
     [("cast", "sealed", 3), ("publish", "state", 4)],
 )
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_commit_that_outlives_its_process_is_waited_for(tmp_path, postgres, where, table, fewest) -> None:
     """The server goes on with it, and may wait for its standby, while the next process takes over."""
     register, box = stores = postgres.fresh_urls()

@@ -68,9 +68,9 @@ def test_the_primary_is_killed_under_load(tmp_path, servers) -> None:
 @pytest.mark.parametrize(
     ("at_work", "seconds"),
     [
-        pytest.param(True, 120, marks=pytest.mark.slow),  # on a machine that has much else to do
-        pytest.param(True, 30, marks=pytest.mark.slow),
-        pytest.param(False, 30, marks=pytest.mark.slow),
+        pytest.param(True, 120, marks=pytest.mark.exhaustive),  # on a machine that has much else to do
+        pytest.param(True, 30, marks=pytest.mark.exhaustive),
+        pytest.param(False, 30, marks=pytest.mark.exhaustive),
     ],
 )
 def test_the_machine_of_the_primary_falls_silent(

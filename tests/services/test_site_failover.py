@@ -15,7 +15,7 @@ from benchmarks.site import CONTEST, vote
 from sqlalchemy.engine import make_url
 
 from evote.box import BallotBox
-from support.device import free_port
+from support.ports import reserved_port
 from support.postgres import url_of, wait_until
 from support.website import EXAMPLES
 from voting_site.demo import HEADER, make_election
@@ -33,7 +33,7 @@ def services(folder: Path, hosts: str, ports: str) -> str:
     return str(path)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_people_sign_in_and_vote_soon_after_the_standby_took_over(tmp_path, servers, machine) -> None:
     primary = servers.new("primary", machine=machine)
     primary.sql("CREATE ROLE site LOGIN PASSWORD 'its own'")
@@ -46,7 +46,7 @@ def test_people_sign_in_and_vote_soon_after_the_standby_took_over(tmp_path, serv
     rows = [HEADER, *(f"{n},VOTER{n},{10_000 + n},Voter {n},+336{n:08},,,{CONTEST}" for n in range(3))]
     voters.write_text("\n".join(rows))
     make_election(folder, "toy-512", "\n".join(rows), stores=urls)
-    port = free_port()
+    port = reserved_port()
     environment = os.environ | {
         "PYTHONPATH": os.pathsep.join(map(str, (ROOT, ROOT / "src", EXAMPLES, ROOT / "tests"))),
         "ELECTIONS": str(folder),

@@ -75,7 +75,7 @@ def own() -> Certificates:
     return Certificates.of_user()
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_memory_is_flat_and_a_killed_run_resumes(tmp_path, own) -> None:
     small = make_record(tmp_path / "small", 9_000, 5, "toy-512", workers=1)
     large = make_record(tmp_path / "large", 27_000, 5, "toy-512", workers=1)
@@ -88,13 +88,13 @@ def test_memory_is_flat_and_a_killed_run_resumes(tmp_path, own) -> None:
     assert sums["one-all"].ballots == 27_000
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_hundred_thousand_ballots(tmp_path) -> None:
     world = make_record(tmp_path / "w", 100_000, 5, "evote-3072")
     check(world.record.path, 100_000)
 
 
-@pytest.mark.slow  # always: the interrupts of tests/answers/test_sweep.py
+@pytest.mark.exhaustive  # always: the interrupts of tests/answers/test_sweep.py
 def test_an_interrupted_run_ends_with_one_sentence(tmp_path) -> None:
     """As Ctrl-C does it: the command and its workers all get the signal."""
     record = make_record(tmp_path / "w", 20_000, 5, "toy-512", workers=1).record.path

@@ -59,12 +59,12 @@ def test_one_random_sequence_of_faults_is_no_dead_end(tmp_path: Path) -> None:
     assert done["faults"]
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_no_random_sequence_of_faults_is_a_dead_end_or_a_wrong_opening(tmp_path: Path) -> None:
     check_sequences(tmp_path, EVERY_KIND.start, len(EVERY_KIND))
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_many_random_sequences(tmp_path: Path) -> None:
     check_sequences(tmp_path, 100_000, SLOW)
 
@@ -75,11 +75,11 @@ def check_kills(folder: Path, every: int, processes: int) -> None:
     assert set(killed) >= COMMANDS - {"close"}, killed
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a35_every_command_is_killed_and_the_box_opens(tmp_path: Path) -> None:
     check_kills(tmp_path, 704, 1)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a35_every_command_is_killed_at_every_step(tmp_path: Path) -> None:
     check_kills(tmp_path, PROCESSES, PROCESSES)

@@ -78,7 +78,7 @@ def cast_all(folder, choices: list[str]) -> list[str]:
     return references
 
 
-@pytest.mark.slow  # always: the replay of 2024 scaled down, in tests/cli/test_replay.py
+@pytest.mark.exhaustive  # always: the replay of 2024 scaled down, in tests/cli/test_replay.py
 def test_the_second_college_at_a_tenth_of_its_size(tmp_path) -> None:
     choices = [choice for choice, count in TENTH.items() for _ in range(count)]
     assert len(choices) == 749

@@ -74,7 +74,10 @@ def barriers(person: Person, axe: Path) -> list[tuple[str, object]]:
     ("language", "device", "size", "every"),
     [
         (*ALWAYS, 6),
-        *(pytest.param(*one, 1, marks=pytest.mark.slow) for one in product(("fr", "en"), DEVICES, "123")),
+        *(
+            pytest.param(*one, 1, marks=pytest.mark.exhaustive)
+            for one in product(("fr", "en"), DEVICES, "123")
+        ),
     ],
 )
 def test_no_page_has_a_barrier(
@@ -109,7 +112,7 @@ def test_no_page_has_a_barrier(
         assert "image-alt" in dict(barriers(voter, axe))
 
 
-@pytest.mark.parametrize("every", [6, pytest.param(1, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("every", [6, pytest.param(1, marks=pytest.mark.exhaustive)])
 def test_the_page_before_the_opening_has_no_barrier(
     browser: Browser, axe: Path, tmp_path: Path, every: int
 ) -> None:
@@ -122,7 +125,7 @@ def test_the_page_before_the_opening_has_no_barrier(
                 assert barriers(person, axe) == []
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_no_page_of_the_desk_has_a_barrier(browser: Browser, axe: Path, tmp_path: Path) -> None:
     found: dict[str, list[tuple[str, object]]] = {}
 

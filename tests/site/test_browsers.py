@@ -49,7 +49,7 @@ def look_at(person: Person, pages: Iterator[str], engine: str, device: str) -> i
     return seen
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("engine", "device"), list(product(("chromium", "firefox", "webkit"), DEVICES)))
 def test_three_voters_see_every_page(engine: str, device: str, tmp_path: Path) -> None:
     references: list[str] = []
@@ -72,7 +72,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
 
 @pytest.mark.parametrize(
     ("engine", "device", "name"),
-    [pytest.param("firefox", "large", "anna", marks=pytest.mark.slow), ("webkit", "phone", "lina")],
+    [pytest.param("firefox", "large", "anna", marks=pytest.mark.exhaustive), ("webkit", "phone", "lina")],
 )
 def test_a_voter_votes_and_checks_with_and_without_a_network(
     site: VotingSite, engine: str, device: str, name: str, tmp_path: Path

@@ -18,7 +18,7 @@ from evote.board.journal import Journal
 from evote.errors import InvalidBallot
 from support import honest_server
 from support.browsing import PEOPLE, VotingSite, command, voting_site
-from support.device import free_port
+from support.ports import reserved_port
 from support.postgres import wait_until
 from support.senders import providers
 from support.stranger import Stranger, begin_an_hour
@@ -150,7 +150,7 @@ def test_one_check_starts_by_itself_and_its_alert_waits_for_the_mail_server(tmp_
     os.utime(election / "private" / "checking.lock", (0, time.time() - 3660))  # when the last check began
     with providers() as (_, mails, settings):
         with voting_site(
-            tmp_path, WEB_CONCURRENCY="2", **settings | {"EMAIL_PORT": str(free_port())}
+            tmp_path, WEB_CONCURRENCY="2", **settings | {"EMAIL_PORT": str(reserved_port())}
         ) as site:
             site.wait_for("(A message could not be sent)", 0)
         in_the_database(

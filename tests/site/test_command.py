@@ -22,7 +22,7 @@ from click.testing import CliRunner
 
 from evote.manifest.template import demonstration
 from evote.office.setup import create_election_folder
-from support.device import free_port
+from support.ports import reserved_port
 from support.postgres import PASSWORDS, Cluster
 from voting_site import colours
 from voting_site.command import main
@@ -111,7 +111,7 @@ def site(election: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A site that is set up with relative paths, in a folder whose name systemd would misread."""
     here = tmp_path_factory.mktemp("organiser")
     (here / "Logo.SVG").write_bytes(EMBLEM)
-    name, host = "100% $ite", f"http://localhost:{free_port()}/"
+    name, host = "100% $ite", f"http://localhost:{reserved_port()}/"
     words = setup(Path(name), Path(os.path.relpath(election, here)), host)
     said = run(*words, "--emblem", "Logo.SVG", "--accent", ACCENT, "--without-tls", cwd=here)
     for missing in (
@@ -323,7 +323,7 @@ def test_the_examples_find_the_site_in_a_clone(copy: Path) -> None:
     assert Path(found.strip()).samefile(ROOT / "examples" / "voting_site.py")
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_two_wheels_run_without_a_clone(tmp_path: Path) -> None:
     wheels, commands, empty = tmp_path / "wheels", tmp_path / "fresh" / "bin", tmp_path / "empty"
     for source in (ROOT, ROOT / "site"):
@@ -339,12 +339,12 @@ def test_the_two_wheels_run_without_a_clone(tmp_path: Path) -> None:
     program = [commands / "evote-site"]
     assert digest in run("--version", program=program, cwd=empty)
 
-    port = free_port()
-    demo = {"PORT": str(port), "PROVIDER_PORT": str(free_port()), "PARAMETERS": "toy-512"}
+    port = reserved_port()
+    demo = {"PORT": str(port), "PROVIDER_PORT": str(reserved_port()), "PARAMETERS": "toy-512"}
     with serving([*program, "demo", "demo"], port, empty, **demo) as visitor:
         assert "Démonstration du logiciel evote" in visitor.get("/").text
 
-    port, election = free_port(), Path("demo/election")
+    port, election = reserved_port(), Path("demo/election")
     words = setup(Path("site"), election, f"localhost:{port}")
     run(*words, "--accounts", "demo/voters.csv", "--without-tls", program=program, cwd=empty)
     with serving([*program, "serve", "site"], port, empty) as visitor:

@@ -15,7 +15,7 @@ def test_a_works_council_from_the_spreadsheets_to_the_minutes(browser: Browser, 
     hold_election(browser, tmp_path, "works-council", real=False)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("kind", CHOICES)
 def test_real_elections_at_full_size(browser: Browser, tmp_path: Path, kind: str) -> None:
     """A real vote closes at its hour, so each of these lasts some ten minutes."""

@@ -179,7 +179,7 @@ def hold_one(browser: Browser, home: Path, mishaps: Mishaps) -> None:
         assert "Traceback" not in machine.said.read_text()
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_desk_goes_on_after_fifty_mishaps(browser: Browser, tmp_path: Path) -> None:
     mishaps = Mishaps(2, 50, gap=7)
     while mishaps.left:

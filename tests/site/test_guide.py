@@ -285,7 +285,7 @@ CHANGES = {  # what somebody between the site and the voter changes -> what is f
 }
 
 
-@pytest.mark.parametrize("every", [4, pytest.param(1, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("every", [4, pytest.param(1, marks=pytest.mark.exhaustive)])
 def test_anybody_can_compare_what_is_served_with_the_seal(
     site: VotingSite, browser: Browser, every: int
 ) -> None:

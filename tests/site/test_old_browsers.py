@@ -84,8 +84,8 @@ def test_the_oldest_browsers_show_the_acknowledgement(site: VotingSite, browser:
     "missing",
     [
         "globalThis.Worker",
-        pytest.param("globalThis.DOMParser", marks=pytest.mark.slow),
-        pytest.param("SubtleCrypto.prototype.digest", marks=pytest.mark.slow),
+        pytest.param("globalThis.DOMParser", marks=pytest.mark.exhaustive),
+        pytest.param("SubtleCrypto.prototype.digest", marks=pytest.mark.exhaustive),
     ],
 )
 def test_who_could_get_no_acknowledgement_is_told_before_the_vote(

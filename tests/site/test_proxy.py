@@ -23,7 +23,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from playwright.sync_api import Browser, expect
 
 from support.browsing import LARGE, Person, VotingSite, keeping, voting_site
-from support.device import free_port
+from support.ports import reserved_port
 from voting_site.digests import PACKAGE
 
 SHIPPED = PACKAGE / "deployment" / "nginx.conf"
@@ -59,12 +59,12 @@ def proxy(folder: Path, behind: str) -> Iterator[str]:
         missing = pytest.fail if "EVOTE_REQUIRE_BROWSER" in os.environ else pytest.skip
         missing("There is no nginx here (Debian: apt-get install nginx-light).")
     certificate, key = certify(folder)
-    port = free_port()
+    port = reserved_port()
     text = SHIPPED.read_text(encoding="utf-8")
     for shipped, here in {
         "server 127.0.0.1:8000": f"server {behind}",
         "server_name vote.example.org": "server_name localhost",
-        "listen 80": f"listen 127.0.0.1:{free_port()}",
+        "listen 80": f"listen 127.0.0.1:{reserved_port()}",
         "listen 443": f"listen 127.0.0.1:{port}",
         "/etc/ssl/vote.example.org.pem": str(certificate),
         "/etc/ssl/private/vote.example.org.key": str(key),

@@ -266,7 +266,7 @@ def somebody(browser: Browser, site: VotingSite, language: str, device: str, siz
     [
         pytest.param(ALWAYS, ALWAYS_EXAMINED, id="quick"),
         *(
-            pytest.param(one, None, id="-".join(one), marks=pytest.mark.slow)
+            pytest.param(one, None, id="-".join(one), marks=pytest.mark.exhaustive)
             for one in product(("fr", "en"), DEVICES, "123")
         ),
     ],
@@ -287,7 +287,7 @@ def test_every_kind_is_voted_without_a_barrier_and_counted_as_chosen(
     assert {state: faults for state, faults in found.items() if faults} == {}
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("template", KINDS)
 def test_each_template_is_demonstrated_and_counted(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, template: str

@@ -20,7 +20,7 @@ import pytest
 
 from evote.files import hold_lock
 from support.browsing import make_election
-from support.device import free_port
+from support.ports import reserved_port
 from support.postgres import wait_until
 
 SECONDS_TO_START = 6  # more than the five after which uvicorn gives up by itself
@@ -66,7 +66,7 @@ class Served:
 def served(folder: Path, **limits: int) -> Iterator[Served]:
     """Serve a new election."""
     make_election(folder / "election", "toy-512")
-    port = free_port()
+    port = reserved_port()
     environment = os.environ | {
         "ELECTIONS": str(folder / "election"),
         "HOST": f"localhost:{port}",

@@ -80,7 +80,7 @@ def acknowledged(person: Person) -> None:
         assert box.check_reference(reference).presence == "found"
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_an_answer_that_was_lost_comes_after_the_session_or_the_page(
     place: tuple[VotingSite, Proxy], browser: Browser
 ) -> None:
@@ -108,7 +108,7 @@ def test_an_answer_that_was_lost_comes_after_the_session_or_the_page(
     assert anna.page.evaluate("Object.keys(localStorage).filter((name) => name.length === 64)") == []
 
 
-@pytest.mark.slow  # always: one voter's page casts nothing for another, in tests/examples/test_django.py
+@pytest.mark.exhaustive  # always: one voter's page casts nothing for another, in tests/examples/test_django.py
 def test_two_voters_at_one_computer_keep_their_votes_apart(
     place: tuple[VotingSite, Proxy], browser: Browser
 ) -> None:
@@ -149,7 +149,7 @@ def spawned_by(parent: int) -> list[int]:
     return found
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_who_votes_while_workers_die_has_an_acknowledgement(
     place: tuple[VotingSite, Proxy], browser: Browser
 ) -> None:
@@ -196,7 +196,7 @@ def holds(site: VotingSite, ballots: int) -> None:
         assert box.check_integrity().alerts == ()
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_an_answer_that_is_over_a_minute_late_costs_no_receipt(tmp_path: Path, browser: Browser) -> None:
     with rough_place(tmp_path / "open") as (site, proxy):
         lina = at_the_recap(browser, site, "lina")
@@ -209,7 +209,7 @@ def test_an_answer_that_is_over_a_minute_late_costs_no_receipt(tmp_path: Path, b
         holds(site, 1)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_no_voter_notices_killed_helpers_or_a_restart(tmp_path: Path, browser: Browser) -> None:
     with voting_site(tmp_path / "open", WEB_CONCURRENCY="2") as site:
         *first, last = [at_the_recap(browser, site, name) for name in PEOPLE]
@@ -228,7 +228,7 @@ def test_no_voter_notices_killed_helpers_or_a_restart(tmp_path: Path, browser: B
         holds(site, 4)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_vote_goes_on_by_itself_once_the_disk_has_room(
     disk: Path, tmp_path: Path, browser: Browser
 ) -> None:
@@ -243,7 +243,7 @@ def test_a_vote_goes_on_by_itself_once_the_disk_has_room(
         holds(site, 1)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_nobody_votes_twice_over_a_backup(tmp_path: Path, browser: Browser) -> None:
     def copy(source: Path, target: Path) -> None:
         target.mkdir(exist_ok=True)
@@ -269,7 +269,7 @@ def test_nobody_votes_twice_over_a_backup(tmp_path: Path, browser: Browser) -> N
         holds(site, 2)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_who_is_refused_by_a_wrong_clock_votes_once_it_is_right(tmp_path: Path, browser: Browser) -> None:
     clock = WallClock(tmp_path)
     with voting_site(tmp_path / "open", **clock.settings) as site:
@@ -289,7 +289,7 @@ def test_who_is_refused_by_a_wrong_clock_votes_once_it_is_right(tmp_path: Path, 
         acknowledged(paul)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_voter_gets_past_an_identity_provider_and_a_sender_that_hang(
     tmp_path: Path, browser: Browser
 ) -> None:
@@ -316,7 +316,7 @@ def test_a_voter_gets_past_an_identity_provider_and_a_sender_that_hang(
         site.wait_for("(A message could not be sent)", 0)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_long_day_of_rough_weather(tmp_path: Path, browser: Browser) -> None:
     """Answers are lost or come more than a minute late, and workers die one by one; four people vote at two computers."""
     rough = random.Random(5)

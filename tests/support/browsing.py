@@ -38,7 +38,7 @@ from playwright.sync_api import (
     sync_playwright,
 )
 
-from support.device import free_port
+from support.ports import reserved_port
 from voting_site.demo import VOTERS, make_election
 from voting_site.digests import PACKAGE
 
@@ -125,8 +125,8 @@ def voting_site(
         (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
     if quick and not (folder / "site.db").exists():
         _copy_migrated_database(folder)
-    port = free_port()
-    environment = {**os.environ, "PORT": str(port), "PROVIDER_PORT": str(free_port()), **settings}
+    port = reserved_port()
+    environment = {**os.environ, "PORT": str(port), "PROVIDER_PORT": str(reserved_port()), **settings}
     said = (logs or folder) / f"said-{port}.log"
     with said.open("wb") as log:
         program = ("-c", QUICKLY.format("voting_site.demo")) if quick else ("-m", "voting_site.demo")

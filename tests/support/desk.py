@@ -26,7 +26,7 @@ from playwright.sync_api import BrowserContext, Locator, expect
 
 from evote.languages import say_in
 from support.browsing import PATIENCE, QUICKLY, Person, VotingSite, _wait_until_served
-from support.device import free_port
+from support.ports import reserved_port
 
 HOLDERS = {
     "Anne Lefèvre": "brume tilleul 47 cargo vitrail",
@@ -175,7 +175,7 @@ def laptop(home: Path, **environment: str) -> Iterator[Laptop]:
 @contextmanager
 def server(folder: Path) -> Iterator[tuple[VotingSite, str]]:
     """Set up a site without an election, as its administrator does once; yield it and an organiser's first password."""
-    port, site = free_port(), folder / "site"
+    port, site = reserved_port(), folder / "site"
     environment = os.environ | {
         "EMAIL_BACKEND": "django.core.mail.backends.console.EmailBackend",
         "PROOFS_AT_ONCE": "1",

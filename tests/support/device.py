@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import hashlib
-import socket
 from typing import Any, Self
 
 import httpx
@@ -17,20 +16,6 @@ from evote.record.ballot import Slot
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.reference import Receipt, Reference
-
-
-def free_socket() -> socket.socket:
-    """Return a socket that listens on a free port of this machine."""
-    listener = socket.socket()
-    listener.bind(("127.0.0.1", 0))
-    listener.listen(128)
-    return listener
-
-
-def free_port() -> int:
-    """Return a port that was free a moment ago."""
-    with free_socket() as listener:
-        return int(listener.getsockname()[1])
 
 
 class Device:

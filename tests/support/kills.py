@@ -41,7 +41,7 @@ from evote.verify.report import silent
 from support.polling import verify_keys_once
 
 CRASHED = 77
-SLOW = pytest.param(1, marks=pytest.mark.slow)
+SLOW = pytest.param(1, marks=pytest.mark.exhaustive)
 """Every write in turn: the one parameter beside a sample that runs always."""
 NAMES = ("Ada", "Bea")
 SUBJECT = DrawingSubject.make(

@@ -90,7 +90,7 @@ def _end_with_the_tests() -> None:
         ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGQUIT)
 
 
-def _free_port() -> int:
+def _reserved_port() -> int:
     with socket.socket() as one:
         one.bind(("127.0.0.1", 0))
         return one.getsockname()[1]
@@ -232,7 +232,7 @@ class Cluster:
         self.data = servers.folder / name
         self.archive = servers.folder / f"{name}-archive"
         self.log = servers.folder / f"{name}.log"
-        self.port = _free_port()
+        self.port = _reserved_port()
         self.process: subprocess.Popen[bytes] | None = None
         servers.clusters.append(self)
 

@@ -23,7 +23,7 @@ import httpx
 import pytest
 
 from support.browsing import MENU, PATIENCE, PEOPLE, Person, VotingSite
-from support.device import free_port
+from support.ports import reserved_port
 
 Tell = Callable[..., Any]
 MARIONETTE = {
@@ -119,7 +119,7 @@ def webkitgtk(profile: Path) -> Iterator[Tell]:
     for toolkit in ("gtk-3.0", "gtk-4.0"):  # or its toolbar is wider than a phone
         (profile / toolkit).mkdir()
         (profile / toolkit / "gtk.css").write_text("* { min-width: 0; padding: 0; margin: 0; }")
-    port = free_port()
+    port = reserved_port()
     address = f"http://127.0.0.1:{port}/session"
     with running(
         "env",

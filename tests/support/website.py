@@ -19,7 +19,8 @@ from evote.box import BallotBox
 from evote.manifest import Draft, Publication, Timetable
 from evote.web import BureauOnly, NotSignedIn, create_app
 from support import honest_server as office
-from support.device import Device, free_socket
+from support.device import Device
+from support.ports import listening_socket
 
 HOST = "vote.example.org"
 EXAMPLES = Path(__file__).parents[2] / "examples"
@@ -70,7 +71,7 @@ def make_app(folder: Path, box: BallotBox, **options: object) -> FastAPI:
 @contextmanager
 def serve(app: object, **options: object) -> Iterator[str]:
     """Serve an application by uvicorn in a thread; yield its address."""
-    listener = free_socket()
+    listener = listening_socket()
     port = listener.getsockname()[1]
     server = uvicorn.Server(uvicorn.Config(app, log_config=None, lifespan="on", **options))
     thread = threading.Thread(target=server.run, kwargs={"sockets": [listener]})

@@ -138,7 +138,7 @@ def name_witnesses(folder: Path, urls: Sequence[str]) -> tuple[WitnessEntry, ...
     )
 
 
-def free_ports(count: int) -> list[int]:
+def reserved_ports(count: int) -> list[int]:
     """Return ports that nobody listens on now."""
     import socket
 

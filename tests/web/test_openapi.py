@@ -37,7 +37,7 @@ def fuzz(site, folder: Path, *options: str, examples: int = 15) -> subprocess.Co
 
 @pytest.mark.parametrize(
     ("phases", "examples"),
-    [("examples,fuzzing", 2), pytest.param("examples,coverage,fuzzing", 15, marks=pytest.mark.slow)],
+    [("examples,fuzzing", 2), pytest.param("examples,coverage,fuzzing", 15, marks=pytest.mark.exhaustive)],
 )
 def test_schemathesis_finds_no_server_error(site, tmp_path, phases, examples) -> None:
     run = fuzz(site, tmp_path, "--phases", phases, examples=examples)

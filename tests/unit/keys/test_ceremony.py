@@ -70,7 +70,7 @@ def test_all_lawful_quorums_open_and_no_unlawful_one() -> None:
     check_quorums("toy-512")
 
 
-@pytest.mark.slow  # always: the same with a toy key
+@pytest.mark.exhaustive  # always: the same with a toy key
 def test_all_lawful_quorums_open_and_no_unlawful_one_at_2048_bits() -> None:
     check_quorums("evote-2048")
 

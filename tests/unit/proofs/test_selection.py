@@ -291,7 +291,7 @@ def mutate(item, source: random.Random):
     return item
 
 
-@pytest.mark.parametrize("count", [200, pytest.param(1000, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("count", [200, pytest.param(1000, marks=pytest.mark.exhaustive)])
 def test_a30_batch_and_one_by_one_agree_on_a_thousand_ballots(count: int) -> None:
     source = random.Random(30)
     honest = [prove(factored_key()[0], option % OPTIONS) for option in range(20)]

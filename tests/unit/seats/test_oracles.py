@@ -75,7 +75,7 @@ def hare(seats: int, lists: list[ListTally], lots: list[str], *, capped: bool) -
 @pytest.mark.parametrize(
     ("method", "oracle"), [(HIGHEST_AVERAGE, dhondt), (LARGEST_REMAINDER, hare)], ids=["dhondt", "hare"]
 )
-@pytest.mark.parametrize("cases", [1000, pytest.param(CASES, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("cases", [1000, pytest.param(CASES, marks=pytest.mark.exhaustive)])
 def test_ten_thousand_contests_against_an_oracle(method, oracle, incomplete, cases) -> None:
     for seats, lists, lots in islice(random_contests(2024), cases):
         found = allocate_seats(seats, lists, TIE_RULE, method=method, incomplete=incomplete, lots=lots)

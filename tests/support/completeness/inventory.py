@@ -1,0 +1,133 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the product offers, read from the product itself. Each item is a kind, a space and a name."""
+
+from __future__ import annotations
+
+import inspect
+import re
+from collections import Counter
+from collections.abc import Iterator
+from enum import Enum
+from functools import cache
+from importlib import import_module
+from pathlib import Path
+from pkgutil import iter_modules
+from typing import is_typeddict
+
+import click
+
+import evote
+from evote.web import everybody, files, voters
+from voting_site.digests import PACKAGE
+
+ROOT = Path(__file__).parents[3]
+RULE = re.compile(r"\b[A-Z]{3}-\d+\b")
+BUTTON = re.compile(r'<button(?![^>]*\btype="button")')
+TEMPLATES = PACKAGE / "templates"
+URL_MODULES = ("voting_site.urls", "voting_site.desk.laptop.urls")
+
+
+@cache
+def everything() -> set[str]:
+    kinds = {"command": commands, "route": routes, "button": buttons, "name": names, "rule": rules}
+    return {f"{kind} {name}" for kind, listed in kinds.items() for name in listed()}
+
+
+def summary() -> str:
+    counts = Counter(item.partition(" ")[0] for item in everything())
+    return "{command} commands, {route} routes, {button} form buttons, {name} public names and {rule} rules".format_map(
+        counts
+    )
+
+
+def commands() -> Iterator[str]:
+    """Yield the commands of both programs, and the site's Django commands."""
+    from evote.cli import main
+    from voting_site import command
+
+    for program, root in (("evote", main), ("evote-site", command.main)):
+        yield from _commands(root, program)
+    yield from (f"django {path.stem}" for path in PACKAGE.glob("**/management/commands/[a-z]*.py"))
+
+
+def _commands(command: click.Command, path: str) -> Iterator[str]:
+    if not isinstance(command, click.Group):
+        yield path
+        return
+    context = click.Context(command)
+    for name in command.list_commands(context):
+        yield from _commands(command.get_command(context, name), f"{path} {name}")
+
+
+def routes() -> Iterator[str]:
+    """Yield the web API's operations, and the addresses of the site and of the laptop's desk."""
+    from support.in_process import start_django
+
+    for part in (voters, everybody, files):
+        yield from (f"api {route.name}" for route in part.router.routes)
+    start_django()
+    for module in URL_MODULES:
+        yield from (f"{module} /{route}" for route in _routes(import_module(module).urlpatterns))
+
+
+def _routes(patterns: list, prefix: str = "") -> Iterator[str]:
+    for one in patterns:
+        route = f"{prefix}{one.pattern}"
+        yield from _routes(one.url_patterns, route) if hasattr(one, "url_patterns") else [route]
+
+
+def buttons() -> Iterator[str]:
+    """Yield every button of a template that submits a form."""
+    for path in TEMPLATES.rglob("*.html"):
+        yield from (button_name(path, found) for found in BUTTON.finditer(path.read_text(encoding="utf-8")))
+
+
+def button_name(template: Path, found: re.Match[str]) -> str:
+    """Name a button by its file, line and column."""
+    before = found.string[: found.start()].split("\n")
+    return f"{template.relative_to(TEMPLATES).as_posix()}:{len(before)}:{len(before[-1]) + 1}"
+
+
+def exported() -> dict[str, object]:
+    """Return what the packages' `__all__` name, as the reference does."""
+    packages = [one.name for one in iter_modules(evote.__path__, "evote.") if one.ispkg]
+    modules = map(import_module, ["evote", *packages, "evote.box.stores"])
+    return {name: getattr(module, name) for module in modules for name in getattr(module, "__all__", ())}
+
+
+def is_executable(value: object) -> bool:
+    """Tell a function or class from a name that is never called: a constant, a type, a protocol."""
+    if not (inspect.isfunction(value) or inspect.isclass(value)) or not value.__module__.startswith("evote"):
+        return False
+    return not (getattr(value, "_is_protocol", False) or is_typeddict(value) or isinstance(value, type(Enum)))
+
+
+def methods(kind: type) -> Iterator[tuple[type, str]]:
+    """Yield the public methods and properties that a class defines, or inherits within its module, with their owner."""
+    for owner in (one for one in kind.__mro__ if one.__module__ == kind.__module__):
+        for name, member in vars(owner).items():
+            is_method = inspect.isfunction(member) or isinstance(
+                member, classmethod | staticmethod | property
+            )
+            if is_method and not name.startswith(("_", "test_", "model_")):
+                yield owner, name
+
+
+def names() -> Iterator[str]:
+    for name, value in exported().items():
+        yield name
+        if inspect.isclass(value) and is_executable(value):
+            yield from (f"{owner.__name__}.{method}" for owner, method in methods(value))
+
+
+@cache
+def checks() -> set[str]:
+    """Return the rules that an error or a finding can name."""
+    sources = "".join(path.read_text(encoding="utf-8") for path in (ROOT / "src").rglob("*.py"))
+    return set(re.findall(r'"([A-Z]{3}-\d+)"', sources))
+
+
+def rules() -> set[str]:
+    """Return those, and every other rule that the specification defines."""
+    pages = "\n".join(path.read_text(encoding="utf-8") for path in (ROOT / "docs" / "spec").glob("*.md"))
+    return checks() | set(re.findall(r"(?m)^(?:###? |\*\*)([A-Z]{3}-\d+) ", pages))

@@ -1,0 +1,201 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Noting which items of the inventory the tests use.
+
+- A command counts once it has succeeded, a route once it has answered with neither an error nor a request to sign in.
+- A button counts once a test has pressed it and the answer was no error.
+- A function or method counts once it is called, a class once it has an instance or a subclass in a test.
+- A rule counts once an error or finding has named it.
+- Constants, types and rules that no error can name are never executed: they count if a test that ran names them.
+"""
+
+from __future__ import annotations
+
+import inspect
+import re
+import sys
+from collections.abc import Callable
+from functools import cache, wraps
+from pathlib import Path
+
+import click
+import pytest
+from django.core.handlers.base import BaseHandler
+from django.core.management import BaseCommand
+from django.template.loaders.filesystem import Loader
+from fastapi.routing import APIRoute
+
+from evote import EvoteError, Finding
+from support.completeness import inventory
+
+SOURCE = "data-source"
+"""The attribute by which a button tells which line of a template it comes from."""
+used: set[str] = set()
+
+
+def note_button(source: str, status: int = 200) -> None:
+    if status < 400:
+        used.add(f"button {source}")
+
+
+def note_test(item: pytest.Item) -> None:
+    """Note what a test's function and parameters name, and what its module's docstring does."""
+    _note_text(_source_of(item.function) + (item.module.__doc__ or "") + item.name)
+    used.update(f"name {base.__name__}" for base in getattr(item.cls, "__mro__", ()))
+
+
+@cache
+def _source_of(function: Callable) -> str:
+    return inspect.getsource(function)
+
+
+@cache
+def _only_named() -> tuple[set[str], set[str]]:
+    names = {name for name, value in inventory.exported().items() if not inventory.is_executable(value)}
+    return names, inventory.rules() - inventory.checks()
+
+
+def _note_text(text: str) -> None:
+    names, rules = _only_named()
+    used.update(f"name {name}" for name in names.intersection(re.findall(r"\w+", text)))
+    used.update(f"rule {rule}" for rule in rules.intersection(inventory.RULE.findall(text)))
+
+
+def start() -> None:
+    """Instrument the product. Call it before any test module is imported."""
+    _record_commands()
+    _record_routes()
+    _label_buttons()
+    _record_names()
+    for kind in (EvoteError, Finding):
+        _after(kind, "__init__", lambda _, made, *__, **___: used.add(f"rule {made.check}"))
+
+
+def _after(owner: type, name: str, note: Callable[..., object]) -> None:
+    """Call `note` with the result and the arguments of every call of a method that returns."""
+    original = getattr(owner, name)
+
+    @wraps(original)
+    def noting(*args: object, **kwargs: object) -> object:
+        result = original(*args, **kwargs)
+        note(result, *args, **kwargs)
+        return result
+
+    setattr(owner, name, noting)
+
+
+def _record_commands() -> None:
+    invoke = click.Command.invoke
+
+    def noting(command: click.Command, context: click.Context) -> object:
+        words, root = [], context
+        while root.parent:
+            words, root = [root.info_name, *words], root.parent
+        program = "evote-site" if root.command.callback.__module__.startswith("voting_site") else "evote"
+        name = " ".join(["command", program, *words])
+        try:
+            result = invoke(command, context)
+        except (SystemExit, click.exceptions.Exit) as end:
+            used.update([] if (end.code if isinstance(end, SystemExit) else end.exit_code) else [name])
+            raise
+        used.add(name)
+        return result
+
+    click.Command.invoke = noting
+    _after(
+        BaseCommand,
+        "execute",
+        lambda _, command, *__, **___: used.add(f"command django {command.__module__.rpartition('.')[2]}"),
+    )
+
+
+def _record_routes() -> None:
+    from django.conf import settings
+
+    def note_page(answer, _, request) -> None:
+        is_sent_away = "sign-in/?next=" in answer.get("Location", "")
+        if request.resolver_match and answer.status_code < 400 and not is_sent_away:
+            used.add(f"route {settings.ROOT_URLCONF} /{request.resolver_match.route}")
+
+    handle = APIRoute.handle
+
+    async def noting(route: APIRoute, scope, receive, send) -> None:
+        async def sending(message) -> None:
+            if message.get("status", 400) < 400:
+                used.add(f"route api {route.name}")
+            await send(message)
+
+        await handle(route, scope, receive, sending)
+
+    _after(BaseHandler, "_get_response", note_page)
+    APIRoute.handle = noting
+
+
+def _label_buttons() -> None:
+    read = Loader.get_contents
+
+    def labelled(loader: Loader, origin) -> str:
+        text, path = read(loader, origin), Path(origin.name)
+        if not path.is_relative_to(inventory.TEMPLATES):
+            return text
+        return inventory.BUTTON.sub(
+            lambda found: f'<button {SOURCE}="{inventory.button_name(path, found)}"', text
+        )
+
+    Loader.get_contents = labelled
+
+
+def _record_names() -> None:
+    done: set[tuple[type, str]] = set()
+    for name, value in inventory.exported().items():
+        if not inventory.is_executable(value):
+            continue
+        if inspect.isfunction(value):
+            _replace_everywhere(value, _noting(value, f"name {name}"))
+            continue
+        _record_instances(value, f"name {name}")
+        for owner, method in set(inventory.methods(value)) - done:
+            done.add((owner, method))
+            member, item = vars(owner)[method], f"name {owner.__name__}.{method}"
+            if isinstance(member, property):
+                member = member.getter(_noting(member.fget, item))
+            elif inspect.isfunction(member):
+                member = _noting(member, item)
+            else:
+                member = type(member)(_noting(member.__func__, item))
+            setattr(owner, method, member)
+
+
+def _record_instances(kind: type, item: str) -> None:
+    if hasattr(
+        kind, "model_fields"
+    ):  # pydantic makes instances without calling Python code, so note their use
+        kind.__getattribute__ = _first_use(kind, item)
+    elif not kind.__name__.endswith("Suite"):  # pytest collects no class that has a constructor
+        constructor = "__new__" if issubclass(kind, tuple) else "__init__"
+        setattr(kind, constructor, _noting(getattr(kind, constructor), item))
+
+
+def _first_use(kind: type, item: str) -> Callable:
+    def once(instance: object, name: str) -> object:
+        used.add(item)
+        if "__getattribute__" in vars(kind):
+            del kind.__getattribute__
+        return getattr(instance, name)
+
+    return once
+
+
+def _noting(function: Callable, item: str) -> Callable:
+    @wraps(function)
+    def noting(*args: object, **kwargs: object) -> object:
+        used.add(item)
+        return function(*args, **kwargs)
+
+    return noting
+
+
+def _replace_everywhere(old: Callable, new: Callable) -> None:
+    for name, module in list(sys.modules.items()):
+        if name.partition(".")[0] in ("evote", "voting_site", "support"):
+            for attribute in [attribute for attribute, value in vars(module).items() if value is old]:
+                setattr(module, attribute, new)
