@@ -6,7 +6,6 @@ Spec: KEY, DRL
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -16,6 +15,7 @@ from typing import Final
 from evote.board.inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder, post
 from evote.board.journal import SERVICE, Journal
 from evote.board.record_folder import ElectionFolder
+from evote.clock import Clock, system_clock
 from evote.crypto.sealing import STANDARD_COST, TOY_COST
 from evote.disk import exists, is_file, is_folder
 from evote.errors import (
@@ -191,6 +191,7 @@ def keep_deal(
     *,
     actor: str = SERVICE,
     beside: Mapping[str, bytes] | None = None,
+    clock: Clock = system_clock,
 ) -> None:
     """Replace the previous deal once every holder has their new share. Safe to repeat after a failed write.
 
@@ -201,7 +202,7 @@ def keep_deal(
 
     Spec: KEY-P7, EVT-2
     """
-    _note(directory, "key-dealt", record, actor)
+    _note(directory, "key-dealt", record, actor, clock())
     folder = ceremony_folder(directory)
     if is_key_dealt(directory) and (before := read_keys(directory)) != record:
         known = {*superseded_keys(directory), before.digest().hex()} - {record.digest().hex()}
@@ -254,7 +255,9 @@ def take_part_in_drill(
     return contributed, due
 
 
-def hold_drill(directory: Path, keys: KeyRecord, *, actor: str = SERVICE) -> Drill:
+def hold_drill(
+    directory: Path, keys: KeyRecord, *, actor: str = SERVICE, clock: Clock = system_clock
+) -> Drill:
     """Open the drill's values with every required quorum of a verified key, and save the transcript.
 
     Raises:
@@ -278,12 +281,12 @@ def hold_drill(directory: Path, keys: KeyRecord, *, actor: str = SERVICE) -> Dri
             check="DRL-3",
         )
     transcript = finish_drill(keys, progress.ordered, list(progress.shares.values()))
-    _note(directory, "drill-passed", keys, actor)
+    _note(directory, "drill-passed", keys, actor, clock())
     write_durably(ceremony_folder(directory) / DRILL_FILE, transcript.to_bytes())
     return transcript
 
 
-def _note(directory: Path, operation: Operation, keys: KeyRecord, actor: str) -> None:
+def _note(directory: Path, operation: Operation, keys: KeyRecord, actor: str, now: float) -> None:
     """Record a key operation once in the office's journal; do nothing in a copy of the folder.
 
     Spec: EVT-2
@@ -291,7 +294,7 @@ def _note(directory: Path, operation: Operation, keys: KeyRecord, actor: str) ->
     private = ElectionFolder(directory).private
     if is_folder(private):
         detail = f"Key {keys.digest().hex()[:16]}."
-        Journal(private).record(operation, actor=actor, now=time.time(), detail=detail, once=True)
+        Journal(private).record(operation, actor=actor, now=now, detail=detail, once=True)
 
 
 def forget_drill_shares(directory: Path, keys: KeyRecord, position: str) -> None:

@@ -9,6 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
+from evote.clock import Clock, system_clock
 from evote.disk import exists, is_file, is_folder, paths_in, printable
 from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError, WrongFile
 from evote.files import (
@@ -91,7 +92,9 @@ def hand_over(source: Path, file: KeyShareFile, folder: Path, take: Callable[[Pa
     return path
 
 
-def hand_out_together(directory: Path, dealt: SealedDeal, shares: Path, actor: str) -> None:
+def hand_out_together(
+    directory: Path, dealt: SealedDeal, shares: Path, actor: str, *, clock: Clock = system_clock
+) -> None:
     """Write all share files, then save the deal. If it is not saved, the files are removed."""
     make_folder(shares)
     note_common_folder(directory, shares)
@@ -100,7 +103,7 @@ def hand_out_together(directory: Path, dealt: SealedDeal, shares: Path, actor: s
         for trustee, file in dealt.files.items():
             create_file(shares / f"{trustee}.share", file.to_bytes(), mode=0o600)
             written.append(shares / f"{trustee}.share")
-        keep_deal(directory, dealt.record, actor=actor)
+        keep_deal(directory, dealt.record, actor=actor, clock=clock)
     except BaseException:
         if not is_key_dealt(directory) or read_keys(directory) != dealt.record:
             for path in written:

@@ -6,7 +6,6 @@ Spec: BOX-18
 
 from __future__ import annotations
 
-import time
 from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -22,6 +21,7 @@ from evote.board.record_folder import ElectionFolder, RecordFolder, counted_besi
 from evote.board.tiles import CHECKPOINT
 from evote.box.consistency import verify_as_sealed
 from evote.box.phase import Phase, phase_of
+from evote.clock import Clock, system_clock
 from evote.disk import is_file, is_folder, paths_in
 from evote.errors import REFUSALS, StateError
 from evote.files import read_document
@@ -117,10 +117,10 @@ class Agenda:
         return tuple(trustee for one in self.waits if one.kind == kind for trustee in one.missing)
 
 
-def read_agenda(directory: Path) -> Agenda:
+def read_agenda(directory: Path, *, clock: Clock = system_clock) -> Agenda:
     """Read the agenda of an election folder, or of a copy; see `Office.agenda`."""
     folder = ElectionFolder(directory)
-    phase = _phase(folder)
+    phase = _phase(folder, clock())
     session = Phrase("evote tally {directory}", directory=directory)
     if phase in (Phase.DRAFT, Phase.SEALED):
         session = Phrase("evote ceremony {directory}", directory=directory)
@@ -137,14 +137,14 @@ def is_without_service(folder: ElectionFolder) -> bool:
     return folder.record.has(CHECKPOINT) and not is_file(folder.private / STATE_FILE)
 
 
-def _phase(folder: ElectionFolder) -> Phase:
+def _phase(folder: ElectionFolder, now: float) -> Phase:
     if is_without_service(folder):
         acts = ((layout.END, Phase.TALLIED), (layout.CLOSE, Phase.CLOSED), (layout.OPEN, Phase.OPEN))
         return next((phase for name, phase in acts if folder.record.has(name)), Phase.SEALED)
     phase = phase_of(folder.path)
     if phase == Phase.SEALED and not folder.is_sealed:  # a resealing was interrupted
         return Phase.DRAFT
-    return Phase.GRACE if phase == Phase.OPEN and time.time() >= folder.election().timetable.closes else phase
+    return Phase.GRACE if phase == Phase.OPEN and now >= folder.election().timetable.closes else phase
 
 
 def _up_to(last: Milestone) -> frozenset[Milestone]:

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from datetime import date
 
+from evote.clock import Clock, system_clock
 from evote.manifest import Question
 from evote.notices import notice
 from evote.phrases import Phrase
@@ -21,10 +22,10 @@ Age = int | date | None
 class Ages:
     """The age column of one file, by line number. All its dates are read in the same format."""
 
-    def __init__(self, cells: Mapping[int, str], faults: Faults) -> None:
+    def __init__(self, cells: Mapping[int, str], faults: Faults, clock: Clock = system_clock) -> None:
         self._faults = faults
-        french = {line: date_of_birth(cell) for line, cell in cells.items()}
-        american = {line: date_of_birth(cell, month_first=True) for line, cell in cells.items()}
+        french = {line: date_of_birth(cell, clock=clock) for line, cell in cells.items()}
+        american = {line: date_of_birth(cell, month_first=True, clock=clock) for line, cell in cells.items()}
         day_first = [line for line in cells if french[line] and not american[line]]
         month_first = [line for line in cells if american[line] and not french[line]]
         if day_first and month_first:

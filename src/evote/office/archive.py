@@ -122,7 +122,7 @@ def make_archive(directory: Path, out: Path, order: ArchiveOrder, *, places: Pla
         make_folder(out.parent)
     except OSError as error:
         raise _cannot_write(error) from None
-    with Premises.enter(directory, places) as premises:
+    with Premises.enter(directory, places, lambda: order.now) as premises:
         if not premises.record.has(layout.SEAL) or premises.phase != Phase.TALLIED:
             raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
         sealed = _seal_roll(premises, order)

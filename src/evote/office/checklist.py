@@ -14,6 +14,7 @@ from pathlib import Path
 from evote.box import locks
 from evote.box.premises import Premises
 from evote.box.stores.places import Places
+from evote.clock import Clock, system_clock
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.keys.ceremony import DRILL_FILE, KEYS_FILE, read_circle
 from evote.keys.holders import verify_same_holders
@@ -63,7 +64,9 @@ class CheckItem:
         return self.failure is None
 
 
-def check_set_up(directory: Path, places: Places | None = None) -> tuple[CheckItem, ...]:
+def check_set_up(
+    directory: Path, places: Places | None = None, *, clock: Clock = system_clock
+) -> tuple[CheckItem, ...]:
     """Check the set-up without changing it, and return the items in the order the bureau reads them out.
 
     Raises:
@@ -77,7 +80,7 @@ def check_set_up(directory: Path, places: Places | None = None) -> tuple[CheckIt
         raise
     except REFUSALS as error:
         return (CheckItem(Phrase("Manifest"), failure=error),)
-    with Premises.enter(directory, places) as premises, locks.exclusive(premises.private):
+    with Premises.enter(directory, places, clock) as premises, locks.exclusive(premises.private):
         return tuple(_items(premises, draft))
 
 

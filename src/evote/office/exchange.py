@@ -20,6 +20,7 @@ from evote.board.inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_fol
 from evote.board.journal import SERVICE
 from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
 from evote.box import locks
+from evote.clock import Clock, system_clock
 from evote.disk import entries_of, exists, is_file, is_folder, is_link, name_below, printable, walk_files
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, WrongFile
@@ -72,12 +73,15 @@ class Exported:
     written: int
 
 
-def collect_posts(directory: Path, folder: Path, *, new_key: bool = False, actor: str = SERVICE) -> Collected:
+def collect_posts(
+    directory: Path, folder: Path, *, new_key: bool = False, actor: str = SERVICE, clock: Clock = system_clock
+) -> Collected:
     """Import trustees' posted files, and any dealt key, from a medium.
 
     Args:
         folder: Written by `export_election` or by commands with `--out`; untrusted.
         new_key: Let the medium's key replace the current one.
+        clock: Dates the import of a key.
 
     Raises:
         StateError: This is not an election folder (BOX-12), or the vote was opened with the current key (KEY-8).
@@ -91,7 +95,7 @@ def collect_posts(directory: Path, folder: Path, *, new_key: bool = False, actor
     key = _look_for_key(directory, folder, found, new_key=new_key)
     if key is not None:
         with dealing(directory, again=True):
-            keep_deal(directory, key, actor=actor, beside=_circle_files(folder, key))
+            keep_deal(directory, key, actor=actor, beside=_circle_files(folder, key), clock=clock)
         found.brought.append(("", DEALT_KEYS))
     for path, document in _look(directory, folder, found):
         write_durably(path, document.to_bytes())

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Final
 
+from evote.clock import Clock, system_clock
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import (
     Candidate,
@@ -75,7 +76,11 @@ class ImportedLists:
 
 
 def import_lists(
-    directory: Path | str, data: bytes, *, two_people: Callable[[Phrase], bool] = lambda _: False
+    directory: Path | str,
+    data: bytes,
+    *,
+    two_people: Callable[[Phrase], bool] = lambda _: False,
+    clock: Clock = system_clock,
 ) -> ImportedLists:
     """Replace the lists of the contests that a file names.
 
@@ -84,6 +89,7 @@ def import_lists(
     Args:
         data: CSV or `.xlsx` with the columns of `COLUMNS`, at most 16 MiB; untrusted.
         two_people: Called for a name that appears twice in a contest; returns whether these are different people.
+        clock: Dates of birth lie before its time.
 
     Raises:
         ParameterError: There are bad lines, of which up to ten are named (MAN-16), or the resulting draft is invalid
@@ -96,7 +102,7 @@ def import_lists(
     verify_lists_open(directory)
     draft = read_draft(directory)
     faults = Faults("The lists were not imported: {reason}.", "MAN-16", "lists")
-    entered, ages = _read(data, draft, faults)
+    entered, ages = _read(data, draft, faults, clock)
     contests = {}
     for name, lists in entered.items():
         question = draft.questions[name]
@@ -115,7 +121,9 @@ def import_lists(
     return ImportedLists({name: one.options for name, one in contests.items()}, undrawn)
 
 
-def _read(data: bytes, draft: Draft, faults: Faults) -> tuple[dict[str, dict[str, _Entered]], Ages]:
+def _read(
+    data: bytes, draft: Draft, faults: Faults, clock: Clock
+) -> tuple[dict[str, dict[str, _Entered]], Ages]:
     """Return the lists by contest id and list id, in file order, and the candidates' ages."""
     found: dict[str, dict[str, _Entered]] = {}
     cells = {}
@@ -128,11 +136,11 @@ def _read(data: bytes, draft: Draft, faults: Faults) -> tuple[dict[str, dict[str
             name = _find_question(draft, row["contest"])
             if name in alone and not row["list"]:  # a candidate who stands alone
                 row["list"] = f"{row['first_name']} {row['candidate']}".strip()
-            _enter(found.setdefault(name, {}), line, row)
+            _enter(found.setdefault(name, {}), line, row, clock)
             cells[line] = row["born"] or row["age"]
         except BadLine as fault:
             faults.add(line, fault)
-    ages = Ages(cells, faults)
+    ages = Ages(cells, faults, clock)
     faults.refuse_if_any()
     if not found:
         raise faults.error(Phrase("it names no candidate"))
@@ -156,7 +164,7 @@ def _find_question(draft: Draft, cell: str) -> str:
     raise UnknownName(Phrase("contest"), cell.strip(), list(draft.questions))
 
 
-def _enter(lists: dict[str, _Entered], line: int, row: dict[str, str]) -> None:
+def _enter(lists: dict[str, _Entered], line: int, row: dict[str, str], clock: Clock) -> None:
     row.setdefault("name", row["list"])
     list_id, name = id_from(row["list"]), f"{row['first_name']} {row['candidate']}".strip()
     one = lists.setdefault(list_id, _Entered(line, {column: row[column] for column in _OF_A_LIST}))
@@ -168,8 +176,8 @@ def _enter(lists: dict[str, _Entered], line: int, row: dict[str, str]) -> None:
                 list=list_id,
                 line=one.line,
             )
-    if holds_a_date(name) or any(
-        date_of_birth(row[column]) for column in ("candidate", "affiliation", "unions")
+    if holds_a_date(name, clock) or any(
+        date_of_birth(row[column], clock=clock) for column in ("candidate", "affiliation", "unions")
     ):
         raise BadLine("a name contains a date, which would be published; dates belong in the age column")
     one.people[line] = name

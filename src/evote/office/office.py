@@ -3,9 +3,8 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from pathlib import Path
 from typing import Self, TypedDict, Unpack
@@ -13,6 +12,7 @@ from typing import Self, TypedDict, Unpack
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
 from evote.box.stores.roll import Roll
+from evote.clock import Clock, system_clock
 from evote.crypto.sealing import STANDARD_COST, TOY_COST
 from evote.errors import ParameterError
 from evote.keys.ceremony import deal_sealed, dealing, hold_drill, read_verified_keys, verify_code_of
@@ -66,6 +66,7 @@ class Settings(TypedDict, total=False):
     actor: str
     signed: bool
     workers: int | None
+    clock: Clock
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,19 +82,21 @@ class Office:
         actor: Who acts; published in the log of operations.
         signed: Whether the bureau signs its acts in mode TEST too. In mode REAL it always does.
         workers: How many processes verify ballots; None for one per core.
+        clock: Returns the time in POSIX seconds; it dates every act and operation.
     """
 
     folder: Path
     actor: str = "office"
     signed: bool = False
     workers: int | None = 1
+    clock: Clock = field(default=system_clock, repr=False)
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "folder", Path(self.folder))
 
     @classmethod
     def create(cls, folder: Path | str, draft: Draft, **settings: Unpack[Settings]) -> Self:
-        """Create the folder of a new election. `settings` are `actor`, `signed` and `workers`."""
+        """Create the folder of a new election. `settings` are `actor`, `signed`, `workers` and `clock`."""
         verify_election(draft)
         create_election_folder(folder, draft)
         return cls(Path(folder), **settings)
@@ -125,7 +128,7 @@ class Office:
 
     def agenda(self) -> Agenda:
         """Say what is done, what comes next, and whom the election waits for (BOX-18)."""
-        return read_agenda(self.folder)
+        return read_agenda(self.folder, clock=self.clock)
 
     def revise(self, draft: Draft) -> None:
         """Replace the draft, until the vote opens. A sealed election must then be sealed again."""
@@ -143,13 +146,15 @@ class Office:
         The columns are `voter_id`, `name` and, if there are several, `contests`. A bad row imports nothing (BOX-1);
         errors count the header as line 1.
         """
-        return import_roll(self.folder, table, actor=self.actor)
+        return import_roll(self.folder, table, actor=self.actor, clock=self.clock)
 
     def import_lists(
         self, table: Table, *, namesakes: Callable[[Phrase], bool] = lambda _: False
     ) -> ImportedLists:
         """Replace lists of candidates with a table. `namesakes` decides whether a repeated name means two people."""
-        return import_lists(self.folder, table_bytes(table, MAX_LISTS_BYTES), two_people=namesakes)
+        return import_lists(
+            self.folder, table_bytes(table, MAX_LISTS_BYTES), two_people=namesakes, clock=self.clock
+        )
 
     def add_profession(self, contest: str, list_id: str, file: Path | str) -> Profession:
         """Attach a list's statement to voters (profession de foi); the seal covers its digest."""
@@ -194,31 +199,35 @@ class Office:
                     )
                 verify_code_of(member, chosen[member.id], chosen, draft, rehearsed=draft.mode == "TEST")
             dealt = deal_sealed(draft, chosen)
-            hand_out_together(self.folder, dealt, out, self.actor)
+            hand_out_together(self.folder, dealt, out, self.actor, clock=self.clock)
         return {trustee: out / f"{trustee}.share" for trustee in dealt.files}
 
     def drill(self, present: Iterable[Trustee] = ()) -> None:
         """Show that every required quorum can open the key; absent trustees have called `Trustee.drill`."""
         for trustee in [*present] * 2:  # the drill has two rounds
             trustee.drill()
-        hold_drill(self.folder, read_verified_keys(self.folder, self.draft), actor=self.actor)
+        hold_drill(
+            self.folder, read_verified_keys(self.folder, self.draft), actor=self.actor, clock=self.clock
+        )
 
     def check_list(self) -> tuple[CheckItem, ...]:
         """Check the whole set-up, item by item, and change nothing."""
-        return check_set_up(self.folder)
+        return check_set_up(self.folder, clock=self.clock)
 
     def seal(self, *, reason: str = "") -> PublicElection:
         """Check the set-up and seal it. Sealing again after a change needs a reason."""
-        return seal_election(self.folder, reason=reason, actor=self.actor, signed=self.signed)
+        return seal_election(
+            self.folder, reason=reason, actor=self.actor, signed=self.signed, clock=self.clock
+        )
 
     def open_vote(self) -> Opening:
         """Open the vote; from now on `BallotBox` takes ballots."""
-        with BallotBox.open(self.folder) as box:
+        with BallotBox.open(self.folder, clock=self.clock) as box:
             return box.open_vote(actor=self.actor, signed=self.signed)
 
     def close_vote(self) -> Closing:
         """Close the vote and publish all ballots."""
-        with BallotBox.open(self.folder) as box:
+        with BallotBox.open(self.folder, clock=self.clock) as box:
             return box.close_vote(actor=self.actor, signed=self.signed)
 
     def extend_vote(
@@ -243,10 +252,10 @@ class Office:
 
     def replace_reference_key(self, cause: changes.Cause, *, reason: str) -> Amendment:
         """Propose a new key for ballot references, the old one being `lost` or `stolen`. `amend` applies it."""
-        return amending.propose_reference_key(self.folder, cause=cause, reason=reason, now=time.time())
+        return amending.propose_reference_key(self.folder, cause=cause, reason=reason, now=self.clock())
 
     def _propose(self, change: changes.Change, reason: str) -> Amendment:
-        return amending.propose_change(self.folder, change, reason=reason, now=time.time())
+        return amending.propose_change(self.folder, change, reason=reason, now=self.clock())
 
     def _in_order(self, contests: Iterable[str]) -> tuple[str, ...]:
         manifest = self.election.manifest
@@ -255,11 +264,11 @@ class Office:
 
     def amend(self) -> Amendment:
         """Put the proposed amendment into force; in mode REAL, once a quorum has signed it."""
-        return amending.apply_amendment(self.folder, actor=self.actor, now=time.time())
+        return amending.apply_amendment(self.folder, actor=self.actor, now=self.clock())
 
     def withdraw(self, act: str, *, reason: str = "") -> None:
         """Withdraw a proposal that no quorum has signed: `seal`, `open`, `amend-1`, `close` or `minutes`."""
-        withdraw_act(self.folder, act, actor=self.actor, reason=reason)
+        withdraw_act(self.folder, act, actor=self.actor, reason=reason, now=self.clock())
 
     def export(self, stick: Path | str) -> Exported:
         """Copy what trustees need on their own machines; nothing secret is copied."""
@@ -267,12 +276,12 @@ class Office:
 
     def collect(self, stick: Path | str, *, new_key: bool = False) -> Collected:
         """Check and take in what trustees made on such a copy; with `new_key`, a key dealt there replaces ours."""
-        return collect_posts(self.folder, Path(stick), new_key=new_key, actor=self.actor)
+        return collect_posts(self.folder, Path(stick), new_key=new_key, actor=self.actor, clock=self.clock)
 
     def start_count(self, *, progress: Progress = silent) -> VerifiedClosing:
         """Verify the record and publish the encrypted sums. Announce the result's `root` to the trustees."""
         with trusting_means(self.workers) as means:
-            return start_tally(self.folder, progress, means, actor=self.actor)
+            return start_tally(self.folder, progress, means, actor=self.actor, clock=self.clock)
 
     def count(self, *, remarks: str | None = None, progress: Progress = silent) -> Outcome:
         """Open the sums that a quorum has decrypted, allocate the seats, adopt the minutes and end the log.
@@ -286,7 +295,13 @@ class Office:
         remarks = Remarks(self.folder).changed_to(remarks)
         with trusting_means(self.workers) as means:
             return finish_tally(
-                self.folder, progress, means, actor=self.actor, signed=self.signed, remarks=remarks
+                self.folder,
+                progress,
+                means,
+                actor=self.actor,
+                signed=self.signed,
+                remarks=remarks,
+                clock=self.clock,
             )
 
     def verify(self, *, progress: Progress = silent) -> Report:
@@ -323,7 +338,7 @@ class Office:
         documents, verified = all_documents(self.folder, self.workers, progress)
         locks = tuple(Lock(name, code) for name, code in keepers.items())
         cost = TOY_COST if manifest.sizes.toy else STANDARD_COST
-        order = ArchiveOrder(self.actor, reason or "archive", time.time(), locks, cost, documents)
+        order = ArchiveOrder(self.actor, reason or "archive", self.clock(), locks, cost, documents)
         return make_archive(self.folder, Path(out), order), verified
 
 

@@ -23,6 +23,7 @@ from evote.box.premises import Premises
 from evote.box.roll_place import keep_trees
 from evote.box.service_keys import ServiceKeys, create_service_keys
 from evote.box.stores.places import Places
+from evote.clock import Clock, system_clock
 from evote.disk import is_folder
 from evote.errors import StateError, StorageError
 from evote.files import remove_file
@@ -71,6 +72,7 @@ def seal_election(
     places: Places | None = None,
     actor: str = SERVICE,
     signed: bool = False,
+    clock: Clock = system_clock,
 ) -> PublicElection:
     """Check the set-up and the empty box, and seal the election.
 
@@ -83,6 +85,7 @@ def seal_election(
         places: Overrides the store locations set in the folder.
         actor: Who seals it; published in the log of operations.
         signed: Require the bureau's signatures in TEST mode too.
+        clock: Dates the operation; a real election must close later.
 
     Returns:
         The sealed election, with its existing seal if nothing has changed.
@@ -96,7 +99,7 @@ def seal_election(
     Spec: ACT-1, ACT-8, BOX-12
     """
     directory = Path(directory)
-    with Premises.enter(directory, places) as premises:
+    with Premises.enter(directory, places, clock) as premises:
         with locks.exclusive(premises.private):
             verify_not_opened(premises)
             election = _seal(premises, reason, actor, signed=signed)

@@ -18,12 +18,13 @@ from evote.board.journal import SERVICE
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
 from evote.box.operations import note_operation
-from evote.box.phase import Phase, log_phase
+from evote.box.phase import Phase, log_phase, phase_of
 from evote.box.premises import Premises
 from evote.box.service_keys import create_service_keys
 from evote.box.stores.local_disk import warn_if_remote
 from evote.box.stores.places import Places, places_configured
 from evote.box.stores.roll import Roll
+from evote.clock import Clock, system_clock
 from evote.disk import exists, is_file, printable, storing
 from evote.errors import ParameterError, StateError
 from evote.files import make_folder, read_bounded, write_durably
@@ -97,7 +98,12 @@ def configure_stores(directory: Path | str, register: str, box: str, spare: str)
 
 
 def import_roll(
-    directory: Path | str, data: Table, *, places: Places | None = None, actor: str = SERVICE
+    directory: Path | str,
+    data: Table,
+    *,
+    places: Places | None = None,
+    actor: str = SERVICE,
+    clock: Clock = system_clock,
 ) -> Roll:
     """Import the electoral roll, replacing any previous one.
 
@@ -106,6 +112,7 @@ def import_roll(
         data: CSV or `.xlsx` as bytes or a path, multi-line text, or rows as dictionaries; untrusted.
         places: Overrides the store locations set in the folder.
         actor: Who imports it; published in the log of operations.
+        clock: Dates the operation.
 
     Raises:
         ParameterError: There are bad lines, which the message names; nothing is imported (BOX-1).
@@ -115,7 +122,7 @@ def import_roll(
     """
     directory = Path(directory)
     roll = parse_roll(table_bytes(data, MAX_ROLL_BYTES), read_draft(directory))
-    with Premises.enter(directory, places) as premises, locks.exclusive(premises.private):
+    with Premises.enter(directory, places, clock) as premises, locks.exclusive(premises.private):
         verify_not_opened(premises)
         detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
         note_operation(premises, "roll-imported", actor=actor, detail=detail)
@@ -147,7 +154,7 @@ def roll_commitments(directory: Path, *, places: Places | None = None) -> tuple[
     Spec: ATT-2
     """
     with Premises.enter(directory, places) as premises:
-        if premises.phase in (Phase.DRAFT, Phase.SEALED):  # it can still be sealed again
+        if phase_of(directory) in (Phase.DRAFT, Phase.SEALED):  # it can still be sealed again
             return plan_with_roll(premises)[1]
         manifest = premises.manifest
         return premises.roll(manifest).commitments(manifest, premises.register.roll_salt())

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -12,6 +11,7 @@ from typing import Literal, Self
 from evote.board.acts_folder import MINUTES, SEAL, ActsFolder, act_name
 from evote.board.inbox import CHECKED, DESTROYED, post
 from evote.board.record_folder import ElectionFolder
+from evote.clock import Clock, system_clock
 from evote.disk import is_folder
 from evote.documents.acts import describe_act
 from evote.errors import StateError
@@ -58,12 +58,18 @@ class Proposal:
 
     @classmethod
     def read(
-        cls, folder: Path | str, name: str, *, workers: int | None = 1, progress: Progress = silent
+        cls,
+        folder: Path | str,
+        name: str,
+        *,
+        workers: int | None = 1,
+        progress: Progress = silent,
+        clock: Clock = system_clock,
     ) -> Self:
-        """Read and verify one act; this needs no share."""
+        """Read and verify one act, and check its date against `clock`; this needs no share."""
         acts = ActsFolder(Path(folder))
         with trusting_means(workers) as means:
-            act, election = verify_waiting(acts, name, time.time(), means=means, progress=progress)
+            act, election = verify_waiting(acts, name, clock(), means=means, progress=progress)
         return cls(name, act, election, tuple(describe_act(act, election, acts.record)))
 
     def summary(self, language: Language = "en") -> str:
@@ -96,6 +102,7 @@ class Trustee:
         folder: The election folder, or the copy that `Office.export` wrote.
         file: The share file.
         out: The folder to post to instead, if the copy is read-only.
+        clock: Returns the time in POSIX seconds; it dates statements, and tells whether the vote has closed.
     """
 
     folder: Path
@@ -103,6 +110,7 @@ class Trustee:
     _keys: KeyRecord = field(repr=False)
     _share: KeyShare = field(repr=False)
     out: Path | None = None
+    clock: Clock = field(default=system_clock, repr=False)
 
     @classmethod
     def open(
@@ -113,6 +121,7 @@ class Trustee:
         *,
         keys: KeyRecord | None = None,
         out: Path | str | None = None,
+        clock: Clock = system_clock,
     ) -> Self:
         """Open a share file with its activation code, and check it against `keys`: by default those in the folder.
 
@@ -121,9 +130,8 @@ class Trustee:
         """
         found = read_share_file(Path(file))
         keys = keys or keys_of_share(Path(folder), found)
-        return cls(
-            Path(folder), Path(file), keys, open_key_share(keys, found, code), Path(out) if out else None
-        )
+        share = open_key_share(keys, found, code)
+        return cls(Path(folder), Path(file), keys, share, Path(out) if out else None, clock)
 
     @property
     def person(self) -> TrusteeRecord:
@@ -148,7 +156,10 @@ class Trustee:
     def acts(self, *, workers: int | None = 1, progress: Progress = silent) -> list[Proposal]:
         """Verify and return all acts that wait for signatures."""
         names = ActsFolder(self.folder).proposed()
-        return [Proposal.read(self.folder, name, workers=workers, progress=progress) for name in names]
+        return [
+            Proposal.read(self.folder, name, workers=workers, progress=progress, clock=self.clock)
+            for name in names
+        ]
 
     def sign(self, proposal: Proposal) -> Path:
         """Sign an act unless it has changed since it was read (ACT-8). Return the file posted."""
@@ -159,7 +170,7 @@ class Trustee:
 
     def check(self) -> Path:
         """State, at any time after the sealing, that the share still opens (KEY-10). Return the file posted."""
-        statement = state_share_opens(ElectionFolder(self.folder).election(), self._share, time.time())
+        statement = state_share_opens(ElectionFolder(self.folder).election(), self._share, self.clock())
         return post(self.out or self.folder, self.person.id, CHECKED, statement)
 
     def decrypt(
@@ -186,7 +197,7 @@ class Trustee:
                 )
         memory = ServedElections.of_share_file(self.file, self.person.id, closing.election.keys.digest())
         made = post_decryption_shares(
-            self.folder, closing, self._share, memory, time.time(), common=common_machine, out=self.out
+            self.folder, closing, self._share, memory, self.clock(), common=common_machine, out=self.out
         )
         return len(made)
 
@@ -199,7 +210,7 @@ class Trustee:
         with trusting_means(workers) as means:
             verify_not_needed(self.folder, election, self._share, progress, means)
         statement = state_destruction(
-            election, self._share, time.time(), "by-hand" if by_hand else "overwritten"
+            election, self._share, self.clock(), "by-hand" if by_hand else "overwritten"
         )
         if by_hand:
             return post(target, self.person.id, DESTROYED, statement)

@@ -4,12 +4,12 @@
 from __future__ import annotations
 
 import re
-import time
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from datetime import UTC, date, datetime, timedelta
 from typing import Final
 
+from evote.clock import Clock, system_clock
 from evote.encoding.text import plain_words
 from evote.tables.cells import whole_number
 
@@ -26,11 +26,11 @@ _DAY_NUMBERS: Final = range(3654, 73051)  # from 1910, so that a year is not mis
 _LONGEST: Final = 60
 
 
-def date_of_birth(text: str, *, month_first: bool = False) -> date | None:
+def date_of_birth(text: str, *, month_first: bool = False, clock: Clock = system_clock) -> date | None:
     """Parse untrusted text as a date from 1900 to today, or return None. `month_first` reads 05/06 as 6 May."""
     if len(text) > _LONGEST:
         return None
-    today = datetime.fromtimestamp(time.time(), UTC).date()
+    today = datetime.fromtimestamp(clock(), UTC).date()
     for year, month, day in _readings(_TIME.sub("", text), month_first=month_first):
         with suppress(ValueError, OverflowError):
             whole = today.year - (today.year - int(year)) % 100 if len(year) == 2 else int(year)
@@ -39,12 +39,14 @@ def date_of_birth(text: str, *, month_first: bool = False) -> date | None:
     return None
 
 
-def holds_a_date(text: str) -> bool:
+def holds_a_date(text: str, clock: Clock = system_clock) -> bool:
     """Tell whether a text contains a full date."""
     words = plain_words(text) if any(map(str.isdigit, text)) else []
     threes = (" ".join(words[at : at + 3]) for at in range(len(words) - 2))
     pieces = [*threes, *(word for word in words if len(word) == 8)]
-    return any(date_of_birth(one) or date_of_birth(one, month_first=True) for one in pieces)
+    return any(
+        date_of_birth(one, month_first=order, clock=clock) for one in pieces for order in (False, True)
+    )
 
 
 def _readings(text: str, *, month_first: bool) -> Iterator[Sequence[str]]:

@@ -9,7 +9,6 @@ Spec: SUM-3, SHR, RES, SEA, MIN, END
 
 from __future__ import annotations
 
-import time
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -23,6 +22,7 @@ from evote.board.inbox import post, share_name
 from evote.board.journal import Journal, publish_events
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.writer import open_log
+from evote.clock import Clock, system_clock
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError
 from evote.files import checkpoint_lock, remove_tree
@@ -78,7 +78,8 @@ class Outcome:
 class _Stages:
     """The log after its closing, stage by stage."""
 
-    def __init__(self, directory: Path, closing: VerifiedClosing) -> None:
+    def __init__(self, directory: Path, closing: VerifiedClosing, clock: Clock) -> None:
+        self._clock = clock
         self.record = ElectionFolder(directory).record
         self._private = ElectionFolder(directory).private
         self._directory = directory
@@ -108,7 +109,7 @@ class _Stages:
     def note(self, operation: Operation, actor: str, detail: str) -> None:
         """Record an operation, once, in the journal and in the log."""
         journal = Journal(self._private)
-        journal.record(operation, actor=actor, now=time.time(), detail=detail, once=True)
+        journal.record(operation, actor=actor, now=self._clock(), detail=detail, once=True)
         with open_log(self._directory) as log:
             publish_events(self.record, journal, log)
 
@@ -155,7 +156,12 @@ def _publish_sums(stages: _Stages, closing: VerifiedClosing, actor: str) -> None
 
 
 def start_tally(
-    directory: Path, progress: Progress, means: Means | None = None, *, actor: str = "service"
+    directory: Path,
+    progress: Progress,
+    means: Means | None = None,
+    *,
+    actor: str = "service",
+    clock: Clock = system_clock,
 ) -> VerifiedClosing:
     """Verify the record up to its closing and publish the sums that the sealed plan opens.
 
@@ -174,7 +180,7 @@ def start_tally(
             reason=unlogged,
             check=unlogged.check,
         )
-    _publish_sums(_Stages(directory, closing), closing, actor)
+    _publish_sums(_Stages(directory, closing, clock), closing, actor)
     return closing
 
 
@@ -226,6 +232,7 @@ def finish_tally(
     actor: str = "service",
     signed: bool = False,
     remarks: str | None = None,
+    clock: Clock = system_clock,
 ) -> Outcome:
     """Check the shares in the inbox, open the sums, write the outcome; once the minutes are adopted, end the log.
 
@@ -234,6 +241,7 @@ def finish_tally(
 
     Args:
         remarks: Observations and complaints for the minutes; None keeps those last proposed.
+        clock: Dates the minutes and the operations.
 
     Raises:
         StateError: There is no lawful quorum yet (RES-3), a tie needs a drawing of lots (SEA-6), or the remarks differ
@@ -246,7 +254,7 @@ def finish_tally(
     closing = _verify_closing(directory, progress, means)
     if unlogged is not None:
         return _open_without_log(directory, closing, unlogged)
-    stages = _Stages(directory, closing)
+    stages = _Stages(directory, closing, clock)
     if stages.done(Kind.END):
         ActsFolder(directory).clear(MINUTES)
         _mend_count(directory, stages, closing)
@@ -265,7 +273,7 @@ def finish_tally(
     for name, document in documents.items():
         stages.record.write(name, document)
     try:
-        act = adopt_minutes(directory, closing, time.time(), signed=signed, remarks=remarks)
+        act = adopt_minutes(directory, closing, clock(), signed=signed, remarks=remarks)
     except StateError as error:
         if error.subject != MINUTES:
             raise
