@@ -33,6 +33,8 @@ _AUDITED = {
     "socket.connect": "opens a connection",
 }
 _SERVICES = {"postgres", "servers", "browser"}  # shared fixtures: only their first user starts a process
+# These pause to let other threads and processes work. No outcome depends on it, so the default tier skips their pauses.
+_YIELDING = {"evote.box.locks", "evote.board.record_folder"}
 
 
 def marker_of(item: pytest.Item) -> str:
@@ -76,10 +78,15 @@ class _Guard:
     def __init__(self) -> None:
         self.active = False
         self.refused: list[str] = []
-        sleep, start = time.sleep, BaseProcess.start
-        time.sleep = lambda seconds: self.refuse("sleeps") if self.active and seconds else sleep(seconds)
+        self._real_sleep, start = time.sleep, BaseProcess.start  # noqa: TID251
+        time.sleep = self._sleep  # noqa: TID251
         BaseProcess.start = lambda process: self.refuse("starts a process") if self.active else start(process)
         sys.addaudithook(self._audit)
+
+    def _sleep(self, seconds: float) -> None:
+        if self.active and seconds and sys._getframe(1).f_globals["__name__"] not in _YIELDING:
+            self.refuse("sleeps")
+        self._real_sleep(0 if self.active else seconds)
 
     def _audit(self, event: str, _: object) -> None:
         if event in _AUDITED and self.active:
