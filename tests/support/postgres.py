@@ -14,11 +14,9 @@ import pwd
 import re
 import shutil
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
-import time
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
@@ -27,9 +25,10 @@ import psycopg
 import pytest
 
 from support.network import Machine
+from support.ports import reserved_port
+from support.waiting import DEADLINE, wait_until
 
 PASSWORDS = {"evote_register": "register's own", "evote_box": "box:of@its/own"}
-PATIENCE = 120.0
 _BASICS = {
     "listen_addresses": "127.0.0.1",
     "max_connections": "80",
@@ -90,20 +89,6 @@ def _end_with_the_tests() -> None:
         ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGQUIT)
 
 
-def _reserved_port() -> int:
-    with socket.socket() as one:
-        one.bind(("127.0.0.1", 0))
-        return one.getsockname()[1]
-
-
-def wait_until(true, what: str) -> None:
-    """Ask again and again."""
-    end = time.monotonic() + PATIENCE
-    while not true():
-        assert time.monotonic() < end, f"waited in vain for {what}"
-        time.sleep(0.05)
-
-
 class Servers:
     """A temporary folder with clusters in it; they end with it. Logs of a failed test run are kept."""
 
@@ -138,7 +123,7 @@ class Servers:
     def run(self, program: str, *arguments: object, check: bool = True) -> str:
         """Run one of the server's programs to its end and return what it printed."""
         run = subprocess.run(
-            **self.command(program, *arguments), capture_output=True, text=True, check=False, timeout=PATIENCE
+            **self.command(program, *arguments), capture_output=True, text=True, check=False, timeout=DEADLINE
         )
         assert not check or run.returncode == 0, f"{program}: {run.stdout}{run.stderr}"
         return run.stdout
@@ -232,7 +217,7 @@ class Cluster:
         self.data = servers.folder / name
         self.archive = servers.folder / f"{name}-archive"
         self.log = servers.folder / f"{name}.log"
-        self.port = _reserved_port()
+        self.port = reserved_port()
         self.process: subprocess.Popen[bytes] | None = None
         servers.clusters.append(self)
 
@@ -258,7 +243,7 @@ class Cluster:
                 start_new_session=True,
                 preexec_fn=_end_with_the_tests,  # noqa: PLW1509 - one system call
             )
-        wait_until(self._answers, f"the server: {self.log.read_text()}")
+        wait_until(self._answers, self.log.read_text)
 
     def _answers(self) -> bool:
         assert self.process.poll() is None, self.log.read_text()
@@ -280,7 +265,7 @@ class Cluster:
         if self.process is not None:
             if self.process.poll() is None:
                 self.process.send_signal(how)
-            self.process.wait(PATIENCE)
+            self.process.wait(DEADLINE)
             self.process = None
 
     def kill(self) -> None:
@@ -294,7 +279,7 @@ class Cluster:
 
     def promote(self) -> None:
         """Make a standby the primary, one that waits for no standby itself."""
-        self._servers.run("pg_ctl", "promote", "-D", self.data, "-w", "-t", PATIENCE)
+        self._servers.run("pg_ctl", "promote", "-D", self.data, "-w", "-t", int(DEADLINE))
         self.sql("ALTER SYSTEM SET synchronous_standby_names = ''")
         self.sql("SELECT pg_reload_conf()")
 
@@ -312,7 +297,7 @@ class Cluster:
                 str(self._servers.programs / "psql"), "-X", "-A", "-t", "-v", "ON_ERROR_STOP=1", "-h",
                 str(self._servers.folder), "-p", str(self.port), "-U", "postgres", "-d", database, "-f", str(path),
             ],
-            input=typed, capture_output=True, text=True, start_new_session=True, check=False, timeout=PATIENCE,
+            input=typed, capture_output=True, text=True, start_new_session=True, check=False, timeout=DEADLINE,
         )  # fmt: skip
         assert run.returncode == 0, run.stderr
         return run.stdout

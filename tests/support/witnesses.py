@@ -19,6 +19,7 @@ from evote.crypto.merkle import leaf_hash, list_nodes, root_of, tree_consistency
 from evote.crypto.notes import NoteSigner, split_note
 from evote.manifest import Witness as WitnessEntry
 from evote.record import layout
+from support.ports import reserved_port
 
 
 class WitnessProcess:
@@ -139,11 +140,5 @@ def name_witnesses(folder: Path, urls: Sequence[str]) -> tuple[WitnessEntry, ...
 
 
 def reserved_ports(count: int) -> list[int]:
-    """Return ports that nobody listens on now."""
-    import socket
-
-    sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
-    ports = [one.getsockname()[1] for one in sockets]
-    for one in sockets:
-        one.close()
-    return ports
+    """Return ports that nobody listens on now, and that no other test can take."""
+    return [reserved_port() for _ in range(count)]
