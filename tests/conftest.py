@@ -5,18 +5,18 @@ from __future__ import annotations
 
 import gc
 import signal
-from collections.abc import Iterator
-from functools import cache, lru_cache
+from collections.abc import Generator, Iterator
+from contextlib import nullcontext
 from pathlib import Path
 
-import httpx
 import pytest
 from hypothesis import HealthCheck, settings
 
-from evote.verify import audit
+from support import shortcuts
 from support.hardware import disk  # noqa: F401 - a fixture
 from support.network import machine  # noqa: F401 - a fixture
 from support.postgres import Cluster, Servers, private_servers
+from support.tiers import DEFAULT, marker_of
 
 settings.register_profile(
     "evote", max_examples=25, deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow]
@@ -37,20 +37,16 @@ def pytest_collection_finish() -> None:
     gc.set_threshold(20_000)
 
 
-@pytest.fixture(scope="session", autouse=True)
-def keys_verified_once() -> Iterator[None]:
-    """Thousands of audits are of the same toy key and drill; any other, and any that is refused, is verified each time."""
-    with pytest.MonkeyPatch.context() as patch:
-        for name in ("verify_key_record", "verify_drill"):
-            patch.setattr(audit, name, lru_cache(64)(getattr(audit, name)))
-        yield
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
+    """Take the product's pauses out of the default tier, and out of the fixtures that it builds."""
+    with shortcuts.without_pauses() if marker_of(item) == DEFAULT else nullcontext():
+        return (yield)
 
 
 @pytest.fixture(scope="session", autouse=True)
-def certificates_loaded_once() -> Iterator[None]:
-    """Each of thousands of HTTP clients would read all root certificates, for plain HTTP too."""
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("httpx._transports.default.create_ssl_context", cache(httpx.create_ssl_context))
+def computing_once() -> Iterator[None]:
+    with shortcuts.computing_once():
         yield
 
 

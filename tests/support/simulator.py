@@ -21,6 +21,7 @@ from typing import Self, TypeVar
 from unittest.mock import patch
 
 from evote.ballot import Choice, encrypt_ballot
+from evote.ballot import encrypt as encrypting
 from evote.board import Entry, Kind, LogReader, LogWriter
 from evote.board.acts_folder import ActsFolder
 from evote.board.journal import Journal, publish_events
@@ -407,10 +408,9 @@ class World:
         """Encrypt a vote, on a device that does not ask whose place on the roll this is."""
         where = self.election.manifest.unit(unit)
         slot = Slot(where.contest, where.sections[0], unit, weight)
-        with patch("evote.ballot.encrypt.verify_place"):
-            return encrypt_ballot(
-                self.election, slot, choice if isinstance(choice, Choice) else Choice(choice)
-            ).to_bytes()
+        choice = choice if isinstance(choice, Choice) else Choice(choice)
+        with patch.object(encrypting, "verify_place", lambda *_: None):
+            return encrypt_ballot(self.election, slot, choice).to_bytes()
 
     def publish(self, ballots: Sequence[bytes]) -> None:
         """Publish ballots, sorted by leaf hash, as one batch."""

@@ -21,6 +21,7 @@ from evote.office import resealing, setup
 from evote.office.sealing import seal_election
 from evote.software import software_digest
 from evote.verify import audit_record
+from support.shortcuts import read_sources
 from support.small_election import OPENS, ROLL, World, make_draft
 
 
@@ -91,8 +92,20 @@ def test_what_is_no_election_folder_is_refused(tmp_path: Path) -> None:
     assert caught.value.check == "BOX-12"
 
 
-def test_the_software_has_one_digest() -> None:
-    assert software_digest() == software_digest()
+def test_the_software_digest_changes_with_a_source_and_with_nothing_else(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    installed = software_digest()
+    monkeypatch.setattr("evote.software._sources", read_sources)
+    assert software_digest() == installed
+    monkeypatch.setattr("evote.software._PACKAGE", tmp_path)
+    digests = []
+    for name in ("client/a.js", "b.py", "client/a.js", "__pycache__/b.pyc", "specification/box.md"):
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text(f"version {len(digests)}")
+        digests.append(software_digest())
+    assert len(set(digests[:3])) == 3
+    assert set(digests[2:]) == {digests[2]}
 
 
 def test_sealing_makes_a_record_that_verifies_and_can_be_repeated(
