@@ -9,8 +9,9 @@ VENV=${VENV:-.venv/lowest}
 "$VENV/bin/python" -m pip install --quiet --disable-pip-version-check uv # pip searches for minutes among old versions
 "$VENV/bin/uv" pip install --quiet --python "$VENV/bin/python" -e . -e ./site -r "$VENV/lowest.txt"
 "$VENV/bin/evote" demo --parameters toy-512 --voters 12
-. scripts/parts/postgres.sh
-. scripts/parts/browser.sh
-[ $# -gt 0 ] || set -- tests/web tests/examples tests/site tests/released tests/cli/test_tables.py tests/cli/test_documents.py tests/cluster
+. scripts/parts/programs.sh
+install_programs all
+require_programs all
+[ $# -gt 0 ] || set -- tests/web tests/examples tests/site tests/desk tests/released tests/cli/test_tables.py tests/cli/test_documents.py tests/cluster
 unset PYTHONDONTWRITEBYTECODE
-exec "$VENV/bin/python" -m pytest -n 3 --dist worksteal -W default::DeprecationWarning "$@" # old libraries warn of each other
+exec "$VENV/bin/python" -m pytest -n auto --dist worksteal --tier default --tier e2e -W default::DeprecationWarning "$@" # old libraries warn of each other

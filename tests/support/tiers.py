@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A pytest plugin that selects tiers, and keeps processes, connections and sleeps out of the default one.
 
-A test belongs to the tier of its closest marker, and without one to `default`. CONTRIBUTING.md describes the tiers.
+A test belongs to the tier of its closest marker, and without one to `default`. tests/README.md describes the tiers.
 """
 
 from __future__ import annotations
@@ -94,7 +94,7 @@ class _Guard:
 
     def refuse(self, what: str) -> NoReturn:
         self.refused.append(what)
-        pytest.fail(f"This test {what}. Do without, or mark it `smoke` or with a tier (CONTRIBUTING.md).")
+        pytest.fail(f"This test {what}. Do without, or mark it `smoke` or with a tier (tests/README.md).")
 
     @contextmanager
     def around(self, item: pytest.Item) -> Iterator[None]:

@@ -1,0 +1,45 @@
+# The programs that tests drive: PostgreSQL and Chromium for the default tier, more for the others. Sourced by test.sh.
+has() { PATH=$PATH:/usr/sbin command -v "$1" >/dev/null 2>&1; }
+has_chromium() { has chromium || has google-chrome; }
+has_postgres() {
+    for programs in "$(dirname "$(command -v initdb || echo /nowhere/initdb)")" \
+        /usr/lib/postgresql/*/bin "$(pg_config --bindir 2>/dev/null || echo /nowhere)"; do
+        if [ -x "$programs/initdb" ] && [ -x "$programs/postgres" ]; then return 0; fi
+    done
+    return 1
+}
+
+missing_packages() { # Debian's names, for the tiers $1: `default` or `all`
+    has_postgres || echo postgresql
+    has_chromium || has chromium-headless-shell || echo chromium-headless-shell
+    [ "$1" = all ] || return 0
+    has_chromium || echo chromium
+    has npm || echo npm # if its Node is too old, the tests use Playwright's
+    has git || echo git
+    has ip || echo iproute2
+    has mcopy || echo mtools
+    has nginx || echo nginx-light
+    has firefox-esr || has firefox || echo firefox-esr
+    { has WebKitWebDriver && has xvfb-run; } || echo webkit2gtk-driver xvfb xauth
+}
+
+install_programs() { # only as root on Debian: nobody is asked for a password
+    wanted=$(missing_packages "$1" | xargs)
+    [ -n "$wanted" ] && [ "$(id -u)" = 0 ] && has apt-get || return 0
+    echo "Installing Debian's $wanted for the tests." >&2
+    # No package may start a server of its own; the tests start private ones.
+    defaults=/etc/postgresql-common/createcluster.d/evote-tests.conf
+    mkdir -p "${defaults%/*}"
+    echo "create_main_cluster = false" >"$defaults"
+    { apt-get update -qq && RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends $wanted; } \
+        >/dev/null || echo "They could not be installed." >&2
+    rm -f "$defaults"
+}
+
+require_programs() { # a test fails rather than skips if its program is here; in CI, all must be
+    missing=$(missing_packages "$1" | xargs)
+    if has_postgres; then export EVOTE_REQUIRE_POSTGRES=1; fi
+    if [ -z "$missing" ]; then export EVOTE_REQUIRE_BROWSER=1 && return; fi
+    echo "*** Some tests are skipped. On Debian, they need: apt-get install $missing ***" >&2
+    [ -z "${CI:-}" ]
+}

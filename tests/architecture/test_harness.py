@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The tiers, their guard and the completeness check do what tests/README.md says."""
+
+from __future__ import annotations
+
+import os
+import re
+import socket
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from support.ports import reserved_port
+
+TESTS = Path(__file__).parents[1]
+GUARDED = """
+import contextlib, multiprocessing, socket, subprocess, time, pytest
+@pytest.fixture
+def postgres(): pass
+def test_plain(): pass
+def test_sleep(): time.sleep(0.001)
+def test_process(): subprocess.run(["true"])
+def test_worker(): multiprocessing.get_context("spawn").Process().start()
+def test_shared_service(postgres): pass
+def test_connection():
+    with socket.create_server(("127.0.0.1", 0)) as own, socket.socket() as client: client.connect(own.getsockname())
+def test_swallowed():
+    with contextlib.suppress(BaseException): time.sleep(0.001)
+@pytest.mark.smoke
+def test_smoke(): subprocess.run(["true"])
+@pytest.mark.e2e
+@pytest.mark.parametrize("n", [0, pytest.param(1, marks=pytest.mark.exhaustive)])
+def test_tier(n): time.sleep(0.001)
+"""
+PARTIAL = """
+import pytest
+from click.testing import CliRunner
+from evote import EvoteError, allocate_seats
+from evote.cli import main
+def test_some():
+    assert CliRunner().invoke(main, ["new", "election"]).exit_code == 0
+    assert CliRunner().invoke(main, ["open", "election"]).exit_code != 0
+    with pytest.raises(EvoteError) as refused: allocate_seats(0, [], [])
+    print("refused by", refused.value.check)
+"""
+
+
+def run_pytest(folder: Path, source: str, *options: str) -> subprocess.CompletedProcess[str]:
+    (folder / "test_inner.py").write_text(source)
+    settings = os.environ | {"PYTHONPATH": str(TESTS), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
+    command = [sys.executable, "-m", "pytest", "-rA", "-psupport.tiers", *options]
+    return subprocess.run(command, cwd=folder, env=settings, capture_output=True, text=True, check=False)
+
+
+def outcomes(output: str) -> dict[str, str]:
+    found = re.findall(r"(?m)^(PASSED|FAILED|ERROR) \S+::test_(\S+)", output)
+    return {name: "passed" if outcome == "PASSED" else "refused" for outcome, name in found}
+
+
+@pytest.mark.smoke
+def test_the_default_tier_refuses_processes_connections_and_sleeps(tmp_path: Path) -> None:
+    refused = dict.fromkeys(
+        ("sleep", "process", "worker", "shared_service", "connection", "swallowed"), "refused"
+    )
+    assert outcomes(run_pytest(tmp_path, GUARDED).stdout) == {"plain": "passed", "smoke": "passed", **refused}
+
+
+@pytest.mark.smoke
+def test_the_closest_marker_chooses_the_tier(tmp_path: Path) -> None:
+    assert outcomes(run_pytest(tmp_path, GUARDED, "--tier", "e2e").stdout) == {"tier[0]": "passed"}
+    assert {"plain", "tier[0]", "tier[1]"} <= set(
+        outcomes(run_pytest(tmp_path, GUARDED, "--run-slow").stdout)
+    )
+
+
+@pytest.mark.e2e
+def test_the_completeness_check_fails_a_green_run_that_misses_something(tmp_path: Path) -> None:
+    done = run_pytest(tmp_path, PARTIAL, "-psupport.completeness", "--complete")
+    assert (outcomes(done.stdout), done.returncode) == ({"some": "passed"}, 1)
+    missed, rule = set(done.stdout.splitlines()), re.search(r"refused by (\S+)", done.stdout)[1]
+    assert {"command evote open", "route api cast", "name BallotBox.cast", "rule BOX-7"} <= missed
+    assert any(one.startswith("button desk/ballots.html:") for one in missed)
+    assert not {"command evote new", "name allocate_seats", f"rule {rule}"} & missed
+
+
+def test_a_reserved_port_is_free_only_for_a_server_that_asks_for_it() -> None:
+    port = reserved_port()
+    with socket.socket() as other, pytest.raises(OSError, match="in use"):
+        other.bind(("127.0.0.1", port))
+    with socket.create_server(("127.0.0.1", port)) as server:
+        assert server.getsockname()[1] == port
