@@ -1,30 +1,27 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Print every route and method of the web API and of the voting site, one a line, sorted.
-
-Run it with the settings of docs/how-to/voting-site.md and an election folder that is sealed.
-"""
+"""The routes and methods of the web API and of the voting site. As a program, given a sealed election, it prints them."""
 
 import re
+import sys
+import tempfile
+from pathlib import Path
 
-import django
 from django.test import RequestFactory
 from django.urls import get_resolver
 from django.urls.resolvers import URLPattern, URLResolver
 
 from evote import BallotBox
 from evote.web import create_app
+from support.in_process import configured, site_application, site_environment
 
 
 def api(folder):
     """The routes that the web API's own OpenAPI document names."""
     with BallotBox.open(folder) as box:
-        paths = create_app(
-            box, authenticate=lambda _: "", host="vote.example.org", record=folder / "record"
-        ).openapi()["paths"]
-    for path, methods in paths.items():
-        for method in methods:
-            yield f"api {path} {method.upper()}"
-    yield "api /v1/openapi.json GET"
+        app = create_app(box, authenticate=lambda _: "", host="vote.example.org", record=folder / "record")
+        for path, methods in app.openapi()["paths"].items():
+            yield from (f"api {path} {method.upper()}" for method in methods)
+        yield f"api {app.openapi_url} GET"
 
 
 def pages(resolver, prefix=""):
@@ -39,14 +36,32 @@ def pages(resolver, prefix=""):
             yield from (f"site /{path} {method}" for method in answer.get("Allow", "ANY").split(", "))
 
 
-if __name__ == "__main__":
-    django.setup()
-    from django.conf import settings
+def mounted():
+    """What the site's ASGI application serves beside the pages."""
+    for path in filter(
+        None, (re.sub("[0-9a-f]{12}$", "<place>", one.path) for one in site_application().routes)
+    ):
+        yield f"site {path} " + ("(the web API)" if path.startswith("/vote/") else "GET")
 
-    mounted = [
-        "site /vote/<place> (the web API)",
-        "site /published/<place> GET",
-        "site /static/site GET",
-        "site /static/client GET",
-    ]
-    print("\n".join(sorted({*api(settings.ELECTIONS[0]), *pages(get_resolver()), *mounted})))
+
+def addresses(lines):
+    """What a placeholder is called is not part of an address."""
+    return {re.sub(r"<[^>]*>|\{[^}]*\}", "*", line): line for line in lines}
+
+
+def today(election):
+    """Every route of the site that Django is set up for."""
+    return addresses({*api(election), *pages(get_resolver()), *mounted()})
+
+
+def gone(election, lines):
+    now = today(election)
+    return sorted(line for address, line in addresses(lines).items() if address not in now)
+
+
+if __name__ == "__main__":
+    with (
+        tempfile.TemporaryDirectory() as folder,
+        configured(site_environment(Path(folder), ELECTIONS=sys.argv[1])),
+    ):
+        print("\n".join(sorted(today(Path(sys.argv[1])).values())))
