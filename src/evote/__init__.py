@@ -51,6 +51,8 @@ if TYPE_CHECKING:
     from evote.seats import Allocation, allocate_seats
     from evote.verify import Finding, Report, audit_record, verify_record
 
+    __version__: str
+
 _HOMES: Final = {
     "evote.ballot": ("Choice", "EncryptedBallot", "encrypt_ballot"),
     "evote.board": ("Checkpoint", "LogReader"),
@@ -122,6 +124,8 @@ def __getattr__(name: str) -> Any:
     """Load a public name on first use (PEP 562)."""
     from importlib import import_module
 
+    if name == "__version__":
+        return import_module("evote.software").release()
     if name not in __all__:
         raise AttributeError(f"module 'evote' has no attribute {name!r}")
     value = getattr(import_module(_HOME_OF.get(name, "evote.errors")), name)

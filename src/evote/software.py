@@ -27,11 +27,15 @@ def software() -> Software:
 
     Spec: BOX-12
     """
+    return Software.make(name="evote", release=release(), digest=software_digest())
+
+
+def release() -> str:
+    """Return the installed version, which is also `evote.__version__`."""
     try:
-        release = metadata.version("evote")
+        return metadata.version("evote")
     except metadata.PackageNotFoundError:
-        release = "unreleased"
-    return Software.make(name="evote", release=release, digest=software_digest())
+        return "unreleased"
 
 
 def software_digest() -> bytes:

@@ -71,6 +71,7 @@ def test_a_wheel_is_built_twice_alike_and_runs_alone(tmp_path: Path) -> None:
     assert {page.name: page.read_bytes() for page in (package / "specification").iterdir()} == pages
 
 
+@pytest.mark.smoke
 def test_what_an_installed_package_says_holds_without_a_clone() -> None:
     assert not [path for path in (ROOT / "src").rglob("*.py") if "pip install '.[" in path.read_text()]
     assert not re.search(r"\]\((?!https://)", metadata("evote").json["description"])

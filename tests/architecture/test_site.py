@@ -93,7 +93,7 @@ def test_links_between_pages_lead_somewhere() -> None:
         }
 
     dead = []
-    for page in (*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("tests/*/README.md")):
+    for page in (*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("tests/**/README.md")):
         for path, anchor in re.findall(r"\]\(([^):#\s]*)(?:#([^)\s]*))?\)", prose(page)):
             target = (page.parent / path).resolve() if path else page
             if not target.exists() or (anchor and unquote(anchor) not in anchors(target)):
