@@ -12,6 +12,7 @@ from functools import cache
 from importlib import import_module
 from pathlib import Path
 from pkgutil import iter_modules
+from tempfile import TemporaryDirectory
 from typing import is_typeddict
 
 import click
@@ -61,13 +62,13 @@ def _commands(command: click.Command, path: str) -> Iterator[str]:
 
 def routes() -> Iterator[str]:
     """Yield the web API's operations, and the addresses of the site and of the laptop's desk."""
-    from support.in_process import start_django
+    from support.in_process import configured, site_environment
 
     for part in (voters, everybody, files):
         yield from (f"api {route.name}" for route in part.router.routes)
-    start_django()
-    for module in URL_MODULES:
-        yield from (f"{module} /{route}" for route in _routes(import_module(module).urlpatterns))
+    with TemporaryDirectory() as scratch, configured(site_environment(Path(scratch))):
+        patterns = {module: import_module(module).urlpatterns for module in URL_MODULES}
+    yield from (f"{module} /{route}" for module in URL_MODULES for route in _routes(patterns[module]))
 
 
 def _routes(patterns: list, prefix: str = "") -> Iterator[str]:
