@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Election folders at every stage, by the real clock, for the command line to work on."""
+"""Election folders at every stage, by the real clock, and terminals for the command line."""
 
 from __future__ import annotations
 
 import sqlite3
 import time
 from collections.abc import Callable, Iterator
+from contextlib import ExitStack, closing
 from pathlib import Path
 
 import pytest
@@ -17,9 +18,14 @@ from evote.crypto.sealing import TOY_COST
 from evote.keys.share_file import seal_key_share
 from evote.manifest import Draft, Mode, Publication, Timetable
 from support.honest_server import copy, seal_past_the_rules, set_up, tree
+from support.scripted import ScriptedTerminal
+from support.shared import built_once
 from support.simulator import contest, dealt, draft, post_signatures
+from support.terminal import BaseTerminal, Terminal
 
 PASSING = (".lock", "-wal", "-shm", "-journal", ".db")  # databases are compared by what they hold
+DAY = 86_400
+TRUSTEES = ("lefevre", "garnier", "moreau", "petit", "roux", "fontaine")
 VOTES = (("ada", "one", "a"), ("bea", "one", "b"), ("dan", "two", "c"))
 
 
@@ -46,12 +52,12 @@ def contents(folder: Path) -> dict[str, str]:
 
 
 def present_draft() -> Draft:
-    """Return a draft whose hours are now."""
+    """Return a draft whose vote may open now; nothing else falls due during any run of the tests."""
     opens = int(time.time()) - 60
     return draft(
         (contest("one"), contest("two", sections=("x", "y"))),
-        timetable=Timetable.make(opens=opens, closes=opens + 7200, grace_ends=opens + 7800),
-        publication=Publication.make(times=(opens + 3600,), audience="bureau", delay=600),
+        timetable=Timetable.make(opens=opens, closes=opens + 2 * DAY, grace_ends=opens + 2 * DAY + 600),
+        publication=Publication.make(times=(opens + DAY,), audience="bureau", delay=600),
     )
 
 
@@ -60,18 +66,39 @@ def code_of(trustee: str) -> str:
     return f"hidden words of {trustee}"
 
 
-@pytest.fixture(autouse=True)
-def state_home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Keep the memory of shares out of the user's home."""
-    monkeypatch.setenv("EVOTE_STATE_HOME", str(tmp_path / "state"))
+def share_options(folder: Path, trustee: str) -> tuple[object, ...]:
+    """Return the options that name a trustee's share and code, as `write_shares` left them."""
+    share = folder / "shares" / trustee
+    return "--share", f"{share}.share", "--code-file", f"{share}.code"
+
+
+def write_codes(path: Path) -> Path:
+    """Write the file of all trustees' codes for `evote ceremony deal`."""
+    path.write_text("".join(f"{trustee}\t{code_of(trustee)}\n" for trustee in TRUSTEES))
+    return path
+
+
+def on_both_terminals(tier: pytest.MarkDecorator = pytest.mark.e2e) -> pytest.MarkDecorator:
+    """Run a test at the scripted terminal in the default tier, and at a real one in another."""
+    kinds = [pytest.param(ScriptedTerminal, id="scripted"), pytest.param(Terminal, id="real", marks=tier)]
+    return pytest.mark.parametrize("terminal", kinds, indirect=True)
+
+
+on_a_real_terminal = pytest.mark.parametrize("terminal", [Terminal], ids=["real"], indirect=True)
+
+
+@pytest.fixture
+def terminal(request: pytest.FixtureRequest) -> Iterator[Callable[..., BaseTerminal]]:
+    """Return a function that starts a command at a terminal: a scripted one, unless the test asks for another."""
+    kind = getattr(request, "param", ScriptedTerminal)
+    with ExitStack() as stack:
+        yield lambda *arguments, **options: stack.enter_context(closing(kind(*arguments, **options)))
 
 
 @pytest.fixture(scope="session")
-def stages(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Path]]:
-    """One folder a stage: ready, undrilled, sealed, opened, voted, closed, quorum, ended, and real."""
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setenv("EVOTE_STATE_HOME", str(tmp_path_factory.mktemp("state")))
-        yield make_stages(tmp_path_factory.mktemp("stages"))
+def stages(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Path]:
+    """One folder a stage, not to be changed: ready, undrilled, sealed, opened, voted, closed, quorum, ended, and real."""
+    return {path.name: path for path in built_once(tmp_path_factory, "cli-stages", make_stages).iterdir()}
 
 
 def make_stages(base: Path) -> dict[str, Path]:
@@ -93,10 +120,7 @@ def make_stages(base: Path) -> dict[str, Path]:
     folder = stage("quorum", "closed")
     succeed("tally", "start", folder)
     for trustee in ("garnier", "moreau", "roux"):
-        succeed(
-            "tally", "decrypt", folder,
-            "--share", folder / "shares" / f"{trustee}.share", "--code-file", folder / "shares" / f"{trustee}.code",
-        )  # fmt: skip
+        succeed("tally", "decrypt", folder, *share_options(folder, trustee))
     succeed("tally", "finish", stage("ended", "quorum"))
     seal_for_real(stage("real", "ready"))
     assert run("open", found["real"]).exit_code == 1

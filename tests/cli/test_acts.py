@@ -4,13 +4,16 @@
 from __future__ import annotations
 
 import json
-import os
 import shutil
 import time
+from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
+import time_machine
 
+from evote import params
 from evote.board import Entry, Kind, LogWriter
 from evote.board.record_folder import RecordFolder
 from evote.box.service_keys import load_service_keys
@@ -22,9 +25,9 @@ from evote.record.acts import Closing, MinutesAct, UnitMarks
 from evote.record.turnout import turnout_span
 from support.honest_server import copy, set_up
 from support.kills import SLOW, deaths
-from support.simulator import contest, draft, drawn, one_cell_each
+from support.simulator import CLOSES, OPENS, contest, draft, drawn, one_cell_each
 
-from .conftest import run, succeed, write_shares
+from .conftest import run, succeed, write_codes, write_shares
 
 LAWFUL = ("garnier", "moreau", "roux")
 ROLL = "voter_id,name,contests\nada,Ada,one\nbea,Bea,one\ncyd,Cyd,one\n"
@@ -196,8 +199,18 @@ def test_what_is_not_signed(at, tmp_path, stages) -> None:
     refused("ACT-8", "sign", folder, *moreau, "--act", "recount")
     assert run("sign", folder / "record", *moreau).exit_code == 1
     refused("KEY-9", "sign", folder, "--share", shares / "moreau.share", "--code-file", shares / "roux.code")
-    other = set_up(tmp_path / "other", draft([contest("one")], parameters="evote-2048"), ROLL)
-    write_shares(other, "evote-2048")
+    other = copy(stages["ready"], tmp_path / "other")
+    shutil.rmtree(other / "shares")
+    succeed(
+        "ceremony",
+        "deal",
+        other,
+        "--again",
+        "--out",
+        other / "shares",
+        "--codes",
+        write_codes(tmp_path / "codes"),
+    )
     said = refused(
         "KEY-8",
         "sign",
@@ -256,6 +269,7 @@ def test_a_closing_that_is_taken_back_lets_people_vote(at) -> None:
     assert taken == [("Anne", "Somebody still waits", "Act close,")]
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize("every", [11, SLOW])
 @pytest.mark.parametrize(
     "step",
@@ -279,51 +293,50 @@ def test_a_signed_act_is_killed_at_any_step_and_done_again(at, tmp_path, step, e
         assert len(one["operations"]) == len(set(one["operations"])), one
 
 
-# A real election, with keys that are no toys
+# A real election
 
 
-def seconds_open() -> int:
-    """Return how long the vote is open: long enough for signatures and a ballot, on a machine as busy as this one."""
-    return int(40 * max(1.0, os.getloadavg()[0] / (os.cpu_count() or 1)))
+@pytest.fixture
+def clock() -> Iterator[time_machine.Traveller]:
+    with time_machine.travel(OPENS + 60, tick=False) as traveller:
+        yield traveller
 
 
-@pytest.fixture(scope="module")
-def real(tmp_path_factory) -> Path:
-    """A real election whose vote is open for a minute or two, sealed and opened by signed acts."""
-    folder = tmp_path_factory.mktemp("real") / "election"
-    opens = int(time.time()) - 60
-    closes = opens + 60 + seconds_open()
+@pytest.fixture(params=["toy-512", pytest.param("evote-2048", marks=pytest.mark.exhaustive)])
+def real(request, clock, tmp_path, monkeypatch) -> Path:
+    """A real election with one ballot, sealed and opened by signed acts; small keys are allowed in it."""
+    monkeypatch.setitem(params._SETS, "toy-512", replace(params.parameter_set("toy-512"), toy=False))
     plan = draft(
         [drawn(contest("one"))],
         mode="REAL",
-        parameters="evote-2048",
-        timetable=Timetable.make(opens=opens, closes=closes, grace_ends=closes),
-        publication=Publication.make(times=(opens + 61,), audience="bureau", delay=600),
+        parameters=request.param,
+        timetable=Timetable.make(opens=OPENS, closes=CLOSES, grace_ends=CLOSES),
+        publication=Publication.make(times=(OPENS + 61,), audience="bureau", delay=600),
     )
-    set_up(folder, plan, ROLL)
-    write_shares(folder, "evote-2048", "REAL")
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setenv("EVOTE_STATE_HOME", str(tmp_path_factory.mktemp("state")))
-        for command in ("seal", "open"):
-            refused("ACT-8", command, folder)
-            sign_at_home(folder, folder.with_name("stick"))
-            succeed(command, folder)
-        succeed("vote", folder, "--voter", "ada", "--contest", "one", "--choice", "a")
-        refused("ACT-3", "close", folder)
+    folder = set_up(tmp_path / "election", plan, ROLL)
+    write_shares(folder, request.param, "REAL")
+    for command in ("seal", "open"):
+        refused("ACT-8", command, folder)
+        sign_at_home(folder, tmp_path / "stick")
+        succeed(command, folder)
+    succeed("vote", folder, "--voter", "ada", "--contest", "one", "--choice", "a")
+    refused("ACT-3", "close", folder)
     return folder
 
 
-@pytest.mark.exhaustive
-def test_a_real_election_is_the_bureaus_from_the_seal_to_the_minutes(real, tmp_path, monkeypatch) -> None:
-    folder, home = copy(real, tmp_path / "election"), tmp_path / "stick"
+def test_a_real_election_is_the_bureaus_from_the_seal_to_the_minutes(
+    real, clock, tmp_path, monkeypatch
+) -> None:
+    folder, home = real, tmp_path / "stick"
     early = forged(copy(real, tmp_path / "forged"))
     with monkeypatch.context() as another:  # whoever has verified one history signs no other
         another.setenv("EVOTE_STATE_HOME", str(tmp_path / "observer"))
         found = json.loads(run("verify", early / "record", "--until", "closed", "--json").stdout)
         assert {"ACT-3", "ACT-8"} <= {one["check"] for one in found["failures"]}
         assert run("tally", "start", early).exit_code == 1
-    closes = RecordFolder(folder / "record").election().timetable.closes
-    time.sleep(max(0.0, closes + 1 - time.time()))
+    clock.move_to(CLOSES - 1)
+    refused("ACT-3", "close", folder)
+    clock.move_to(CLOSES + 1)
     refused("ACT-8", "close", folder)
     sign_at_home(folder, home)
     succeed("close", folder)

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -68,6 +69,7 @@ def checked(folder: Path, text: str) -> dict[str, object]:
 
 
 def test_a_stolen_key_is_replaced_while_the_vote_is_open(at) -> None:
+    """BOX-14"""
     folder = at("opened")
     before = cast(folder, "ada", "one")
     proposed(folder)
@@ -235,6 +237,7 @@ def test_sealing_again_leaves_no_key_waiting(at) -> None:
     assert json.loads(run("verify", folder / "record", "--until", "sealed", "--json").stdout)["verified"]
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize("every", [7, SLOW])
 def test_applying_is_killed_at_any_step_and_done_again(at, tmp_path, every) -> None:
     folder = at("voted")
@@ -273,7 +276,7 @@ def test_the_actor_is_named(at) -> None:
 def test_no_operation_tells_of_a_voter_or_a_contest(stages) -> None:
     text = succeed("events", stages["ended"], "--json")
     for word in ("ada", "bea", "dan", "one-all", "two-x"):
-        assert word not in text
+        assert not re.search(rf"\b{word}\b", text)  # «ada» and «bea» also occur within digests
 
 
 def test_sealing_again_keeps_the_operations(at) -> None:
@@ -290,6 +293,7 @@ def test_sealing_again_keeps_the_operations(at) -> None:
 
 @pytest.mark.parametrize("place", ["private", "record"])
 def test_a_damaged_log_of_operations_is_refused(at, place) -> None:
+    """EVT-3"""
     folder = at("ended")
     (folder / place / "events" / "2.json").unlink()
     refused("EVT-1", "events", folder if place == "private" else folder / "record")

@@ -13,6 +13,7 @@ import zipfile
 from pathlib import Path
 
 import pytest
+import time_machine
 from click.testing import CliRunner
 
 from evote.cli import main
@@ -34,6 +35,7 @@ from evote.office.remains import find_ballots
 from evote.record.archive import Archive
 from evote.verify import audit_record
 from support.honest_server import copy, tree
+from support.shared import built_once
 
 from .conftest import run, succeed
 
@@ -56,11 +58,14 @@ def order(**changes: object) -> ArchiveOrder:
 @pytest.fixture(scope="module")
 def made(stages, tmp_path_factory) -> dict[str, Path]:
     """An office whose election has ended, its bundle as a folder and as a tar file."""
-    base = tmp_path_factory.mktemp("archive")
-    office = copy(stages["ended"], base / "office")
-    make_archive(office, base / "bundle", order())
-    make_archive(office, base / "bundle.tar", order())
-    return {"office": office, "folder": base / "bundle", "tar": base / "bundle.tar"}
+
+    def build(base: Path) -> None:
+        office = copy(stages["ended"], base / "office")
+        make_archive(office, base / "bundle", order())
+        make_archive(office, base / "bundle.tar", order())
+
+    base = built_once(tmp_path_factory, "cli-archive", build)
+    return {"office": base / "office", "folder": base / "bundle", "tar": base / "bundle.tar"}
 
 
 def findings(path: Path) -> list[tuple[str, str]]:
@@ -164,7 +169,8 @@ def test_every_alteration_is_named(made, tmp_path, name: str) -> None:
 
 
 def test_a_link_is_no_file_of_a_bundle(made, tmp_path) -> None:
-    path = altered(made, tmp_path, lambda p: (p / "record" / "link").symlink_to("/etc/passwd"))
+    (outside := tmp_path / "outside").write_text("not of the bundle")
+    path = altered(made, tmp_path, lambda p: (p / "record" / "link").symlink_to(outside))
     with open_bundle(path) as bundle, pytest.raises(VerificationError) as refused:
         audit_bundle(bundle)
     assert refused.value.check == "ARC-1"
@@ -172,9 +178,10 @@ def test_a_link_is_no_file_of_a_bundle(made, tmp_path) -> None:
 
 @pytest.mark.parametrize("kind", [tarfile.SYMTYPE, tarfile.LNKTYPE, tarfile.DIRTYPE, tarfile.FIFOTYPE])
 def test_a_hostile_tar_file(tmp_path, kind: bytes) -> None:
+    (outside := tmp_path / "outside").write_text("not of the bundle")
     with tarfile.open(tmp_path / "bad.tar", "w") as tar:
         member = tarfile.TarInfo("bad/contents.json")
-        member.type, member.linkname = kind, "/etc/passwd"
+        member.type, member.linkname = kind, str(outside)
         tar.addfile(member)
     with pytest.raises(VerificationError) as refused, open_bundle(tmp_path / "bad.tar"):
         pass
@@ -286,8 +293,7 @@ def test_the_commands(at, tmp_path) -> None:
     assert {"documents/minutes-fr.html", "documents/results.csv", "documents/results.json"} <= names
     succeed("archive", "open-roll", bundle, "--out", tmp_path / "roll.csv", "--code-file", tmp_path / "code")
     assert (tmp_path / "roll.csv").stat().st_mode & 0o777 == 0o600
-    verified = run("attendance", "audit", tmp_path / "roll.csv", "--record", office / "record")
-    assert verified.exit_code in (0, 2)
+    succeed("attendance", "check-list", tmp_path / "roll.csv", "--record", office / "record")
     bundle.write_bytes(bundle.read_bytes().replace(b'"type":"evote/close"', b'"type":"evote/clOse"'))
     assert run("archive", "verify", bundle).exit_code == 1
     listed = json.loads(succeed("purge", office, "--json"))
@@ -347,6 +353,28 @@ def test_what_is_due_is_deleted_and_what_is_kept_is_kept(made, tmp_path, kind: s
     assert {one.by for one in done.done} == {"bea"}
     assert delete_due(folder, by="bea", now=purge.due) == done  # again: nothing more
     assert read_purge(folder) == done
+
+
+def test_purge_deletes_when_it_is_due_not_held_and_confirmed(made, tmp_path, terminal) -> None:
+    folder = copy(made["office"], tmp_path / "office")
+    due, ballots = read_purge(folder).due, folder / "record" / "ballots"
+    delete = ("purge", folder, "--delete")
+    assert run(*delete, "--release").exit_code == 2
+    assert "[ARC-5]" in run("purge", folder, "--hold", " ").stderr
+    with time_machine.travel(due - 1, tick=False):
+        assert "[ARC-5]" in run(*delete, "--yes").stderr
+    with time_machine.travel(due, tick=False):
+        assert "on hold: contested" in succeed("purge", folder, "--hold", "contested")
+        assert "[ARC-5]" in run(*delete, "--yes").stderr
+        assert "on hold" not in succeed("purge", folder, "--release")
+        for answer, status in (("no", 1), ("yes", 0)):
+            assert tree(ballots)
+            person = terminal(tmp_path, *delete)
+            person.answer("Delete permanently? (yes/no)", answer)
+            assert person.end() == status
+        assert not tree(ballots)
+        left = json.loads(succeed("purge", folder, "--done", "backups", "--json"))["left"]
+    assert ("ballots" in left, "backups" in left, "share-media" in left) == (False, False, True)
 
 
 def test_no_ballot_is_left_where_purge_says_that_they_are_destroyed(made, tmp_path) -> None:

@@ -15,9 +15,7 @@ from evote.record.keys import DrillShares, KeyRecord
 from support.honest_server import copy, tree
 from support.simulator import dealt
 
-from .conftest import code_of, run, succeed
-
-TRUSTEES = ("lefevre", "garnier", "moreau", "petit", "roux", "fontaine")
+from .conftest import TRUSTEES, code_of, run, succeed
 
 
 def codes(folder, text: str = "") -> object:

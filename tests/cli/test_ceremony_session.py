@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The guided ceremony in a real terminal: obvious, resumable, and never a dead end."""
+"""The guided ceremony: obvious, resumable, and never a dead end."""
 
 from __future__ import annotations
 
@@ -17,9 +17,16 @@ from evote.office.setup import create_election_folder
 from evote.record.keys import DrillShares
 from support.honest_server import ROLL
 from support.simulator import PROFESSION
-from support.terminal import Terminal
+from support.terminal import BaseTerminal
 
-from .conftest import code_of, present_draft, run, succeed
+from .conftest import (
+    code_of,
+    on_a_real_terminal,
+    on_both_terminals,
+    present_draft,
+    run,
+    succeed,
+)
 
 HOLDERS = ("lefevre", "garnier", "moreau", "noel", "petit", "roux", "fontaine")
 SHARERS = tuple(one for one in HOLDERS if one != "noel")
@@ -48,21 +55,15 @@ def place(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def start(place: Path, *arguments: object, term: str = "dumb", **environment: str) -> Terminal:
-    return Terminal(
-        place, "ceremony", "election", *arguments, term=term, environment={"LC_ALL": "C.UTF-8", **environment}
+@pytest.fixture
+def start(terminal):
+    """Return a function that starts the ceremony of the folder `election` in a place."""
+    return lambda place, term="dumb", **environment: terminal(
+        place, "ceremony", "election", term=term, environment=environment
     )
 
 
-def choose(person: Terminal, way: str) -> None:
-    """Choose what stands after a number in a menu."""
-    person.see("Your choice (number):")
-    lines = person.text[person.text.rindex("\n\n") :].splitlines()
-    number = next(line.split(".")[0].strip() for line in lines if way in line)
-    person.type(number)
-
-
-def look_and_read_roll(person: Terminal) -> None:
+def look_and_read_roll(person: BaseTerminal) -> None:
     person.see("Step 1 of 8")
     person.answer("Is all of this correct? (yes/no)", "yes")
     person.see("Step 2 of 8")
@@ -70,31 +71,31 @@ def look_and_read_roll(person: Terminal) -> None:
     person.see("4 voters, 7 ballots")
 
 
-def deal(person: Terminal, *, again: bool = False) -> None:
-    choose(person, "All into one folder")
+def deal(person: BaseTerminal, *, again: bool = False, holders: tuple[str, ...] = HOLDERS) -> None:
+    person.choose("All into one folder")
     person.answer("Folder for all share files:", "shares")
     if not again:
         person.answer("Create it? (yes/no)", "yes")
-    choose_codes(person)
+    choose_codes(person, holders)
     person.see("Fingerprint of the public key")
     if not again:
-        choose(person, "Not now")
+        person.choose("Not now")
 
 
-def choose_codes(person: Terminal) -> None:
-    for trustee in HOLDERS:
+def choose_codes(person: BaseTerminal, holders: tuple[str, ...] = HOLDERS) -> None:
+    for trustee in holders:
         person.answer_hidden("(hidden):", code(trustee))
         person.answer_hidden("Type it again:", code(trustee))
 
 
-def come(person: Terminal, trustee: str, name: str, secret: str | None = None, path: str = "") -> None:
+def come(person: BaseTerminal, trustee: str, name: str, secret: str | None = None, path: str = "") -> None:
     """Let a trustee come to the machine with share and code."""
-    choose(person, f"{name} (")
+    person.choose(f"{name} (")
     person.answer("Share file of", path or f"shares/{trustee}.share")
     person.answer_hidden("(hidden):", secret or code(trustee))
 
 
-def sign(person: Terminal, trustee: str, name: str) -> None:
+def sign(person: BaseTerminal, trustee: str, name: str) -> None:
     """Let a trustee sign the act that waits."""
     come(person, trustee, name)
     person.see("Signed by")
@@ -104,12 +105,36 @@ def names(place: Path) -> dict[str, str]:
     return {member.id: member.name for _, member in read_draft(place / "election").policy.members}
 
 
-def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(place: Path) -> None:
+@pytest.mark.smoke
+@on_a_real_terminal
+def test_a_ceremony_at_a_real_terminal_opens_the_vote(start, tmp_path: Path) -> None:
+    folder, called = tmp_path / "election", {"lefevre": "Anne Lefèvre", "garnier": "Paul Garnier"}
+    create_election_folder(folder, present_draft().replace(policy=KeyPolicy.of(called, threshold=2)))
+    (folder / "professions" / "a.txt").write_bytes(PROFESSION)
+    (tmp_path / "voters.csv").write_text(ROLL)
+    person = start(tmp_path)
+    look_and_read_roll(person)
+    deal(person, holders=tuple(called))
+    for trustee in (*called, "lefevre"):  # the last to contribute posts the drill shares at once
+        come(person, trustee, called[trustee])
+    for question in ("Does the bureau agree to seal this? (yes/no)", "Open the vote now? (yes/no)"):
+        person.answer(question, "yes")
+        for trustee, name in called.items():
+            sign(person, trustee, name)
+    person.see("Done: the vote has been opened.")
+    assert person.end() == 0
+    assert person.echoes
+    assert log_phase(folder / "private") == Phase.VOTING
+    assert "dauphin" not in person.text
+
+
+@on_both_terminals(pytest.mark.resilience)
+def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(start, place: Path) -> None:
     folder, called = place / "election", names(place)
     person = start(place)
     look_and_read_roll(person)
     person.see("Step 3 of 8")
-    choose(person, "All into one folder")
+    person.choose("All into one folder")
     person.answer("Folder for all share files:", "shares")
     person.answer("Create it? (yes/no)", "yes")
     person.answer_hidden("New activation code for Anne Lefèvre", "motdepasse-lefevre")
@@ -117,6 +142,7 @@ def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(place: Path) -> 
     person.answer_hidden("New activation code for Anne Lefèvre", code("lefevre"))
     person.answer_hidden("Type it again:", code("lefevre") + "!")
     person.see("not match")
+    person.see("(hidden):")
     person.press_control_c()
     person.see("There is no key yet: every holder will choose a code again.")
     assert person.end() == 1
@@ -134,15 +160,15 @@ def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(place: Path) -> 
     come(person, "garnier", called["garnier"], "not the code of the secretary")
     person.see("[KEY-9]")
     person.answer_hidden("Activation code for Paul Garnier (hidden):", "")
-    choose(person, "Jean Noël (substitute), at this machine")
+    person.choose("Jean Noël (substitute), at this machine")
     person.answer("Share file of Jean Noël", "shares/petit.share")
     person.see("is the share file of Claire Petit, not of Jean Noël")
-    choose(person, "Help")
-    choose(person, "Later")
+    person.choose("Help")
+    person.choose("Later")
     assert person.end() == 1
 
     person = start(place)
-    choose(person, "Not now")
+    person.choose("Not now")
     assert person.see("Step 1 of 9", "Step 5 of 9") == "Step 5 of 9"
     for trustee in SHARERS:
         come(person, trustee, called[trustee])
@@ -150,7 +176,7 @@ def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(place: Path) -> 
         if trustee == "moreau":
             person.kill()
             person = start(place)
-            choose(person, "Not now")
+            person.choose("Not now")
     person.see("Step 6 of 9")
     for trustee in SHARERS[:-1]:
         come(person, trustee, called[trustee])
@@ -170,7 +196,7 @@ def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(place: Path) -> 
     person.kill()
 
     person = start(place)
-    choose(person, "Not now")
+    person.choose("Not now")
     person.see("Step 9 of 9")
     person.answer("Open the vote now? (yes/no)", "yes")
     for trustee in ("garnier", "moreau", "petit"):
@@ -183,7 +209,8 @@ def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(place: Path) -> 
     assert not any(code(trustee) in person.text for trustee in HOLDERS)
 
 
-def test_a_lost_share_is_mended_by_a_new_deal(place: Path) -> None:
+@on_both_terminals()
+def test_a_lost_share_is_mended_by_a_new_deal(start, place: Path) -> None:
     folder, called = place / "election", names(place)
     person = start(place)
     look_and_read_roll(person)
@@ -191,11 +218,11 @@ def test_a_lost_share_is_mended_by_a_new_deal(place: Path) -> None:
     first = read_keys(folder)
     (place / "shares" / "petit.share").unlink()
     come(person, "lefevre", called["lefevre"])
-    choose(person, "Claire Petit (")
+    person.choose("Claire Petit (")
     person.answer("Share file of Claire Petit", "shares/petit.share")
     person.see("That did not work")
-    choose(person, "Another trustee first")
-    choose(person, "deal a new key")
+    person.choose("Another trustee first")
+    person.choose("deal a new key")
     person.answer("become useless. (yes/no)", "yes")
     deal(person, again=True)
     come(person, "lefevre", called["lefevre"], path="shares")  # two are there: that of this key is taken
@@ -204,7 +231,7 @@ def test_a_lost_share_is_mended_by_a_new_deal(place: Path) -> None:
     person.hang_up()
     assert read_keys(folder) != first
     person = start(place)  # nothing is locked, nothing is lost
-    choose(person, "Not now")
+    person.choose("Not now")
     person.see("Step 5 of 9")
     come(person, "petit", called["petit"])
     person.see("is not for this election's key", "belongs to another key", "has contributed")
@@ -212,13 +239,14 @@ def test_a_lost_share_is_mended_by_a_new_deal(place: Path) -> None:
     assert len(list((place / "shares").glob("*.share"))) == 2 * len(HOLDERS) - 1
 
 
-def test_a_share_goes_to_its_holders_own_stick_and_a_void_deal_leaves_none(place: Path) -> None:
+@on_both_terminals()
+def test_a_share_goes_to_its_holders_own_stick_and_a_void_deal_leaves_none(start, place: Path) -> None:
     sticks = [place / trustee for trustee in HOLDERS]
     for stick in sticks:
         stick.mkdir()
     person = start(place)
     look_and_read_roll(person)
-    choose(person, "To each holder's USB stick")
+    person.choose("To each holder's USB stick")
     choose_codes(person)
     person.answer("then press Enter.")
     person.answer("Its folder: (0 = back) ", "lefebvre")
@@ -245,34 +273,36 @@ def test_a_share_goes_to_its_holders_own_stick_and_a_void_deal_leaves_none(place
     assert not (place / "lefebvre").exists()
 
 
-def test_an_interrupted_new_deal_leaves_the_key_from_before(at) -> None:
+@on_both_terminals()
+def test_an_interrupted_new_deal_leaves_the_key_from_before(start, at) -> None:
     folder = at("undrilled")
     before = read_keys(folder)
     person = start(folder.parent)
-    choose(person, "deal a new key")
+    person.choose("deal a new key")
     person.answer("become useless. (yes/no)", "yes")
-    choose(person, "All into one folder")
+    person.choose("All into one folder")
+    person.see("Folder for all share files:")
     person.press_control_c()
     person.see("the previous key remains valid, with its share files and codes.")
     assert person.end() == 1
     assert read_keys(folder) == before
 
 
-def test_a_prompt_for_a_file_has_a_way_back_and_a_missing_roll_a_sample(place: Path) -> None:
+def test_a_prompt_for_a_file_has_a_way_back_and_a_missing_roll_a_sample(start, place: Path) -> None:
     person = start(place)
     person.answer("Is all of this correct? (yes/no)", "yes")
     person.answer("Electoral roll file (CSV or .xlsx):", "voter.csv")
     person.see("That did not work")
-    choose(person, "Help")
+    person.choose("Help")
     person.see("voter_id,name,contests 1001,Ada Martin,")
-    choose(person, "Try again")
+    person.choose("Try again")
     person.answer("Electoral roll file (CSV or .xlsx):", "0")
-    choose(person, "Later")
+    person.choose("Later")
     person.see("Nothing is lost")
     assert person.end() == 1
 
 
-def test_a_faulty_share_in_the_drill_is_named_and_made_again_or_the_key_dealt_anew(at) -> None:
+def test_a_faulty_share_in_the_drill_is_named_and_made_again_or_the_key_dealt_anew(start, at) -> None:
     folder = at("undrilled")
     trustees = ("lefevre", "garnier", "moreau", "petit", "roux", "fontaine")
     for trustee in (*trustees, *trustees):
@@ -285,9 +315,9 @@ def test_a_faulty_share_in_the_drill_is_named_and_made_again_or_the_key_dealt_an
     person = start(folder.parent)
     person.see("Step 5 of 8")
     person.see("A drill share from Samir Roux is invalid")
-    choose(person, "redoes their drill shares")
+    person.choose("redoes their drill shares")
     person.see("Still missing: Samir Roux")
-    choose(person, "Samir Roux (")
+    person.choose("Samir Roux (")
     person.answer("Share file of Samir Roux:", str(folder / "shares" / "roux.share"))
     person.answer_hidden("(hidden):", code_of("roux"))
     person.see("opens with every required quorum")
@@ -295,7 +325,8 @@ def test_a_faulty_share_in_the_drill_is_named_and_made_again_or_the_key_dealt_an
 
 
 @pytest.mark.parametrize("environment", [{"NO_COLOR": "1"}, {}])
-def test_no_colour_carries_a_meaning(place: Path, environment: dict[str, str]) -> None:
+@on_both_terminals()
+def test_no_colour_carries_a_meaning(start, place: Path, environment: dict[str, str]) -> None:
     person = start(place, term="xterm-256color", **environment)
     person.see("Is all of this correct? (yes/no)")
     assert BANNER in person.text

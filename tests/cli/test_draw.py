@@ -5,10 +5,8 @@ from __future__ import annotations
 
 import json
 import shutil
-import sys
 from pathlib import Path
 
-import pexpect
 import pytest
 
 from evote.board.record_folder import RecordFolder
@@ -16,10 +14,11 @@ from evote.manifest import Drawing
 from evote.manifest.draft import read_draft
 from evote.record import layout
 from evote.record.tally import SeatsRecord
-from support.honest_server import set_up
+from support.honest_server import copy, set_up
+from support.shared import built_once
 from support.simulator import contest, draft
 
-from .conftest import present_draft, run, succeed, write_shares
+from .conftest import on_both_terminals, present_draft, run, share_options, succeed, write_shares
 
 PEOPLE = ("Anne Lefèvre", "Samir Roux")
 
@@ -60,11 +59,9 @@ def refusal(*arguments: object) -> str:
 
 
 @pytest.fixture
-def folder(tmp_path: Path) -> Path:
+def folder(at) -> Path:
     """An election folder that can be sealed."""
-    made = set_up(tmp_path / "election", present_draft())
-    write_shares(made)
-    return made
+    return at("ready")
 
 
 def test_the_order_of_the_lists_is_drawn_and_sealed(folder: Path) -> None:
@@ -236,7 +233,7 @@ def test_the_bureau_cannot_learn_a_secret_by_an_announcement_of_its_own(folder: 
     assert "[LOT-7]" in refusal(*reveal, "--announced", noted)
 
 
-def test_a_participant_is_asked_whether_this_was_read_aloud(folder: Path, tmp_path: Path) -> None:
+def test_a_participant_is_asked_whether_this_was_read_aloud(terminal, folder: Path, tmp_path: Path) -> None:
     own, salt = tmp_path / "own", tmp_path / "samir"
     succeed("export", folder, own)
     succeed(*step(own, "commit", PEOPLE[1], secret=salt))
@@ -246,30 +243,22 @@ def test_a_participant_is_asked_whether_this_was_read_aloud(folder: Path, tmp_pa
     succeed("export", folder, own)
     arguments = [str(one) for one in step(own, "reveal", PEOPLE[1], secret=salt)]
     for answer, status in (("no", 1), ("yes", 0)):
-        with pexpect.spawn(
-            sys.executable, ["-m", "evote", *arguments], encoding="utf-8", timeout=60
-        ) as child:
-            child.expect("to be read aloud and noted:")
-            child.expect("yes/no")
-            child.sendline(answer)
-            child.expect(pexpect.EOF)
-        assert child.exitstatus == status
+        person = terminal(tmp_path, *arguments)
+        person.see("to be read aloud and noted:")
+        person.answer("(yes/no)", answer)
+        assert person.end() == status
         assert len(list(own.rglob("revelation-*.json"))) == 1 - status
 
 
-def test_words_are_typed_twice_and_not_shown(folder: Path) -> None:
+@on_both_terminals()
+def test_words_are_typed_twice_and_not_shown(terminal, folder: Path) -> None:
     def session(name: str, *answers: str) -> str:
         arguments = ["draw", name, str(folder), "--contest", "one", "--participant", PEOPLE[0]]
-        with pexpect.spawn(
-            sys.executable, ["-m", "evote", *arguments], encoding="utf-8", timeout=60
-        ) as child:
-            for answer in answers:
-                child.expect("(?i)(words of|type it again).*: ?")
-                child.sendline(answer)
-            child.expect(pexpect.EOF)
-            said = str(child.before)
-        assert child.exitstatus == 0, said
-        return said
+        person = terminal(folder.parent, *arguments)
+        for question, answer in zip(("may be empty):", "Type it again:"), answers, strict=False):
+            person.answer_hidden(question, answer)
+        assert person.end() == 0, person.text
+        return person.text
 
     assert "a secret phrase" not in session("commit", "a secret phrase", "a secret phrase")
     succeed(*step(folder, "commit", PEOPLE[1]))
@@ -287,12 +276,16 @@ def test_after_the_opening_the_order_stays(folder: Path) -> None:
 
 
 @pytest.fixture
-def tied(tmp_path: Path) -> Path:
+def tied(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Path:
     """A closed election whose quorum has decrypted; contest «one» has one seat and two equal lists."""
+    return copy(built_once(tmp_path_factory, "cli-tied", make_tied) / "election", tmp_path / "election")
+
+
+def make_tied(base: Path) -> None:
     plan = present_draft()
     by_lot = contest("one", lists=3, seats=1).replace(tie_rule=("most-votes", "lot"))
     plan = draft((by_lot, *plan.contests[1:]), timetable=plan.timetable, publication=plan.publication)
-    made = set_up(tmp_path / "election", plan)
+    made = set_up(base / "election", plan)
     write_shares(made)
     succeed("seal", made)
     succeed("open", made)
@@ -300,14 +293,11 @@ def tied(tmp_path: Path) -> Path:
         succeed("vote", made, "--voter", voter, "--contest", "one", "--choice", choice)
     succeed("close", made)
     for trustee in ("garnier", "moreau", "roux"):
-        succeed(
-            "tally", "decrypt", made,
-            "--share", made / "shares" / f"{trustee}.share", "--code-file", made / "shares" / f"{trustee}.code",
-        )  # fmt: skip
-    return made
+        succeed("tally", "decrypt", made, *share_options(made, trustee))
 
 
 def test_a_tie_is_drawn_by_its_participants_and_verified(tied: Path) -> None:
+    """LOT-8"""
     assert "[LOT-6]" in refusal(*step(tied, "commit", PEOPLE[0]))  # nobody knows of a tie yet
     said = refusal("tally", "finish", tied)
     assert "a, c in one" in said

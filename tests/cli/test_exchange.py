@@ -19,11 +19,10 @@ from evote.record.keys import DrillContribution, DrillShares
 from evote.record.statements import ShareCheck, sign_statement
 from evote.record.tally import DecryptionShare
 from support.honest_server import copy, tree
+from support.shared import built_once
 from support.simulator import dealt
 
-from .conftest import code_of, run, succeed
-
-TRUSTEES = ("lefevre", "garnier", "moreau", "petit", "roux", "fontaine")
+from .conftest import TRUSTEES, run, share_options, succeed, write_codes
 
 
 def with_share(command: tuple[str, ...], folder: Path, shares: Path, trustee: str) -> str:
@@ -70,12 +69,23 @@ def test_decryption_on_a_stick_that_the_office_reads_only(at, tmp_path) -> None:
     assert "VERIFIED" in succeed("tally", "finish", office).upper()
 
 
+def test_a_trustee_who_posts_elsewhere_leaves_the_stick_as_it_is(at, tmp_path) -> None:
+    office, stick, out = at("closed"), tmp_path / "stick", tmp_path / "out"
+    succeed("tally", "start", office)
+    succeed("export", office, stick)
+    before = tree(stick)
+    for command in (("share", "check"), ("tally", "decrypt")):
+        succeed(*command, stick, *share_options(office, "moreau"), "--out", out)
+    assert tree(stick) == before
+    found = collect_posts(office, out)
+    assert (len(found.brought), found.refused) == (3, [])  # the check, and two sums
+
+
 def test_a_key_dealt_on_another_machine_comes_back(at, tmp_path) -> None:
     office, stick = at("ready"), tmp_path / "stick"
     shutil.rmtree(office / "ceremony")
     succeed("export", office, stick)
-    codes = tmp_path / "codes"
-    codes.write_text("".join(f"{trustee}\t{code_of(trustee)}\n" for trustee in TRUSTEES))
+    codes = write_codes(tmp_path / "codes")
     succeed("ceremony", "deal", stick, "--out", tmp_path / "dealt", "--codes", codes)
     refused = run("export", office, stick)
     assert "[EXC-4]" in refused.stderr  # an export would not lose what is not collected
@@ -98,8 +108,7 @@ def test_a_key_dealt_on_another_machine_comes_back(at, tmp_path) -> None:
 def test_what_was_posted_for_an_earlier_key_goes_from_the_stick(drilled, tmp_path) -> None:
     office, stick = drilled
     collect_posts(office, stick)
-    codes = tmp_path / "codes"
-    codes.write_text("".join(f"{trustee}\t{code_of(trustee)}\n" for trustee in TRUSTEES))
+    codes = write_codes(tmp_path / "codes")
     succeed("ceremony", "deal", office, "--out", tmp_path / "dealt", "--codes", codes, "--again")
     export_election(office, stick)
     assert not list((stick / "inbox").rglob("*.json"))
@@ -122,8 +131,7 @@ def test_the_signature_of_an_act_that_is_in_force_is_not_asked_for_any_more(at, 
 def test_no_key_comes_after_the_opening(at, tmp_path) -> None:
     office, stick = at("opened"), tmp_path / "stick"
     succeed("export", office, stick)
-    codes = tmp_path / "codes"
-    codes.write_text("".join(f"{trustee}\t{code_of(trustee)}\n" for trustee in TRUSTEES))
+    codes = write_codes(tmp_path / "codes")
     (stick / "record" / "open.json").unlink()
     succeed("ceremony", "deal", stick, "--out", tmp_path / "dealt", "--codes", codes, "--again")
     before = tree(office)
@@ -132,15 +140,18 @@ def test_no_key_comes_after_the_opening(at, tmp_path) -> None:
 
 
 @pytest.fixture
-def drilled(at, tmp_path) -> tuple[Path, Path]:
+def drilled(stages, tmp_path_factory, tmp_path) -> tuple[Path, Path]:
     """An office without posts, and a stick with the contribution and shares of everybody."""
-    office, stick = at("undrilled"), tmp_path / "stick"
-    shutil.rmtree(office / "inbox", ignore_errors=True)
-    export_election(office, stick)
-    for _ in range(2):
-        for trustee in TRUSTEES:
-            with_share(("ceremony", "check"), stick, office / "shares", trustee)
-    return office, stick
+
+    def build(base: Path) -> None:
+        office = copy(stages["undrilled"], base / "election")
+        shutil.rmtree(office / "inbox", ignore_errors=True)
+        export_election(office, base / "stick")
+        for trustee in (*TRUSTEES, *TRUSTEES):
+            with_share(("ceremony", "check"), base / "stick", office / "shares", trustee)
+
+    built = built_once(tmp_path_factory, "cli-drilled", build)
+    return copy(built / "election", tmp_path / "election"), copy(built / "stick", tmp_path / "stick")
 
 
 def test_everything_right_is_brought_once(drilled) -> None:
@@ -185,6 +196,7 @@ def test_a_hostile_stick(drilled) -> None:
 
 
 def test_a_good_file_is_not_replaced_by_a_worse_one(drilled) -> None:
+    """EXC-3"""
     office, stick = drilled
     collect_posts(office, stick)
     before = tree(office / "inbox")

@@ -15,37 +15,34 @@ import pytest
 from evote.keys.ceremony import read_keys
 from evote.manifest.draft import read_draft
 from nervous.window import Window
-from support.terminal import Terminal
+from support.terminal import BaseTerminal
 
-from .conftest import code_of, run, succeed
+from .conftest import code_of, on_a_real_terminal, on_both_terminals, run, share_options, succeed
 from .test_draw import tied  # noqa: F401 - a fixture
-from .test_tally_session import choose, come
+from .test_tally_session import come
 
 QUORUM = {"garnier": "Paul Garnier", "moreau": "Philippe Moreau", "roux": "Samir Roux"}
 
 
-def sit(folder: Path, command: str = "tally", **environment: str) -> Terminal:
-    return Terminal(folder.parent, command, folder.name, environment=environment)
+@pytest.fixture
+def sit(terminal):
+    """Return a function that starts a session for a folder."""
+    return lambda folder, command="tally", **environment: terminal(
+        folder.parent, command, folder.name, environment=environment
+    )
 
 
 def sign(folder: Path, *trustees: str) -> None:
     for one in trustees:
-        succeed(
-            "sign",
-            folder,
-            "--share",
-            folder / f"shares/{one}.share",
-            "--code-file",
-            folder / f"shares/{one}.code",
-        )
+        succeed("sign", folder, *share_options(folder, one))
 
 
 def remarks(folder: Path) -> list[str]:
     return json.loads((folder / "acts" / "minutes.json").read_text())["remarks"].split("\n")
 
 
-def leave(person: Terminal) -> None:
-    choose(person, "Later")
+def leave(person: BaseTerminal) -> None:
+    person.choose("Later")
     assert person.end() == 1
 
 
@@ -58,25 +55,25 @@ def deal(folder: Path, out: str) -> str:
 
 
 @pytest.mark.parametrize("late", [False, True])
-def test_minutes_that_changed_are_read_out_anew(at, late) -> None:
+def test_minutes_that_changed_are_read_out_anew(sit, at, late) -> None:
     folder = at("quorum")
     person = sit(folder)
     person.answer("enter in the minutes? (yes/no)", "no")
     person.see("Who is next?")
     if late:
-        choose(person, "Paul Garnier (")
+        person.choose("Paul Garnier (")
         person.answer("Share file of", str(folder / "shares"))
     run("tally", "finish", folder, "--remarks", "Added next door.")
-    person.answer_hidden("(hidden):", code_of("garnier")) if late else choose(person, "Paul Garnier (")
+    person.answer_hidden("(hidden):", code_of("garnier")) if late else person.choose("Paul Garnier (")
     assert person.see("Added next door.", "Signed by", "Share file of") == "Added next door."
     leave(person)
     assert not list(folder.glob("inbox/*/sign-minutes.json"))
 
 
-def test_a_draw_from_a_hat_is_confirmed_and_corrected_openly(tied) -> None:  # noqa: F811
+def test_a_draw_from_a_hat_is_confirmed_and_corrected_openly(terminal, tied) -> None:  # noqa: F811
     run("tally", "finish", tied)
     by_hand = ("draw", "by-hand", tied, "--contest", "one", "--witness", "Anne", "--order")
-    person = Terminal(tied.parent, *by_hand, "c,a")
+    person = terminal(tied.parent, *by_hand, "c,a")
     person.answer("came out of the hat? (yes/no)", "no")
     assert person.end() == 1
     succeed(*by_hand, "a,c")
@@ -105,7 +102,15 @@ def test_the_order_of_lists_is_corrected_until_the_vote_is_opened(at) -> None:
     assert "[BOX-3]" in run(*by_hand, "a,b,c", "--correct", "too late").stderr
 
 
-def test_no_complaint_is_lost(at, tmp_path) -> None:
+def edit_in_this_process(editor: str, filename: str) -> None:
+    """Do for a scripted terminal what the editor of the next test does at a real one."""
+    assert editor.endswith("editor.py")
+    with Path(filename).open("a") as file:
+        file.write("\nedited")
+
+
+@on_both_terminals(pytest.mark.resilience)
+def test_no_complaint_is_lost(sit, at, tmp_path, monkeypatch) -> None:
     folder, long = at("quorum"), "word " * 1000 + "end"
     person = sit(folder)
     person.answer("enter in the minutes? (yes/no)", "yes")
@@ -117,22 +122,23 @@ def test_no_complaint_is_lost(at, tmp_path) -> None:
     person.kill()
     run("tally", "finish", folder, "--remarks", "from next door")
     (editor := tmp_path / "editor.py").write_text("import sys; open(sys.argv[1], 'a').write('\\nedited')")
+    monkeypatch.setattr("click.edit", edit_in_this_process)
     person = sit(folder, VISUAL=f"{sys.executable} {editor}")
-    choose(person, "in an editor")
-    choose(person, "complete and correct")
+    person.choose("in an editor")
+    person.choose("complete and correct")
     come(person, folder, "garnier", "Paul Garnier")
-    choose(person, "Add or correct observations")
-    choose(person, "Type or paste more")
+    person.choose("Add or correct observations")
+    person.choose("Type or paste more")
     person.answer("> ", "last")
     person.see("last")
     person.kill()
     person = sit(folder)
-    choose(person, "complete and correct")
+    person.choose("complete and correct")
     leave(person)
     assert remarks(folder) == ["first", "second", " third", long, "from next door", "edited", "last"]
 
 
-def test_a_complaint_that_comes_after_the_last_signature_is_kept_as_an_annex(at) -> None:
+def test_a_complaint_that_comes_after_the_last_signature_is_kept_as_an_annex(sit, at) -> None:
     folder = at("quorum")
     person = sit(folder)
     person.answer("enter in the minutes? (yes/no)", "yes")
@@ -144,13 +150,14 @@ def test_a_complaint_that_comes_after_the_last_signature_is_kept_as_an_annex(at)
     shutil.copytree(folder / "shares", stick / "shares")
     sign(stick, *QUORUM)
     succeed("collect", folder, stick)
-    choose(person, "complete and correct")
+    person.choose("complete and correct")
     person.see("attach them to the minutes")
     leave(person)
     assert (folder / "private" / "remarks" / "annex.txt").read_text() == "too late"
 
 
 @pytest.mark.parametrize("command", ["ceremony check . --share", "share recode"])
+@pytest.mark.e2e
 def test_a_code_is_hidden_again_after_ctrl_z(at, command) -> None:
     window, asked = Window(at("undrilled"), "en", 0, "own"), ["Activation code for {name}:"]
     try:
@@ -168,21 +175,23 @@ def test_a_code_is_hidden_again_after_ctrl_z(at, command) -> None:
         window.close()
 
 
-def test_an_interrupt_right_after_a_question_is_heard(at) -> None:
+@pytest.mark.e2e
+@on_a_real_terminal
+def test_an_interrupt_right_after_a_question_is_heard(terminal, at) -> None:
     """It may be handed to any thread, which does not wake the one that waits for a key."""
     program = (
         "import signal, threading, time; from evote.cli import main;"
         "threading.Thread(target=time.sleep, args=[600], daemon=True).start();"
         "signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT]); main()"
     )
-    person = Terminal(at("voted"), "tally", ".", program=("-c", program))
+    person = terminal(at("voted"), "tally", ".", program=("-c", program))
     person.see("(yes/no) ")
     person.press_control_c()
     assert person.end() == 1
 
 
 @pytest.mark.parametrize("stage", ["ready", "sealed"])
-def test_a_changed_holder_leads_to_a_new_key(at, stage) -> None:
+def test_a_changed_holder_leads_to_a_new_key(sit, at, stage) -> None:
     folder = at(stage)
     manifest = folder / "manifest.json"
     manifest.write_text(manifest.read_text().replace("Samir Roux", "Samira Roux"))
@@ -192,20 +201,20 @@ def test_a_changed_holder_leads_to_a_new_key(at, stage) -> None:
         assert "--again" in said
     person = sit(folder, "ceremony")
     person.answer("Is all of this correct? (yes/no)", "yes")
-    choose(person, "Deal a new key")
+    person.choose("Deal a new key")
     person.answer("become useless. (yes/no)", "no")
     leave(person)
 
 
 @pytest.mark.parametrize("doing", ["dealing", "checking"])
-def test_a_key_of_another_window_is_neither_replaced_nor_overlooked(at, doing) -> None:
+def test_a_key_of_another_window_is_neither_replaced_nor_overlooked(sit, at, doing) -> None:
     folder = at("undrilled")
     person = sit(folder, "ceremony")
     if doing == "dealing":
-        choose(person, "deal a new key")
+        person.choose("deal a new key")
         person.see("become useless. (yes/no)")
     else:
-        choose(person, "Samir Roux (")
+        person.choose("Samir Roux (")
         person.answer("Share file of", str(folder / "shares"))
         person.see("(hidden):")
     deal(folder, "new")
@@ -216,7 +225,7 @@ def test_a_key_of_another_window_is_neither_replaced_nor_overlooked(at, doing) -
     leave(person)
 
 
-def test_shares_in_one_folder_stay_due_until_each_is_taken(at) -> None:
+def test_shares_in_one_folder_stay_due_until_each_is_taken(sit, at) -> None:
     folder = at("ready")
     deal(folder, "all")
     assert "are all in" in succeed("status", folder)
@@ -224,12 +233,12 @@ def test_shares_in_one_folder_stay_due_until_each_is_taken(at) -> None:
     share = (folder.parent / "all" / "roux.share").read_bytes()
     person = sit(folder, "ceremony")
     for place in ("all", "stick"):
-        choose(person, "Samir Roux (")
+        person.choose("Samir Roux (")
         person.answer("then press Enter.")
         person.answer("Its folder:", place)
         if place == "all":
             person.answer("(yes/no)", "yes")
-            choose(person, "Try again")
+            person.choose("Try again")
     leave(person)
     assert (folder.parent / "stick" / "roux.share").read_bytes() == share
     assert json.loads(succeed("status", folder, "--json"))["handover"] == [
@@ -244,20 +253,20 @@ def test_shares_in_one_folder_stay_due_until_each_is_taken(at) -> None:
 
 
 @pytest.mark.parametrize(("stage", "then"), [("closed", "evote tally"), ("ended", "evote minutes")])
-def test_the_ceremony_names_the_true_next_step(at, stage, then) -> None:
+def test_the_ceremony_names_the_true_next_step(sit, at, stage, then) -> None:
     person = sit(at(stage), "ceremony")
     assert person.end() == 0
     assert then in person.text
     assert "closes the vote" not in person.text
 
 
-def test_paths_are_read_as_they_are_pasted(at, tmp_path) -> None:
+def test_paths_are_read_as_they_are_pasted(sit, at, tmp_path) -> None:
     (stick := tmp_path / "clé d'Anne (2)").mkdir()
     person = sit(at("undrilled"), "ceremony")
     escaped = re.sub(r"([ '()])", r"\\\1", str(stick))
     for pasted in (shlex.quote(str(stick)), f'"{stick}" ', f"«\xa0{stick}\xa0»", escaped, stick.as_uri()):
-        choose(person, "on a spare USB stick")
-        choose(person, "Write the files")
+        person.choose("on a spare USB stick")
+        person.choose("Write the files")
         person.answer("Folder on the stick:", pasted)
         assert person.see("None of them is secret", "Create it?") == "None of them is secret"
     person.answer("Your choice (number):")
@@ -276,7 +285,7 @@ def test_a_stick_with_a_share_is_not_sent_round_without_a_word(at) -> None:
     assert "do not give this stick to anyone else" in run("export", folder, stick).stderr
 
 
-def test_a_session_that_begins_after_the_last_signature_does_not_end_the_log_unasked(at) -> None:
+def test_a_session_that_begins_after_the_last_signature_does_not_end_the_log_unasked(sit, at) -> None:
     folder = at("quorum")
     run("tally", "finish", folder, "--signed")
     sign(folder, *QUORUM)
@@ -284,7 +293,8 @@ def test_a_session_that_begins_after_the_last_signature_does_not_end_the_log_una
     assert not (folder / "record" / "end.json").exists()
 
 
-def test_nobody_signs_while_an_objection_is_typed_in_another_window(at) -> None:
+@on_both_terminals()
+def test_nobody_signs_while_an_objection_is_typed_in_another_window(sit, at) -> None:
     folder = at("quorum")
     person = sit(folder)
     person.answer("enter in the minutes? (yes/no)", "no")
@@ -293,7 +303,7 @@ def test_nobody_signs_while_an_objection_is_typed_in_another_window(at) -> None:
     other.answer("enter in the minutes? (yes/no)", "yes")
     other.answer("> ", "I object.\n")
     other.see("What now?")
-    choose(person, "Paul Garnier (")
+    person.choose("Paul Garnier (")
     assert person.see("being entered in another window", "Share file of") != "Share file of"
     leave(person)
     leave(other)

@@ -20,7 +20,7 @@ from support.simulator import LAWFUL
 
 from .conftest import contents, run, succeed
 
-SUMMER, WINTER = "2030-10-27T02:30+02:00", "2030-10-27T02:30+01:00"
+SUMMER, WINTER = "2086-10-27T02:30+02:00", "2086-10-27T02:30+01:00"
 
 
 @pytest.fixture
@@ -38,7 +38,8 @@ def election(folder: Path) -> PublicElection:
 
 
 def local(seconds: int) -> str:
-    return datetime.fromtimestamp(seconds, own_zone()).strftime("%Y-%m-%d %H:%M:%S")
+    """Write a time with its offset, without which it is ambiguous in the night when the clocks go back."""
+    return datetime.fromtimestamp(seconds, own_zone()).isoformat(" ")
 
 
 def state(folder: Path) -> dict[str, object]:
@@ -84,6 +85,13 @@ def test_the_vote_closes_later(at) -> None:
     assert verified(folder, "closed")
 
 
+def test_an_hour_without_an_offset_is_local(at) -> None:
+    folder = at("opened")
+    succeed("amend", "hours", folder, "--closes", "2086-06-18 18:00:30", "--reason", "r")
+    succeed("amend", "apply", folder)
+    assert election(folder).timetable.closes == datetime(2086, 6, 18, 16, 0, 30, tzinfo=UTC).timestamp()
+
+
 def test_grace_can_be_named(at) -> None:
     folder = at("opened")
     closes = election(folder).timetable.closes + 600
@@ -120,7 +128,7 @@ def test_refused_hours(at) -> None:
 
 
 @pytest.mark.parametrize(
-    "text", ["", "tonight", "18:00", "2030-06-18", "2030-06-31 18:00", "2030-06-18 25:00"]
+    "text", ["", "tonight", "18:00", "2086-06-18", "2086-06-31 18:00", "2086-06-18 25:00"]
 )
 def test_an_hour_must_be_whole(at, text) -> None:
     result = run("amend", "hours", at("opened"), "--closes", text, "--reason", "r")
@@ -131,7 +139,7 @@ def test_an_hour_must_be_whole(at, text) -> None:
 @pytest.mark.usefixtures("paris")
 def test_an_hour_that_comes_twice_is_asked_for_again(at) -> None:
     folder = at("opened")
-    for doubtful in ("2030-10-27 02:30", "2030-03-31 02:30"):  # twice, and never
+    for doubtful in ("2086-10-27 02:30", "2086-03-31 02:30"):  # twice, and never
         result = run("amend", "hours", folder, "--closes", doubtful, "--reason", "r")
         assert result.exit_code == 2
         assert "offset" in result.stderr
@@ -145,6 +153,7 @@ def test_an_hour_that_comes_twice_is_asked_for_again(at) -> None:
 
 
 def test_a_contest_is_suspended_and_resumed(at) -> None:
+    """AMD-5"""
     folder = at("voted")
     said = succeed("suspend", folder, "--contest", "one", "--reason", "a name is wrong")
     assert "  one\n" in said
@@ -268,6 +277,7 @@ def test_other_software_is_accepted(at, monkeypatch) -> None:
 # Crashes
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize("every", [11, SLOW])
 @pytest.mark.parametrize(
     "change",

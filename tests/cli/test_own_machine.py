@@ -12,10 +12,12 @@ import pytest
 from cli.apart import MachineApart, allows
 from evote.office.exchange import collect_posts, export_election
 from support.honest_server import copy, tree
+from support.ports import listening_socket
 
-from .conftest import VOTES, code_of, run, succeed
+from .conftest import TRUSTEES, VOTES, code_of, run, succeed
 
-TRUSTEES = ("lefevre", "garnier", "moreau", "petit", "roux", "fontaine")
+pytestmark = pytest.mark.e2e
+
 QUORUM = ("garnier", "moreau", "roux")
 
 
@@ -29,16 +31,16 @@ def shared(folder: Path, trustee: str) -> tuple[object, ...]:
 
 
 def test_a_machine_apart_reaches_nothing(apart, record_property) -> None:
-    """The means are real: not even this machine's own addresses can be reached, and the attempt is noted."""
+    """The means are real: not even a server of this test can be reached, and the attempt is noted."""
     record_property("means", apart.means)
-    program = "import socket; socket.create_connection(('127.0.0.1', 9), timeout=5)"
-    assert "unreachable" in apart.python("-c", program).stderr
-    assert "socket.getaddrinfo" in apart.attempts()
-    if allows("-r", "-n", "-m"):  # with the hook taken away, the namespace alone refuses
-        program = "import os; raise SystemExit(os.system('getent ahosts example.org > names; grep -c : /proc/net/dev') or 0)"
-        interfaces = apart.python("-c", program)
-        assert interfaces.stdout.strip() == "1"  # the loopback, which is down
-        assert not (apart.home / "names").read_text()
+    with listening_socket() as server:
+        program = f"import socket; socket.create_connection({server.getsockname()})"
+        assert "unreachable" in apart.python("-c", program).stderr
+        assert "socket.getaddrinfo" in apart.attempts()
+        if allows("-r", "-n", "-m"):  # -S leaves out the hook, so the namespace alone refuses
+            assert "unreachable" in apart.python("-S", "-c", program).stderr
+            interfaces = apart.python("-S", "-c", "import socket; print(len(socket.if_nameindex()))")
+            assert interfaces.stdout.strip() == "1"  # the loopback, which is down
 
 
 def test_ceremony_and_decryption_without_a_network(at, apart, tmp_path, record_property) -> None:

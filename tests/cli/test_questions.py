@@ -8,8 +8,6 @@ import io
 import json
 import re
 import shutil
-import subprocess
-import sys
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -21,7 +19,8 @@ from evote.manifest.kinds import KINDS
 from evote.manifest.template import bureau_policy
 from evote.office.setup import voter_ids
 from evote.trial.bureau import hold_ceremony, hold_tally
-from support import second_verifier
+from support.second_verifier import SECOND
+from support.shared import built_once
 
 from .conftest import run, succeed
 
@@ -55,8 +54,7 @@ def opened(folder: Path) -> str:
 
 
 def second_accepts(folder: Path) -> bool:
-    command = [sys.executable, second_verifier.SECOND.__file__, folder / "record"]
-    return subprocess.run(command, check=False).returncode == 0
+    return SECOND.Verifier(SECOND.Record(str(folder / "record")), "end", b"").verify()
 
 
 def text_of(path: Path) -> str:
@@ -66,37 +64,35 @@ def text_of(path: Path) -> str:
 @pytest.fixture(scope="module")
 def council(tmp_path_factory) -> Path:
     """A counted first round: the full members have their quorum, and the substitutes do not."""
-    base = tmp_path_factory.mktemp("council")
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setenv("EVOTE_STATE_HOME", str(base / "state"))
-        roll = "voter_id,name,contests\n" + "".join(
-            f"v{n},Voter {n},titulaires;suppleants\n" for n in range(14)
-        )
-        folder = prepared(base / "first", "works-council", roll)
-        (base / "lists.csv").write_text(LISTS)
-        assert "titulaires.listes is not drawn yet" in succeed("lists", "import", folder, base / "lists.csv")
-        succeed("lists", "profession", folder, "suppleants", "syndicat-a", base / "lists.csv")
-        succeed(
-            "draw",
-            "by-hand",
-            folder,
-            "--contest",
-            "titulaires",
-            "--order",
-            "sud,nord",
-            "--witness",
-            "Eve",
-            "--yes",
-        )
-        opened(folder)
-        assert run("new", base / "early", "--second-round", folder).exit_code == 1
-        refusal = run("vote", folder, "--voter", "v0", "--contest", "titulaires", "--choice", "sud:2")
-        assert (refusal.exit_code, "QST-8" in refusal.output) == (1, True)
-        vote(folder, "titulaires", TITULAIRES)
-        vote(folder, "suppleants", ["syndicat-a"] * 6 + ["blank"])
-        succeed("close", folder)
-        hold_tally(folder)
-    return folder
+    return built_once(tmp_path_factory, "cli-council", hold_council) / "first"
+
+
+def hold_council(base: Path) -> None:
+    roll = "voter_id,name,contests\n" + "".join(f"v{n},Voter {n},titulaires;suppleants\n" for n in range(14))
+    folder = prepared(base / "first", "works-council", roll)
+    (base / "lists.csv").write_text(LISTS)
+    assert "titulaires.listes is not drawn yet" in succeed("lists", "import", folder, base / "lists.csv")
+    succeed("lists", "profession", folder, "suppleants", "syndicat-a", base / "lists.csv")
+    succeed(
+        "draw",
+        "by-hand",
+        folder,
+        "--contest",
+        "titulaires",
+        "--order",
+        "sud,nord",
+        "--witness",
+        "Eve",
+        "--yes",
+    )
+    opened(folder)
+    assert run("new", base / "early", "--second-round", folder).exit_code == 1
+    refusal = run("vote", folder, "--voter", "v0", "--contest", "titulaires", "--choice", "sud:2")
+    assert (refusal.exit_code, "QST-8" in refusal.output) == (1, True)
+    vote(folder, "titulaires", TITULAIRES)
+    vote(folder, "suppleants", ["syndicat-a"] * 6 + ["blank"])
+    succeed("close", folder)
+    hold_tally(folder)
 
 
 def test_results_for_programs(council: Path) -> None:

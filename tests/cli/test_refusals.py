@@ -10,11 +10,12 @@ import re
 import sqlite3
 import subprocess
 import sys
-import threading
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
+from evote.box import BallotBox
 from support.honest_server import copy
 
 from .conftest import contents, run, succeed
@@ -304,6 +305,7 @@ def test_a_command_that_is_no_command_is_explained(arguments) -> None:
     assert "Traceback" not in result.output
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("name", ["an unknown voter", "open twice", "a wrong code in the tally"])
 def test_the_same_from_a_process_of_its_own(at, tmp_path, name) -> None:
     stage, arguments_of, check = CASES[name]
@@ -349,26 +351,29 @@ def test_closing_again_after_the_count_leads_to_verification(at) -> None:
     assert "tally start" not in said
 
 
-def test_publication_waits_for_a_store_that_is_away(at, tmp_path) -> None:
+def test_publication_waits_for_a_store_that_is_away(at, tmp_path, monkeypatch) -> None:
     folder = at("opened")
     store = folder / "private" / "register.db"
     store.rename(tmp_path / "away.db")
-    command = [sys.executable, "-u", "-m", "evote", "publish", str(folder)]
-    assert subprocess.run(command, capture_output=True, check=False).returncode == 1
-    with subprocess.Popen([*command, "--watch"], stdout=subprocess.PIPE, text=True) as process:
-        patience = threading.Timer(300, process.kill)
-        patience.start()
-        try:
-            assert "Not published" in process.stdout.readline()
-            (tmp_path / "away.db").rename(store)
-            assert "Ballots published: 0." in next(line for line in process.stdout if "Not" not in line)
-            for names, said in (
-                (("state", "away"), "Not published"),
-                (("away", "state"), "is working again"),
-            ):
-                with contextlib.closing(sqlite3.connect(folder / "private" / "box.db")) as database:
-                    database.execute("ALTER TABLE {} RENAME TO {}".format(*names))
-                assert said in next(line for line in process.stdout if said in line or "Not" not in line)
-        finally:
-            patience.cancel()
-            process.kill()
+    assert run("publish", folder).exit_code == 1
+
+    def rename_table(old: str, new: str) -> None:
+        with contextlib.closing(sqlite3.connect(folder / "private" / "box.db")) as database:
+            database.execute(f"ALTER TABLE {old} RENAME TO {new}")
+
+    def close() -> None:
+        with BallotBox.open(folder) as box:
+            box.close_vote()
+
+    pauses = [
+        lambda: (tmp_path / "away.db").rename(store),
+        lambda: rename_table("state", "away"),
+        lambda: rename_table("away", "state"),
+        close,
+    ]
+    monkeypatch.setattr("evote.cli.service.time", SimpleNamespace(sleep=lambda _: pauses.pop(0)()))
+    lines = succeed("publish", folder, "--watch").splitlines()
+    assert [line.partition(";")[0] for line in lines] == [
+        "Not published", "Ballots published: 0.", "Not published", "Publication is working again.",
+    ]  # fmt: skip
+    assert not pauses

@@ -186,6 +186,7 @@ def test_other_seats_than_the_proclaimed_ones_fail(tmp_path: Path, monkeypatch: 
     assert "cspm-2: as proclaimed" in result.stdout
 
 
+@pytest.mark.e2e
 def test_several_processes_cast_the_ballots(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(electorate, "_WORTH_WORKERS", 1)
     succeed(
@@ -195,6 +196,7 @@ def test_several_processes_cast_the_ballots(tmp_path: Path, monkeypatch: pytest.
     verify_replay(tmp_path / "election", plan_for(60))
 
 
+@pytest.mark.e2e
 def test_a_refusal_in_another_process_arrives(at, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(electorate, "_WORTH_WORKERS", 1)
     plan = Plan({f"nobody-{number}": {"one": "a"} for number in range(100)})

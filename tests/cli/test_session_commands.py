@@ -3,37 +3,34 @@
 
 from __future__ import annotations
 
-import time
 from pathlib import Path
 
 import pytest
 
-from evote.manifest import Draft, Publication, Timetable
+from evote.manifest import Draft
 from evote.manifest.draft import read_draft
+from evote.office.lists import lists_to_draw
 from evote.office.setup import create_election_folder
+from evote.sessions.drawing import hold_drawings
+from evote.tally.draws import DrawingTable
 from evote.verify import audit_record
 from support.honest_server import set_up
 from support.simulator import contest, draft
-from support.terminal import Terminal
+from support.terminal import BaseTerminal
 
-from .conftest import code_of, run, succeed, write_shares
-from .test_tally_session import choose, come, start
-
-DRAWS = """
-import sys
-from pathlib import Path
-from evote.cli.terminal.front import Terminal
-from evote.office.lists import lists_to_draw
-from evote.sessions.front import facing
-from evote.sessions.drawing import hold_drawings
-from evote.tally.draws import DrawingTable
-folder = Path(sys.argv[1])
-with facing(Terminal()):
-    hold_drawings(folder, [DrawingTable(folder, one) for one in lists_to_draw(folder, ())])
-"""
+from .conftest import (
+    code_of,
+    on_both_terminals,
+    present_draft,
+    run,
+    succeed,
+    write_shares,
+)
+from .test_tally_session import come
 
 
 def test_the_check_list_says_everything_and_seals_nothing(at) -> None:
+    """BOX-17"""
     folder = at("ready")
     said = succeed("seal", folder, "--check")
     assert said.count("[ok]") == 10
@@ -77,13 +74,8 @@ def test_a_weak_code_is_refused_in_unattended_runs_too(at, tmp_path, word: str) 
 
 def tied_draft() -> Draft:
     """Return a draft in which a tie is broken by lots alone."""
-    opens = int(time.time()) - 60
-    tied = contest("one", seats=1).replace(tie_rule=("lot",))
-    return draft(
-        (tied, contest("two", sections=("x", "y"))),
-        timetable=Timetable.make(opens=opens, closes=opens + 7200, grace_ends=opens + 7800),
-        publication=Publication.make(times=(opens + 3600,), audience="bureau", delay=600),
-    )
+    plan, tied = present_draft(), contest("one", seats=1).replace(tie_rule=("lot",))
+    return draft((tied, *plan.contests[1:]), timetable=plan.timetable, publication=plan.publication)
 
 
 @pytest.fixture
@@ -103,32 +95,33 @@ def tied(tmp_path: Path) -> Path:
     return folder
 
 
-def say_secret(person: Terminal, words: str) -> None:
+def say_secret(person: BaseTerminal, words: str) -> None:
     person.answer_hidden("(hidden; may be empty):", words)
     person.answer_hidden("Type it again:", words)
 
 
-def test_a_tie_is_drawn_by_several_people_in_the_session(tied: Path, tmp_path) -> None:
-    person = start(tied, tmp_path / "state")
+@on_both_terminals(pytest.mark.resilience)
+def test_a_tie_is_drawn_by_several_people_in_the_session(terminal, tied: Path) -> None:
+    person = terminal(tied.parent, "tally", tied.name)
     person.see("Lots decide between: a, b, in one.")
     for name in ("Anne Lefèvre", "Samir Roux"):
-        choose(person, "Somebody commits")
+        person.choose("Somebody commits")
         person.answer("Participant's name:", name)
         say_secret(person, f"words of {name}")
         person.see("has committed")
-    choose(person, "Everyone has committed")
+    person.choose("Everyone has committed")
     person.see("All commitments together, to be read aloud:")
-    choose(person, "Samir Roux reveals")
+    person.choose("Samir Roux reveals")
     person.answer_hidden("(hidden):", "words of Samir Roux")
     person.see("Samir Roux has revealed")
     person.kill()
 
-    person = start(tied, tmp_path / "state")
-    choose(person, "Anne Lefèvre reveals")
+    person = terminal(tied.parent, "tally", tied.name)
+    person.choose("Anne Lefèvre reveals")
     person.answer_hidden("(hidden):", "not the words")
     person.see("[LOT-3]")
-    choose(person, "Try again")
-    choose(person, "Anne Lefèvre reveals")
+    person.choose("Try again")
+    person.choose("Anne Lefèvre reveals")
     person.answer_hidden("(hidden):", "words of Anne Lefèvre")
     person.see("The order drawn by lot for one:")
     person.answer("enter in the minutes? (yes/no)", "no")
@@ -139,24 +132,28 @@ def test_a_tie_is_drawn_by_several_people_in_the_session(tied: Path, tmp_path) -
     ):
         come(person, tied, trustee, name)
         person.see("Signed by")
-    choose(person, "Destroy no more shares now")
+    person.choose("Destroy no more shares now")
     person.answer("Continue? (yes/no)", "yes")
     person.see("VERIFIED")
     assert person.end() == 0
     assert audit_record(tied / "record").verified
 
 
-def test_the_lists_of_all_contests_are_drawn_together(tmp_path) -> None:
+def test_the_lists_of_all_contests_are_drawn_together(terminal, tmp_path, monkeypatch) -> None:
     folder = tmp_path / "election"
     create_election_folder(folder, draft((contest("one"), contest("two"))))
-    person = Terminal(tmp_path, folder, program=("-c", DRAWS), environment={"LC_ALL": "C.UTF-8"})
+    tables = [DrawingTable(folder, one) for one in lists_to_draw(folder, ())]
+    monkeypatch.setattr(
+        "evote.cli.guided.hold_ceremony", lambda *_: hold_drawings(folder, tables)
+    )  # that step alone
+    person = terminal(tmp_path, "ceremony", folder)
     for name in ("Anne Lefèvre", "Samir Roux"):
-        choose(person, "Somebody commits")
+        person.choose("Somebody commits")
         person.answer("Participant's name:", name)
         say_secret(person, f"words of {name}")
-    choose(person, "Everyone has committed")
+    person.choose("Everyone has committed")
     for name in ("Anne Lefèvre", "Samir Roux"):
-        choose(person, f"{name} reveals")
+        person.choose(f"{name} reveals")
         person.answer_hidden("(hidden):", f"words of {name}")
     person.see("The order drawn by lot for one:")
     person.see("The order drawn by lot for two:")
@@ -164,12 +161,12 @@ def test_the_lists_of_all_contests_are_drawn_together(tmp_path) -> None:
     assert all(one.drawing for one in read_draft(folder).contests)
 
 
-def test_a_tie_that_was_drawn_from_a_hat_is_entered(tied: Path, tmp_path) -> None:
-    person = start(tied, tmp_path / "state")
-    choose(person, "Lots were drawn by hand")
+def test_a_tie_that_was_drawn_from_a_hat_is_entered(terminal, tied: Path) -> None:
+    person = terminal(tied.parent, "tally", tied.name)
+    person.choose("Lots were drawn by hand")
     person.answer("(names, separated by commas):", "Anne Lefèvre, Samir Roux")
     person.answer("How it was done (published):", "From the president's hat.")
-    choose(person, "(b)")
+    person.choose("(b)")
     person.answer("came out of the hat? (yes/no)", "yes")
     person.see("The order drawn by lot for one:")
     person.see("1. b")

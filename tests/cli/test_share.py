@@ -13,22 +13,15 @@ from evote.board.inbox import inbox_folder, post
 from evote.keys.share_file import open_key_share, read_share_file
 from evote.record.statements import ShareCheck, ShareDestruction, sign_statement
 from support.simulator import dealt
-from support.terminal import Terminal
 
-from .conftest import code_of, run, succeed
-
-TRUSTEES = ("lefevre", "garnier", "moreau", "petit", "roux", "fontaine")
+from .conftest import code_of, contents, on_both_terminals, run, share_options, succeed, write_codes
 
 
-def options(folder, trustee: str) -> tuple[object, ...]:
-    share = folder / "shares" / trustee
-    return "--share", f"{share}.share", "--code-file", f"{share}.code"
-
-
-def test_a_random_code_is_offered_first_and_taken_off_the_screen(at, tmp_path) -> None:
+@on_both_terminals()
+def test_a_random_code_is_offered_first_and_taken_off_the_screen(terminal, at, tmp_path) -> None:
     """KEY-13"""
     share = at("ready") / "shares" / "moreau.share"
-    holder = Terminal(
+    holder = terminal(
         tmp_path, "share", "recode", share, "--code-file", share.with_suffix(".code"), term="xterm"
     )
     holder.see("A random code is best: just press Enter to get one")
@@ -70,7 +63,7 @@ def test_a_share_is_checked_at_any_time_after_the_sealing(at, stage: str) -> Non
     state = json.loads(succeed("share", "status", folder, "--json"))
     assert state == {"checked": {}, "destroyed": [], "possible": True, "shown": False}
     for number, trustee in enumerate(("garnier", "moreau", "petit"), 1):
-        assert "is the sealed one" in succeed("share", "check", folder, *options(folder, trustee))
+        assert "is the sealed one" in succeed("share", "check", folder, *share_options(folder, trustee))
         state = json.loads(succeed("share", "status", folder, "--json"))
         assert len(state["checked"]) == number
         assert state["shown"] == (number == 3)
@@ -82,15 +75,14 @@ def test_the_check_of_the_ceremony_goes_on_after_the_sealing(at) -> None:
     folder = at("opened")
     shutil.rmtree(folder / "inbox", ignore_errors=True)
     assert "0 shares checked" in succeed("status", folder)
-    succeed("ceremony", "check", folder, *options(folder, "moreau"))
+    succeed("ceremony", "check", folder, *share_options(folder, "moreau"))
     assert (inbox_folder(folder, "moreau") / "checked.json").is_file()
     assert "1 share checked" in succeed("status", folder)
 
 
 def test_a_share_of_another_key_is_not_the_sealed_one(at, tmp_path) -> None:
     folder = at("sealed")
-    codes = tmp_path / "codes"
-    codes.write_text("".join(f"{trustee}\t{code_of(trustee)}\n" for trustee in TRUSTEES))
+    codes = write_codes(tmp_path / "codes")
     succeed("ceremony", "deal", folder, "--out", tmp_path / "again", "--codes", codes, "--again")
     share = tmp_path / "again" / "moreau.share"
     refused = run(
@@ -103,7 +95,7 @@ def test_a_share_of_another_key_is_not_the_sealed_one(at, tmp_path) -> None:
 def test_only_what_trustees_signed_counts(at) -> None:
     """A statement of another trustee's key, of another election, or filed under another name is as good as none."""
     folder = at("sealed")
-    succeed("share", "check", folder, *options(folder, "moreau"))
+    succeed("share", "check", folder, *share_options(folder, "moreau"))
     right = ShareCheck.from_bytes((inbox_folder(folder, "moreau") / "checked.json").read_bytes())
     petit = dealt()[1]["petit"].signing_key
     forged = sign_statement(right.replace(time=right.time + 1, signature=b""), petit)
@@ -133,3 +125,22 @@ def test_whether_the_tally_is_still_possible(at) -> None:
     gone = run("share", "status", folder)
     assert gone.exit_code == 1
     assert "No lawful quorum" in gone.stdout
+
+
+@pytest.mark.parametrize("by_hand", [False, True])
+def test_a_share_is_destroyed_after_the_count(at, by_hand: bool) -> None:
+    folder = at("ended")
+    succeed("share", "destroy", folder, *share_options(folder, "moreau"), *["--by-hand"] * by_hand)
+    statement = ShareDestruction.from_bytes((inbox_folder(folder, "moreau") / "destroyed.json").read_bytes())
+    assert (statement.trustee, statement.method) == ("moreau", "by-hand" if by_hand else "overwritten")
+    assert (folder / "shares" / "moreau.share").exists() == by_hand
+    assert json.loads(succeed("share", "status", folder, "--json"))["destroyed"] == ["moreau"]
+
+
+@pytest.mark.parametrize("stage", ["opened", "quorum"])
+def test_a_share_that_may_still_be_needed_is_not_destroyed(at, stage: str) -> None:
+    folder = at(stage)
+    before = contents(folder)
+    refused = run("share", "destroy", folder, *share_options(folder, "moreau"))
+    assert (refused.exit_code, "[KEY-12]" in refused.stderr) == (1, True)
+    assert contents(folder) == before

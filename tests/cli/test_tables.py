@@ -21,7 +21,6 @@ from evote.office.list_import import import_lists
 from evote.office.roll_import import parse_roll
 from evote.office.setup import import_roll
 from support.spreadsheets import as_csv, as_xlsx, saved
-from support.terminal import Terminal
 
 from .conftest import present_draft, run, succeed
 
@@ -201,11 +200,11 @@ def test_ages_that_are_neither_ranks_nor_sure_dates_are_named(at) -> None:
     assert "looks like a date of birth" in run("seal", folder).stderr
 
 
-def test_one_person_on_two_lists_is_named_and_asked(at) -> None:
+def test_one_person_on_two_lists_is_named_and_asked(terminal, at) -> None:
     folder, twice = at("ready"), "LEFEVRE Zoe appears twice in one: on list a and on list b"
     done = load(folder, "lists", lists("1234", "LEFEVRE Zoe"))
     assert (done.exit_code, twice in done.stderr) == (1, True)
-    person = Terminal(folder.parent, "lists", "import", folder, "table")
+    person = terminal(folder.parent, "lists", "import", folder, "table")
     person.answer("Are these two people? (yes/no)", "yes")
     assert person.end() == 0
     succeed("lists", "import", folder, folder.parent / "table", "--namesakes")
@@ -216,14 +215,14 @@ def test_one_person_on_two_lists_is_named_and_asked(at) -> None:
 def test_a_summer_offset_on_a_winter_day_is_named(at) -> None:
     folder = at("ready")
     fields = json.loads((folder / "manifest.json").read_text())
-    closes = "2036-10-31T17:00:00+02:00"
-    fields["timetable"] = {"opens": "2036-10-25T09:00:00+02:00", "closes": closes, "grace_ends": closes}
+    closes = "2092-10-31T17:00:00+02:00"
+    fields["timetable"] = {"opens": "2092-10-25T09:00:00+02:00", "closes": closes, "grace_ends": closes}
     fields["publication"]["times"] = []
     (folder / "manifest.json").write_text(json.dumps(fields))
     assert load(folder, "lists", lists("1234")).exit_code == 0  # writes the draft anew
     for said in (succeed("seal", folder, "--check"), succeed("seal", folder)):
-        assert "25 October 2036 09:00 CEST" in said
-        assert "31 October 2036 16:00 CET" in said
+        assert "25 October 2092 09:00 CEST" in said
+        assert "31 October 2092 16:00 CET" in said
         assert re.findall(r"\[CHECK\] (\S+) is 16:00 Paris time, not 17:00", said) == [closes]
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The guided tally in a real terminal: wrong codes, a pulled share, an unlawful quorum, kills, and the result."""
+"""The guided tally: wrong codes, a pulled share, an unlawful quorum, kills, and the result."""
 
 from __future__ import annotations
 
@@ -9,36 +9,33 @@ from pathlib import Path
 import pytest
 
 from evote.verify import audit_record
-from support.terminal import Terminal
+from support.terminal import BaseTerminal, Terminal
 
-from .conftest import code_of, run, succeed
-
-
-def choose(person: Terminal, way: str) -> None:
-    """Choose what stands after a number in a menu."""
-    person.see("Your choice (number):")
-    lines = person.text[person.text.rindex("\n\n") :].splitlines()
-    person.type(next(line.split(".")[0].strip() for line in lines if way in line))
+from .conftest import code_of, on_a_real_terminal, on_both_terminals, run, succeed
 
 
-def start(folder: Path, state: Path, command: str = "tally", term: str = "dumb") -> Terminal:
-    return Terminal(
-        folder.parent,
-        command,
-        folder.name,
-        term=term,
-        environment={"LC_ALL": "C.UTF-8", "EVOTE_STATE_HOME": str(state)},
-    )
+@pytest.fixture
+def start(terminal):
+    """Return a function that starts a session on the machine that has a state folder."""
+
+    def started(
+        folder: Path, state: Path, command: str = "tally", term: str = "dumb", **options
+    ) -> BaseTerminal:
+        environment = {"EVOTE_STATE_HOME": str(state)}
+        return terminal(folder.parent, command, folder.name, term=term, environment=environment, **options)
+
+    return started
 
 
-def come(person: Terminal, folder: Path, trustee: str, name: str, code: str = "") -> None:
+def come(person: BaseTerminal, folder: Path, trustee: str, name: str, code: str = "") -> None:
     """Let a trustee come to the machine with share and code."""
-    choose(person, f"{name} (")
+    person.choose(f"{name} (")
     person.answer(f"Share file of {name}:", str(folder / "shares" / f"{trustee}.share"))
     person.answer_hidden("(hidden):", code or code_of(trustee))
 
 
-def test_a_whole_tally_with_faults_comes_to_the_verified_result(at, tmp_path) -> None:
+@on_both_terminals(pytest.mark.resilience)
+def test_a_whole_tally_with_faults_comes_to_the_verified_result(start, at, tmp_path) -> None:
     folder, state = at("voted"), tmp_path / "state"
     person = start(folder, state)
     person.see("Step 1 of 8")
@@ -52,7 +49,7 @@ def test_a_whole_tally_with_faults_comes_to_the_verified_result(at, tmp_path) ->
         person.see("Signed by")
     person.see("3 ballots, 3 attendance marks")
     person.see("Closing root")
-    choose(person, "Trustees work at this machine")
+    person.choose("Trustees work at this machine")
     person.answer("to use this one? (yes/no)", "yes")
     come(person, folder, "moreau", "Philippe Moreau", "not the code")
     person.see("[KEY-9]")
@@ -63,13 +60,13 @@ def test_a_whole_tally_with_faults_comes_to_the_verified_result(at, tmp_path) ->
 
     share = folder / "shares" / "petit.share"
     share.rename(folder / "pulled")
-    choose(person, "Claire Petit (")
+    person.choose("Claire Petit (")
     person.answer("Share file of Claire Petit:", str(share))
     person.see("That did not work")
     person.see("Can act instead: Samir Roux, Lucie Fontaine.")
-    choose(person, "Another trustee first")
-    choose(person, "who can act instead")
-    choose(person, "Claire Petit")
+    person.choose("Another trustee first")
+    person.choose("who can act instead")
+    person.choose("Claire Petit")
     person.see("Can act instead: Samir Roux, Lucie Fontaine.")
     (folder / "pulled").rename(share)
 
@@ -84,23 +81,23 @@ def test_a_whole_tally_with_faults_comes_to_the_verified_result(at, tmp_path) ->
     person = start(folder, state, term="xterm")
     assert person.see("Step 1 of", "Step 2 of") == "Step 2 of"
     if person.see("Step 3 of", "Step 4 of") == "Step 3 of":
-        choose(person, "Trustees work at this machine")
+        person.choose("Trustees work at this machine")
         person.answer("to use this one? (yes/no)", "yes")
         come(person, folder, "garnier", "Paul Garnier")
     person.see("This is the result:")
     person.answer("enter in the minutes? (yes/no)", "yes")
     person.answer("> ", "A delegate of list b complains of the heta.")
     person.answer("> ", "")
-    choose(person, "complete and correct")
+    person.choose("complete and correct")
     come(person, folder, "garnier", "Paul Garnier")
     person.see("Signed by")
     for way in ("Add or correct observations", "Remove one", "heta"):
-        choose(person, way)
+        person.choose(way)
     person.answer("(yes/no)", "yes")
-    choose(person, "Type or paste more")
+    person.choose("Type or paste more")
     person.answer("> ", "A delegate of list b complains of the heat.")
     person.answer("> ", "")
-    choose(person, "complete and correct")
+    person.choose("complete and correct")
     person.see("This is what the bureau signs:")
     for trustee, name in (
         ("lefevre", "Anne Lefèvre"),
@@ -109,15 +106,15 @@ def test_a_whole_tally_with_faults_comes_to_the_verified_result(at, tmp_path) ->
     ):
         come(person, folder, trustee, f"{name}")
         person.see("Signed by")
-    choose(person, "Samir Roux (")
+    person.choose("Samir Roux (")
     person.answer("for good? (yes/no)", "yes")
     person.answer("Share file of Samir Roux:", str(folder / "shares" / "roux.share"))
     person.answer_hidden("(hidden):", code_of("roux"))
     person.see("overwritten and removed")
-    choose(person, "Destroy no more shares now")
+    person.choose("Destroy no more shares now")
     person.see("Shares not yet destroyed: Anne Lefèvre (president), Paul Garnier (secretary)")
     person.answer("Continue? (yes/no)", "no")
-    choose(person, "Destroy no more shares now")
+    person.choose("Destroy no more shares now")
     person.answer("Continue? (yes/no)", "yes")
     person.see("VERIFIED")
     person.see("Done: the count is finished and verified.")
@@ -130,7 +127,7 @@ def test_a_whole_tally_with_faults_comes_to_the_verified_result(at, tmp_path) ->
     assert not any(code_of(one) in person.text for one in ("moreau", "garnier"))
 
 
-def test_a_lost_quorum_is_noticed(at, tmp_path) -> None:
+def test_a_lost_quorum_is_noticed(start, at, tmp_path) -> None:
     person = start(at("closed"), tmp_path / "state")
     for name, said in (
         ("Claire Petit", "Can act instead: Philippe Moreau, Samir Roux, Lucie Fontaine."),
@@ -138,42 +135,51 @@ def test_a_lost_quorum_is_noticed(at, tmp_path) -> None:
         ("Anne Lefèvre", "Can act instead: Paul Garnier."),
         ("Paul Garnier", "Nobody else among the president and the secretary is left."),
     ):
-        choose(person, "who can act instead")
-        choose(person, f"{name} (")
+        person.choose("who can act instead")
+        person.choose(f"{name} (")
         person.see(said)
     person.see("No lawful quorum is left")
     person.see("docs/how-to/lost-shares.md")
     person.see("1 more of the president and the secretary: nobody is left")
-    choose(person, "Later")
+    person.choose("Later")
     assert person.end() == 1
     assert person.text.count("No lawful quorum is left") == 1
 
 
-def test_a_stick_is_not_made_on_this_computer_and_its_menu_has_a_way_back(at, tmp_path) -> None:
+def test_a_stick_is_not_made_on_this_computer_and_its_menu_has_a_way_back(start, at, tmp_path) -> None:
     folder, stick = at("closed"), tmp_path / "stick"
     person = start(folder, tmp_path / "state")
-    choose(person, "on a spare USB stick")
-    choose(person, "Back")
-    choose(person, "on a spare USB stick")
-    choose(person, "Write the files")
+    person.choose("on a spare USB stick")
+    person.choose("Back")
+    person.choose("on a spare USB stick")
+    person.choose("Write the files")
     person.answer("Folder on the stick:", str(stick))
     person.answer("Create it? (yes/no)", "no")
     person.answer("Folder on the stick:", "0")
     assert not stick.exists()
-    choose(person, "on a spare USB stick")
-    choose(person, "Write the files")
+    person.choose("on a spare USB stick")
+    person.choose("Write the files")
     person.answer("Folder on the stick:", str(stick))
     person.answer("Create it? (yes/no)", "yes")
     person.see("None of them is secret.")
-    choose(person, "Later")
+    person.choose("Later")
     assert person.end() == 1
 
 
-def test_what_is_typed_during_work_is_not_shown_and_answers_nothing(at, tmp_path) -> None:
-    person = start(at("closed"), tmp_path / "state")
+@pytest.mark.e2e
+@on_a_real_terminal
+def test_what_is_typed_during_work_is_not_shown_and_answers_nothing(start, at, tmp_path) -> None:
+    program = (  # the second step lasts until something is typed
+        "import select; from evote.__main__ import main; from evote.cli.terminal.front import Terminal;"
+        "begin = Terminal.begin;"
+        "Terminal.begin = lambda self, title, does, mode, steps:"
+        " (begin(self, title, does, mode, steps), title == steps[1] and select.select([0], [], []));"
+        "main()"
+    )
+    person = start(at("closed"), tmp_path / "state", program=("-c", program))
     person.see("Step 2 of")
     person.type("a code, typed too early")
-    choose(person, "Later")
+    person.choose("Later")
     assert person.end() == 1
     assert person.echoes
     assert "too early" not in person.text
@@ -181,7 +187,9 @@ def test_what_is_typed_during_work_is_not_shown_and_answers_nothing(at, tmp_path
 
 
 @pytest.mark.parametrize("leave", [Terminal.press_control_c, Terminal.quit])
-def test_every_way_out_leaves_a_terminal_that_shows_what_is_typed(at, tmp_path, leave) -> None:
+@pytest.mark.e2e
+@on_a_real_terminal
+def test_every_way_out_leaves_a_terminal_that_shows_what_is_typed(start, at, tmp_path, leave) -> None:
     person = start(at("closed"), tmp_path / "state")
     person.see("Step 2 of")
     leave(person)
@@ -190,7 +198,19 @@ def test_every_way_out_leaves_a_terminal_that_shows_what_is_typed(at, tmp_path, 
     assert person.echoes
 
 
-def test_a_trustee_works_on_a_machine_of_their_own(at, tmp_path) -> None:
+def test_a_code_typed_at_a_menu_is_shown_as_stars_and_chooses_nothing(start, at, tmp_path) -> None:
+    person = start(at("closed"), tmp_path / "state")
+    for typed in ("hidden words", "0", "99"):
+        person.answer("Your choice (number):", typed)
+        person.see("Type a number from 1 to")
+    person.press_control_c()
+    person.see("Nothing is lost")
+    assert person.end() == 1
+    assert person.echoes
+    assert "(number): ************\n" in person.text
+
+
+def test_a_trustee_works_on_a_machine_of_their_own(start, at, tmp_path) -> None:
     folder, stick = at("closed"), tmp_path / "stick"
     succeed("tally", "start", folder)
     for trustee in ("garnier", "moreau", "roux"):
@@ -204,7 +224,7 @@ def test_a_trustee_works_on_a_machine_of_their_own(at, tmp_path) -> None:
         own.answer_hidden("(hidden):", "not the code")
         own.see("[KEY-9]")
         own.answer_hidden("Activation code for", "")
-        choose(own, "Try again")
+        own.choose("Try again")
         own.answer(f"{trustee}.share]", "")
         own.answer("Do you agree? (yes/no)", "yes")
         own.answer_hidden("Activation code for", code_of(trustee))
@@ -214,7 +234,7 @@ def test_a_trustee_works_on_a_machine_of_their_own(at, tmp_path) -> None:
     assert "VERIFIED" in succeed("tally", "finish", folder)
 
 
-def test_a_trustee_contributes_on_a_machine_of_their_own(at, tmp_path) -> None:
+def test_a_trustee_contributes_on_a_machine_of_their_own(start, at, tmp_path) -> None:
     folder, stick = at("undrilled"), tmp_path / "stick"
     shutil.rmtree(folder / "inbox", ignore_errors=True)
     succeed("export", folder, stick)
@@ -230,7 +250,7 @@ def test_a_trustee_contributes_on_a_machine_of_their_own(at, tmp_path) -> None:
     assert (folder / "inbox" / "petit" / "drill-contribution.json").is_file()
 
 
-def test_a_folder_that_cannot_be_read_is_no_dead_end(at, tmp_path) -> None:
+def test_a_folder_that_cannot_be_read_is_no_dead_end(start, at, tmp_path) -> None:
     folder = at("undrilled")
     manifest = folder / "manifest.json"
     good = manifest.read_text()
@@ -239,10 +259,10 @@ def test_a_folder_that_cannot_be_read_is_no_dead_end(at, tmp_path) -> None:
     manifest.write_text(good.replace('"seats"', '"chairs"'))
     come(person, folder, "lefevre", "Anne Lefèvre")
     person.see("That did not work")
-    choose(person, "Help")
+    person.choose("Help")
     person.see("fix the problem reported")
     manifest.write_text(good)
-    choose(person, "Try again")
+    person.choose("Try again")
     person.see("Still missing: Paul Garnier")
     person.see("Your choice (number):")
     person.end_input()
@@ -250,7 +270,7 @@ def test_a_folder_that_cannot_be_read_is_no_dead_end(at, tmp_path) -> None:
 
 
 @pytest.mark.parametrize("stage", ["ready", "sealed"])
-def test_nothing_is_counted_before_the_vote(at, stage: str, tmp_path) -> None:
+def test_nothing_is_counted_before_the_vote(start, at, stage: str, tmp_path) -> None:
     person = start(at(stage), tmp_path)
     person.see("not sealed yet" if stage == "ready" else "[ACT-3]")
     assert person.end() == 1

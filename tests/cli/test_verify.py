@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from support.kills import SLOW, deaths
+from support.ports import reserved_port
 
 from .conftest import contents, run, succeed
 
@@ -111,6 +112,23 @@ def unchanged(record: Path) -> None:
     """Leave the record as it is."""
 
 
+@pytest.mark.parametrize("change", [changed_ballot, changed_result, changed_share])
+def test_a_changed_record_is_not_verified(at, change) -> None:
+    record = at("ended") / "record"
+    change(record)
+    status, answer = verdict(record)
+    assert_shape(answer)
+    assert (status, answer["verified"], bool(answer["failures"])) == (1, False, True)
+
+
+def test_a_record_of_another_election_is_not_verified(stages) -> None:
+    record = stages["ended"] / "record"
+    assert verdict(record, "--election", verdict(record)[1]["election"].upper())[0] == 0
+    assert verdict(record, "--election", "00" * 32)[0] == 1
+    assert run("verify", record, "--election", "00" * 31).exit_code == 2
+
+
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     "change",
     [
@@ -186,6 +204,7 @@ def test_what_was_opened_without_the_log_is_what_the_record_will_say(at, stages)
         assert contents(folder / "opened" / kind) == contents(ended / kind)
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize("every", [11, SLOW])
 @pytest.mark.parametrize(("step", "stage", "least"), [("start", "closed", 36), ("finish", "quorum", 150)])
 def test_a_step_that_is_killed_at_any_write_is_done_again(
@@ -232,9 +251,9 @@ def test_verify_alone_relies_on_no_certificate(at) -> None:
     [
         ("--workers", "0"),
         ("--workers", "many"),
-        ("--bundles-from", "/mnt"),
+        ("--bundles-from", "."),
         ("--since",),
-        ("--dask", "tcp://127.0.0.1:9", "--since", "."),
+        ("--dask", f"tcp://127.0.0.1:{reserved_port()}", "--since", "."),
     ],
 )
 def test_wrong_options_are_wrong_usage(at, options) -> None:

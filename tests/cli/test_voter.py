@@ -12,9 +12,8 @@ import pytest
 from click.testing import CliRunner
 
 from evote.cli import main
-from support.terminal import Terminal
 
-from .conftest import contents, run, succeed
+from .conftest import contents, on_both_terminals, run, succeed
 
 
 def cast(folder: Path, voter: str = "cyd", *more: object) -> tuple[str, str]:
@@ -96,8 +95,9 @@ def test_a_kept_ballot_gives_its_receipt_again(at, tmp_path) -> None:
     assert cast(folder, "cyd", "--ballot", kept) == cast(folder, "cyd", "--ballot", kept)
 
 
-def test_a_choice_is_asked_for_and_not_shown(at, tmp_path) -> None:
-    voter = Terminal(tmp_path, "vote", at("opened"), "--voter", "cyd", "--contest", "one")
+@on_both_terminals()
+def test_a_choice_is_asked_for_and_not_shown(terminal, at, tmp_path) -> None:
+    voter = terminal(tmp_path, "vote", at("opened"), "--voter", "cyd", "--contest", "one")
     voter.see("You vote as cyd, weight 1.")
     voter.see("  a: ")
     for typed in ("a?", "a"):

@@ -1,23 +1,27 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Witnesses on the command line: real processes on real sockets, killed at any time; a whole election with three."""
+"""Witnesses on the command line, in this process and as real servers that are killed; a whole election with three."""
 
 from __future__ import annotations
 
 import random
+import socket
 import stat
 import subprocess
 import sys
 import threading
-import time
-from contextlib import ExitStack
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
+from unittest.mock import Mock
+from urllib.parse import urlsplit
 
 import pytest
 
+from evote.board import asking, cosigning
 from evote.board.asking import ask_server
 from evote.board.checkpoint import Checkpoint
 from evote.board.cosigned import count_cosignatures
-from evote.board.record_folder import RecordFolder
+from evote.board.fetch import WebAnswer
+from evote.board.record_folder import RecordFolder, log_key
 from evote.board.witness import Witness
 from evote.crypto.cosignatures import WitnessKey, read_cosignatures
 from evote.crypto.notes import NoteSigner
@@ -25,18 +29,19 @@ from evote.crypto.signing import SigningKey
 from evote.errors import StorageError
 from evote.record import layout
 from support.honest_server import copy, set_up
+from support.ports import listening_socket, reserved_port
+from support.waiting import DEADLINE, wait_until
 from support.witnesses import Forest, WitnessProcess, name_witnesses, reserved_ports, serving
 
-from .conftest import present_draft, run, succeed, write_shares
+from .conftest import VOTES, present_draft, run, succeed, write_shares
 
 LOG = NoteSigner("vote.example/2024", SigningKey.from_seed(bytes(range(32))))
 FOREST = Forest(LOG)
 KEY = LOG.note_key.to_text()
-VOTES = (("ada", "one", "a"), ("bea", "one", "b"), ("dan", "two", "c"))
 
 
-def post(url: str, data: bytes, seconds: float = 20):
-    return ask_server(f"{url}/add-checkpoint", 1 << 16, seconds, data)
+def post(url: str, data: bytes):
+    return ask_server(f"{url}/add-checkpoint", 1 << 16, DEADLINE, data)
 
 
 def test_new(tmp_path) -> None:
@@ -50,6 +55,7 @@ def test_new(tmp_path) -> None:
     assert run("witness", "new", tmp_path / "v", "--name", "two words").exit_code == 1
 
 
+@pytest.mark.e2e
 def test_serve(tmp_path) -> None:
     Witness.create(tmp_path / "w", "w")
     with serving(tmp_path / "w", KEY) as url:
@@ -62,14 +68,14 @@ def test_serve(tmp_path) -> None:
         assert post(url, FOREST.submission(7, 9, branch=1).to_bytes()).status == 422
         assert post(url, b"x" * 140_000).status == 413
         assert post(url, b"").status == 400
-        assert ask_server(f"{url}/add-checkpoint", 1000, 20).status == 405
-        assert ask_server(url, 1000, 20).status == 404
+        assert ask_server(f"{url}/add-checkpoint", 1000, DEADLINE).status == 405
+        assert ask_server(url, 1000, DEADLINE).status == 404
 
 
 @pytest.mark.parametrize(
     "arguments",
     [("--log", "nonsense"), ("--log", KEY, "--listen", "nowhere"), ("--log", KEY, "--listen", "127.0.0.1:70000"),
-     ("--log", KEY, "--listen", "256.0.0.1:1"), ()],
+     ()],
 )  # fmt: skip
 def test_serve_refuses(tmp_path, arguments) -> None:
     Witness.create(tmp_path / "w", "w")
@@ -79,13 +85,25 @@ def test_serve_refuses(tmp_path, arguments) -> None:
     assert not isinstance(result.exception, StorageError)
 
 
+def test_a_host_that_is_unknown(tmp_path, monkeypatch) -> None:
+    Witness.create(tmp_path / "w", "w")
+    monkeypatch.setattr(
+        socket, "create_server", Mock(side_effect=socket.gaierror(-2, "Name or service not known"))
+    )
+    unknown = run("witness", "serve", tmp_path / "w", "--log", KEY, "--listen", "256.0.0.1:1")
+    assert (unknown.exit_code, unknown.stderr.count("\n")) == (1, 1)
+    assert unknown.stderr.startswith("evote: 256.0.0.1:1: ")
+
+
 def test_a_port_that_is_taken(tmp_path) -> None:
     Witness.create(tmp_path / "w", "w")
-    with serving(tmp_path / "w", KEY) as url:
-        taken = run("witness", "serve", tmp_path / "w", "--log", KEY, "--listen", url.removeprefix("http://"))
-        assert (taken.exit_code, taken.stderr.count("\n")) == (1, 1)
+    with listening_socket() as other:
+        address = f"127.0.0.1:{other.getsockname()[1]}"
+        taken = run("witness", "serve", tmp_path / "w", "--log", KEY, "--listen", address)
+    assert (taken.exit_code, taken.stderr.count("\n")) == (1, 1)
 
 
+@pytest.mark.e2e
 def test_serve_needs_its_extra(tmp_path) -> None:
     Witness.create(tmp_path / "w", "w")
     script = "import sys; sys.modules['uvicorn'] = None; from evote.cli import main; main()"
@@ -96,6 +114,7 @@ def test_serve_needs_its_extra(tmp_path) -> None:
     assert "Traceback" not in done.stderr
 
 
+@pytest.mark.resilience
 def test_a39_a_witness_killed_at_any_time_never_cosigns_two_histories(tmp_path) -> None:
     """Two clients push two histories of one log; the witness is killed with -9 while they do, ten times, and started again."""
     folder = tmp_path / "w"
@@ -119,15 +138,14 @@ def test_a39_a_witness_killed_at_any_time_never_cosigns_two_histories(tmp_path) 
                 old, wanted[branch] = size, min(size + 1, 199)
             elif answer.content_type == "text/x.tlog.size":
                 old = int(answer.body)
-            else:
-                time.sleep(0.01)
 
     for _ in range(10):
         witness, stop = WitnessProcess(folder, KEY), threading.Event()
         pushing = [threading.Thread(target=push, args=(witness.url, n % 2, stop)) for n in range(4)]
         for thread in pushing:
             thread.start()
-        time.sleep(0.05 + 0.3 * chance.random())
+        enough = len(cosigned) + chance.randint(2, 12)
+        wait_until(lambda enough=enough: len(cosigned) >= enough and max(cosigned)[0] > 5)
         witness.kill()
         stop.set()
         for thread in pushing:
@@ -142,6 +160,38 @@ def test_a39_a_witness_killed_at_any_time_never_cosigns_two_histories(tmp_path) 
 
 
 # A whole election
+
+
+class Network:
+    """Answers requests to witnesses in this process; where none is serving, nobody answers."""
+
+    def __init__(self) -> None:
+        self._witnesses: dict[int, Witness] = {}
+
+    @contextmanager
+    def serving(self, folder: Path, record: Path, port: int):
+        self._witnesses[port] = Witness(folder, [log_key(RecordFolder(record).election())])
+        yield
+        del self._witnesses[port]
+
+    def ask(self, url: str, _limit: int, _seconds: float, body: bytes) -> WebAnswer:
+        if (witness := self._witnesses.get(urlsplit(url).port)) is None:
+            raise StorageError("Connection refused")
+        answer = witness.add_checkpoint(body)
+        return WebAnswer(answer.status, answer.content_type, answer.body.encode())
+
+
+@pytest.fixture(params=["in process", pytest.param("real servers", marks=pytest.mark.e2e)])
+def serve(request, monkeypatch):
+    """Return what runs a witness at a port. The office waits for its answers however busy the machine is."""
+    monkeypatch.setattr(
+        cosigning, "ask_witnesses", lambda *given: asking.ask_witnesses(*given[:-1], DEADLINE)
+    )
+    if request.param == "real servers":
+        return serving
+    network = Network()
+    monkeypatch.setattr(asking, "ask_server", network.ask)
+    return network.serving
 
 
 def set_up_election(folder: Path, urls: list[str], quorum: int = 2) -> Path:
@@ -174,7 +224,7 @@ def finish(election: Path) -> str:
     return succeed("tally", "finish", election)
 
 
-def test_an_election_with_three_witnesses_one_of_them_down(tmp_path) -> None:
+def test_an_election_with_three_witnesses_one_of_them_down(serve, tmp_path) -> None:
     ports = reserved_ports(3)
     election = set_up_election(tmp_path, [f"http://127.0.0.1:{port}" for port in ports])
     record = RecordFolder(election / "record")
@@ -182,7 +232,7 @@ def test_an_election_with_three_witnesses_one_of_them_down(tmp_path) -> None:
     names = tuple(key.name for key in manifest.witness_keys)
     with ExitStack() as stack:
         for n in (0, 2):  # w1 stays down
-            stack.enter_context(serving(tmp_path / f"w{n}", record.path, port=ports[n]))
+            stack.enter_context(serve(tmp_path / f"w{n}", record.path, port=ports[n]))
         vote(election)
         assert "3" in succeed("publish", election, "--now")
         assert count_cosignatures(record, manifest, "checkpoint").present == (names[0], names[2])
@@ -197,7 +247,7 @@ def test_an_election_with_three_witnesses_one_of_them_down(tmp_path) -> None:
         assert last == record.closing_checkpoint(record.election())
 
 
-def test_a_closing_without_quorum_is_refused_by_trustees_and_mended(tmp_path) -> None:
+def test_a_closing_without_quorum_is_refused_by_trustees_and_mended(serve, tmp_path) -> None:
     ports = reserved_ports(2)
     election = set_up_election(tmp_path, [f"http://127.0.0.1:{port}" for port in ports] + [""])
     record = RecordFolder(election / "record")
@@ -219,7 +269,7 @@ def test_a_closing_without_quorum_is_refused_by_trustees_and_mended(tmp_path) ->
     assert run("verify", record.path, "--until", "closed").exit_code == 1
     succeed("verify", record.path, "--until", "open")
 
-    with serving(tmp_path / "w0", record.path, port=ports[0]):  # one is up again
+    with serve(tmp_path / "w0", record.path, port=ports[0]):  # one is up again
         told = succeed("close", election)
     assert "1 of 3 cosignatures" in told
     told = succeed("status", election)
@@ -274,10 +324,10 @@ def test_board_cosign_refuses(at, tmp_path) -> None:
     )  # the manifest names no witnesses
 
 
-def test_a_restored_backup_does_not_start(tmp_path) -> None:
+def test_a_restored_backup_does_not_start(serve, tmp_path) -> None:
     (port,) = reserved_ports(1)
     election = set_up_election(tmp_path, [f"http://127.0.0.1:{port}"], quorum=1)
-    with serving(tmp_path / "w0", election / "record", port=port):
+    with serve(tmp_path / "w0", election / "record", port=port):
         vote(election)
         backup = copy(election, tmp_path / "backup")
         succeed("publish", election, "--now")
@@ -304,6 +354,14 @@ def test_monitor(tmp_path) -> None:
     assert (shrunk.exit_code, "WIT-9" in shrunk.stderr, shrunk.stderr.count("\n")) == (2, True, 1)
     assert next(tmp_path.glob("*.shorter-*")).read_bytes() == newest
     (record / "checkpoint").write_bytes(b"")
-    for place in (tmp_path / "nowhere", record, "http://127.0.0.1:1"):
+    for place in (tmp_path / "nowhere", record):
         unseen = run("board", "monitor", place, "--saved", saved)
         assert (unseen.exit_code, unseen.stderr.count("\n")) == (2, 1)
+
+
+@pytest.mark.e2e
+def test_monitor_of_a_server_that_is_down(tmp_path) -> None:
+    record, saved = set_up_election(tmp_path, [], quorum=0) / "record", tmp_path / "saved"
+    succeed("board", "monitor", record, "--saved", saved)
+    unseen = run("board", "monitor", f"http://127.0.0.1:{reserved_port()}", "--saved", saved)
+    assert (unseen.exit_code, unseen.stderr.count("\n")) == (2, 1)

@@ -14,6 +14,7 @@ from pathlib import Path
 import pexpect
 
 from evote.languages import say_in
+from support.waiting import DEADLINE
 
 SHELL = "shell"
 KEYS = {"Ctrl-Z": "\x1a", "Ctrl-C": "\x03", "Ctrl-D": "\x04", "Ctrl-\\": "\x1c", "window closed": ""}
@@ -70,7 +71,7 @@ class Window:
         after = r"(?: \([^()]*\))?(?: \[.*\])?$"  # «(yes/no)», «(0 = back)», a default
         try:
             while True:
-                raw += self._shell.read_nonblocking(1 << 16, int(os.environ.get("PATIENCE", "300")))
+                raw += self._shell.read_nonblocking(1 << 16, float(os.environ.get("PATIENCE", DEADLINE)))
                 screen = _CONTROL.sub("", raw).replace("\r", "")
                 if found := re.search(r"<status (\d+)> \Z", screen):
                     self.status = int(found[1])
@@ -88,7 +89,7 @@ class Window:
         """Wait until what was typed is on the screen."""
         raw = ""
         while text not in raw:
-            raw += self._shell.read_nonblocking(1 << 16, 60)
+            raw += self._shell.read_nonblocking(1 << 16, DEADLINE)
         self.text += raw
 
     def close(self) -> None:

@@ -8,13 +8,13 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import pytest
 from benchmarks.synthetic import make_record
 
 from evote.verify import Certificates, Means, verify_closing
+from support.waiting import DEADLINE, wait_until
 
 MOST_MEGABYTES = 400
 MEASURED = """
@@ -46,12 +46,20 @@ def verify(record: Path) -> tuple[dict, list[int]]:
     return json.loads(done.stdout), [int(number) for _, number in words]
 
 
+def wait_for_parts(running: subprocess.Popen, state: Path) -> list[Path]:
+    """Wait until a run has kept some of its work, and return the parts."""
+
+    def kept() -> list[Path]:
+        assert running.poll() is None, "it ended before it could be interrupted"
+        return list(state.glob("verified/*/running/[0-9]*-*"))
+
+    return wait_until(kept)
+
+
 def kill_midway(record: Path, state: Path) -> int:
     """Kill a run once it has kept a part; return how many parts are kept."""
     running = subprocess.Popen(command(record), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    while not (kept := list(state.glob("verified/*/running/[0-9]*-*"))):
-        assert running.poll() is None, "it ended before it could be killed"
-        time.sleep(0.005)
+    kept = wait_for_parts(running, state)
     running.send_signal(signal.SIGKILL)
     running.wait()
     return len(kept)
@@ -105,12 +113,9 @@ def test_an_interrupted_run_ends_with_one_sentence(tmp_path) -> None:
         text=True,
         start_new_session=True,
     )
-    state = Path(os.environ["EVOTE_STATE_HOME"])
-    while not list(state.glob("verified/*/running/[0-9]*-*")):
-        assert running.poll() is None
-        time.sleep(0.005)
+    wait_for_parts(running, Path(os.environ["EVOTE_STATE_HOME"]))
     os.killpg(running.pid, signal.SIGINT)
-    output, errors = running.communicate(timeout=60)
+    output, errors = running.communicate(timeout=DEADLINE)
     assert (running.returncode, json.loads(output)["verified"]) == (3, None)
     assert (
         errors == "evote: Could not be checked or finished: Interrupted; run the command again to resume.\n"

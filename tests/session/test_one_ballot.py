@@ -8,24 +8,36 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).parents[2]
+PAGE = ROOT / "docs" / "explanation" / "one-ballot.md"
 
 
-def run(program: str) -> subprocess.CompletedProcess[str]:
-    command = [sys.executable, "-I", "-S", "-c", program]  # the standard library alone
-    return subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+@pytest.fixture
+def program(monkeypatch) -> str:
+    monkeypatch.chdir(ROOT)
+    (found,) = re.findall(r"```python\n(.+?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL)
+    return found
 
 
-def test_the_page_runs_as_printed() -> None:
-    page = (ROOT / "docs" / "explanation" / "one-ballot.md").read_text(encoding="utf-8")
-    (program,) = re.findall(r"```python\n(.+?)```", page, re.DOTALL)
-    done = run(program)
-    assert done.returncode == 0, done.stderr
-    assert done.stdout.count(" = ") == 4
-    assert done.stdout.endswith("nothing here says which.\n")
-    for right, wrong in (
-        ("c = number", "c = 1 + number"),
-        ('ballot["weight"].to', '(1 + ballot["weight"]).to'),
-    ):
-        assert program.count(right) == 1
-        assert "AssertionError" in run(program.replace(right, wrong)).stderr
+def test_the_page_runs_as_printed(program, capsys) -> None:
+    exec(program, {})
+    said = capsys.readouterr().out
+    assert said.count(" = ") == 4
+    assert said.endswith("nothing here says which.\n")
+
+
+@pytest.mark.parametrize(
+    ("right", "wrong"),
+    [("c = number", "c = 1 + number"), ('ballot["weight"].to', '(1 + ballot["weight"]).to')],
+)
+def test_the_page_fails_for_another_number(program, right, wrong) -> None:
+    assert program.count(right) == 1
+    with pytest.raises(AssertionError):
+        exec(program.replace(right, wrong), {})
+
+
+@pytest.mark.e2e
+def test_the_page_needs_only_the_standard_library(program) -> None:
+    subprocess.run([sys.executable, "-I", "-S", "-c", program], check=True)

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import re
+import runpy
 import subprocess
 import sys
 import time
@@ -34,27 +35,40 @@ from evote.crypto.sealing import TOY_COST
 from evote.manifest import Contest, Timetable
 
 ROOT = Path(__file__).parents[2]
+SAID = "together 8 ('First', 'Second')\nrenewal 4 ('Third',)\n"
 CODES = {"a": "tilleul où dort Ésope", "b": "sept carafes à l'ombre", "c": "vélo jaune sans guidon"}
 
 
-def test_the_tutorial_is_short_typed_and_runs(tmp_path) -> None:
+@pytest.fixture
+def tutorial(tmp_path) -> Path:
+    """The tutorial's program with toy keys, in a file."""
     program = re.search(r"(?s)```python\n(.*?)```", (ROOT / "docs" / "tutorial" / "python.md").read_text())[1]
-    assert program.count("\n") <= 60
     (file := tmp_path / "program.py").write_text(
         program.replace("Draft.make(", 'Draft.make(parameters="toy-512",')
     )
-    said = subprocess.check_output([sys.executable, file], cwd=tmp_path, text=True)
-    assert said == "together 8 ('First', 'Second')\nrenewal 4 ('Third',)\n"
+    return file
+
+
+def test_the_tutorial_is_short_and_runs(tutorial, tmp_path, monkeypatch, capsys) -> None:
+    program, reference = tutorial.read_text(), (ROOT / "docs" / "reference" / "python.md").read_text()
+    assert program.count("\n") <= 60
+    monkeypatch.chdir(tmp_path)
+    runpy.run_path(str(tutorial), run_name="__main__")
+    assert capsys.readouterr().out == SAID
     assert "Works council" in (tmp_path / "minutes.html").read_text()
-    subprocess.run([sys.executable, "-m", "mypy", "--strict", file], cwd=ROOT, check=True)
+    for names in re.findall(r"(?m)^from evote\S* import (.*)", program):
+        assert all(f"### {name}\n" in reference for name in names.split(", "))
+
+
+@pytest.mark.e2e
+def test_the_tutorial_is_typed_and_runs_as_a_program(tutorial, tmp_path) -> None:
+    assert subprocess.check_output([sys.executable, tutorial], cwd=tmp_path, text=True) == SAID
+    subprocess.run([sys.executable, "-m", "mypy", "--strict", tutorial], cwd=ROOT, check=True)
     node = Path(playwright.__file__).parent / "driver" / "node"
     checker = (
         Path(find_spec("pyright").origin).parent / "dist" / "index.js"
     )  # the wrapper would download Node
-    subprocess.run([node, checker, "--pythonpath", sys.executable, file], cwd=tmp_path, check=True)
-    reference = (ROOT / "docs" / "reference" / "python.md").read_text()
-    for names in re.findall(r"(?m)^from evote\S* import (.*)", program):
-        assert all(f"### {name}\n" in reference for name in names.split(", "))
+    subprocess.run([node, checker, "--pythonpath", sys.executable, tutorial], cwd=tmp_path, check=True)
 
 
 def test_a_real_election_follows_its_agenda(tmp_path, monkeypatch) -> None:

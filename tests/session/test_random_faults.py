@@ -18,7 +18,7 @@ PROCESSES = 2
 ALWAYS = 11
 """The seed of a rehearsal, for which no real election has to be prepared."""
 EVERY_KIND, SLOW = range(10, 14), 200
-"""Seeds that have every kind of fault among them; how many others are tried with --run-slow."""
+"""Seeds that have every kind of fault among them; how many others are tried in the exhaustive tier."""
 KINDS = (
     "killed", "wrong clock", "full disk", "wrong code", "share", "read-only medium", "trustee absent", "faulty",
     "garbage", "server gone", "log state lost", "stick pulled",
@@ -54,6 +54,7 @@ def check_sequences(folder: Path, first: int, count: int) -> None:
     assert set(faults) == set(KINDS), faults
 
 
+@pytest.mark.resilience
 def test_one_random_sequence_of_faults_is_no_dead_end(tmp_path: Path) -> None:
     (done,) = run(tmp_path, [("random", ALWAYS, 1)])
     assert done["faults"]

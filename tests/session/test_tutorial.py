@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The French session of a bureau, held in a real terminal, is the page of the tutorial; the page never goes stale.
+"""The French session of a bureau, held at a terminal, is the page of the tutorial; the page never goes stale.
 
 To write the page anew: EVOTE_WRITE_TUTORIAL=1 python -m pytest tests/session/test_tutorial.py
 """
@@ -9,6 +9,8 @@ from __future__ import annotations
 import os
 import signal
 from pathlib import Path
+
+import pytest
 
 from evote.verify import audit_record
 from session.tutorial import CLOSES, NAMES, OPENS, VOTES, Tutorial, code
@@ -219,8 +221,11 @@ def _finish(told: Tutorial) -> None:
         assert person.terminal.end() == 0
 
 
-def test_the_tutorial_is_what_the_terminal_shows(tmp_path: Path) -> None:
-    told = Tutorial(tmp_path, "fr")
+@pytest.mark.parametrize(
+    "real", [False, pytest.param(True, marks=pytest.mark.resilience)], ids=["scripted", "real"]
+)
+def test_the_tutorial_is_what_the_terminal_shows(tmp_path: Path, real: bool) -> None:
+    told = Tutorial(tmp_path, "fr", real=real)
     hold(told)
     assert audit_record(tmp_path / "repetition" / "record").verified
     assert not any(code(trustee) in told.page for trustee in NAMES)

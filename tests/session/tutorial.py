@@ -1,26 +1,31 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tutorial: a whole French session of a bureau, typed in a real terminal, with everything that can go wrong.
+"""The tutorial: a whole French session of a bureau, typed at a terminal, with everything that can go wrong.
 
 What is on the screen goes into a page, without what differs from run to run.
 """
 
 from __future__ import annotations
 
-import os
 import re
 import shlex
-import subprocess
-import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, chdir, closing, contextmanager
+from itertools import count
 from pathlib import Path
 
+import pytest
+import time_machine
+from click.testing import CliRunner
+
+from evote import files
+from evote.cli import main
 from evote.languages import Language, say_in
 from evote.manifest import Draft, Member, Publication, Timetable
 from evote.manifest.template import cspm_2024
 from evote.office.setup import create_election_folder
 from evote.phrases import Phrase
-from support.terminal import Terminal
+from support.scripted import Killed, ScriptedTerminal
+from support.terminal import BaseTerminal, Terminal
 
 OPENS = 1_718_690_400  # 18 June 2024, 8:00 in Paris
 CLOSES = OPENS + 9 * 3600
@@ -86,12 +91,14 @@ class Tutorial:
     Args:
         folder: Where the bureau works.
         language: What it reads.
+        real: Whether the sessions are processes at a real terminal, and the power cut a SIGKILL.
 
     Attributes:
         now: What the clocks show, in seconds since 1970.
     """
 
-    def __init__(self, folder: Path, language: Language) -> None:
+    def __init__(self, folder: Path, language: Language, *, real: bool) -> None:
+        self._real = real
         self.folder = folder
         self.language = language
         self.now = OPENS
@@ -126,26 +133,26 @@ class Tutorial:
     @contextmanager
     def sit(self, *arguments: str, until_the_power_fails: bool = False) -> Iterator[Person]:
         """Let somebody type a command at the terminal; what is seen goes into the page."""
-        person = Person(
-            self, arguments, _program("session/power_cut" if until_the_power_fails else "support/clock")
-        )
-        try:
-            yield person
-        finally:
-            self._show(arguments, person.terminal.text)
+        with ExitStack() as stack:
+            if self._real:
+                program = _program("session/power_cut" if until_the_power_fails else "support/clock")
+                terminal = Terminal(
+                    self.folder, *arguments, environment=environment(self), program=(program,)
+                )
+            else:
+                stack.enter_context(time_machine.travel(self.now, tick=False))
+                if until_the_power_fails:
+                    stack.enter_context(_failing_power())
+                terminal = ScriptedTerminal(self.folder, *arguments, environment=environment(self))
+            yield Person(self, stack.enter_context(closing(terminal)))
+            self._show(arguments, terminal.text)
 
-    def run(self, *arguments: str) -> str:
+    def run(self, *arguments: str) -> None:
         """Run a command that asks nothing."""
-        done = subprocess.run(
-            [sys.executable, _program("support/clock"), *arguments],
-            cwd=self.folder,
-            env={**os.environ, **environment(self)},
-            capture_output=True,
-            text=True,
-            check=True,
-        )
+        with chdir(self.folder), time_machine.travel(self.now, tick=False):
+            done = CliRunner().invoke(main, arguments, env=environment(self))
+        assert done.exit_code == 0, done.output
         self._show(arguments, done.stdout)
-        return done.stdout
 
     def _show(self, arguments: tuple[str, ...], text: str) -> None:
         text = _FINGERPRINT.sub(lambda found: re.sub("[0-9a-f]{4}", "····", found[0]), text)
@@ -153,6 +160,22 @@ class Tutorial:
             text = pattern.sub(put, text)
         lines = [line.rstrip() for line in text.strip("\n").splitlines()]
         self._page += ["```console", f"$ evote {shlex.join(arguments)}", *lines, "```", ""]
+
+
+@contextmanager
+def _failing_power() -> Iterator[None]:
+    """End the command where `power_cut.py` does: halfway through its eighth decryption share."""
+    create, shares = files.create_file, count(1)
+
+    def failing(path: Path, data: bytes, *, mode: int) -> None:
+        if b'"type":"evote/share"' in data and next(shares) == 8:
+            create(path, data[: len(data) // 2], mode=mode)
+            raise Killed
+        create(path, data, mode=mode)
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(files, "create_file", failing)
+        yield
 
 
 def _program(name: str) -> str:
@@ -174,11 +197,9 @@ def environment(tutorial: Tutorial) -> dict[str, str]:
 class Person:
     """Somebody at the terminal."""
 
-    def __init__(self, tutorial: Tutorial, arguments: tuple[str, ...], program: str) -> None:
+    def __init__(self, tutorial: Tutorial, terminal: BaseTerminal) -> None:
         self._tutorial = tutorial
-        self.terminal = Terminal(
-            tutorial.folder, *arguments, environment=environment(tutorial), program=(program,)
-        )
+        self.terminal = terminal
 
     def see(self, template: str, **values: object) -> None:
         """Wait until a text is shown."""

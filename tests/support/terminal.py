@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A person at a real terminal: types into `evote`, reads what is there, and keeps a transcript."""
+"""A person at a terminal: types into `evote`, reads what is there, and keeps a transcript."""
 
 from __future__ import annotations
 
@@ -7,16 +7,65 @@ import os
 import re
 import signal
 import sys
+from abc import ABC, abstractmethod
 from pathlib import Path
 
 import pexpect
 
-_SECONDS = 60
+from support.waiting import DEADLINE
+
 _CONTROL = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
+SURROUNDINGS = {"TZ": "Europe/Paris", "COLUMNS": "80", "LC_ALL": "C.UTF-8"}
 
 
-class Terminal:
-    """One command in a terminal of its own.
+class BaseTerminal(ABC):
+    """What a real terminal and a scripted one have in common."""
+
+    def __init__(self) -> None:
+        self._parts: list[str] = []
+        self.echoes = True
+        """After the end: whether the terminal shows what is typed."""
+
+    @property
+    def text(self) -> str:
+        """What was read up to now, without control sequences and with plain line ends."""
+        return _CONTROL.sub("", "".join(self._parts)).replace("\r\n", "\n").replace("\r", "")
+
+    def see(self, *texts: str) -> str:
+        """Wait until one of several texts is shown, however it is broken into lines; return which."""
+        return texts[self._read_until([re.escape(text).replace(r"\ ", r"\s+") for text in texts])]
+
+    def answer(self, question: str, line: str = "") -> None:
+        """Wait for a question and answer it."""
+        self.see(question)
+        self.type(line)
+
+    def answer_hidden(self, question: str, secret: str) -> None:
+        """Wait for a question whose answer is not shown."""
+        self.see(question)
+        assert self._is_echo_off()
+        self.type(secret)
+
+    def choose(self, words: str) -> None:
+        """Wait for a menu, and choose the first item that holds some words."""
+        self.see("Your choice (number):")
+        lines = self.text[self.text.rindex("\n\n") :].splitlines()
+        self.type(next(line.split(".")[0].strip() for line in lines if words in line))
+
+    @abstractmethod
+    def type(self, line: str = "") -> None:
+        """Type a line."""
+
+    @abstractmethod
+    def _read_until(self, patterns: list[str]) -> int:
+        """Read up to the first match of any pattern, and return which one matched."""
+
+    @abstractmethod
+    def _is_echo_off(self) -> bool: ...
+
+
+class Terminal(BaseTerminal):
+    """One command in a process and a terminal of its own.
 
     Args:
         folder: Where it is run.
@@ -34,45 +83,29 @@ class Terminal:
         environment: dict[str, str] | None = None,
         program: tuple[str, ...] = ("-m", "evote"),
     ) -> None:
-        self._parts: list[str] = []
+        super().__init__()
         self._child: pexpect.spawn[str] = pexpect.spawn(
             sys.executable,
             [*program, *map(str, arguments)],
             cwd=str(folder),
-            env={**os.environ, "TERM": term, "TZ": "Europe/Paris", "COLUMNS": "80", **(environment or {})},  # type: ignore[arg-type]
+            env={**os.environ, **SURROUNDINGS, "TERM": term, **(environment or {})},  # type: ignore[arg-type]
             encoding="utf-8",
-            timeout=_SECONDS,
+            timeout=DEADLINE,
             dimensions=(50, 80),
         )
-        self._child.delaybeforesend = 0.0
-        self.echoes = True
-        """After the end: whether the terminal shows what is typed."""
+        self._child.delaybeforesend = None
 
-    @property
-    def text(self) -> str:
-        """What was shown up to now, without control sequences and with plain line ends."""
-        return _CONTROL.sub("", "".join(self._parts)).replace("\r\n", "\n").replace("\r", "")
-
-    def see(self, *texts: str) -> str:
-        """Wait until one of several texts is shown, however it is broken into lines; return which."""
-        found = self._child.expect([re.escape(text).replace(r"\ ", r"\s+") for text in texts])
+    def _read_until(self, patterns: list[str]) -> int:
+        found = self._child.expect(patterns)
         self._parts.append(self._child.before + self._child.after)
-        return texts[found]
+        return found
+
+    def _is_echo_off(self) -> bool:
+        return self._child.waitnoecho()
 
     def type(self, line: str = "") -> None:
         """Type a line."""
         self._child.sendline(line)
-
-    def answer(self, question: str, line: str = "") -> None:
-        """Wait for a question and answer it."""
-        self.see(question)
-        self.type(line)
-
-    def answer_hidden(self, question: str, secret: str) -> None:
-        """Wait for a question whose answer is not shown."""
-        self.see(question)
-        self._child.waitnoecho()
-        self.type(secret)
 
     def press_control_c(self) -> None:
         """Press Ctrl-C."""
@@ -92,13 +125,21 @@ class Terminal:
         self._child.wait()
 
     def hang_up(self) -> None:
-        """Close the terminal."""
-        self._child.close(force=False)
+        """Close the terminal, and wait until the command has ended."""
+        self._child.ptyproc.fileobj.close()  # pexpect's own `close` gives it a tenth of a second
+        self._child.wait()
 
     def end(self) -> int:
         """Wait for the end of the command; return its exit status, or the negative number of the signal that ended it."""
         self._child.expect(pexpect.EOF)
         self._parts.append(self._child.before)
         self.echoes = self._child.getecho()
+        self._child.wait()
         self._child.close()
         return -self._child.signalstatus if self._child.signalstatus else self._child.exitstatus or 0
+
+    def close(self) -> None:
+        """Kill the command if it still runs, and release the terminal."""
+        if self._child.isalive():
+            self.kill()
+        self._child.close()

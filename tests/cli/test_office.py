@@ -1,0 +1,132 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The office's plain commands: what each stores and prints, and that an interrupted one can be run again."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections import Counter
+from itertools import count
+from pathlib import Path
+
+import pytest
+import time_machine
+
+from evote import files
+from evote.board.record_folder import RecordFolder
+from evote.manifest import roll_digest
+from evote.manifest.draft import read_draft
+from support.honest_server import ROLL
+from support.simulator import OPENS
+
+from .conftest import contents, run, succeed
+
+
+def test_a_new_election_is_a_rehearsal_that_opens_on_the_hour_a_day_later(tmp_path) -> None:
+    with time_machine.travel(OPENS + 1800, tick=False):
+        succeed("new", tmp_path / "e", "--template", "small")
+    draft = read_draft(tmp_path / "e")
+    assert (draft.mode, draft.timetable.opens, len(draft.contests)) == ("TEST", OPENS + 86_400, 1)
+    assert (
+        run("new", tmp_path / "f", "--from", tmp_path / "e", "--second-round", tmp_path / "e").exit_code == 2
+    )
+    assert not (tmp_path / "f").exists()
+
+
+def test_the_roll_goes_to_the_store_that_was_named(tmp_path) -> None:
+    folder, register, box = tmp_path / "e", tmp_path / "register.db", tmp_path / "box.db"
+    succeed("new", folder, "--template", "small")
+    same = run("stores", folder, "--register", f"sqlite:///{box}", "--box", f"sqlite:///{box}")
+    assert (same.exit_code, "[BOX-2]" in same.stderr) == (1, True)
+    said = succeed("stores", folder, "--register", f"sqlite:///{register}")
+    assert "Register: a separate database.\nBox:      private/box.db.\n" in said
+    (tmp_path / "roll.csv").write_text("voter_id,name\nv0,Ada Martin\n")
+    succeed("roll", "import", folder, tmp_path / "roll.csv")
+    assert "Ada Martin" in contents(tmp_path)["register.db"]
+    assert not (folder / "private" / "register.db").exists()
+
+
+def test_the_stores_of_a_sealed_election_stay(at, tmp_path) -> None:
+    refused = run("stores", at("sealed"), "--box", f"sqlite:///{tmp_path / 'box.db'}")
+    assert (refused.exit_code, "[ACT-1]" in refused.stderr) == (1, True)
+    assert not (tmp_path / "box.db").exists()
+
+
+def test_the_roll_that_is_shown_is_the_sealed_one_until_another_is_imported(at, tmp_path) -> None:
+    folder = at("sealed")
+    sealed = roll_digest(RecordFolder(folder / "record").election().manifest.roll).hex()
+    shown = json.loads(succeed("roll", "show", folder, "--json"))
+    assert shown["digest"] == sealed
+    assert [(one["unit"], one["voters"], one["weight"]) for one in shown["units"]] == [
+        ("one-all", 3, 3), ("two-x", 2, 2), ("two-y", 2, 4),
+    ]  # fmt: skip
+    said = succeed("roll", "show", folder)
+    assert "two-y: 2 voters, total weight 4\n" in said
+    assert sealed in "".join(said.split())
+    (tmp_path / "roll.csv").write_text(ROLL + "eve,Eve,one\n")
+    said = succeed("roll", "import", folder, tmp_path / "roll.csv")
+    assert "5 voters imported, 8 ballots to cast." in said
+    assert "differs from the sealed one" in said
+    assert json.loads(succeed("roll", "show", folder, "--json"))["digest"] != sealed
+
+
+def test_a_profession_de_foi_is_copied_and_its_digest_kept(at, tmp_path) -> None:
+    folder, file = at("ready"), tmp_path / "statement.txt"
+    file.write_bytes(b"Vote for us.")
+    digest = hashlib.sha256(b"Vote for us.").digest()
+    assert digest.hex() in "".join(succeed("lists", "profession", folder, "one", "b", file).split())
+    bound = read_draft(folder).contest("one").lists[1].profession
+    assert (bound.digest, (folder / "professions" / bound.file).read_bytes()) == (digest, b"Vote for us.")
+    assert run("lists", "profession", folder, "one", "z", file).exit_code == 1
+
+
+def test_integrity_exits_with_1_once_the_record_is_damaged(at) -> None:
+    folder = at("voted")
+    assert succeed("integrity", folder, "--reason", "at noon") == "No problems found.\n"
+    assert "at noon" in succeed("events", folder)
+    (folder / "record" / "drill.json").write_bytes(b"{}")
+    found = run("integrity", folder, "--json")
+    assert found.exit_code == 1
+    assert "record-wrong" in {one["kind"] for one in json.loads(found.stdout)["alerts"]}
+
+
+def test_an_early_closing_is_confirmed_at_a_terminal(at, terminal) -> None:
+    folder = at("voted")
+    for answer, status in (("no", 1), ("yes", 0)):
+        person = terminal(folder, "close", ".")
+        person.answer("Close the vote for good? (yes/no)", answer)
+        assert person.end() == status
+        assert (folder / "record" / "close.json").exists() == (answer == "yes")
+
+
+@pytest.mark.parametrize("place", [1, 3])
+@pytest.mark.parametrize(
+    ("stage", "command", "until"),
+    [
+        ("ready", "seal", "sealed"),
+        ("voted", "amend apply", "open"),
+        ("voted", "close", "closed"),
+        ("closed", "tally start", "closed"),
+        ("quorum", "tally finish", "end"),
+    ],
+)
+def test_a_command_that_is_interrupted_at_a_write_is_run_again(
+    at, monkeypatch, stage, command, until, place
+) -> None:
+    """A sample in this process; the tiers `resilience` and `exhaustive` kill real processes."""
+    folder, create, written = at(stage), files.create_file, count(1)
+    if command == "amend apply":
+        succeed("suspend", folder, "--reason", "alarm")
+
+    def interrupted(path: Path, data: bytes, *, mode: int) -> None:
+        if next(written) == place:
+            raise KeyboardInterrupt
+        create(path, data, mode=mode)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(files, "create_file", interrupted)
+        assert run(*command.split(), folder).exit_code == 3
+    succeed(*command.split(), folder)
+    succeed("verify", folder / "record", "--until", until)
+    noted = Counter(row["operation"] for row in json.loads(succeed("events", folder, "--json"))["events"])
+    assert set(noted.values()) == {1}
