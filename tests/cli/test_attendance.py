@@ -3,14 +3,21 @@
 
 from __future__ import annotations
 
+import csv
+import hmac
 import json
 import re
 import stat
+from base64 import urlsafe_b64decode
 from pathlib import Path
 
 import pytest
 
+from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
+from evote.box.premises import Premises
+from evote.crypto.merkle import leaf_hash, root_of
+from evote.crypto.transcript import framed_digest
 from support.honest_server import ROLL, encrypt
 
 from .conftest import contents, run, succeed
@@ -130,6 +137,23 @@ def test_the_list_is_secret_and_opens_the_closing(at) -> None:
     out.write_text(honest.replace(",Ada,", ",Ida,"))
     succeed(*arguments)
     refused("ATT-10", *arguments, "--roll", roll)
+
+
+def test_the_list_holds_the_salts_and_entries_of_the_specification(at) -> None:
+    """ATT-1, ATT-2"""
+    folder = at("sealed")
+    with Premises.enter(folder) as premises:
+        roll_salt = premises.register.roll_salt()
+    entries = []
+    for line in csv.DictReader(export(folder)[0].read_text(encoding="utf-8-sig").splitlines()):
+        voter, salt = line["voter_id"].encode(), urlsafe_b64decode(line["salt"] + "=")
+        message = framed_digest("evote/v1/voter-salt", (line["contest"].encode(), voter))
+        assert salt == hmac.digest(roll_salt, message, "sha256")
+        if line["section"] == "y":
+            weight = int(line["weight"]).to_bytes(8, "big")
+            entries.append(framed_digest("evote/v1/roll-entry", (b"two-y", voter, b"y", weight, salt)))
+    sealed = RecordFolder(folder / "record").election().manifest.roll[-1]
+    assert (sealed.unit, sealed.root) == ("two-y", root_of([leaf_hash(one) for one in sorted(entries)]))
 
 
 def test_before_the_opening_the_list_is_checked_against_the_seal(at) -> None:

@@ -34,6 +34,7 @@ def test_json_has_every_figure_with_its_ratio() -> None:
     assert min(found["table"].values()) > 0
 
 
+@pytest.mark.e2e
 def test_batches_of_100_and_1000_are_measured_by_default() -> None:
     figures = json.loads(succeed(*SMALL, "--json"))["figures"]
     assert set(figures) == SINGLE | {"verify_batch_100", "verify_batch_1000"}

@@ -75,7 +75,7 @@ def test_a_profession_de_foi_is_copied_and_its_digest_kept(at, tmp_path) -> None
     file.write_bytes(b"Vote for us.")
     digest = hashlib.sha256(b"Vote for us.").digest()
     assert digest.hex() in "".join(succeed("lists", "profession", folder, "one", "b", file).split())
-    bound = read_draft(folder).contest("one").lists[1].profession
+    (bound,) = read_draft(folder).contest("one").lists[1].professions
     assert (bound.digest, (folder / "professions" / bound.file).read_bytes()) == (digest, b"Vote for us.")
     assert run("lists", "profession", folder, "one", "z", file).exit_code == 1
 
@@ -99,7 +99,6 @@ def test_an_early_closing_is_confirmed_at_a_terminal(at, terminal) -> None:
         assert (folder / "record" / "close.json").exists() == (answer == "yes")
 
 
-@pytest.mark.parametrize("place", [1, 3])
 @pytest.mark.parametrize(
     ("stage", "command", "until"),
     [
@@ -110,8 +109,8 @@ def test_an_early_closing_is_confirmed_at_a_terminal(at, terminal) -> None:
         ("quorum", "tally finish", "end"),
     ],
 )
-def test_a_command_that_is_interrupted_at_a_write_is_run_again(
-    at, monkeypatch, stage, command, until, place
+def test_a_command_that_is_interrupted_at_its_third_write_is_run_again(
+    at, monkeypatch, stage, command, until
 ) -> None:
     """A sample in this process; the tiers `resilience` and `exhaustive` kill real processes."""
     folder, create, written = at(stage), files.create_file, count(1)
@@ -119,7 +118,7 @@ def test_a_command_that_is_interrupted_at_a_write_is_run_again(
         succeed("suspend", folder, "--reason", "alarm")
 
     def interrupted(path: Path, data: bytes, *, mode: int) -> None:
-        if next(written) == place:
+        if next(written) == 3:
             raise KeyboardInterrupt
         create(path, data, mode=mode)
 

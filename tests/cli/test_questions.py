@@ -13,16 +13,19 @@ from unittest.mock import Mock
 
 import pytest
 
+from evote import Office
 from evote.encoding import canonical_json
+from evote.files import write_durably
 from evote.manifest.draft import read_draft, write_draft
 from evote.manifest.kinds import KINDS
 from evote.manifest.template import bureau_policy
 from evote.office.setup import voter_ids
-from evote.trial.bureau import hold_ceremony, hold_tally
+from evote.tally.session import Outcome
 from support.second_verifier import SECOND
 from support.shared import built_once
+from support.simulator import LAWFUL, dealt
 
-from .conftest import run, succeed
+from .conftest import run, share_options, succeed, write_shares
 
 LISTS = """scrutin;liste;candidat;naissance
 titulaires;Nord;Ada;1960-01-01
@@ -44,6 +47,21 @@ def prepared(folder: Path, template: str, roll: str) -> Path:
 def vote(folder: Path, contest: str, choices: list[str]) -> None:
     for voter, choice in enumerate(choices):
         succeed("vote", folder, "--voter", f"v{voter}", "--contest", contest, "--choice", choice)
+
+
+def hold_ceremony(folder: Path) -> None:
+    """Give a folder the key that all tests share."""
+    deal, _, drill = dealt()
+    write_durably(folder / "ceremony" / "keys.json", deal.record.to_bytes())
+    write_durably(folder / "ceremony" / "drill.json", drill.to_bytes())
+    write_shares(folder)
+
+
+def hold_tally(folder: Path) -> Outcome:
+    succeed("tally", "start", folder)
+    for trustee in LAWFUL:
+        succeed("tally", "decrypt", folder, *share_options(folder, trustee))
+    return Office.open(folder).count()
 
 
 def opened(folder: Path) -> str:
@@ -113,8 +131,12 @@ def test_results_for_programs(council: Path) -> None:
     ]
 
 
-def test_both_verifiers_accept_it(council: Path) -> None:
+def test_the_verifier_accepts_it(council: Path) -> None:
     assert succeed("verify", council / "record").rstrip().endswith("VERIFIED")
+
+
+@pytest.mark.e2e
+def test_the_second_verifier_accepts_it(council: Path) -> None:
     assert second_accepts(council)
 
 
@@ -222,7 +244,10 @@ def test_people_who_stand_alone_need_no_list(tmp_path: Path) -> None:
     assert (first.id, first.name, first.candidates[0].name) == ("emile-zola", "Émile Zola", "Émile Zola")
 
 
-def test_a_tie_between_names_is_drawn_and_the_elected_do_not_stand_again(tmp_path: Path) -> None:
+@pytest.mark.parametrize("second_verifier", [False, pytest.param(True, marks=pytest.mark.e2e)])
+def test_a_tie_between_names_is_drawn_and_the_elected_do_not_stand_again(
+    tmp_path: Path, second_verifier: bool
+) -> None:
     folder = prepared(
         tmp_path / "e", "association", "voter_id,name\n" + "".join(f"v{n},V {n}\n" for n in range(4))
     )
@@ -253,7 +278,7 @@ def test_a_tie_between_names_is_drawn_and_the_elected_do_not_stand_again(tmp_pat
     assert "Tied for the last seats: 2. Olivier Klein, 4. Farid Vidal. Lots were drawn" in text_of(
         tmp_path / "minutes-en.html"
     )
-    assert second_accepts(folder)
+    assert not second_verifier or second_accepts(folder)
     assert "DOC-9" in run("results", folder, "--cerfa").output
     succeed("new", tmp_path / "second", "--second-round", folder)
     (again,) = read_draft(tmp_path / "second").questions.values()
@@ -265,7 +290,9 @@ def test_a_tie_between_names_is_drawn_and_the_elected_do_not_stand_again(tmp_pat
     )
 
 
-@pytest.mark.parametrize("template", sorted(KINDS))
+@pytest.mark.parametrize(
+    "template", [pytest.param(one, marks=() if one == "order" else pytest.mark.e2e) for one in sorted(KINDS)]
+)
 def test_a_template_is_held_from_beginning_to_end(tmp_path: Path, template: str) -> None:
     said = succeed("demo", tmp_path / "e", "--template", template, "--parameters", "toy-512", "--voters", 8)
     assert re.search(r"counts? match(es)? what the synthetic voters chose", said)

@@ -157,6 +157,7 @@ def test_the_replayed_election_has_the_contests_of_2024_and_other_hours() -> Non
     )
 
 
+@pytest.mark.e2e
 def test_the_replay_of_2024_scaled_down(tmp_path: Path) -> None:
     said = succeed(
         "demo", "--replay", "cspm-2024", tmp_path / "election",
@@ -179,11 +180,12 @@ def test_other_seats_than_the_proclaimed_ones_fail(tmp_path: Path, monkeypatch: 
     monkeypatch.setattr("evote.cli.demo.COLLEGES", (replace(first, proclaimed=(2, 3, 0, 0, 0)), *rest))
     result = run(
         "demo", "--replay", "cspm-2024", tmp_path / "election",
-        "--voters", 60, "--parameters", "toy-512", "--workers", 1,
+        "--voters", 60, "--parameters", "toy-512", "--seed", 1, "--workers", 1,
     )  # fmt: skip
     assert result.exit_code == 1
     assert "cspm-1: NOT as proclaimed in 2024 (aph-amuf-cfdt 2, cmh-inph-snam 3)." in result.stdout
     assert "cspm-2: as proclaimed" in result.stdout
+    verify_replay(tmp_path / "election", plan_for(60))
 
 
 @pytest.mark.e2e
@@ -213,6 +215,7 @@ def test_the_plain_demonstration(tmp_path: Path) -> None:
     assert "already holds an election" in again.stderr
 
 
+@pytest.mark.e2e
 def test_a_demonstration_with_one_voter(tmp_path: Path) -> None:
     assert "\nVERIFIED\n" in succeed("demo", tmp_path / "one", "--voters", 1, "--parameters", "toy-512")
 

@@ -9,6 +9,7 @@ import random
 import re
 import zipfile
 from datetime import date
+from itertools import islice
 from pathlib import Path
 
 import pytest
@@ -55,6 +56,9 @@ SPELLINGS = {
 }
 
 
+sampled = pytest.mark.parametrize("every", [7, pytest.param(1, marks=pytest.mark.e2e)])
+
+
 def lists(ages, last="Dan Dumas"):
     people = (
         ("a", "Unité", "Zoé Lefèvre"),
@@ -79,18 +83,20 @@ def ranks(folder: Path) -> list[int]:
     return [person.age_rank for one in read_draft(folder).contest("one").lists for person in one.candidates]
 
 
-def test_a_roll_reads_alike_however_it_was_saved(at) -> None:
+@sampled
+def test_a_roll_reads_alike_however_it_was_saved(at, every) -> None:
     folder, draft = at("ready"), present_draft()
     clean = import_roll(folder, as_csv([["Title"], [], *ROLL]).encode())
     assert [[one.id, one.name] for one in clean.entries] == [row[:2] for row in ROLL[1:]]
-    for how, data in saved(ROLL):
+    for how, data in islice(saved(ROLL), 0, None, every):
         assert parse_roll(data, draft) == clean, how
 
 
-def test_lists_read_alike_however_they_were_saved(at) -> None:
+@sampled
+def test_lists_read_alike_however_they_were_saved(at, every) -> None:
     folder, rows = at("ready"), lists(map(str, BORN))
     clean = import_lists(folder, as_csv(rows).encode())
-    for how, data in saved(rows):
+    for how, data in islice(saved(rows), 0, None, every):
         assert import_lists(folder, data) == clean, how
 
 

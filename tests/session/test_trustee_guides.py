@@ -127,6 +127,7 @@ class Table:
         succeed("close", self.office)
 
 
+@pytest.mark.e2e
 def test_the_trustees_guide_is_run_as_printed(tmp_path, monkeypatch) -> None:
     table = Table(tmp_path, monkeypatch)
     for who, words in commands(DOCS / "how-to" / "trustee.md"):

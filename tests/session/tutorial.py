@@ -169,7 +169,8 @@ def _failing_power() -> Iterator[None]:
 
     def failing(path: Path, data: bytes, *, mode: int) -> None:
         if b'"type":"evote/share"' in data and next(shares) == 8:
-            create(path, data[: len(data) // 2], mode=mode)
+            left = path.with_name(re.sub("[0-9a-f]{16}", "0" * 16, path.name))  # `path` itself is cleaned up
+            create(left, data[: len(data) // 2], mode=mode)
             raise Killed
         create(path, data, mode=mode)
 

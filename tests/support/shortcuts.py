@@ -13,6 +13,7 @@ import pytest
 from evote import software
 from evote.board import record_folder
 from evote.box import locks
+from evote.keys import ceremony
 from evote.office import checklist, sealing
 from evote.verify import audit
 from evote.verify.claims import proposed
@@ -33,7 +34,7 @@ def computing_once() -> Iterator[None]:
         patch.setattr("httpx._transports.default.create_ssl_context", cache(httpx.create_ssl_context))
         for name in ("verify_key_record", "verify_drill"):
             remembering = lru_cache(64)(getattr(audit, name))
-            for module in (audit, checklist, proposed, sealing):
+            for module in (audit, ceremony, checklist, proposed, sealing):
                 patch.setattr(module, name, remembering)
         yield
 

@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`evote selftest` on a sample of its records; tests/records/test_hostile.py has all of them."""
+
+from __future__ import annotations
+
+import json
+import shutil
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from evote.cli.verifying import selftest
+
+from .conftest import run, succeed
+
+
+@pytest.fixture(scope="module")
+def unpacked(tmp_path_factory) -> tuple[Path, dict]:
+    folder = tmp_path_factory.mktemp("specimens")
+    return folder, {one.name: one for one in selftest.unpack(folder)}
+
+
+@pytest.fixture
+def use(unpacked, monkeypatch):
+    """Return a function that leaves the command some records, with changes to what it is told of them."""
+    source, specimens = unpacked
+
+    def using(*names: str, **changes: object) -> None:
+        def unpack(folder: Path) -> list:
+            for name in names:
+                shutil.copytree(source / name, folder / name)
+            return [replace(specimens[name], **changes) for name in names]
+
+        monkeypatch.setattr(selftest, "unpack", unpack)
+
+    return using
+
+
+def test_valid_and_forged_records_are_told_apart(use) -> None:
+    use("merged", "prime-power")
+    valid, forged, verdict = succeed("selftest").splitlines()
+    assert (valid[:14], valid.endswith("Verified.")) == ("ok     merged:", True)
+    assert (forged[:19], "Refused by " in forged) == ("ok     prime-power:", True)
+    assert verdict == "PASSED: all 2 records were judged correctly."
+
+
+@pytest.mark.parametrize("told", [{"right": True}, {"checks": ["SUM-3"]}], ids=["verdict", "reason"])
+def test_another_verdict_or_reason_fails(use, told) -> None:
+    use("prime-power", **told)
+    result = run("selftest", "--json")
+    assert (result.exit_code, json.loads(result.stdout)["passed"]) == (1, False)
