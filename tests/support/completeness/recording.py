@@ -65,9 +65,12 @@ def start() -> None:
     _record_commands()
     _record_routes()
     _label_buttons()
-    _record_names()
-    for kind in (EvoteError, Finding):
+    for kind in (
+        EvoteError,
+        Finding,
+    ):  # before the names: each subclass then keeps the constructor that it inherits
         _after(kind, "__init__", lambda _, made, *__, **___: used.add(f"rule {made.check}"))
+    _record_names()
 
 
 def _after(owner: type, name: str, note: Callable[..., object]) -> None:
