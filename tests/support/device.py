@@ -16,6 +16,7 @@ from evote.record.ballot import Slot
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
 from evote.record.reference import Receipt, Reference
+from support.waiting import DEADLINE
 
 
 class Device:
@@ -25,10 +26,19 @@ class Device:
         url: Where the web API is mounted, without the version.
         headers: Sign-in.
         cookies: Sign-in.
+        transport: By default a real connection.
     """
 
-    def __init__(self, url: str, headers: dict[str, str] | None = None, cookies: Any = None) -> None:
-        self.http = httpx.Client(base_url=f"{url}/v1", headers=headers, cookies=cookies, timeout=60)
+    def __init__(
+        self,
+        url: str,
+        headers: dict[str, str] | None = None,
+        cookies: Any = None,
+        transport: httpx.BaseTransport | None = None,
+    ) -> None:
+        self.http = httpx.Client(
+            base_url=f"{url}/v1", headers=headers, cookies=cookies, timeout=DEADLINE, transport=transport
+        )
 
     def __enter__(self) -> Self:
         return self

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A real server over a real election with toy keys, by the clock on the wall."""
+"""The web API over an election with toy keys, in this process or behind a real server."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ import threading
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -19,8 +20,10 @@ from evote.box import BallotBox
 from evote.manifest import Draft, Publication, Timetable
 from evote.web import BureauOnly, NotSignedIn, create_app
 from support import honest_server as office
+from support.asgi import AsgiTransport
 from support.device import Device
 from support.ports import listening_socket
+from support.waiting import DEADLINE, wait_until
 
 HOST = "vote.example.org"
 EXAMPLES = Path(__file__).parents[2] / "examples"
@@ -34,7 +37,11 @@ CODES = {  # users of the examples
 
 def current_plan(audience: str = "bureau", *, opened: int = 60) -> Draft:
     """Return a plan whose vote is open by the clock on the wall; published once, in the past."""
-    opens = int(time.time()) - opened
+    return plan_from(int(time.time()) - opened, audience)
+
+
+def plan_from(opens: int, audience: str) -> Draft:
+    """Return a plan whose vote lasts two hours, with one publication after the first."""
     return office.two_contests(
         timetable=Timetable.make(opens=opens, closes=opens + 7200, grace_ends=opens + 8400),
         publication=Publication.make(times=(opens + 3600,), audience=audience, delay=600),
@@ -63,7 +70,7 @@ def make_app(folder: Path, box: BallotBox, **options: object) -> FastAPI:
         "bureau": bureau,
         "host": HOST,
         "record": folder / "record",
-        "body_seconds": 5.0,
+        "body_seconds": DEADLINE,
     }
     return create_app(box, **{**fields, **options})
 
@@ -77,24 +84,25 @@ def serve(app: object, **options: object) -> Iterator[str]:
     thread = threading.Thread(target=server.run, kwargs={"sockets": [listener]})
     thread.start()
     try:
-        while not server.started:
-            assert thread.is_alive()
-            time.sleep(0.01)
+        wait_until(lambda: server.started or not thread.is_alive(), "the server to start")
+        assert server.started
         yield f"http://127.0.0.1:{port}"
     finally:
         server.should_exit = True
-        thread.join(60)
+        thread.join(DEADLINE)
         listener.close()
 
 
+@dataclass
 class Site:
-    """An election folder, its box, and the server over it."""
+    """An election folder, its box and the application over it, which is called in this process unless it has a `url`."""
 
-    def __init__(self, folder: Path, box: BallotBox, url: str, stack: ExitStack) -> None:
-        self.folder = folder
-        self.box = box
-        self.url = url
-        self._stack = stack
+    folder: Path
+    box: BallotBox
+    clock: office.Clock
+    app: FastAPI
+    url: str
+    _stack: ExitStack
 
     def device(self, voter: str = "") -> Device:
         return self._device({"Authorization": f"Bearer {voter}"} if voter else {})
@@ -103,12 +111,13 @@ class Site:
         return self._device({"Bureau": "garnier"})
 
     def _device(self, headers: dict[str, str]) -> Device:
-        return self._stack.enter_context(Device(self.url, headers))
+        transport = None if self.url else AsgiTransport(self.app)
+        return self._stack.enter_context(Device(self.url or f"http://{HOST}", headers, transport=transport))
 
 
 def connect(url: str) -> socket.socket:
     parts = urlsplit(url)
-    return socket.create_connection((parts.hostname, parts.port), timeout=60)
+    return socket.create_connection((parts.hostname, parts.port), timeout=DEADLINE)
 
 
 def head(method: str, path: str, *headers: str) -> bytes:

@@ -3,44 +3,48 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
+from itertools import count
 from pathlib import Path
 
 import pytest
 
 from evote.box import BallotBox
 from support import honest_server as office
-from support.website import Site, current_plan, make_app, serve
+from support.simulator import OPENS
+from support.website import Site, make_app, plan_from, serve
 
 
 @pytest.fixture(scope="session")
 def open_folders(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Path]:
     """Election folders in which the vote is open, by audience."""
     return {
-        audience: office.open_office(tmp_path_factory.mktemp(audience) / "election", current_plan(audience))
+        audience: office.open_office(
+            tmp_path_factory.mktemp(audience) / "election", plan_from(OPENS, audience)
+        )
         for audience in ("bureau", "public")
     }
 
 
 @pytest.fixture
-def site_of(tmp_path: Path, open_folders: dict[str, Path]) -> Iterator[Callable[..., Site]]:
-    """Return a maker of sites, each over a copy of an open election."""
+def site_of(
+    tmp_path: Path, open_folders: dict[str, Path], monkeypatch: pytest.MonkeyPatch
+) -> Iterator[Callable[..., Site]]:
+    """Return a maker of sites, each over a copy of an open election; with `served`, behind a real server."""
+    monkeypatch.setattr("evote.web.service._SECONDS_BETWEEN_LOOKS", 0)
+    monkeypatch.setattr(
+        "evote.box.stores.troubles._told", {}
+    )  # what another test has logged is not logged again
     with ExitStack() as stack:
-        count = iter(range(100))
+        numbers = count()
 
-        def make(
-            audience: str = "bureau",
-            *,
-            clock: Callable[[], float] = time.time,
-            access_log: bool = False,
-            **options: object,
-        ) -> Site:
-            folder = office.copy(open_folders[audience], tmp_path / f"site-{next(count)}")
-            box = stack.enter_context(BallotBox.open(folder, clock=clock))
-            url = stack.enter_context(serve(make_app(folder, box, **options), access_log=access_log))
-            return Site(folder, box, url, stack)
+        def make(audience: str = "bureau", *, served: bool = False, **options: object) -> Site:
+            folder = office.copy(open_folders[audience], tmp_path / f"site-{next(numbers)}")
+            box = stack.enter_context(BallotBox.open(folder, clock=(clock := office.Clock())))
+            app = make_app(folder, box, **options)
+            url = stack.enter_context(serve(app, access_log=False)) if served else ""
+            return Site(folder, box, clock, app, url, stack)
 
         yield make
 
@@ -48,3 +52,8 @@ def site_of(tmp_path: Path, open_folders: dict[str, Path]) -> Iterator[Callable[
 @pytest.fixture
 def site(site_of: Callable[..., Site]) -> Site:
     return site_of()
+
+
+@pytest.fixture
+def served_site(site_of: Callable[..., Site]) -> Site:
+    return site_of(served=True)

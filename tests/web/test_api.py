@@ -1,18 +1,23 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every path of the web API, over HTTP."""
+"""Every path of the web API (WEB-1), who may use it (WEB-4, WEB-5, WEB-9), and its errors (WEB-6)."""
 
 from __future__ import annotations
 
 import hashlib
 import threading
-import time
+from functools import partial
+from unittest.mock import Mock
 from urllib.parse import quote
 
 import httpx
+import pytest
 
+from evote.box import BallotBox
 from evote.crypto.notes import NoteKey, open_note
 from evote.encoding import encode_base64url
+from evote.errors import StorageError
 from evote.record.changes import HoursChange, ResumeChange, SuspendChange
+from evote.web import AnotherVoter, Hook, RequestRefused, verify_same_voter
 from support import honest_server as office
 from support.device import check_receipt
 
@@ -79,6 +84,23 @@ def test_a_voter_is_named_in_any_script(site_of) -> None:
         assert site.device().get("/voter", headers={"Evote-Voter": named}).status_code == status
 
 
+def test_a_hosts_own_view_can_check_for_whom_its_page_was_made() -> None:
+    verify_same_voter("Zoé", None)
+    verify_same_voter("Zoé", "Zo%C3%A9")
+    with pytest.raises(AnotherVoter) as caught:
+        verify_same_voter("Zoé", "Zoe")
+    assert isinstance(caught.value, RequestRefused)
+    assert caught.value.check == "WEB-9"
+
+
+def test_a_hook_may_be_any_callable_that_returns_an_awaitable(site_of) -> None:
+    async def look_up(voter: str) -> str:
+        return voter
+
+    hook: Hook = partial(lambda voter, _: look_up(voter), "dan")
+    assert site_of(authenticate=hook).device().get("/voter").json() == {"contests": {"two": "not voted"}}
+
+
 def test_device_files_are_those_of_the_record(site) -> None:
     for name in ("seal.json", "manifest.json", "keys.json"):
         answer = site.device().get(f"/{name}")
@@ -111,7 +133,7 @@ def test_who_comes_learns_that_a_contest_is_suspended(site) -> None:
     assert ada.get("/election").json()["suspended"] == []
 
     def amend(change) -> None:
-        office.amend(site.folder, change, time.time(), "a name is wrong")
+        office.amend(site.folder, change, site.clock.now, "a name is wrong")
 
     hours = site.box.public.timetable
     amend(HoursChange.make(closes=hours.closes + 600, grace_ends=hours.grace_ends + 600))
@@ -130,6 +152,7 @@ def test_who_comes_learns_that_a_contest_is_suspended(site) -> None:
 
 
 def test_every_answer_has_its_headers(site) -> None:
+    """WEB-7."""
     paths = ("/election", "/voter", "/nothing", "/turnout", "/record/nothing")
     for answer in [site.device("ada").get(path) for path in paths]:
         assert answer.headers["cache-control"] == "no-store"
@@ -187,6 +210,14 @@ def test_a_second_ballot_is_refused_and_the_first_one_gets_its_receipt_again(sit
     assert ada.cast(first) == receipt
 
 
+def test_anybody_with_a_cast_ballot_gets_its_receipt_again(site) -> None:
+    ada, nobody = site.device("ada"), site.device()
+    ballot = ada.encrypt("one", "a")
+    assert nobody.post("/receipt", ballot.to_bytes()).status_code == 404
+    assert site.box.turnout()["one"] == 0
+    assert ada.cast(ballot) == check_receipt(ballot, nobody.post("/receipt", ballot.to_bytes()))
+
+
 def test_a_ballot_that_breaks_a_rule_is_refused(site) -> None:
     ada, bea = site.device("ada"), site.device("bea")
     good = ada.encrypt("one", "a")
@@ -230,13 +261,11 @@ def test_a_request_that_is_not_understood_is_refused(site) -> None:
     assert refusal(ada.http.put("/ballot")) == (405, "MethodNotAllowed", "WEB-1")
 
 
-def test_outside_the_hours_nothing_is_cast(site_of) -> None:
-    clock = office.Clock(time.time())
-    site = site_of(clock=clock)
+def test_outside_the_hours_nothing_is_cast(site) -> None:
     ada = site.device("ada")
     ballot = ada.encrypt("one")
     grace = site.box.public.manifest.timetable.closes
-    clock.now = grace
+    site.clock.now = grace
     assert ada.get("/election").json()["phase"] == "grace"
     bea = site.device("bea")
     assert refusal(bea.post("/ballot", bea.encrypt("one").to_bytes())) == (403, "NotOpen", "BOX-8")
@@ -259,9 +288,8 @@ def test_an_attendance_proof_is_the_registers_note(site) -> None:
 
 
 def test_turnout_is_for_the_bureau_until_the_vote_is_closed(site_of) -> None:
-    clock = office.Clock(time.time())
     for audience in ("bureau", "public"):  # the audience of the log, not of the counters
-        site = site_of(audience, clock=clock)
+        site = site_of(audience)
         for voter in ("ada", "bea"):
             device = site.device(voter)
             device.cast(device.encrypt("one"))
@@ -270,10 +298,9 @@ def test_turnout_is_for_the_bureau_until_the_vote_is_closed(site_of) -> None:
         one, two = site.bureau().get("/turnout").json()["contests"]
         assert (one["contest"], one["registered"], one["voted"], two["voted"]) == ("one", 3, 2, 0)
         assert [hour["voted"] for hour in one["hours"]] == [2]
-        clock.now = site.box.public.manifest.timetable.closes
+        site.clock.now = site.box.public.manifest.timetable.closes
         site.box.close_vote()
         assert site.device().get("/turnout").json()["contests"][0]["voted"] == 2
-        clock.now = time.time()
 
 
 def test_without_a_hook_nobody_is_of_the_bureau(site_of) -> None:
@@ -293,8 +320,20 @@ def test_a_damaged_log_is_no_verdict(site) -> None:
     assert str(site.folder) not in answer.text
 
 
-def test_while_the_log_is_written_nothing_wrong_is_said(site) -> None:
+@pytest.mark.parametrize(("failures", "status"), [(3, 200), (4, 503)])
+def test_a_look_up_in_the_log_is_tried_four_times(site, monkeypatch, failures, status) -> None:
+    ada = site.device("ada")
+    receipt = ada.cast(ada.encrypt("one"))
+    verdict = site.box.check_reference(str(receipt.reference))
+    outcomes = [*[StorageError("The log is being written.")] * failures, verdict]
+    monkeypatch.setattr(BallotBox, "check_reference", Mock(side_effect=outcomes))
+    assert ada.post("/reference", {"reference": str(receipt.reference)}).status_code == status
+
+
+@pytest.mark.resilience
+def test_while_the_log_is_written_nothing_wrong_is_said(site_of) -> None:
     """Readers and the writer share no lock: a reader that meets both looks again, or says that it cannot answer."""
+    site = site_of(served=True)
     devices = [site.device(voter) for voter in ("ada", "bea", "cyd")]
     receipts = [devices[0].cast(devices[0].encrypt("one"))]
     over = threading.Event()

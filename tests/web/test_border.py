@@ -1,49 +1,76 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Hostile requests: too long, too slow, too deep, from everywhere at once. Bounded, and never a traceback."""
+"""Hostile requests: too long, too slow, too deep. Bounded, and never a traceback."""
 
 from __future__ import annotations
 
 import json
-import threading
-import time
-from concurrent.futures import ThreadPoolExecutor
 
+import anyio
 import pytest
 
-from evote.box.stores import troubles
 from evote.record.ballot import Ballot
 from support.device import check_receipt
-from support.website import connect, head, read_all
+from web.raw import RawRequest
 
-TEN_MEGABYTES = 10 << 20
 SMALL_BODY = 4096
+LIMITS = [
+    ("POST", "/v1/ballot", Ballot.max_bytes),
+    ("POST", "/v1/receipt", Ballot.max_bytes),
+    ("POST", "/v1/reference", SMALL_BODY),
+    ("GET", "/v1/election", SMALL_BODY),
+]
+SERVED = [False, pytest.param(True, marks=pytest.mark.e2e)]  # a server has a log of its own
 
 
-def is_well(site) -> bool:
-    ada = site.device("ada")
-    return ada.get("/voter").status_code == 200
+def refusal(answer) -> tuple[int, str, str]:
+    return answer.status_code, answer.json()["error"], answer.json()["check"]
 
 
-@pytest.mark.parametrize("path", ["/v1/ballot", "/v1/receipt", "/v1/slot", "/v1/reference", "/v1/election"])
-def test_a_body_that_declares_ten_megabytes_is_refused_before_it_is_sent(site, path) -> None:
-    method = "GET" if path == "/v1/election" else "POST"
-    with connect(site.url) as connection:
-        connection.sendall(head(method, path, f"Content-Length: {TEN_MEGABYTES}"))
-        answer = read_all(connection)
-    assert answer.startswith(b"HTTP/1.1 413 ")
-    assert b'"error":"BodyTooLarge","check":"WEB-2"' in answer
-    assert is_well(site)
+@pytest.mark.parametrize(("method", "path", "limit"), LIMITS)
+def test_a_body_that_declares_too_much_is_refused_unread(site, method, path, limit) -> None:
+    request = RawRequest(method, path, [b" "], end="stalls", length=limit + 1)
+    assert refusal(request.send_to(site.app)) == (413, "BodyTooLarge", "WEB-2")
+    assert request.unread == [b" "]
 
 
-@pytest.mark.parametrize(("path", "limit"), [("/v1/ballot", Ballot.max_bytes), ("/v1/slot", SMALL_BODY)])
-def test_a_body_that_declares_nothing_is_cut_at_its_limit(site, path, limit) -> None:
-    with connect(site.url) as connection:
-        connection.sendall(head("POST", path, "Transfer-Encoding: chunked"))
-        connection.sendall(b"%x\r\n" % limit + b" " * limit + b"\r\n")  # as much as it may be
-        connection.sendall(b"1\r\n \r\n")  # and one byte more; the end never comes
-        answer = read_all(connection)
-    assert answer.startswith(b"HTTP/1.1 413 ")
-    assert is_well(site)
+@pytest.mark.parametrize(("method", "path", "limit"), LIMITS)
+def test_a_body_that_declares_nothing_is_read_no_further_than_its_limit(site, method, path, limit) -> None:
+    request = RawRequest(method, path, [b" " * limit, b" ", b"rest"], end="stalls")
+    assert refusal(request.send_to(site.app)) == (413, "BodyTooLarge", "WEB-2")
+    assert request.unread == [b"rest"]
+
+
+def test_a_ballot_in_several_chunks_is_cast(site) -> None:
+    ballot = site.device("ada").encrypt("one")
+    data = ballot.to_bytes()
+    check_receipt(ballot, RawRequest("POST", "/v1/ballot", [data[:10], data[10:]]).send_to(site.app))
+
+
+def test_a_body_that_never_ends_is_refused(site_of) -> None:
+    request = RawRequest("POST", "/v1/ballot", [b" "], end="stalls")
+    assert refusal(request.send_to(site_of(body_seconds=0).app)) == (408, "BodyTooSlow", "WEB-3")
+
+
+def test_a_client_that_leaves_before_its_body_ends_casts_nothing(site) -> None:
+    ballot = site.device("ada").encrypt("one").to_bytes()
+    assert RawRequest("POST", "/v1/ballot", [ballot], end="leaves").send_to(site.app) is None
+    assert site.box.turnout()["one"] == 0
+
+
+def test_stalled_clients_hold_no_thread(site_of) -> None:
+    site = site_of(threads=1)
+    ballot = site.device("ada").encrypt("one")
+
+    async def cast_beside_stalled_clients() -> None:
+        async with anyio.create_task_group() as group:
+            for _ in range(5):
+                request = RawRequest("POST", "/v1/ballot", [b" "], end="stalls")
+                group.start_soon(request.run, site.app)
+                await request.stalled.wait()
+            check_receipt(ballot, await RawRequest("POST", "/v1/ballot", [ballot.to_bytes()]).run(site.app))
+            group.cancel_scope.cancel()
+
+    anyio.run(cast_beside_stalled_clients)
 
 
 def test_a_body_of_the_greatest_size_is_read_and_one_byte_more_is_not(site) -> None:
@@ -52,14 +79,6 @@ def test_a_body_of_the_greatest_size_is_read_and_one_byte_more_is_not(site) -> N
     assert ada.post("/ballot", b" " * (Ballot.max_bytes + 1)).status_code == 413
     assert ada.post("/slot", b" " * SMALL_BODY).status_code == 400
     assert ada.post("/slot", b" " * (SMALL_BODY + 1)).status_code == 413
-
-
-def test_a_whole_upload_of_ten_megabytes_leaves_the_service_well(site) -> None:
-    ada = site.device("ada")
-    for path in ("/ballot", "/slot"):
-        answer = ada.post(path, b" " * TEN_MEGABYTES)  # answered, not cut off
-        assert (answer.status_code, answer.json()["check"]) == (413, "WEB-2")
-    assert is_well(site)
 
 
 @pytest.mark.parametrize("depth", [20, 300, 100_000])
@@ -80,88 +99,15 @@ def test_nested_json_is_refused(site, depth, left, right) -> None:
         assert (answer.status_code, answer.json()["check"]) == expected
 
 
-def test_a_slow_body_is_refused_within_the_deadline(site_of) -> None:
-    site = site_of(body_seconds=1.0)
-    with connect(site.url) as connection:
-        connection.sendall(head("POST", "/v1/ballot", "Content-Length: 1000"))
-        closed = threading.Event()
+@pytest.mark.parametrize("served", SERVED)
+def test_an_unforeseen_failure_shows_and_logs_nothing_of_it(site_of, served, caplog, capfd) -> None:
+    """WEB-7."""
 
-        def dribble() -> None:
-            while not closed.wait(0.05):
-                try:
-                    connection.sendall(b" ")
-                except OSError:
-                    return
-
-        drops = threading.Thread(target=dribble)
-        drops.start()
-        begun = time.monotonic()
-        answer = read_all(connection)
-        closed.set()
-        drops.join()
-    assert answer.startswith(b"HTTP/1.1 408 ")
-    assert b'"error":"BodyTooSlow","check":"WEB-3"' in answer
-    assert time.monotonic() - begun < 30  # 1000 bytes at this pace would take 50 s
-    assert is_well(site)
-
-
-def test_many_slow_clients_keep_nobody_waiting(site_of) -> None:
-    site = site_of(body_seconds=5.0, threads=2)
-    waiting = [connect(site.url) for _ in range(50)]
-    try:
-        for connection in waiting:
-            connection.sendall(head("POST", "/v1/ballot", "Content-Length: 1000") + b" ")
-        ada = site.device("ada")
-        ada.cast(ada.encrypt("one"))
-        for connection in waiting:
-            assert read_all(connection).startswith(b"HTTP/1.1 408 ")
-    finally:
-        for connection in waiting:
-            connection.close()
-
-
-def test_a_client_that_goes_away_leaves_the_service_well(site) -> None:
-    for _ in range(10):
-        with connect(site.url) as connection:
-            connection.sendall(head("POST", "/v1/ballot", "Content-Length: 1000") + b" ")
-    assert is_well(site)
-
-
-def test_of_two_casts_at_once_one_is_accepted(site_of) -> None:
-    site = site_of(threads=4)
-    for voter in ("ada", "bea", "cyd"):
-        devices = [site.device(voter) for _ in range(6)]
-        ballots = [device.encrypt("one", "ab"[place % 2]) for place, device in enumerate(devices)]
-        together = threading.Barrier(len(devices))
-
-        def cast(device, ballot, together=together):
-            together.wait()
-            return device.post("/ballot", ballot.to_bytes())
-
-        with ThreadPoolExecutor(len(devices)) as pool:
-            answers = list(pool.map(cast, devices, ballots))
-        accepted = [place for place, answer in enumerate(answers) if answer.status_code == 200]
-        assert len(accepted) == 1
-        check_receipt(ballots[accepted[0]], answers[accepted[0]])
-        assert {answer.json()["error"] for answer in answers if answer.status_code != 200} == {"AlreadyVoted"}
-    turnout = site.bureau().get("/turnout").json()["contests"]
-    assert turnout[0]["voted"] == 3
-
-
-def test_of_two_casts_of_one_ballot_at_once_both_get_the_receipt(site) -> None:
-    devices = [site.device("ada") for _ in range(4)]
-    ballot = devices[0].encrypt("one")
-    with ThreadPoolExecutor(4) as pool:
-        receipts = set(pool.map(lambda device: device.cast(ballot), devices))
-    assert len(receipts) == 1
-
-
-def test_an_unforeseen_failure_shows_and_logs_nothing_of_it(site_of, caplog, capfd) -> None:
     def authenticate(request):
         voter = "voter-of-this-test"
         raise RuntimeError(f"no such column for {voter}")
 
-    site = site_of(authenticate=authenticate)
+    site = site_of(served=served, authenticate=authenticate)
     answer = site.device("x").get("/voter")
     assert (answer.status_code, answer.json()["error"]) == (500, "ServiceFailed")
     assert answer.headers["x-content-type-options"] == "nosniff"
@@ -172,9 +118,11 @@ def test_an_unforeseen_failure_shows_and_logs_nothing_of_it(site_of, caplog, cap
         assert "Traceback" not in text
 
 
-def test_no_voter_and_no_ballot_gets_into_a_log(site_of, caplog, capfd) -> None:
+@pytest.mark.parametrize("served", SERVED)
+def test_no_voter_and_no_ballot_gets_into_a_log(site_of, served, caplog, capfd) -> None:
+    """WEB-7."""
     caplog.set_level("DEBUG")
-    site = site_of(access_log=False)
+    site = site_of(served=served)
     ada = site.device("ada")
     ballot = ada.encrypt("one", "a")
     receipt = ada.cast(ballot)
@@ -202,9 +150,7 @@ def test_no_voter_and_no_ballot_gets_into_a_log(site_of, caplog, capfd) -> None:
         assert secret not in said
 
 
-def test_who_runs_the_service_reads_once_why_nobody_can_vote(site_of, caplog, monkeypatch) -> None:
-    monkeypatch.setattr(troubles, "_told", {})
-    site = site_of()
+def test_who_runs_the_service_reads_once_why_nobody_can_vote(site, caplog) -> None:
     ada = site.device("ada")
     (site.folder / "private" / "register.db").write_bytes(b"no database\n" * 1000)
     for _ in range(5):

@@ -9,6 +9,8 @@ from pathlib import Path
 
 import pytest
 
+from support.waiting import DEADLINE
+
 CHECKS = (
     "not_a_server_error",
     "status_code_conformance",
@@ -29,9 +31,11 @@ def fuzz(site, folder: Path, *options: str, examples: int = 15) -> subprocess.Co
         "--seed", "4",
         "--continue-on-failure",
         "--no-color",
+        "--request-timeout", str(DEADLINE),
+        "--suppress-health-check", "too_slow",
     ]  # fmt: skip
     return subprocess.run(
-        [*command, *options], cwd=folder, capture_output=True, text=True, check=False, timeout=300
+        [*command, *options], cwd=folder, capture_output=True, text=True, check=False, timeout=DEADLINE
     )
 
 
@@ -39,17 +43,26 @@ def fuzz(site, folder: Path, *options: str, examples: int = 15) -> subprocess.Co
     ("phases", "examples"),
     [("examples,fuzzing", 2), pytest.param("examples,coverage,fuzzing", 15, marks=pytest.mark.exhaustive)],
 )
-def test_schemathesis_finds_no_server_error(site, tmp_path, phases, examples) -> None:
-    run = fuzz(site, tmp_path, "--phases", phases, examples=examples)
+@pytest.mark.e2e
+def test_schemathesis_finds_no_server_error(served_site, tmp_path, phases, examples) -> None:
+    run = fuzz(served_site, tmp_path, "--phases", phases, examples=examples)
     assert run.returncode == 0, run.stdout + run.stderr
     assert "Selected: 13/13" in run.stdout
 
 
+@pytest.mark.e2e
 def test_schemathesis_would_find_one(site_of, tmp_path) -> None:
     def fail(_: object) -> str:
         raise RuntimeError
 
-    run = fuzz(site_of(authenticate=fail), tmp_path, "--phases", "fuzzing", "--include-path", "/v1/voter")
+    run = fuzz(
+        site_of(served=True, authenticate=fail),
+        tmp_path,
+        "--phases",
+        "fuzzing",
+        "--include-path",
+        "/v1/voter",
+    )
     assert run.returncode == 1
     assert "Server error" in run.stdout
 

@@ -4,13 +4,15 @@
 from __future__ import annotations
 
 import shutil
-import time
 from pathlib import Path
+
+import pytest
 
 from evote.board.record_folder import RecordFolder
 from evote.verify import audit_record
-from support import honest_server as office
+from evote.web import files
 from support.website import connect, head, read_all
+from web.raw import RawRequest
 
 
 def published(site) -> None:
@@ -30,9 +32,7 @@ def of_the_sealing(name: str) -> bool:
     )
 
 
-def test_the_bureaus_record_is_the_bureaus_until_the_vote_is_closed(site_of) -> None:
-    clock = office.Clock(time.time())
-    site = site_of(clock=clock)
+def test_the_bureaus_record_is_the_bureaus_until_the_vote_is_closed(site) -> None:
     published(site)
     assert any(name.startswith("ballots/") for name in files_of(site))
     for name in files_of(site):
@@ -46,7 +46,7 @@ def test_the_bureaus_record_is_the_bureaus_until_the_vote_is_closed(site_of) -> 
             else:
                 assert (answer.status_code, answer.json()["check"]) == (403, "WEB-5")
                 assert bureau.headers["cache-control"] == "no-store"
-    clock.now = site.box.public.manifest.timetable.closes
+    site.clock.now = site.box.public.manifest.timetable.closes
     site.box.close_vote()
     for name in files_of(site):
         assert site.device().get(f"/record/{name}").content == (site.folder / "record" / name).read_bytes()
@@ -118,22 +118,34 @@ HOSTILE = [
 ]
 
 
-def test_no_other_name_leads_anywhere(site_of) -> None:
-    site = site_of("public")
+@pytest.mark.parametrize("served", [False, pytest.param(True, marks=pytest.mark.e2e)])
+def test_no_other_name_leads_anywhere(site_of, served) -> None:
+    site = site_of("public", served=served)
     (site.folder / "record" / ".checkpoint.0123456789abcdef.tmp").write_bytes(b"half a checkpoint")
-    assert fetch(site, "/v1/record/seal.json").startswith(b"HTTP/1.1 200 ")
+    assert fetch(site, "/v1/record/seal.json")[0] == 200
     for path in HOSTILE:
-        answer = fetch(site, path)
-        assert answer.split(b" ", 2)[1] in (b"400", b"404"), path
+        status, answer = fetch(site, path)
+        assert status in (400, 404), path
         assert b"PRIVATE" not in answer
         assert b"evote/seal" not in answer
 
 
-def fetch(site, path: str) -> bytes:
-    """Return the answer to a path that no library has tidied up."""
+def fetch(site, path: str) -> tuple[int, bytes]:
+    """Return status and answer for a path that no library has tidied up."""
+    if not site.url:
+        response = RawRequest("GET", path).send_to(site.app)
+        return response.status_code, response.content
     with connect(site.url) as connection:
         connection.sendall(head("GET", path, "Connection: close"))
-        return read_all(connection)
+        answer = read_all(connection)
+    return int(answer.split(b" ", 2)[1]), answer
+
+
+def test_a_file_is_closed_when_its_reader_leaves_before_the_first_byte(site, monkeypatch) -> None:
+    opened, open_plain = [], files.open_plain
+    monkeypatch.setattr(files, "open_plain", lambda path: opened.append(open_plain(path)) or opened[-1])
+    assert RawRequest("GET", "/v1/record/seal.json", reads_answer=False).send_to(site.app).content == b""
+    assert [one.closed for one in opened] == [True]
 
 
 def test_a_known_name_that_is_no_plain_file_is_not_there(site_of) -> None:

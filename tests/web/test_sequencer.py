@@ -1,87 +1,124 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Publication in the background: at the sealed time, through trouble, and no longer than the server runs."""
+"""Publication in the background (WEB-8): at the sealed time, through trouble, and no longer than the server runs."""
 
 from __future__ import annotations
 
 import threading
-import time
+from collections.abc import Iterator
+from contextlib import AbstractAsyncContextManager, contextmanager
+from queue import Queue
+from types import SimpleNamespace
 
 import anyio
+import pytest
+from anyio.from_thread import start_blocking_portal
 from fastapi import FastAPI
 
-from evote.box import BallotBox
 from evote.files import write_durably
-from evote.web import SILENT, publishing
-from support import honest_server as office
+from evote.web import SILENT, publishing, sequencer
+from support.asgi import AsgiTransport
 from support.device import Device
-from support.website import make_app, serve
+from support.waiting import DEADLINE, wait_until
+from support.website import HOST, serve
 
 
-def wait_for(what) -> None:
-    for _ in range(600):
-        if what():
-            return
-        time.sleep(0.05)
-    raise AssertionError("it never came")
+class Rounds:
+    """Takes the place of the sequencer's pause, so that a test starts each round and knows when it is over."""
+
+    def __init__(self) -> None:
+        self.pauses: Queue[float] = Queue()
+
+    async def sleep(self, seconds: float) -> None:
+        self._woken = anyio.Event()
+        self.pauses.put(seconds)
+        await self._woken.wait()
+
+    @contextmanager
+    def during(self, lifespan: AbstractAsyncContextManager) -> Iterator[None]:
+        with start_blocking_portal() as self._portal, self._portal.wrap_async_context_manager(lifespan):
+            yield
+
+    def wait(self) -> float:
+        """Wait until a round is over, and return the pause that follows it."""
+        return self.pauses.get(timeout=DEADLINE)
+
+    def hold_another(self) -> None:
+        self._portal.call(self._woken.set)
+        self.wait()
+
+
+@pytest.fixture
+def rounds(monkeypatch) -> Rounds:
+    made = Rounds()
+    monkeypatch.setattr(
+        sequencer, "anyio", SimpleNamespace(create_task_group=anyio.create_task_group, sleep=made.sleep)
+    )
+    return made
+
+
+def lifespan_of(app: FastAPI) -> AbstractAsyncContextManager:
+    return app.router.lifespan_context(app)
 
 
 def presence(device, receipt) -> str:
-    """Return the verdict, or nothing while the log is being written."""
-    answer = device.post("/reference", {"reference": str(receipt.reference)})
-    assert answer.status_code in (200, 503)
-    return answer.json().get("presence", "")
+    return device.post("/reference", {"reference": str(receipt.reference)}).json()["presence"]
 
 
-def test_it_publishes_what_is_due(open_folders, tmp_path) -> None:
-    clock = office.Clock(time.time())
-    folder = office.copy(open_folders["bureau"], tmp_path / "election")
-    with BallotBox.open(folder, clock=clock) as box:
-        ballot = office.encrypt(box, "ada", "one", "a")
-        receipt = box.cast("ada", ballot.to_bytes())
-        for sequencer in (False, True):
-            clock.now = box.public.manifest.publication.times[0]
-            with serve(make_app(folder, box, sequencer=sequencer)) as url, Device(url) as device:
-                if sequencer:
-                    wait_for(lambda device=device: presence(device, receipt) == "found")
-                else:
-                    time.sleep(0.3)
-                    assert presence(device, receipt) == "pending"
+def cast_until_due(site):
+    """Cast a ballot, and turn the clock to the time of its publication."""
+    ada = site.device("ada")
+    receipt = ada.cast(ada.encrypt("one", "a"))
+    site.clock.now = site.box.public.manifest.publication.times[0]
+    return receipt
 
 
-def test_a_host_publishes_in_its_own_lifespan_when_the_sealed_time_has_come(open_folders, tmp_path) -> None:
-    clock = office.Clock(time.time())
-    folder = office.copy(open_folders["bureau"], tmp_path / "election")
-    with BallotBox.open(folder, clock=clock) as box:
-        host = FastAPI(telemetry=SILENT, lifespan=lambda _: publishing(box, every=0.05))
-        host.mount("/vote", make_app(folder, box))
-        with serve(host) as url, Device(f"{url}/vote", {"Authorization": "Bearer ada"}) as ada:
-            receipt = ada.cast(ada.encrypt("one"))
-            time.sleep(0.3)
-            assert presence(ada, receipt) == "pending"
-            clock.now = box.public.manifest.publication.times[0]
-            wait_for(lambda: presence(ada, receipt) == "found")
+def test_it_publishes_what_is_due(site_of, rounds) -> None:
+    site = site_of(sequencer=True)
+    receipt = cast_until_due(site)
+    with rounds.during(lifespan_of(site.app)):
+        assert rounds.wait() == 10
+        assert presence(site.device(), receipt) == "found"
 
 
-def test_it_goes_on_through_trouble_and_says_so_once(open_folders, tmp_path, caplog) -> None:
-    clock = office.Clock(time.time())
-    folder = office.copy(open_folders["bureau"], tmp_path / "election")
-    key = folder / "private" / "log.key"
-    with BallotBox.open(folder, clock=clock) as box:
-        ballot = office.encrypt(box, "ada", "one", "a")
-        box.cast("ada", ballot.to_bytes())
-        whole = key.read_bytes()
-        clock.now = box.public.manifest.publication.times[0]
+def test_nothing_is_published_unless_it_is_asked_for(site) -> None:
+    receipt = cast_until_due(site)
 
-        async def run() -> None:
-            key.write_bytes(b"nothing\n")
-            async with publishing(box, every=0.02):
-                await anyio.to_thread.run_sync(wait_for, lambda: "Nothing could" in caplog.text)
-                await anyio.sleep(0.2)  # it tries again meanwhile
-                write_durably(key, whole, mode=0o600)
-                await anyio.to_thread.run_sync(wait_for, lambda: "is working again" in caplog.text)
+    async def count_new_tasks() -> int:
+        before = len(anyio.get_running_tasks())
+        async with lifespan_of(site.app):
+            return len(anyio.get_running_tasks()) - before
 
-        anyio.run(run)
-        assert box.find(ballot.code)
+    assert anyio.run(count_new_tasks) == 0
+    assert presence(site.device(), receipt) == "pending"
+
+
+def test_a_host_publishes_in_its_own_lifespan_when_the_sealed_time_has_come(site, rounds) -> None:
+    host = FastAPI(telemetry=SILENT, lifespan=lambda _: publishing(site.box, every=3))
+    host.mount("/vote", site.app)
+    due = site.box.public.manifest.publication.times[0]
+    with (
+        rounds.during(lifespan_of(host)),
+        Device(f"http://{HOST}/vote", {"Authorization": "Bearer ada"}, transport=AsgiTransport(host)) as ada,
+    ):
+        assert rounds.wait() == 3
+        receipt = ada.cast(ada.encrypt("one"))
+        for site.clock.now, expected in ((due - 1, "pending"), (due, "found")):
+            rounds.hold_another()
+            assert presence(ada, receipt) == expected
+
+
+def test_it_goes_on_through_trouble_and_says_so_once(site, rounds, caplog) -> None:
+    receipt = cast_until_due(site)
+    key = site.folder / "private" / "log.key"
+    whole = key.read_bytes()
+    key.write_bytes(b"nothing\n")
+    with rounds.during(publishing(site.box)):
+        rounds.wait()
+        rounds.hold_another()
+        write_durably(key, whole, mode=0o600)
+        rounds.hold_another()
+        rounds.hold_another()
+    assert site.box.find(receipt.code)
     said = [record.getMessage() for record in caplog.records if record.name == "evote.web"]
     assert len(said) == 2
     assert said[0].startswith("Nothing could be published: ")
@@ -89,10 +126,15 @@ def test_it_goes_on_through_trouble_and_says_so_once(open_folders, tmp_path, cap
     assert "ada" not in "".join(said)
 
 
-def test_it_ends_with_the_server(open_folders, tmp_path) -> None:
-    folder = office.copy(open_folders["bureau"], tmp_path / "election")
-    with BallotBox.open(folder) as box:
-        before = threading.active_count()
-        with serve(make_app(folder, box, sequencer=True)):
-            pass
-        wait_for(lambda: threading.active_count() <= before + 1)
+@pytest.mark.e2e
+def test_it_publishes_in_a_server_and_ends_with_it(site_of) -> None:
+    site = site_of(sequencer=True)
+    receipt = cast_until_due(site)
+    before = threading.active_count()
+    with serve(site.app) as url, Device(url) as device:
+        wait_until(
+            lambda: (
+                "found" in device.post("/reference", {"reference": str(receipt.reference)}).json().values()
+            )
+        )
+    wait_until(lambda: threading.active_count() <= before + 1)

@@ -9,13 +9,13 @@ from __future__ import annotations
 import hashlib
 import io
 import os
-from collections.abc import Iterator
 from functools import partial
 from typing import Annotated, Any, BinaryIO, Final
 
 from fastapi import APIRouter, Path
 from starlette.requests import Request
 from starlette.responses import Response, StreamingResponse
+from starlette.types import Receive, Scope, Send
 
 from evote.board.checkpoint import Checkpoint
 from evote.board.record_folder import RecordFolder
@@ -109,7 +109,7 @@ async def record_file(service: Here, request: Request, name: RecordName) -> Resp
     kind = "application/json" if name.endswith(".json") else "application/octet-stream"
     if name in (CHECKPOINT, layout.CLOSING_CHECKPOINT):
         kind = "text/plain; charset=utf-8"
-    return StreamingResponse(_chunks(file), media_type=kind, headers=headers)
+    return _OpenFileResponse(file, kind, headers)
 
 
 def _open(record: RecordFolder, name: str) -> tuple[BinaryIO, int]:
@@ -130,10 +130,16 @@ def _earlier_tile(record: RecordFolder, name: str) -> bytes:
     return b"" if wide == name else narrowed(record.bytes_of(wide, MAX_ENTRY_BUNDLE_BYTES), wide, name)
 
 
-def _chunks(file: BinaryIO) -> Iterator[bytes]:
-    with file:
-        while chunk := file.read(_CHUNK):
-            yield chunk
+class _OpenFileResponse(StreamingResponse):
+    """Streams an open file and closes it, even if the client leaves before the first byte."""
+
+    def __init__(self, file: BinaryIO, media_type: str, headers: dict[str, str]) -> None:
+        super().__init__(iter(partial(file.read, _CHUNK), b""), media_type=media_type, headers=headers)
+        self._file = file
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        with self._file:
+            await super().__call__(scope, receive, send)
 
 
 def _caching(name: str) -> str:
