@@ -6,15 +6,17 @@ from __future__ import annotations
 import shutil
 
 import pytest
+import time_machine
 
-from answers.course import STEPS, Step, hold, number_of, working_in
+from answers.course import NOW, STEPS, Step, hold, number_of, working_in
 from answers.sweep import computing_once
+from support.shared import built_once
 
 
 @pytest.fixture(scope="session")
 def course(tmp_path_factory):
-    with computing_once():
-        return hold(tmp_path_factory.mktemp("course"))
+    base = built_once(tmp_path_factory, "course", computing_once()(hold))
+    return [base / str(number) for number in range(len(STEPS))]
 
 
 @pytest.fixture
@@ -25,5 +27,5 @@ def before(course, tmp_path, monkeypatch, state_home):
         shutil.copytree(course[number_of(beginning, which)], ".", dirs_exist_ok=True)
         return STEPS[number_of(beginning, which)]
 
-    with working_in(tmp_path):
+    with working_in(tmp_path), time_machine.travel(NOW, tick=False):
         yield go

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import shlex
 import shutil
-import time
 from collections.abc import Callable, Iterator
 from contextlib import chdir, contextmanager
 from dataclasses import dataclass
@@ -16,6 +15,7 @@ from io import FileIO
 from pathlib import Path
 
 import pytest
+import time_machine
 from click.testing import CliRunner
 
 import evote
@@ -28,6 +28,7 @@ from evote.manifest.draft import read_draft, write_draft
 from evote.manifest.template import small
 from evote.sessions.circle import read_expected
 from support.circle import Attempt
+from support.seeding import seed_secrets
 from support.simulator import PROFESSION, contest, draft
 from support.witnesses import name_witnesses
 
@@ -55,9 +56,7 @@ class Step:
     at: int = NOW
 
     def run(self) -> Ending:
-        with pytest.MonkeyPatch.context() as patch:
-            patch.setattr(time, "time", lambda: self.at)
-            patch.setitem(evote.BallotBox.open.__func__.__kwdefaults__, "clock", time.time)
+        with time_machine.travel(self.at, tick=False):
             return self._call() if self.call else command(self.name)
 
     def _call(self) -> Ending:
@@ -164,7 +163,11 @@ def _people(step: str) -> list[Step]:
 def _hold_circles(_: Ending) -> None:
     """Make a key in the copy, without its first holder, and leave the openings of another attempt."""
     folder = Path("copy")
-    invitation = Invitation.of(read_draft(folder), absent=read_expected(folder), observers=["Ada"])
+    shutil.rmtree("away")
+    with pytest.MonkeyPatch.context() as patch:  # the search depends on the absent holder's keys too
+        seed_secrets("course", patch.setattr)
+        command(EXPECT)
+        invitation = Invitation.of(read_draft(folder), absent=read_expected(folder), observers=["Ada"])
     made = Attempt(invitation).run().seats[0].finished
     keep_deal(
         folder, made.keys, beside={"circle.json": made.circle.to_bytes(), "sent.json": made.sent.to_bytes()}
@@ -174,10 +177,11 @@ def _hold_circles(_: Ending) -> None:
 
 
 FIRST = HOLDERS[0]
+EXPECT = f"ceremony expect copy --as {FIRST} --out away --code-file {FIRST}.code"
 STEPS = [
     Step("new e --template small", then=_prepare),
     Step("new rehearsal --from e"),
-    Step(f"ceremony expect copy --as {FIRST} --out away --code-file {FIRST}.code", then=_hold_circles),
+    Step(EXPECT, then=_hold_circles),
     Step(f"ceremony fetch copy --expected away/mine.expected --code-file {FIRST}.code"),
     Step("ceremony open copy"),
     Step("stores rehearsal --register sqlite:///r.db --box sqlite:///b.db"),
@@ -282,17 +286,15 @@ STEPS = [
 ]
 
 
-def hold(base: Path) -> list[Path]:
-    """Hold the election; return the folder as it was before each step."""
+def hold(base: Path) -> None:
+    """Hold the election, and keep the folder as it was before each step under that step's number."""
     (base / "now").mkdir(parents=True)
-    before = []
     with working_in(base / "now"):
         for number, step in enumerate(STEPS):
-            before.append(shutil.copytree(".", base / str(number)))
+            shutil.copytree(".", base / str(number))
             ending = step.run()
             assert ending.status == step.status, (step.name, ending)
             step.then(ending)
-    return before
 
 
 def number_of(beginning: str, which: int = 0) -> int:

@@ -29,6 +29,7 @@ from benchmarks.filled import FilledBox
 from answers.course import command, working_in
 from answers.sweep import computing_once
 from cli.conftest import write_shares
+from support.waiting import DEADLINE
 
 PROGRAM = "from evote.__main__ import interrupts, main; interrupts.hold(); print(flush=True); main()"
 SENTENCE = "evote: Could not be checked or finished: Interrupted; run the command again to resume.\n"
@@ -43,10 +44,10 @@ def _run(line: str, after: float | None = None) -> tuple[int, str, str, float]:
         process.stdout.readline()
         start = time.monotonic()
         if after is not None:
-            time.sleep(after)
+            time.sleep(after)  # noqa: TID251 - only the timing tier runs this
             os.killpg(process.pid, signal.SIGINT)
         try:
-            out, err = process.communicate(timeout=120)
+            out, err = process.communicate(timeout=DEADLINE)
         finally:
             process.kill()
     return process.returncode, out, err, time.monotonic() - start

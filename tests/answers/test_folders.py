@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Folders as people carry them (ANS-3 to ANS-6)."""
+"""Folders as people carry them (ANS-3, ANS-4, ANS-5, ANS-6)."""
 
 from __future__ import annotations
 
@@ -94,7 +94,9 @@ def test_an_unpacked_archive_may_be_littered_and_a_strange_file_is_named(before)
     assert {one.subject for one in audit_record("e/record").failures} == {"sums/old.json"}
 
 
-@pytest.mark.parametrize("step", ["integrity", "publish", "close"])
+@pytest.mark.parametrize(
+    "step", ["integrity", "publish", pytest.param("close", marks=pytest.mark.resilience)]
+)
 @pytest.mark.parametrize("bundle", ["ballots/*.p/*", "tile/entries/*.p/*", "tile/0/*.p/*", "checkpoint"])
 def test_an_emptied_bundle_is_written_again_from_the_box(before, step, bundle) -> None:
     step = before(step)
@@ -136,14 +138,17 @@ def test_a_share_that_is_nowhere_stops_the_count_before_its_end(before) -> None:
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can")
-def test_what_root_writes_stays_the_services(before) -> None:
-    before("lists import")
+@pytest.mark.parametrize(
+    "first", ["tally finish e --signed", pytest.param("lists import", marks=pytest.mark.resilience)]
+)
+def test_what_root_writes_stays_the_services(before, first) -> None:
+    before(first)
     for path in (Path("e"), *Path("e").rglob("*")):
         os.chown(path, 54321, 54321)
     usual = os.umask(0o077)
     try:
         with computing_once():
-            for step in STEPS[4 : number_of("audit_record")]:
+            for step in STEPS[number_of(first) : number_of("audit_record")]:
                 step.then(step.run())
     finally:
         os.umask(usual)
@@ -151,7 +156,9 @@ def test_what_root_writes_stays_the_services(before) -> None:
     assert Path("e/record/end.json").stat().st_mode & 0o777 == 0o644
 
 
-@pytest.mark.parametrize("wrong", ["e/record", "mistyped", "stick"])
+@pytest.mark.parametrize(
+    "wrong", ["e/record", "stick", pytest.param("mistyped", marks=pytest.mark.resilience)]
+)
 def test_nothing_is_written_into_a_wrong_folder(before, wrong) -> None:
     before("tally decrypt")
     held = {name: data for name, data in files().items() if name.startswith(wrong)}
@@ -185,7 +192,8 @@ def test_a_copy_of_a_commitment_spoils_no_drawing(before, end) -> None:
 
 def test_secrets_that_were_unzipped_are_closed_or_named(before, monkeypatch) -> None:
     step, private = before("integrity"), Path("e/private")
-    subprocess.run(["chmod", "-R", "a+rX", private], check=True)
+    for path in (private, *private.rglob("*")):
+        path.chmod(path.stat().st_mode | (0o555 if path.is_dir() else 0o444))
     with monkeypatch.context() as patch:
         patch.setattr(os, "chmod", lambda *_, **__: None)  # as on FAT
         assert "secrets-exposed" in step.run().out
@@ -207,6 +215,7 @@ def test_text_as_notepad_saves_it(before, step, encoding) -> None:
 
 
 @pytest.mark.parametrize("name", ["mon élection d'avril", "`touch x` $HOME {a}", "-x"])
+@pytest.mark.e2e
 def test_a_shell_takes_the_path_in_a_printed_command_for_one_word(before, name) -> None:
     before("seal e --check")
     Path("e").rename(name)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a machine did is never said of a person, a ballot or a record (ANS-1)."""
+"""What a machine did is never said of a person, a ballot or a record (ANS-1), and how that is reported (ANS-2)."""
 
 from __future__ import annotations
 
@@ -194,6 +194,7 @@ def test_a_server_without_descriptors_does_not_say_not_found(before, monkeypatch
 
 
 @pytest.mark.parametrize("status", [200, 404, 503])
+@pytest.mark.e2e
 def test_the_second_verifier_takes_no_web_page_for_a_record(status) -> None:
     with answering(lambda handler: reply(handler, status, b"<html>Sign in", "text/html")) as address:
         run = subprocess.run(
@@ -239,10 +240,11 @@ def test_a_user_without_a_home_verifies_and_decrypts(before, monkeypatch) -> Non
         ("evote verify e/record --json >/dev/full", 3, 1),
         ("evote results e --csv >&-", 0, 0),
         ("evote archive e --out b <&-", 1, 1),
-        ("set -o pipefail; evote verify e/record | true", 3, 0),
+        ("exec 3> >(true); wait $!; evote verify e/record >&3", 3, 0),
         ("ulimit -n 5; evote integrity e", 3, 1),
     ],
 )
+@pytest.mark.e2e
 def test_streams_and_limits_of_a_real_process(before, line, status, sentences) -> None:
     before("archive e")
     script = line.replace("evote", str(Path(sys.executable).with_name("evote")))

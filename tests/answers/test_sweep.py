@@ -1,19 +1,21 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Seeded samples of sweep.py and interruptions.py, and the rules that keep their kind of fault out."""
+"""Seeded samples of sweep.py and interruptions.py, and the rules that keep their kind of fault out (ANS-1)."""
 
 from __future__ import annotations
 
 import ast
 import random
 import re
+import subprocess
+import sys
 from pathlib import Path
 
 import click
 import pytest
 
-from answers.course import STEPS, working_in
-from answers.interruptions import interrupt
-from answers.sweep import Trials, computing_once, errors_at
+from answers.course import STEPS, number_of, working_in
+from answers.interruptions import SENTENCE, interrupt
+from answers.sweep import ACCUSING, Trials, computing_once, errors_at
 from evote.cli import main
 
 SOURCES = Path(__file__).parents[2] / "src" / "evote"
@@ -24,17 +26,41 @@ THIRD = re.compile(
 )
 
 
+SAMPLE = (
+    "roll import",
+    "seal e --signed",
+    "open e",
+    "vote",
+    "publish",
+    "close",
+    "collect",
+    "BallotBox.receipt",
+)
+
+
+def try_faults(course: list[Path], folder: Path, place: int, faults: int) -> None:
+    folder.mkdir(exist_ok=True)
+    with working_in(folder):
+        trials, source = Trials(STEPS[place], course[place]), random.Random(place)
+        for number, point in source.sample(list(enumerate(trials.points)), faults):
+            outcome = trials.make(number, source.choice(errors_at(number, point)))
+            assert outcome in ("true", "third"), (STEPS[place].name, point)
+
+
+@pytest.mark.parametrize("step", SAMPLE)
+def test_a_fault_in_a_main_step_gives_the_true_answer_or_the_third(course, tmp_path, step) -> None:
+    with computing_once():
+        try_faults(course, tmp_path, number_of(step), 2)
+
+
 @pytest.mark.parametrize("part", range(4))
-@pytest.mark.parametrize("faults", [1, pytest.param(3, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize(
+    "faults", [pytest.param(1, marks=pytest.mark.resilience), pytest.param(3, marks=pytest.mark.exhaustive)]
+)
 def test_a_fault_gives_the_true_answer_or_the_third(course, tmp_path, part, faults) -> None:
     with computing_once():
         for place in range(part, len(STEPS), 4):
-            (folder := tmp_path / str(place)).mkdir()
-            with working_in(folder):
-                trials, source = Trials(STEPS[place], course[place]), random.Random(place)
-                for number, point in source.sample(list(enumerate(trials.points)), faults):
-                    outcome = trials.make(number, source.choice(errors_at(number, point)))
-                    assert outcome in ("true", "third"), (STEPS[place].name, point)
+            try_faults(course, tmp_path / str(place), place, faults)
 
 
 def test_the_course_holds_every_command_that_works_on_an_election() -> None:
@@ -48,6 +74,45 @@ def test_the_course_holds_every_command_that_works_on_an_election() -> None:
     assert left == {"bench", "demo", "selftest", "ceremony codes", *serving}
 
 
+INTERRUPTING = """
+import os, signal, sys
+from evote.__main__ import main
+
+files = [sys.argv.pop(1)]
+
+def interrupt_once(event, arguments):
+    if event == "open" and files and files[0] in str(arguments[0]):
+        files.clear()
+        os.kill(os.getpid(), signal.SIGINT)
+
+sys.addaudithook(interrupt_once)
+main()
+"""
+
+
+@pytest.mark.resilience
+@pytest.mark.parametrize(
+    ("step", "file"),
+    [
+        ("integrity", "sqlalchemy"),  # while modules are loaded
+        ("publish", "record/.checkpoint"),
+        ("close", "close.json."),
+        ("tally start", "record/sums/."),
+        ("tally decrypt", ".share"),
+        ("verify e/record --until open", "record/ballots/"),
+    ],
+)
+def test_an_interrupt_at_a_file_is_one_sentence_and_the_step_resumes(before, step, file) -> None:
+    step = before(step)
+    clock = f"import time; time.time = lambda: {step.at}.0"
+    words = [sys.executable, "-c", clock + INTERRUPTING, file, *step.name.split()]
+    run = subprocess.run(words, capture_output=True, text=True, check=False)
+    assert (run.returncode, run.stderr) == (3, SENTENCE)
+    assert not ACCUSING.search(run.stdout)
+    assert step.run().status == step.status
+
+
+@pytest.mark.timing
 def test_an_interrupt_is_one_sentence(tmp_path) -> None:
     assert set(interrupt(tmp_path, times=7, ballots=20)) <= {"one sentence", "done before"}
 

@@ -8,6 +8,8 @@ import signal
 from contextlib import ExitStack
 from pathlib import Path
 
+import pytest
+
 from answers.course import Step, command
 from cli.conftest import present_draft
 from evote.office.sealing import seal_election
@@ -27,6 +29,7 @@ def head(folder: str) -> bytes:
     return Path(folder, "record/checkpoint").read_bytes()
 
 
+@pytest.mark.smoke
 def test_a_stale_cache_is_asked_again_and_accuses_nobody(before) -> None:
     before("close")
     stubborn = True
@@ -58,6 +61,7 @@ def test_every_fork_leaves_its_evidence_with_a_monitor(before) -> None:
     assert evidence() == set(map(head, ("e", "one", "two", "short")))
 
 
+@pytest.mark.resilience
 def test_a_backup_is_restored_while_the_witnesses_are_away(before) -> None:
     ports = reserved_ports(3)
     named = name_witnesses(Path(), [f"http://127.0.0.1:{port}" for port in ports])

@@ -14,20 +14,13 @@ from pathlib import Path
 from evote import Office
 from evote.manifest import Draft, Timetable
 from evote.office.exchange import export_election
+from support.waiting import DEADLINE, wait_until
 
-PATIENCE = 900
+TESTS = Path(__file__).parents[1]
 
 
 def code_of(trustee: str) -> str:
     return f"hidden words of {trustee}, kept apart"
-
-
-def until(is_so: Callable[[], object]) -> object:
-    end = time.monotonic() + 120
-    while not (found := is_so()):
-        assert time.monotonic() < end
-        time.sleep(0.02)
-    return found
 
 
 def office_of(folder: Path, draft: Draft) -> Office:
@@ -55,6 +48,11 @@ class Room:
         for one in who or self.holders:
             export_election(self.office.folder, self.base / one / "election")
 
+    def seeded(self, who: str) -> dict[str, str]:
+        """Return the environment in which somebody's next process has secrets of its own, the same in every run."""
+        path = os.pathsep.join(map(str, (TESTS / "circle" / "seeded", TESTS)))
+        return {"PYTHONPATH": path, "SEED": f"{who} {len(self.started)}"}
+
     def start(self, who: str, *arguments: object) -> subprocess.Popen:
         home = self.base / who
         own = {"HOME": str(home), "TMPDIR": str(home), "EVOTE_STATE_HOME": str(home / "state")}
@@ -62,7 +60,12 @@ class Room:
             command = [*self.inside(who), sys.executable, "-u", "-m", "evote", *map(str, arguments)]
             self.started.append(
                 subprocess.Popen(
-                    command, cwd=home, env=os.environ | own, stdin=subprocess.DEVNULL, stdout=log, stderr=log
+                    command,
+                    cwd=home,
+                    env=os.environ | own | self.seeded(who),
+                    stdin=subprocess.DEVNULL,
+                    stdout=log,
+                    stderr=log,
                 )
             )
         return self.started[-1]
@@ -71,13 +74,13 @@ class Room:
         return " ".join((self.base / f"{who}.log").read_text().split())
 
     def succeed(self, who: str, *arguments: object) -> str:
-        assert self.start(who, *arguments).wait(PATIENCE) == 0, self.said(who)
+        assert self.start(who, *arguments).wait(DEADLINE) == 0, self.said(who)
         return self.said(who)
 
     def relay(self, address: str, *more: object) -> tuple[subprocess.Popen, str]:
         """Start the office's relay; return it and the address that it shows."""
         relay = self.start("office", "ceremony", "relay", "election", "--listen", address, "--port", 0, *more)
-        until(lambda: "this address: " in self.said("office") or relay.poll() is not None)
+        wait_until(lambda: "this address: " in self.said("office") or relay.poll() is not None)
         assert relay.poll() is None, self.said("office")
         return relay, re.search(r"this address: (\S+)", self.said("office"))[1]
 

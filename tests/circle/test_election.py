@@ -12,18 +12,21 @@ from pathlib import Path
 
 import pytest
 
-from circle.room import PATIENCE, Room
+from circle.room import Room
 from evote.manifest.template import bureau_policy
 from evote.office.exchange import collect_posts
 from support.circle import bureau_of
 from support.network import Hall
+from support.waiting import DEADLINE
 
+pytestmark = pytest.mark.e2e
+LONGEST = 3 * DEADLINE  # for a key of real size
 SECOND = Path(__file__).parents[2] / "tools" / "verify_record.py"
 
 
 def verdicts(room: Room, record: Path) -> list[list[str]]:
     """Return the checks that each verifier finds broken."""
-    room.start("office", "verify", record, "--json").wait(PATIENCE)
+    room.start("office", "verify", record, "--json").wait(LONGEST)
     second = subprocess.run(
         [sys.executable, SECOND, record, "--json"], capture_output=True, check=False
     ).stdout
@@ -77,7 +80,7 @@ def make_the_key(room: Room, address: str, absent: str) -> None:
     relay, address = room.relay(address, "--absent", room.base / absent / "election")
     joined = {one: room.join(one, "--relay", address) for one in room.holders if one != absent}
     for who, process in (*joined.items(), ("office", relay)):
-        assert process.wait(PATIENCE) == 0, room.said(who)
+        assert process.wait(LONGEST) == 0, room.said(who)
     assert "could take the key unseen" in room.said("office")
     room.export()
     (expected,) = (room.base / absent / "safe").iterdir()
@@ -97,7 +100,7 @@ def each_on_their_own(room: Room, who: list[str], *command: str) -> None:
         for one in who
     ]
     for one, process in zip(who, started, strict=True):
-        assert process.wait(PATIENCE) == 0, room.said(one)
+        assert process.wait(LONGEST) == 0, room.said(one)
         assert not collect_posts(room.office.folder, room.base / one / "election").refused
 
 

@@ -28,8 +28,15 @@ from evote.proofs.modulus import root_challenges, square_challenges
 from evote.verify.keys import verify_circle
 from support.circle import EARLY, Attempt, absentee, flipped, invited, seeded
 
-SIZES = [3, 4, *(pytest.param(size, marks=pytest.mark.exhaustive) for size in (5, 6, 7))]
 SEARCH = ("products", "tests")
+
+
+def sizes(*sample: int) -> pytest.MarkDecorator:
+    """Run a test for circles of these sizes in the default tier, and for the others in `exhaustive`."""
+    return pytest.mark.parametrize(
+        "size",
+        [one if one in sample else pytest.param(one, marks=pytest.mark.exhaustive) for one in range(3, 8)],
+    )
 
 
 @cache
@@ -63,7 +70,7 @@ def resealed(attempt: Attempt, reader: bytes, box: bytes, label: tuple[bytes, ..
     return own.seal(reader, int(number(content) + shift).to_bytes(len(content)), *label)
 
 
-@pytest.mark.parametrize("size", range(3, 8))
+@sizes(3)
 @pytest.mark.parametrize(
     ("when", "place", "check"),
     [
@@ -86,7 +93,7 @@ def test_each_lie_is_refused_by_its_check(size: int, when: str, place: int | str
     assert attempt.verdict() == Verdict("lie", (1,), when)
 
 
-@pytest.mark.parametrize("size", range(3, 8))
+@sizes(3, 4)
 @pytest.mark.parametrize(("when", "check"), [("parts", "DKG-2"), ("deal", "DKG-6")])
 def test_a_box_with_another_part_or_share(size: int, when: str, check: str) -> None:
     def lie(name: str, posts: Posts) -> None:
@@ -101,7 +108,7 @@ def test_a_box_with_another_part_or_share(size: int, when: str, check: str) -> N
     assert attempt.verdict() == Verdict("lie", (2,), when)
 
 
-@pytest.mark.parametrize("size", SIZES)
+@sizes(3)
 @pytest.mark.parametrize("when", SEARCH)
 def test_who_spoils_the_search_is_named(size: int, when: str) -> None:
     def lie(name: str, posts: Posts) -> None:
@@ -125,7 +132,7 @@ def fields(size: int, every: int) -> Iterator[tuple[str, int, int, int]]:
 
 @pytest.mark.parametrize(
     ("size", "every"),
-    [(3, 40), (4, 80), *(pytest.param(size, 1, marks=pytest.mark.exhaustive) for size in range(3, 8))],
+    [(3, 150), *(pytest.param(size, 1, marks=pytest.mark.exhaustive) for size in range(3, 8))],
 )
 def test_any_field_with_one_bit_changed_and_signed(size: int, every: int) -> None:
     """In the search, a wrong item only spoils a candidate; it is named if the attempt is opened."""
@@ -142,7 +149,7 @@ def test_any_field_with_one_bit_changed_and_signed(size: int, every: int) -> Non
             assert attempt.verdict() == Verdict("lie", (liar,), name), (place, bit)
 
 
-@pytest.mark.parametrize("size", range(3, 8))
+@sizes(3)
 def test_a_bit_changed_on_the_way_is_refused_and_blames_nobody(size: int) -> None:
     chance = random.Random(size)
     for name, _ in honest(size).rounds:
@@ -158,7 +165,7 @@ def test_a_bit_changed_on_the_way_is_refused_and_blames_nobody(size: int) -> Non
         assert name == "keys" or attempt.verdict() == Verdict("nobody")
 
 
-@pytest.mark.parametrize("size", range(3, 8))
+@sizes(3, 4, 5)
 def test_two_messages_for_one_round_name_their_signer(size: int) -> None:
     attempt = Attempt(invited(size), EARLY[size]).run("products")
     name, posts = attempt.said()
@@ -308,13 +315,14 @@ class OwnModulus:
             own[boxes + at] = resealed(self.attempt, seen.box_keys[at], own[boxes + at], label, shift)
 
 
-@pytest.mark.parametrize("size", range(3, 8))
+@sizes(3, 4)
 def test_a_chosen_modulus_is_refused(size: int) -> None:
     attempt = OwnModulus(size).attempt.run()
     assert (attempt.checks, attempt.rounds[-1][0]) == ({"DKG-4"}, "second pieces")
     assert attempt.verdict() == Verdict("lie", (1,), "products")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("size", [3, 6])
 def test_without_dkg_4_the_chosen_modulus_passes_everything_else(size: int, monkeypatch) -> None:
     monkeypatch.setattr(modulus, "verify_product", lambda _: None)

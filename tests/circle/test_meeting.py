@@ -4,27 +4,29 @@
 from __future__ import annotations
 
 import http.client
-import threading
-import time
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing, suppress
+from contextlib import closing
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
-from circle.room import Room, until
+from circle.playing import advance, falsify, invitation_on
+from circle.room import Room
+from evote.circle import meeting
 from evote.circle.carriers import Away, Carrier, RelayClient, Stick, name_of
 from evote.circle.invitation import Invitation
-from evote.circle.meeting import Meeting, Refused, await_invitation
+from evote.circle.meeting import Meeting, Refused
 from evote.circle.messages import read_body
 from evote.circle.relay import Relay, serving
 from evote.circle.seat import Seat
 from evote.errors import ProtocolError, StateError, WrongFile
 from evote.keys.ceremony import is_key_dealt, read_keys
-from support.circle import EARLY, Attempt, bureau_of, flipped, invited
+from support.circle import EARLY, Attempt, bureau_of, invited, seeded
 from support.honest_server import tree
+from support.ports import reserved_port
 from support.terminal import Terminal
+from support.waiting import DEADLINE, wait_until
 
 ROUNDS = (
     "keys",
@@ -46,63 +48,59 @@ def room(tmp_path: Path) -> Iterator[Room]:
         yield made
 
 
-def nap(_: object) -> None:
-    time.sleep(0.01)
+def sit(carrier: Carrier, seats: list[Seat], until: str = "") -> None:
+    """Take part beside other processes, up to a round or to the end."""
+    wait_until(lambda: all([advance(carrier, one, until) for one in seats]))  # noqa: C419 - each has to advance
 
 
-def sit(carrier: Carrier, seat: Seat, until_round: str = "", wait=nap) -> Seat:
-    """Take part up to a round, or to the end."""
-    meeting = Meeting(carrier, seat, wait)
-    while not seat.finished:
-        if seat.message is None:
-            seat.vouch()
-        if read_body(seat.message[64:], 1 << 20)[0].decode() == until_round:
-            break
-        meeting.round()
-    return seat
-
-
+@pytest.mark.resilience
 @pytest.mark.parametrize("steps", [("keys", "accept"), pytest.param(ROUNDS, marks=pytest.mark.exhaustive)])
 def test_killed_at_any_step_nothing_is_written_and_nothing_is_used_again(
     room: Room, steps: tuple[str, ...]
 ) -> None:
     before, said = tree(room.base / "h1"), list[bytes]()
     for step in steps:
-        relay = Relay(invitation := Invitation.of(room.office.draft))
-        with serving(relay, "127.0.0.1", 0) as address, ThreadPoolExecutor() as pool:
+        relay = Relay(invitation := Invitation.of(room.office.draft).replace(nonce=seeded(step)))
+        with serving(relay, "127.0.0.1", 0) as address:
             process = room.join("h1", "--relay", address)
-            seats = [pool.submit(sit, RelayClient(address), Seat(invitation, me), step) for me in (2, 3)]
-            last = seats[0].result(120).transcript.number
-            until(lambda: 1 in relay.senders("", last))  # noqa: B023 - it is called at once
+            seats = Attempt(invitation).seats[1:]
+            sit(RelayClient(address), seats, step)
+            last = seats[0].transcript.number
+            wait_until(lambda: 1 in relay.senders("", last))  # noqa: B023 - it is called at once
             process.kill()
             process.wait()
             assert tree(room.base / "h1") == before
             messages = [relay.read("", number, 1, 0) for number in range(1, last + 1)]
             said += {item for one in messages for item in read_body(one[64:], 1 << 20)[1] if len(item) >= 32}
-            assert room.join("h1", "--relay", address).wait(120) == 1
+            assert room.join("h1", "--relay", address).wait(DEADLINE) == 1
             assert "the office must begin a new attempt" in room.said("h1")
     assert len(set(said)) == len(said)
 
 
+@pytest.mark.resilience
 def test_a_killed_relay_leaves_no_key_and_the_next_attempt_makes_one(room: Room) -> None:
-    relay, address = room.relay("127.0.0.1")
+    port = reserved_port()
+    relay, address = room.relay("127.0.0.1", "--port", port)
     waiting = room.join("h1", "--relay", address)
     client = RelayClient(address)
-    until(lambda: client.senders(name_of(await_invitation(client, nap)), 1))
+    attempt = name_of(wait_until(lambda: invitation_on(client)))
+    wait_until(lambda: client.senders(attempt, 1))
     relay.kill()
     relay.wait()
     assert not is_key_dealt(room.office.folder)
-    relay, address = room.relay("127.0.0.1", "--port", address.partition(":")[2])
-    assert waiting.wait(120) == 1
+    relay, address = room.relay("127.0.0.1", "--port", port)
+    assert waiting.wait(DEADLINE) == 1
     assert "has begun a new attempt" in room.said("h1")
     assert [
-        one.wait(120) for one in (*(room.join(who, "--relay", address) for who in room.holders), relay)
+        one.wait(DEADLINE) for one in (*(room.join(who, "--relay", address) for who in room.holders), relay)
     ] == [0] * 4
     assert read_keys(room.office.folder) == read_keys(room.base / "h3" / "election")
 
 
 @pytest.mark.parametrize("way", ["relay", "stick"])
-def test_a_liar_is_named_on_every_machine(room: Room, way: str) -> None:
+@pytest.mark.e2e
+def test_a_liar_is_named_on_every_machine(room: Room, way: str, monkeypatch) -> None:
+    monkeypatch.setattr(meeting, "_PATIENCE", 0)  # the liar does not wait for the others' openings
     if way == "relay":
         office, address = room.relay("127.0.0.1")
         carrier, options = RelayClient(address), ("--relay", address)
@@ -111,46 +109,47 @@ def test_a_liar_is_named_on_every_machine(room: Room, way: str) -> None:
         carrier, options = Stick(stick), ("--medium", stick)
         office = room.start("office", "ceremony", "relay", "election", *options)
     honest = [room.join(one, *options) for one in ("h1", "h3")]
-    liar = sit(carrier, Seat(await_invitation(carrier, nap), 2), "first pieces")
-    name, items = read_body(liar.message[64:], 1 << 20)
-    liar.message = liar._say(name.decode(), [flipped(items[0]), *items[1:]])
+    liar = Attempt(wait_until(lambda: invitation_on(carrier))).seats[1]
+    sit(carrier, [liar], "first pieces")
+    falsify(liar)
     with pytest.raises(Refused):
-        sit(carrier, liar)
-    assert [one.wait(120) for one in (*honest, office)] == [1] * 3
+        sit(carrier, [liar])
+    assert [one.wait(DEADLINE) for one in (*honest, office)] == [1] * 3
     named = "Named: Holder 2, whose machine signed a wrong message in the round 'first pieces'."
     assert way == "stick" or all(named in room.said(one) for one in ("h1", "h3", "office"))
-    assert room.start("office", "ceremony", "open", "election", *options * (way == "stick")).wait(120) == 1
+    assert (
+        room.start("office", "ceremony", "open", "election", *options * (way == "stick")).wait(DEADLINE) == 1
+    )
     assert named in room.said("office")
     assert not list(room.base.rglob("*.share"))
     assert not is_key_dealt(room.office.folder)
 
 
 def test_one_stick_that_is_in_one_machine_at_a_time(tmp_path: Path) -> None:
-    attempt, passes, turn = Attempt(invited(4), EARLY[4]), [0], threading.Condition()
+    attempt, passes, at = Attempt(invited(4), EARLY[4]), 0, 0
     (tmp_path / "0").mkdir()
     Stick(tmp_path / "0").invite(attempt.invitation)
-    done = set[int]()
-
-    def pass_on(at: int) -> None:
-        with turn, suppress(FileNotFoundError):
-            following = next((one % 4 for one in range(at + 1, at + 4) if one % 4 not in done), at)
-            (tmp_path / str(at)).rename(tmp_path / str(following))
-            passes[0] += 1
-
-    def take_part(at: int) -> Seat:
-        def wait(what: object) -> None:
-            pass_on(at) if "pass it on" in str(what) else nap(what)
-
-        sit(Stick(tmp_path / str(at)), attempt.seats[at], wait=wait)
-        done.add(at)
-        pass_on(at)
-        return attempt.seats[at]
-
-    with ThreadPoolExecutor(4) as pool:
-        assert len({one.finished.keys.digest() for one in pool.map(take_part, range(4), timeout=120)}) == 1
-    assert passes[0] <= 10 * 4
+    while not all([advance(Stick(tmp_path / str(n)), one) for n, one in enumerate(attempt.seats)]):  # noqa: C419 - each has to advance
+        (tmp_path / str(at)).rename(tmp_path / str(at := (at + 1) % 4))
+        passes += 1
+        assert passes <= 10 * 4
+    assert len({one.finished.keys.digest() for one in attempt.seats}) == 1
 
 
+def test_a_participant_is_told_to_pass_the_stick_on_or_to_wait_for_it(tmp_path: Path) -> None:
+    attempt = Attempt(invited(3))
+    Stick(tmp_path).invite(attempt.invitation)
+    for folder, words in (
+        (tmp_path, "pass it on. Still to come: Holder 2, Holder 3"),
+        (tmp_path / "unplugged", "Waiting for the stick"),
+    ):
+        wait = Mock(side_effect=InterruptedError)
+        with pytest.raises(InterruptedError):
+            Meeting(Stick(folder), attempt.seats[0], wait).round()
+        assert words in str(wait.call_args.args[0])
+
+
+@pytest.mark.smoke
 def test_the_relay_takes_only_what_is_signed_for_its_place() -> None:
     relay, attempt = Relay(invitation := invited(3)), Attempt(invited(3)).run("confirm")
     (_, first), (_, second) = attempt.rounds
@@ -187,6 +186,7 @@ def test_a_link_on_the_stick_is_not_followed(tmp_path: Path) -> None:
         Stick(tmp_path).invite(invited(3))
 
 
+@pytest.mark.e2e
 def test_an_absent_holders_keys_serve_one_key_and_the_office_may_take_part(tmp_path: Path) -> None:
     with closing(Room(tmp_path, bureau_of(4))) as room:
         room.succeed("h4", "ceremony", "expect", "election", "--as", "h4", *room.own)
@@ -198,21 +198,22 @@ def test_an_absent_holders_keys_serve_one_key_and_the_office_may_take_part(tmp_p
             room.join("h2", "--relay", address),
             room.join("h3", "--relay", address),
         ]
-        assert [one.wait(120) for one in (*joined, relay)] == [0] * 4
-        assert room.start("office", "ceremony", "relay", "election", "--again", *absent).wait(120) == 1
+        assert [one.wait(DEADLINE) for one in (*joined, relay)] == [0] * 4
+        assert room.start("office", "ceremony", "relay", "election", "--again", *absent).wait(DEADLINE) == 1
         assert "they must prepare new ones" in room.said("office")
 
 
+@pytest.mark.e2e
 def test_the_guided_sessions_make_a_key_by_stick(room: Room) -> None:
     (stick := room.base / "stick").mkdir()
-    office = Terminal(room.base / "office", "ceremony", "election")
+    office = Terminal(room.base / "office", "ceremony", "election", environment=room.seeded("office"))
     office.answer("Is all of this correct? (yes/no)", "yes")
     office.answer("Your choice (number):", "3")
     office.answer("Your choice (number):", "3")
     office.answer("accept this, and the unreviewed protocol? (yes/no)", "yes")
     office.answer("Folder on the stick:", str(stick))
     others = [room.join(one, "--medium", stick) for one in ("h2", "h3")]
-    holder = Terminal(room.base / "h1", "ceremony", "election")
+    holder = Terminal(room.base / "h1", "ceremony", "election", environment=room.seeded("h1"))
     holder.answer("Your choice (number):", "2")
     holder.answer("Folder on the stick:", str(stick))
     holder.answer("Do you agree? (yes/no)", "yes")
@@ -223,7 +224,7 @@ def test_the_guided_sessions_make_a_key_by_stick(room: Room) -> None:
     holder.answer("Enter")
     holder.answer("Its folder:", str(room.base / "h1"))
     holder.see("Switch this machine off")
-    assert [holder.end(), *(one.wait(120) for one in others)] == [0] * 3
+    assert [holder.end(), *(one.wait(DEADLINE) for one in others)] == [0] * 3
     office.see("Each share is checked: first round")
     office.answer("Your choice (number):", "1")
     office.answer("Open shares here all the same? (yes/no)", "no")

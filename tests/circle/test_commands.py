@@ -1,0 +1,181 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The circle's commands in this process. Whenever one waits, the other participants take their turn."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack
+from itertools import count
+from pathlib import Path
+
+import pytest
+
+from answers.course import command, working_in
+from circle.playing import advance, falsify, invitation_on
+from circle.room import code_of, office_of
+from evote.circle.carriers import Carrier, RelayClient, Stick, name_of
+from evote.circle.invitation import Invitation
+from evote.circle.meeting import Refused
+from evote.circle.messages import OPENING
+from evote.circle.relay import Relay, serving
+from evote.circle.seat import Seat
+from evote.cli.terminal.front import Terminal
+from evote.keys.ceremony import is_key_dealt, keep_deal, read_circle, read_keys
+from evote.manifest import Draft
+from evote.office.exchange import export_election
+from support.circle import Attempt, bureau_of
+from support.ports import reserved_port
+from support.seeding import seed_secrets
+
+WAYS = ["stick", pytest.param("relay", marks=pytest.mark.smoke)]
+OFFICE, COPY = Path("office"), Path("copy")
+OWN = "--out safe --code-file code"
+JOIN = f"ceremony join copy --as h1 {OWN} --yes"
+NAMED = "Named: Holder 2, whose machine signed a wrong message in the round 'first pieces'."
+
+
+class Others:
+    """The participants with these numbers; `liar` falsifies their first pieces."""
+
+    def __init__(self, carrier: Carrier, numbers: tuple[int, ...], liar: int) -> None:
+        self._carrier, self._numbers, self._liar = carrier, numbers, liar
+        self._turns, self._refused = count(), set[int]()
+        self.seats: list[Seat] = []
+
+    def take_turn(self) -> None:
+        assert next(self._turns) < 200, "the command waits for ever"
+        self.seats = self.seats or [
+            one for one in Attempt(invitation_on(self._carrier)).seats if one.me in self._numbers
+        ]
+        for seat in (one for one in self.seats if one.me not in self._refused):
+            try:
+                if seat.me != self._liar:
+                    advance(self._carrier, seat)
+                elif advance(self._carrier, seat, "first pieces"):
+                    falsify(seat)
+                    self._liar = 0
+            except Refused:
+                self._refused.add(seat.me)
+
+
+@pytest.fixture(autouse=True)
+def folders(tmp_path: Path, monkeypatch, state_home) -> Iterator[None]:
+    seed_secrets("commands", monkeypatch.setattr)
+    monkeypatch.setattr("evote.circle.relay._QUIET", 0)
+    with working_in(tmp_path):
+        Path("stick").mkdir()
+        Path("code").write_text(code_of("mine"))
+        yield
+
+
+@pytest.fixture
+def others(monkeypatch) -> Callable[..., Others]:
+    def seat(carrier: Carrier, *numbers: int, liar: int = 0) -> Others:
+        seated = Others(carrier, numbers, liar)
+        monkeypatch.setattr(Terminal, "rest", lambda *_: seated.take_turn())
+        return seated
+
+    return seat
+
+
+def prepare(holders: int) -> Draft:
+    """Make the office's folder, and a holder's copy."""
+    draft = office_of(OFFICE, bureau_of(holders)).draft
+    export_election(OFFICE, COPY)
+    return draft
+
+
+def invite(draft: Draft) -> Stick:
+    (stick := Stick(Path("stick"))).invite(Invitation.of(draft))
+    return stick
+
+
+def said(line: str, status: int = 0) -> str:
+    ending = command(line)
+    assert ending.status == status, ending
+    return " ".join((ending.out + ending.err).split())
+
+
+def files_in(folder: str) -> list[str]:
+    return sorted(one.name for one in Path(folder).iterdir())
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_the_office_keeps_the_key_and_an_absent_holder_fetches_their_share(others, way: str) -> None:
+    prepare(4)
+    said(f"ceremony expect copy --as h4 {OWN}")
+    (expected,) = Path("safe").iterdir()
+    fetch = f"ceremony fetch copy --expected {expected} --code-file code"
+    assert "older than the circle" in said(fetch, 1)
+    if way == "relay":
+        port = reserved_port()
+        carrier, options = RelayClient(f"127.0.0.1:{port}"), f"--listen 127.0.0.1 --port {port}"
+    else:
+        carrier, options = Stick(Path("stick")), "--medium stick"
+    present = others(carrier, 1, 2, 3)
+    assert "Holder 4 is absent" in said(relay := f"ceremony relay office --absent copy {options}")
+    keys = read_keys(OFFICE)
+    assert keys == present.seats[2].finished.keys
+    assert [one.trustee for one in read_circle(OFFICE, keys).participants] == ["h1", "h2", "h3"]
+
+    export_election(OFFICE, COPY)
+    said(fetch)
+    assert files_in("safe") == ["h4.share"]
+    said("ceremony check copy --share safe/h4.share --code-file code")
+    assert "they must prepare new ones" in said(f"{relay} --again", 1)
+    assert read_keys(OFFICE) == keys
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_a_holder_joins_once_and_keeps_their_share(others, way: str) -> None:
+    draft = prepare(3)
+    with ExitStack() as stack:
+        if way == "relay":
+            carrier = Relay(Invitation.of(draft))
+            options = f"--relay {stack.enter_context(serving(carrier, '127.0.0.1', 0))}"
+        else:
+            carrier, options = invite(draft), "--medium stick"
+        present = others(carrier, 2, 3)
+        assert "Fingerprint of this attempt" in said(f"{JOIN} {options}")
+        assert "already joined as Holder 1" in said(f"{JOIN} {options}", 1)
+    present.take_turn()
+    assert files_in("safe") == ["h1.share"]
+    assert is_key_dealt(COPY) == (way == "relay")  # with a stick, the key comes back through the office
+    keep_deal(
+        OFFICE, (made := present.seats[0].finished).keys, beside={"circle.json": made.circle.to_bytes()}
+    )
+    said("ceremony check office --share safe/h1.share --code-file code")
+
+
+def test_a_lie_leaves_no_share_and_opening_the_attempt_names_the_liar(others) -> None:
+    others(invite(prepare(3)), 2, 3, liar=2)
+    assert "no refused attempt" in said("ceremony open office --medium stick", 1)
+    assert NAMED in said(f"{JOIN} --medium stick", 1)
+    assert NAMED in said("ceremony open copy", 1)
+    assert NAMED in said("ceremony open office --medium stick", 1)
+    assert (files_in("safe"), is_key_dealt(COPY)) == ([], False)
+
+
+def test_opening_an_attempt_without_a_lie_names_nobody() -> None:
+    stick = invite(prepare(3))
+    attempt = Attempt(invitation_on(stick)).run("products")
+    for seat, first in zip(attempt.seats, attempt.rounds[0][1], strict=True):
+        stick.post(name_of(attempt.invitation), 1, seat.me, first)
+        stick.post(name_of(attempt.invitation), OPENING, seat.me, seat.opening())
+    assert "No signed message is wrong" in said("ceremony open office --medium stick")
+
+
+@pytest.mark.parametrize(
+    ("holders", "line", "words"),
+    [
+        (3, JOIN, "either --relay or --medium"),
+        (3, f"ceremony join copy --as h1 {OWN} --medium stick", "add --yes"),
+        (3, "ceremony join copy --as h1 --medium stick --yes", "Say with --out"),
+        (4, f"{JOIN} --medium stick", "another bureau or election"),
+    ],
+)
+def test_a_refused_participant_posts_nothing(holders: int, line: str, words: str) -> None:
+    prepare(3)
+    invite(bureau_of(holders))
+    assert words in said(line, 1)
+    assert files_in("stick/circle") == ["invitation.json"]
