@@ -21,8 +21,10 @@ from evote.box import BallotBox
 from support import honest_server as office
 from support.browsing import chromium
 from support.node import CLIENT, ROOT, node, npm, run
+from support.waiting import DEADLINE
 from support.website import HOST, current_plan, serve
 
+pytestmark = pytest.mark.e2e
 TOOLS = Path(__file__).parent / "bundlers"
 SECRET = "shared by the portal and the service"
 PORTAL = """
@@ -62,6 +64,7 @@ class Portal:
     @contextmanager
     def visit(self, voter: str, contest: str, **options: object) -> Iterator[Page]:
         with self.browser.new_context(**options) as context:
+            context.set_default_timeout(1000 * DEADLINE)
             context.add_cookies([{"name": "session", "value": voter, "url": self.url}])
             page = context.new_page()
             page.on("console", lambda message: print(message.text))
@@ -165,7 +168,10 @@ def test_from_a_file_and_from_git_with_each_bundler(portal: Portal, clone: Path,
     vote_in_french_by_keyboard_and_lose_the_receipt(portal, project / "node_modules/axe-core/axe.min.js")
     for api in (f"{portal.url}/vote", portal.service):  # only the portal's session names a voter
         assert (
-            httpx.get(f"{api}/v1/voter", headers={"Portal-Voter": "ada"}, trust_env=False).status_code == 401
+            httpx.get(
+                f"{api}/v1/voter", headers={"Portal-Voter": "ada"}, trust_env=False, timeout=DEADLINE
+            ).status_code
+            == 401
         )
 
 

@@ -18,8 +18,10 @@ from starlette.staticfiles import StaticFiles
 from evote.box import BallotBox
 from evote.record.dispute import Dispute
 from support import honest_server as office
+from support.waiting import DEADLINE
 from support.website import current_plan, make_app, serve
 
+pytestmark = pytest.mark.e2e
 GUIDE = CLIENT.parents[1] / "docs" / "how-to" / "javascript.md"
 PAGE = """<!doctype html><title>Vote</title>
 <script type="importmap" nonce="once">{"imports": {"@evote/client": "/client/index.js"}}</script>"""
@@ -77,6 +79,7 @@ def page(box: BallotBox, tmp_path: Path) -> Iterator[Page]:
 
     with serve(site) as url, open_browser() as browser:
         page = browser.new_page()
+        page.set_default_timeout(1000 * DEADLINE)
         page.goto(url)
         yield page
 

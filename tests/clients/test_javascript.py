@@ -7,6 +7,8 @@ import json
 import random
 import re
 import shutil
+from collections import Counter
+from collections.abc import Iterable
 from pathlib import Path
 
 import pytest
@@ -24,13 +26,31 @@ from evote.record.keys import KeyRecord
 from support.node import CLIENT, ROOT, npm, run
 
 
+def run_tests(files: Iterable[Path]) -> Counter[str]:
+    """Return how many tests passed, failed, were skipped or are still to do."""
+    told = run("node", "--test", "--test-reporter=tap", *sorted(files))
+    counts = re.findall(r"^# (pass|fail|skipped|todo) (\d+)$", told, re.MULTILINE)
+    return +Counter({outcome: int(count) for outcome, count in counts})
+
+
+@pytest.mark.smoke
+def test_its_vectors_and_the_clients_unit_tests(monkeypatch) -> None:
+    monkeypatch.setenv("EVOTE_SKIP_LONG_LOGS", "1")
+    files = [CLIENT / "test" / f"{name}.test.js" for name in ("vectors", "client")]
+    counts = run_tests(files)
+    assert counts.pop("pass") > 250
+    assert counts == Counter(skipped=2)
+
+
+@pytest.mark.e2e
 def test_its_own_tests() -> None:
-    told = run("node", "--test", "--test-reporter=tap", *sorted((CLIENT / "test").glob("*.test.js")))
-    counts = dict(re.findall(r"^# (\w+) (\d+)$", told, re.MULTILINE))
-    assert int(counts["pass"]) > 250
-    assert (counts["fail"], counts["skipped"], counts["todo"]) == ("0", "0", "0")
+    """All but the vectors, which have run above."""
+    counts = run_tests(one for one in CLIENT.glob("test/*.test.js") if one.name != "vectors.test.js")
+    assert counts.pop("pass") > 150
+    assert not counts
 
 
+@pytest.mark.e2e
 def test_types_and_package(tmp_path: Path) -> None:
     """The declarations are committed so that installing needs no build; `npm run types` rewrites them."""
     copy = tmp_path / "client"
@@ -69,23 +89,24 @@ def toy() -> PublicElection:
     )
 
 
-def random_vote(election: PublicElection) -> tuple[Slot, str]:
-    unit = random.choice(election.manifest.counting.units)
+def random_vote(election: PublicElection, source: random.Random) -> tuple[Slot, str]:
+    unit = source.choice(election.manifest.counting.units)
     contest = election.manifest.contest(unit.contest)
     (most,) = [one.greatest_weight for one in election.manifest.roll if one.unit == unit.id]
-    choice = random.choice(["blank", *(one.id for one in contest.lists)])
-    return Slot(contest.id, unit.sections[0], unit.id, random.randint(1, most)), choice
+    choice = source.choice(["blank", *(one.id for one in contest.lists)])
+    return Slot(contest.id, unit.sections[0], unit.id, source.randint(1, most)), choice
 
 
 @pytest.mark.parametrize(("small", "real"), [(40, 1), pytest.param(500, 2, marks=pytest.mark.exhaustive)])
+@pytest.mark.e2e
 def test_each_verifies_what_the_other_encrypts(small: int, real: int) -> None:
     elections = {toy(): small, bench_election("evote-3072", 10): real}
-    questions = []
+    questions, source = [], random.Random(0)
     for election, count in elections.items():
         powers = base_table(election.key)
-        votes = [random_vote(election) for _ in range(count)]
+        votes = [random_vote(election, source) for _ in range(count)]
         ballots = [encrypt_ballot(election, slot, Choice(choice), powers=powers) for slot, choice in votes]
-        others = [random_vote(election) for _ in range(count)]
+        others = [random_vote(election, source) for _ in range(count)]
         questions.append(
             {
                 **election_files(election),

@@ -31,6 +31,7 @@ from support.questions import KINDS, choice_of, contest, question, random_answer
 from support.second_verifier import SECOND, of_record
 from support.toys import factored_key
 
+pytestmark = pytest.mark.e2e
 CONTESTS = {"lists": simulator.contest("one", 10), **KINDS}
 UNIT = "one-all"
 FEW = 3

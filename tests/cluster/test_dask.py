@@ -11,18 +11,21 @@ import socket
 import subprocess
 import sys
 import threading
-import time
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from distributed import Client
 
 from evote.encoding import canonical_json, decode_base64url, encode_base64url
 from evote.verify import Engine, Means, audit_record
 from support.simulator import World, contest, draft, sealed_manifest
+from support.waiting import DEADLINE, wait_until
 
+pytestmark = pytest.mark.e2e
 BALLOTS = 2000
+WITH_TIMEOUT = (
+    "from evote.cli.verifying import cluster; cluster._SECONDS = {}; from evote.__main__ import main; main()"
+)
 
 
 class Cluster:
@@ -95,15 +98,33 @@ def expected(world) -> list[tuple[str, str, str]]:
     return found
 
 
-def verify(world: World, address: str, *options: str) -> subprocess.Popen[str]:
+def verify(
+    world: World, address: str, *options: str, seconds: float | None = DEADLINE
+) -> subprocess.Popen[str]:
+    """Start a verification that waits so long for an answer of the cluster; with None, as long as usual."""
+    program = ["-m", "evote"] if seconds is None else ["-c", WITH_TIMEOUT.format(seconds)]
     command = [
-        sys.executable, "-m", "evote", "verify", str(world.record.path), "--until", "open", "--dask", address, "--json",
-    ]  # fmt: skip
+        sys.executable,
+        *program,
+        "verify",
+        str(world.record.path),
+        "--until",
+        "open",
+        "--dask",
+        address,
+        "--json",
+    ]
     return subprocess.Popen([*command, *options], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
 
 
+def client_of(address: str):
+    from distributed import Client  # every run collects this module, and the import takes a second
+
+    return Client(address, set_as_default=False, timeout=DEADLINE)
+
+
 def verdict(process: subprocess.Popen[str]) -> tuple[list[tuple[str, str, str]], list[str]]:
-    output, errors = process.communicate(timeout=120)
+    output, errors = process.communicate(timeout=DEADLINE)
     assert process.returncode == 1, errors
     assert "Traceback" not in errors
     report = json.loads(output)
@@ -118,20 +139,16 @@ def test_a_cluster_names_the_same_culprits(world, expected, cluster) -> None:
 
 def wait_until_busy(address: str) -> None:
     """Wait until every worker is at work on a part."""
-    with Client(address, set_as_default=False) as client:
-        for _ in range(2000):
-            if all(client.processing().values()):
-                return
-            time.sleep(0.01)
-    raise AssertionError("no part was handed out")
+    with client_of(address) as client:
+        wait_until(lambda: all(client.processing().values()), "parts to be handed out")
 
 
 @pytest.mark.parametrize(("victims", "scheduler"), [(1, False), (2, False), (2, True)])
-@pytest.mark.exhaustive
+@pytest.mark.timing
 def test_workers_killed_midway_change_no_verdict(
     world, expected, cluster, victims: int, scheduler: bool
 ) -> None:
-    running = verify(world, cluster.address)
+    running = verify(world, cluster.address, seconds=None)
     wait_until_busy(cluster.address)
     for worker in cluster.workers[:victims]:
         worker.send_signal(signal.SIGKILL)
@@ -154,16 +171,16 @@ def test_no_cluster_is_one_sentence(world) -> None:
             "tpc://127.0.0.1:9",
             "tcp://127.0.0.1:port",
         )
-        for address, process in [(one, verify(world, one)) for one in addresses]:
-            output, errors = process.communicate(timeout=60)
+        for address, process in [(one, verify(world, one, seconds=0.5)) for one in addresses]:
+            output, errors = process.communicate(timeout=DEADLINE)
             assert (process.returncode, errors.count("\n")) == (3, 1), errors
             assert json.loads(output)["unchecked"].startswith(f"There is no cluster at {address}")
 
 
-@pytest.mark.parametrize("who", [pytest.param("worker", marks=pytest.mark.exhaustive), "scheduler"])
-@pytest.mark.exhaustive
+@pytest.mark.parametrize("who", ["worker", "scheduler"])
+@pytest.mark.timing
 def test_what_freezes_midway_changes_no_verdict(world, expected, cluster, who) -> None:
-    running = verify(world, cluster.address)
+    running = verify(world, cluster.address, seconds=None)
     wait_until_busy(cluster.address)
     (cluster.scheduler if who == "scheduler" else cluster.workers[0]).send_signal(signal.SIGSTOP)
     found, notes = verdict(running)
@@ -179,7 +196,7 @@ for one in distributed.Worker._instances:
 
 
 def test_workers_of_another_version_and_paused_ones_settle_nothing(world, expected, cluster) -> None:
-    with Client(cluster.address, set_as_default=False) as client:
+    with client_of(cluster.address) as client:
         newer, older = client.nthreads()
         client.run(exec, LENIENT + "engine._own_software = bytes", {}, workers=[newer])
         client.run(exec, LENIENT + "del engine.verify_as", {}, workers=[older])

@@ -8,17 +8,16 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import httpx
 import pytest
 
 from support import honest_server as office
-from support.browsing import browser  # noqa: F401 - a fixture
 from support.ports import reserved_port
+from support.waiting import DEADLINE, wait_until
 from support.website import CODES, EXAMPLES, current_plan
 
 
@@ -72,31 +71,35 @@ def run_server(environment: dict[str, str], tmp_path: Path) -> Callable[..., obj
             yield url, said
         finally:
             server.send_signal(stop)
-            assert server.wait(60) in (0, -stop), said.read_text()
+            assert server.wait(DEADLINE) in (0, -stop), said.read_text()
             wait_until_all_gone(server.pid)
 
     return run
 
 
 def wait_until_ready(url: str, server: subprocess.Popen[bytes], said: Path) -> None:
-    for _ in range(600):
+    def answers() -> bool:
         assert server.poll() is None, said.read_text()
-        try:
-            if httpx.get(url, timeout=10).status_code == 200:
-                return
-        except httpx.TransportError:
-            pass
-        time.sleep(0.1)
-    raise AssertionError(said.read_text())
+        with suppress(httpx.TransportError):
+            return client.get(url).status_code == 200
+        return False
+
+    with httpx.Client(timeout=DEADLINE) as client:
+        wait_until(answers, said.read_text)
 
 
 def wait_until_all_gone(group: int) -> None:
     """Check that a server left no process behind."""
-    for _ in range(300):
+
+    def are_gone() -> bool:
         try:
             os.killpg(group, 0)
         except ProcessLookupError:
-            return
-        time.sleep(0.1)
-    os.killpg(group, signal.SIGKILL)
-    raise AssertionError("the server left processes behind")
+            return True
+        return False
+
+    try:
+        wait_until(are_gone, "the server's processes to end")
+    except AssertionError:
+        os.killpg(group, signal.SIGKILL)
+        raise

@@ -7,7 +7,6 @@ import re
 import signal
 import subprocess
 import sys
-import textwrap
 from collections.abc import Callable
 from pathlib import Path
 
@@ -21,8 +20,10 @@ from support import honest_server as office
 from support.device import Device
 from support.ports import reserved_port
 from support.postgres import Cluster, url_of
+from support.waiting import DEADLINE
 from support.website import CODES, EXAMPLES, current_plan
 
+pytestmark = pytest.mark.e2e
 SERVERS = {
     "gunicorn": ("gunicorn", "-c", "django_site/gunicorn.conf.py", "django_site.wsgi:application"),
     "uvicorn": ("uvicorn", "django_site.asgi:application", "--no-access-log", "--port", "{port}"),
@@ -71,7 +72,7 @@ def site(environment: dict[str, str], tmp_path: Path, made_databases: dict[str, 
 
 
 def sign_in(url: str, voter: str) -> Device:
-    with httpx.Client(base_url=url, timeout=60) as browser:
+    with httpx.Client(base_url=url, timeout=DEADLINE) as browser:
         token = browser.get("/").cookies["csrftoken"]
         headers = {"X-CSRFToken": token}
         answer = browser.post("/sign-in", data={"voter": voter, "code": CODES[voter]}, headers=headers)
@@ -106,7 +107,10 @@ def test_a_voter_votes_in_the_site(server, site, run_server, election) -> None:
 
 
 def test_who_is_not_on_the_roll_or_sends_no_code_is_refused(site, run_server) -> None:
-    with run_server(*SERVERS["gunicorn"]) as (url, said), httpx.Client(base_url=url, timeout=60) as browser:
+    with (
+        run_server(*SERVERS["gunicorn"]) as (url, said),
+        httpx.Client(base_url=url, timeout=DEADLINE) as browser,
+    ):
         headers = {"X-CSRFToken": browser.get("/").cookies["csrftoken"]}
         president = {"voter": "garnier", "code": CODES["garnier"]}  # a user, and no voter
         for form, status in (
@@ -288,12 +292,6 @@ def test_the_site_reads_a_register_in_postgresql(election_in_postgresql, site, r
     assert as_site(server, "evote_register", "SELECT count(*) FROM voters") == [
         (4,)
     ]  # written anew, granted still
-
-
-def test_the_page_prints_the_settings_as_they_are() -> None:
-    page = (HOW_TO / "django.md").read_text(encoding="utf-8")
-    (block,) = re.findall(r"```python\n(DATABASES.+?)```", page, re.DOTALL)
-    assert textwrap.indent(block, "    ") in (EXAMPLES / "django_site" / "settings.py").read_text()
 
 
 def test_wrong_codes_are_limited_and_the_database_is_private(site, environment, tmp_path) -> None:

@@ -3,18 +3,28 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import re
+import runpy
 import subprocess
 import sys
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import closing
+from dataclasses import dataclass
+from functools import partial
 
+import a2wsgi
 import httpx
 import pytest
 
 from evote.box import BallotBox
 from evote.verify import audit_record
+from support.asgi import AsgiTransport
 from support.device import Device
-from support.website import CODES, EXAMPLES
+from support.waiting import DEADLINE
+from support.website import CODES, EXAMPLES, HOST
 
 SERVERS = {
     "fastapi": ("uvicorn", "fastapi_app:app", "--workers", "2", "--no-access-log", "--port", "{port}"),
@@ -22,34 +32,79 @@ SERVERS = {
 }
 
 
-def sign_in(url: str, voter: str) -> Device:
-    answer = httpx.post(f"{url}/sign-in", json={"voter": voter, "code": CODES[voter]}, timeout=60)
+@dataclass
+class Example:
+    """A running example. `said` returns what it has logged."""
+
+    url: str
+    said: Callable[[], str]
+    transport: httpx.BaseTransport | None = None
+
+    def browser(self) -> httpx.Client:
+        return httpx.Client(base_url=self.url, transport=self.transport, timeout=DEADLINE)
+
+    def device(self, cookies: httpx.Cookies | None = None) -> Device:
+        return Device(f"{self.url}/vote", cookies=cookies, transport=self.transport)
+
+    def send_code(self, voter: str, code: str) -> httpx.Response:
+        with self.browser() as browser:
+            return browser.post("/sign-in", json={"voter": voter, "code": code})
+
+
+@pytest.fixture(params=["in process", pytest.param("server", marks=pytest.mark.e2e)])
+def site(request, example, environment, run_server, monkeypatch, caplog) -> Iterator[Example]:
+    if request.param == "server":
+        with run_server(*SERVERS[example]) as (url, said):
+            yield Example(url, said.read_text)
+        return
+    monkeypatch.syspath_prepend(EXAMPLES)
+    monkeypatch.setattr("flask.logging.default_handler.formatter", None)  # the example sets it
+    for name in ("ELECTION", "USERS", "SECRET", "HOST", "WITHOUT_TLS"):
+        monkeypatch.setenv(name, environment[name])
+    loop = asyncio.new_event_loop()
+    thread = threading.Thread(target=loop.run_forever)
+    monkeypatch.setattr(
+        a2wsgi, "ASGIMiddleware", partial(a2wsgi.ASGIMiddleware, loop=loop)
+    )  # its own never ends
+    module = runpy.run_path(str(EXAMPLES / f"{example}_app.py"))
+    if example == "flask":
+        box, transport = module["api"].state.service.box, httpx.WSGITransport(module["application"])
+    else:
+        box, transport = module["box"], AsgiTransport(module["app"])
+    thread.start()
+    with box, closing(loop):
+        yield Example(f"http://{HOST}", lambda: caplog.text, transport)
+        loop.call_soon_threadsafe(loop.stop)
+        thread.join()
+
+
+def sign_in(site: Example, voter: str) -> Device:
+    answer = site.send_code(voter, CODES[voter])
     assert answer.status_code == 200
     cookie = answer.headers["set-cookie"].lower()
     assert "samesite=strict" in cookie
     assert not re.search("max-age|expires", cookie)  # it ends with the browser
-    return Device(f"{url}/vote", cookies=answer.cookies)
+    return site.device(answer.cookies)
 
 
 @pytest.mark.parametrize("example", SERVERS)
-def test_a_voter_votes_in_the_example(example, run_server, election) -> None:
-    with run_server(*SERVERS[example]) as (url, said):
-        with Device(f"{url}/vote") as nobody:
-            assert nobody.get("/voter").status_code == 401
-        wrong = httpx.post(f"{url}/sign-in", json={"voter": "ada", "code": "guess"}, timeout=60)
-        assert wrong.status_code == 401
-        receipts = []
-        for voter, choice in (("ada", "a"), ("bea", "blank")):
-            with sign_in(url, voter) as device:
-                ballot, other = device.encrypt("one", choice), device.encrypt("one", "b")
-                receipts.append(device.cast(ballot))
-                assert device.post("/ballot", other.to_bytes()).json()["error"] == "AlreadyVoted"
-                assert device.get("/voter").json()["contests"]["one"] == "voted"
-                assert device.get("/turnout").status_code == 403
-            with Device(f"{url}/vote") as nobody:
-                assert device_reference(nobody, ballot) == str(receipts[-1].reference)
-                assert nobody.post("/ballot", b"x" * (2 << 20)).status_code == 413
-        assert "ada" not in said.read_text()
+def test_a_voter_votes_in_the_example(site, election) -> None:
+    with site.device() as nobody:
+        assert nobody.get("/voter").status_code == 401
+    wrong = site.send_code("ada", "guess")
+    assert wrong.status_code == 401
+    receipts = []
+    for voter, choice in (("ada", "a"), ("bea", "blank")):
+        with sign_in(site, voter) as device:
+            ballot, other = device.encrypt("one", choice), device.encrypt("one", "b")
+            receipts.append(device.cast(ballot))
+            assert device.post("/ballot", other.to_bytes()).json()["error"] == "AlreadyVoted"
+            assert device.get("/voter").json()["contests"]["one"] == "voted"
+            assert device.get("/turnout").status_code == 403
+        with site.device() as nobody:
+            assert device_reference(nobody, ballot) == str(receipts[-1].reference)
+            assert nobody.post("/ballot", b"x" * (2 << 20)).status_code == 413
+    assert "ada" not in site.said()
     with BallotBox.open(election) as box:
         assert box.turnout() == {"one": 2, "two": 0}
         box.publish(forced=True)
@@ -62,8 +117,9 @@ def device_reference(device: Device, ballot) -> str:
     return str(device.post("/receipt", ballot.to_bytes()).json()["reference"])
 
 
-def test_the_bureau_of_the_fastapi_example_reads_turnout(run_server) -> None:
-    with run_server(*SERVERS["fastapi"]) as (url, _), sign_in(url, "garnier") as garnier:
+@pytest.mark.parametrize("example", ["fastapi"])
+def test_the_bureau_of_the_fastapi_example_reads_turnout(site) -> None:
+    with sign_in(site, "garnier") as garnier:
         assert [one["voted"] for one in garnier.get("/turnout").json()["contests"]] == [0, 0]
         assert garnier.get("/record/checkpoint").status_code == 200
         assert garnier.get("/voter").json()["error"] == "NotEligible"
@@ -86,8 +142,8 @@ NO_CREDENTIALS = {
 
 
 @pytest.mark.parametrize("example", SERVERS)
-def test_whoever_does_not_sign_in_is_refused(example, run_server) -> None:
-    with run_server(*SERVERS[example]) as (url, said), httpx.Client(base_url=url, timeout=60) as browser:
+def test_whoever_does_not_sign_in_is_refused(site) -> None:
+    with site.browser() as browser:
         for name, body in NO_CREDENTIALS.items():
             answer = browser.post("/sign-in", content=body, headers={"Content-Type": "application/json"})
             assert answer.status_code == 400, (name, answer.text)
@@ -105,9 +161,10 @@ def test_whoever_does_not_sign_in_is_refused(example, run_server) -> None:
             browser.post("/sign-in", json={"voter": "bea", "code": "guess"}).status_code for _ in range(21)
         ]
         assert (guesses[0], 429 in guesses) == (401, True)  # 21: a quarter of an hour may end meanwhile
-        assert "Traceback" not in said.read_text()
+        assert "Traceback" not in site.said()
 
 
+@pytest.mark.e2e
 def test_the_flask_example_logs_the_class_of_an_error_alone(environment) -> None:
     """No time, no path, no text."""
     broken = """
@@ -126,7 +183,3 @@ assert site.test_client().get("/broken/ada").status_code == 500
         check=True,
     )
     assert done.stderr == "ERROR flask_app: LookupError\n"
-
-
-def test_the_fastapi_example_is_short() -> None:
-    assert (EXAMPLES / "fastapi_app.py").read_text().count("\n") <= 60

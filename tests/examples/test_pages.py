@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import re
+import textwrap
 import tomllib
 from collections.abc import Iterator
 
@@ -59,3 +60,9 @@ def test_what_the_pages_make_in_the_examples_is_no_part_of_the_project() -> None
     assert made == {"users.json", "site.db"}
     ignored = (ROOT / ".gitignore").read_text().split()
     assert {"examples/users.json", "examples/site.db*"} <= set(ignored)
+
+
+def test_the_django_page_prints_the_settings_as_they_are() -> None:
+    page = (ROOT / "docs" / "how-to" / "django.md").read_text(encoding="utf-8")
+    (block,) = re.findall(r"```python\n(DATABASES.+?)```", page, re.DOTALL)
+    assert textwrap.indent(block, "    ") in (EXAMPLES / "django_site" / "settings.py").read_text()

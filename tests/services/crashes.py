@@ -5,26 +5,29 @@ A child process kills itself at the n-th step, for n = FIRST, FIRST + EVERY, …
 before and after every commit of a database (and, with PostgreSQL, when the commit was sent and not answered), before
 and after every file that is created, synced, renamed or removed; with ONLY, those of this name. After each kill another process takes over, and
 everything that was acknowledged must be there once. Prints a line for every kill.
+
+`crashes` with `simulate_death_in` does the same within one process.
 """
 
 from __future__ import annotations
 
-import json
 import os
 import signal
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from itertools import chain, count
 from pathlib import Path
 
+import pytest
+
 from evote.box import BallotBox
 from evote.errors import AlreadyVoted, InvalidBallot
-from support.dying import Dying
+from support.dying import Died, Dying, SimulatedDying
 from support.polling import close, encrypted, entered, name, verify_kept, verify_keys_once
 from support.simulator import CLOSES, OPENS
 
-AT_ONCE = 40  # ballots encrypted
+AT_ONCE = 4  # ballots encrypted
 BALLOTS_CLOSED = 5
 Act = Callable[[BallotBox], object]
 
@@ -66,11 +69,27 @@ def die_in(
     return said
 
 
+def simulate_death_in(
+    act: Act, folder: Path, place: int, *, only: str = "", opening: bool = False, now: float = OPENS + 60
+) -> str:
+    """As `die_in`, in this process."""
+    dying = SimulatedDying(place, only)
+    with suppress(Died), pytest.MonkeyPatch.context() as patch:
+        if opening:
+            dying.watch(patch.setattr)
+        with entered(folder, now) as box:
+            if not opening:
+                dying.watch(patch.setattr)
+            act(box)
+    return dying.died_at
+
+
 class Election:
     """An election under crashes, with voters and ballots to come."""
 
-    def __init__(self, folder: Path, only: str) -> None:
+    def __init__(self, folder: Path, only: str, die_in: Callable[..., str]) -> None:
         self.folder = folder
+        self.die_in = die_in
         self._ballots = chain.from_iterable(encrypted(folder, AT_ONCE) for _ in count())
         self._voters = (name(number) for number in count())
         self.only = only
@@ -88,11 +107,9 @@ class Election:
             for voter, ballot in votes:
                 first, again = (str(box.cast(voter, ballot).reference) for _ in range(2))
                 self.references[voter] = first
-                if first != again:
-                    raise SystemExit("the same ballot had two receipts")
-                with suppress(AlreadyVoted):
+                assert first == again, "the same ballot had two receipts"
+                with pytest.raises(AlreadyVoted):
                     box.cast(voter, next(self._ballots))
-                    raise SystemExit("a second ballot was taken")
 
     def _note_key(self) -> None:
         self._slot_keys |= {path.read_bytes() for path in (self.folder / "private").glob("*slot.key*")}
@@ -105,13 +122,13 @@ class Election:
         past = self._slot_keys - {current.read_bytes() if current.exists() else b"", bytes(32)}
         for path in (self.folder / "private").rglob("*"):
             if path.is_file() and any(key in path.read_bytes() for key in past):
-                raise SystemExit(f"{path} holds a slot key of the past")
+                raise AssertionError(f"{path} holds a slot key of the past")
 
 
 def in_casts(election: Election, place: int) -> str:
     """Die while casting; the voter comes back with the same ballot."""
     voter, ballot = election.next_vote()
-    died = die_in(lambda box: box.cast(voter, ballot), election.folder, place, only=election.only)
+    died = election.die_in(lambda box: box.cast(voter, ballot), election.folder, place, only=election.only)
     if place % 2:  # publication may come before the voter does
         verify_kept(election.folder, election.references.values())
     election.cast((voter, ballot))
@@ -129,7 +146,7 @@ def in_copies(election: Election, place: int) -> str:
         with suppress(InvalidBallot):
             box.cast(thief, ballot)
 
-    died = die_in(cast_copy, election.folder, place, only=election.only)
+    died = election.die_in(cast_copy, election.folder, place, only=election.only)
     if place % 2:  # somebody else settles it
         verify_kept(election.folder, election.references.values())
     election.cast((thief, own))
@@ -140,7 +157,7 @@ def in_copies(election: Election, place: int) -> str:
 def in_publications(election: Election, place: int) -> str:
     """Die while publishing."""
     election.cast(election.next_vote(), election.next_vote())
-    died = die_in(lambda box: box.publish(forced=True), election.folder, place, only=election.only)
+    died = election.die_in(lambda box: box.publish(forced=True), election.folder, place, only=election.only)
     election.verify()
     return died
 
@@ -148,8 +165,8 @@ def in_publications(election: Election, place: int) -> str:
 def after_casts(election: Election, place: int) -> str:
     """Die while opening the box, after a cast that died with its ballot stored and its ticket there."""
     voter, ballot = election.next_vote()
-    die_in(lambda box: box.cast(voter, ballot), election.folder, 2, only="after commit")
-    died = die_in(lambda _: None, election.folder, place, opening=True)
+    election.die_in(lambda box: box.cast(voter, ballot), election.folder, 2, only="after commit")
+    died = election.die_in(lambda _: None, election.folder, place, opening=True)
     election.cast((voter, ballot))
     election.verify()
     return died
@@ -158,8 +175,8 @@ def after_casts(election: Election, place: int) -> str:
 def after_publications(election: Election, place: int) -> str:
     """Die while opening the box, after a publication that died before it had erased the slot key of the past."""
     election.cast(election.next_vote(), election.next_vote())
-    die_in(lambda box: box.publish(forced=True), election.folder, 1, only="before create slot.key")
-    died = die_in(lambda _: None, election.folder, place, opening=True)
+    election.die_in(lambda box: box.publish(forced=True), election.folder, 1, only="before create slot.key")
+    died = election.die_in(lambda _: None, election.folder, place, opening=True)
     election.verify()
     return died
 
@@ -168,7 +185,7 @@ def in_closings(election: Election, place: int) -> str:
     """Die while closing, again and again, always one step later in what is left to do."""
     if place == 1:
         election.cast(*(election.next_vote() for _ in range(BALLOTS_CLOSED)))
-    died = die_in(lambda box: box.close_vote(), election.folder, place, now=CLOSES + 1)
+    died = election.die_in(lambda box: box.close_vote(), election.folder, place, now=CLOSES + 1)
     if not died:
         close(election.folder)
         election.verify(until="closed")
@@ -180,7 +197,7 @@ def before_closings(election: Election, place: int) -> str:
     if place > 1:
         return ""
     election.cast(election.next_vote(), election.next_vote())
-    died = die_in(lambda box: box.publish(forced=True), election.folder, place, only=election.only)
+    died = election.die_in(lambda box: box.publish(forced=True), election.folder, place, only=election.only)
     close(election.folder)
     election.verify(until="closed")
     return died
@@ -197,16 +214,27 @@ CRASHES = {
 }
 
 
+def crashes(
+    where: str,
+    folder: Path,
+    every: int = 1,
+    first: int = 1,
+    only: str = "",
+    *,
+    die: Callable[..., str] = die_in,
+) -> Iterator[str]:
+    """Crash and recover until a step is not reached any more; yield the steps that were."""
+    election = Election(folder, only, die)
+    for place in count(first, every):
+        if not (died := CRASHES[where](election, place)):
+            return
+        yield died
+
+
 def main(where: str, folder: Path, every: str = "1", first: str = "1", only: str = "") -> None:
-    """Crash everywhere."""
     verify_keys_once()
-    election = Election(folder, only)
-    for place in count(int(first), int(every)):
-        died = CRASHES[where](election, place)
-        sys.stdout.write(json.dumps([place, died, len(election.references)]) + "\n")
-        sys.stdout.flush()
-        if not died:
-            break
+    for died in crashes(where, folder, int(every), int(first), only):
+        print(died, flush=True)
 
 
 if __name__ == "__main__":

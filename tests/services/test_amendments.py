@@ -35,6 +35,22 @@ def cast(box: BallotBox, voter: int, ballot: bytes) -> Reference:
     return box.cast(name(voter), ballot).reference
 
 
+def test_a_suspension_reaches_every_box_that_is_open(tmp_path) -> None:
+    folder = polling_place(tmp_path / "e", 3)
+    ballots = encrypted(folder, 3)
+    with entered(folder) as used, entered(folder) as unused:
+        cast(used, 0, ballots[0])
+        amend(folder, ONE)
+        for box in (used, unused):
+            with refused(NotOpen, "BOX-16"):
+                cast(box, 1, ballots[1])
+        amend(folder, ResumeChange.make(contests=()))
+        cast(used, 1, ballots[1])
+        cast(unused, 2, ballots[2])
+        assert used.turnout() == {"one": 3}
+
+
+@pytest.mark.resilience
 def test_a_suspension_reaches_every_process_that_runs(tmp_path, stores) -> None:
     folder = polling_place(tmp_path / "e", VOTERS, stores, ("one", "two"))
     ones, twos = encrypted(folder, VOTERS, "one"), encrypted(folder, VOTERS, "two")
@@ -60,6 +76,7 @@ def test_a_suspension_reaches_every_process_that_runs(tmp_path, stores) -> None:
     verify_record(folder, "closed")
 
 
+@pytest.mark.resilience
 def test_nobody_is_half_in_when_a_contest_is_suspended_under_load(tmp_path, stores) -> None:
     folder = polling_place(tmp_path / "e", VOTERS, stores)
     ballots = encrypted(folder, VOTERS)

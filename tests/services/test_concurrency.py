@@ -39,6 +39,7 @@ def cast_twice_at_once(folder, processes, voters) -> dict[tuple[str, bytes], str
 @pytest.mark.parametrize(
     ("processes", "voters"), [(4, 40), pytest.param(8, 200, marks=pytest.mark.exhaustive)]
 )
+@pytest.mark.resilience
 def test_of_two_ballots_at_once_one_is_taken(tmp_path, stores, processes, voters) -> None:
     folder = polling_place(tmp_path / "e", voters, stores)
     answers = cast_twice_at_once(folder, processes, voters)

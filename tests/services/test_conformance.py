@@ -15,9 +15,10 @@ from evote.errors import ParameterError, StateError, StorageError
 from evote.office import setup
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
 from support.honest_server import two_contests
-from support.polling import polling_place
+from support.polling import close, encrypted, entered, name, polling_place, verify_kept
 
 
+@pytest.mark.e2e
 class TestRegisterOnPostgresql(RegisterStoreSuite):
     @pytest.fixture
     def register(self, postgres) -> Iterator[SqlRegister]:
@@ -26,6 +27,7 @@ class TestRegisterOnPostgresql(RegisterStoreSuite):
         found.close()
 
 
+@pytest.mark.e2e
 class TestBoxOnPostgresql(BoxStoreSuite):
     @pytest.fixture
     def box(self, postgres) -> Iterator[SqlBox]:
@@ -34,6 +36,17 @@ class TestBoxOnPostgresql(BoxStoreSuite):
         found.close()
 
 
+@pytest.mark.smoke
+def test_an_election_runs_on_postgresql(postgres, tmp_path) -> None:
+    folder = polling_place(tmp_path / "e", 2, postgres.fresh_urls())
+    with entered(folder) as box:
+        receipts = [str(box.cast(name(n), ballot).reference) for n, ballot in enumerate(encrypted(folder, 2))]
+    close(folder)
+    verify_kept(folder, receipts, until="closed")
+    assert not (folder / "private" / "box.db").exists()
+
+
+@pytest.mark.e2e
 def test_one_database_cannot_be_both(postgres, tmp_path) -> None:
     register, _ = postgres.fresh_urls()
     with pytest.raises(ParameterError) as caught:
@@ -41,6 +54,7 @@ def test_one_database_cannot_be_both(postgres, tmp_path) -> None:
     assert caught.value.check == "BOX-2"
 
 
+@pytest.mark.e2e
 def test_a_register_is_no_box(postgres) -> None:
     register, _ = postgres.fresh_urls()
     SqlRegister(connect(read_url(register))).close()
@@ -49,6 +63,7 @@ def test_a_register_is_no_box(postgres) -> None:
     assert caught.value.check == "BOX-2"
 
 
+@pytest.mark.e2e
 def test_a_weaker_commit_is_made_durable(postgres) -> None:
     """Whatever the role's default is."""
     _, box = postgres.fresh_urls()
@@ -63,6 +78,7 @@ def test_a_weaker_commit_is_made_durable(postgres) -> None:
         postgres.sql("ALTER ROLE evote_box RESET synchronous_commit")
 
 
+@pytest.mark.e2e
 def test_one_role_for_both_is_refused(postgres, tmp_path) -> None:
     register, box = postgres.fresh_urls()
     setup.create_election_folder(tmp_path, two_contests())
@@ -79,6 +95,7 @@ def test_one_role_for_both_is_refused(postgres, tmp_path) -> None:
     assert caught.value.check == "BOX-2"
 
 
+@pytest.mark.e2e
 def test_who_is_refused_by_the_server_is_told_why(postgres) -> None:
     register, _ = postgres.fresh_urls()
     wrong = make_url(register).set(password="wrong")

@@ -13,22 +13,27 @@ from evote.box.stores.engines import connect, read_url
 from evote.box.stores.sql_register import SqlRegister
 from evote.errors import ParameterError, StorageError
 from support.polling import entered, name, polling_place
+from support.waiting import wait_until
 
 WORKERS, DATABASES, LIMIT, KEPT = 8, 3, 100, 3  # of the site, register and box; PostgreSQL's own numbers
-OF_THE_SERVICE = "SELECT count(*) FROM pg_stat_activity WHERE usename IN ('evote_register', 'evote_box')"
+OF_THE_SERVICE = "SELECT count(*) FROM pg_stat_activity WHERE datname IN (%s, %s)"
 
 
+@pytest.mark.resilience
 def test_eight_workers_leave_connections_to_the_administrator(tmp_path, postgres) -> None:
-    folder = polling_place(tmp_path / "e", 2, postgres.fresh_urls())
+    folder = polling_place(tmp_path / "e", 2, urls := postgres.fresh_urls())
+    databases = [read_url(one).database for one in urls]
+    wait_until(lambda: postgres.sql(OF_THE_SERVICE, databases) == [(0,)], "the set-up's connections to end")
     with entered(folder) as box, ThreadPoolExecutor(32) as threads:
-        before = postgres.sql(OF_THE_SERVICE)[0][0]
+        before = postgres.sql(OF_THE_SERVICE, databases)[0][0]
         for done in [threads.submit(box.status, name(0)) for _ in range(400)]:
             done.result()
-        most = postgres.sql(OF_THE_SERVICE)[0][0]
+        most = postgres.sql(OF_THE_SERVICE, databases)[0][0]
     assert before <= most <= 2 * 4
     assert WORKERS * DATABASES * 4 < LIMIT - KEPT
 
 
+@pytest.mark.resilience
 def test_who_is_refused_reads_which_setting_counts(servers) -> None:
     server = servers.new("small", max_connections="8", superuser_reserved_connections="2")
     url = server.fresh_urls()[0]
@@ -37,15 +42,23 @@ def test_who_is_refused_reads_which_setting_counts(servers) -> None:
     plain_text = psycopg.conninfo.make_conninfo(
         host=host, port=port, user=plain.username, password=plain.password, dbname=plain.database
     )
-    with ExitStack() as stack:
+
+    def admitted() -> psycopg.Connection | None:
+        """A closed connection keeps its place until its process has ended."""
         with suppress(psycopg.OperationalError):
-            while True:  # until the server takes no more
-                stack.enter_context(psycopg.connect(plain_text))
+            return psycopg.connect(plain_text)
+        return None
+
+    with ExitStack() as stack:
+        for _ in range(8 - 2):
+            stack.enter_context(wait_until(admitted))
         with pytest.raises(StorageError, match="EVOTE_CONNECTIONS"):
             SqlRegister(connect(plain))
+    wait_until(lambda: server.sql(OF_THE_SERVICE, [plain.database] * 2) == [(0,)], "the connections to end")
     SqlRegister(connect(plain)).close()
 
 
+@pytest.mark.resilience
 def test_who_waits_in_vain_for_a_connection_reads_it_too(postgres, monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_CONNECTIONS", "2")
     monkeypatch.setattr("evote.box.stores.engines._WAIT_SECONDS", 0.2)

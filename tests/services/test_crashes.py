@@ -7,7 +7,6 @@ many ballots as marks, the record verifies, and no slot key of the past is left 
 
 from __future__ import annotations
 
-import json
 import os
 import subprocess
 import sys
@@ -16,6 +15,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy.engine import make_url
 
+from services.crashes import crashes, simulate_death_in
 from support.polling import polling_place
 
 PROGRAM = Path(__file__).parent / "crashes.py"
@@ -34,7 +34,7 @@ FEWEST = {  # kills with every durable step
     ("postgresql", "close"): 36,
     ("postgresql", "publish"): 76,
 }
-SAMPLED = {  # of these every n-th step always, all of them with --run-slow
+SAMPLED = {  # of these every n-th step in `resilience`, all of them in `exhaustive`
     ("sqlite", "after-cast"): 5,
     ("sqlite", "after-publish"): 5,
     ("sqlite", "publish"): 11,
@@ -43,6 +43,14 @@ SAMPLED = {  # of these every n-th step always, all of them with --run-slow
     ("postgresql", "after-publish"): 9,
     ("postgresql", "publish"): 19,
 }
+SIMULATED = {
+    "cast": 1,
+    "copy": 3,
+    "after-cast": 7,
+    "after-publish": 9,
+    "close": 3,
+    "publish": 23,
+}  # in the default tier
 
 
 def crash(folder: Path, *arguments: object) -> list[str]:
@@ -51,10 +59,7 @@ def crash(folder: Path, *arguments: object) -> list[str]:
     environment = {**os.environ, "PYTHONPATH": ":".join(filter(None, sys.path))}
     run = subprocess.run(command, capture_output=True, text=True, check=False, env=environment)
     assert run.returncode == 0, run.stdout[-500:] + run.stderr[-3000:]
-    steps = [json.loads(line)[1] for line in run.stdout.splitlines()]
-    assert steps.pop() == ""  # the last one was not reached any more
-    assert all(steps)
-    return steps
+    return run.stdout.splitlines()
 
 
 def kills(every: int, kind: str, where: str) -> int:
@@ -66,6 +71,21 @@ def test_more_than_a_hundred_kills_always() -> None:
     assert sum(kills(SAMPLED.get(key, 1), *key) for key in FEWEST) > 100
 
 
+@pytest.mark.parametrize(("where", "every"), SIMULATED.items())
+def test_the_box_recovers_from_a_simulated_kill(tmp_path, where, every) -> None:
+    folder = polling_place(tmp_path / "e", 20)
+    steps = list(crashes(where, folder, every, die=simulate_death_in))
+    assert len(steps) >= kills(every, "sqlite", where)
+    assert len(set(steps)) >= 2
+
+
+@pytest.mark.parametrize("step", ["before create slot.key", "after commit"])
+def test_the_vote_is_closed_after_a_simulated_kill_in_a_publication(tmp_path, step) -> None:
+    folder = polling_place(tmp_path / "e", 2)
+    assert list(crashes("before-close", folder, only=step, die=simulate_death_in)) == [step]
+
+
+@pytest.mark.resilience
 @pytest.mark.parametrize("where", ["cast", "copy", "after-cast", "after-publish", "close", "publish"])
 def test_a_process_is_killed(request, tmp_path, stores, where) -> None:
     kind = "postgresql" if any(stores) else "sqlite"
@@ -93,6 +113,7 @@ def test_a_process_is_killed_at_every_step(request, tmp_path, kind, where) -> No
         pytest.param("after create slot.key.next", marks=pytest.mark.exhaustive),
     ],
 )
+@pytest.mark.resilience
 def test_an_interrupted_publication_does_not_keep_the_vote_from_being_closed(tmp_path, stores, step) -> None:
     folder = polling_place(tmp_path / "e", FEW_VOTERS, stores)
     assert crash(folder, "before-close", 1, 1, step) == [step]

@@ -12,7 +12,6 @@ from sqlalchemy.engine import make_url
 from evote.errors import StorageError
 from support.polling import (
     CONTEST,
-    PATIENCE,
     Caster,
     accepted,
     close,
@@ -25,12 +24,15 @@ from support.polling import (
     verify_kept,
     verify_record,
 )
-from support.postgres import url_of, wait_until
+from support.postgres import url_of
+from support.waiting import wait_until
 
 PROCESSES, VOTERS = 4, 160
 KILLED_AFTER = VOTERS // 4
+BEFORE_THE_KILL = VOTERS // 2  # are sent; the others afterwards, however late the kill comes
 
 
+@pytest.mark.resilience
 def test_the_primary_is_killed_under_load(tmp_path, servers) -> None:
     primary = servers.new("primary")
     databases = [make_url(url) for url in primary.fresh_urls()]
@@ -40,14 +42,16 @@ def test_the_primary_is_killed_under_load(tmp_path, servers) -> None:
     ballots = encrypted(folder, VOTERS + 1)
     tasks = [(name(number), ballots[number]) for number in range(VOTERS)]
     with ExitStack() as stack:
-        casters = [stack.enter_context(Caster(folder, PATIENCE)) for _ in range(PROCESSES)]
+        casters = [stack.enter_context(Caster(folder, retrying=True)) for _ in range(PROCESSES)]
         for caster in casters:
             caster.wait_until_ready()
-        for caster, own in zip(casters, split(tasks, PROCESSES), strict=True):
+        for caster, own in zip(casters, split(tasks[:BEFORE_THE_KILL], PROCESSES), strict=True):
             caster.cast(own)
         wait_until(lambda: sum(len(one.answers) for one in casters) >= KILLED_AFTER, "the first receipts")
         primary.kill()
         acknowledged = {task: answer for one in casters for task, answer in list(one.answers.items())}
+        for caster, own in zip(casters, split(tasks[BEFORE_THE_KILL:], PROCESSES), strict=True):
+            caster.cast(own)
         with pytest.raises(StorageError):
             entered(folder)
         standby.promote()
@@ -67,12 +71,9 @@ def test_the_primary_is_killed_under_load(tmp_path, servers) -> None:
 
 @pytest.mark.parametrize(
     ("at_work", "seconds"),
-    [
-        pytest.param(True, 120, marks=pytest.mark.exhaustive),  # on a machine that has much else to do
-        pytest.param(True, 30, marks=pytest.mark.exhaustive),
-        pytest.param(False, 30, marks=pytest.mark.exhaustive),
-    ],
+    [(True, 120), (True, 30), (False, 30)],  # the first on a machine that has much else to do
 )
+@pytest.mark.timing
 def test_the_machine_of_the_primary_falls_silent(
     tmp_path, servers, machine, at_work, seconds, record_property
 ) -> None:
@@ -84,7 +85,7 @@ def test_the_machine_of_the_primary_falls_silent(
     folder = polling_place(tmp_path / "e", VOTERS, urls)
     ballots = encrypted(folder, VOTERS)
     tasks = [(name(number), ballots[number]) for number in range(VOTERS)]
-    with Caster(folder, PATIENCE) as caster:
+    with Caster(folder, retrying=True) as caster:
         caster.wait_until_ready()
         if at_work:
             caster.cast(tasks)

@@ -3,34 +3,78 @@
 
 from __future__ import annotations
 
+import errno
+import os
+import sqlite3
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import AbstractContextManager, contextmanager
+from functools import partial
+from itertools import count
+from pathlib import Path
+
+import pytest
+from sqlalchemy.engine.default import DefaultDialect
+
 from evote.errors import StorageError
 from support.hardware import PAGE, fill
 from support.polling import close, encrypted, entered, name, polling_place, verify_kept, verify_record
 
-# Full at one step of a cast or a publication after another.
-LEFT = tuple(pages * PAGE for pages in (0, 3, 4, 5, 7))
+Full = Callable[[int], AbstractContextManager[None]]
+"""Fills the disk but for so much room, and empties it afterwards."""
 
 
+@pytest.mark.resilience
 def test_voting_goes_on_once_there_is_room(disk) -> None:
-    folder = polling_place(disk / "e", len(LEFT) + 1)
-    ballots, other = encrypted(folder, len(LEFT) + 1), disk / "other"
-    refused = []
+    @contextmanager
+    def full(pages: int) -> Iterator[None]:
+        fill(disk / "other", pages * PAGE)
+        yield
+        (disk / "other").unlink()
+
+    vote_while_the_disk_fills(disk / "e", full, (0, 3, 4, 5, 7))
+
+
+def test_voting_goes_on_after_simulated_lack_of_room(tmp_path) -> None:
+    @contextmanager
+    def full(writes: int) -> Iterator[None]:
+        written = count()
+
+        def failing(real: Callable, error: Exception) -> Callable:
+            def write(*given: object) -> object:
+                if next(written) >= writes:
+                    raise error
+                return real(*given)
+
+            return write
+
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setattr(os, "fsync", failing(os.fsync, OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))))
+            no_room = sqlite3.OperationalError("database or disk is full")
+            patch.setattr(DefaultDialect, "do_commit", failing(DefaultDialect.do_commit, no_room))
+            yield
+
+    vote_while_the_disk_fills(tmp_path / "e", full, (0, 1, 2, 3, 12, 24))
+
+
+def vote_while_the_disk_fills(folder: Path, full: Full, room: Sequence[int]) -> None:
+    """With each amount of room, the disk is full at another step of a cast or a publication."""
+    polling_place(folder, len(room) + 1)
+    ballots, refused = encrypted(folder, len(room) + 1), []
     with entered(folder) as box:
         references = [str(box.cast(name(0), ballots[0]).reference)]
-        for number, left in enumerate(LEFT, start=1):
-            fill(other, left)
-            for attempt in (
-                lambda voter=number: box.cast(name(voter), ballots[voter]),
-                lambda: box.publish(forced=True),
-            ):
-                try:
-                    attempt()
-                except StorageError as error:
-                    refused.append(str(error))
-            other.unlink()
+        for number, left in enumerate(room, start=1):
+            with full(left):
+                for attempt in (
+                    partial(box.cast, name(number), ballots[number]),
+                    partial(box.publish, forced=True),
+                ):
+                    try:
+                        attempt()
+                    except StorageError as error:
+                        refused.append(str(error))
             references.append(str(box.cast(name(number), ballots[number]).reference))
             box.publish(forced=True)
-    assert len(refused) > len(LEFT)
+    assert len(refused) > len(room)
     assert all("full" in sentence or "No space left" in sentence for sentence in refused), refused
     verify_kept(folder, references)
     close(folder)

@@ -16,6 +16,7 @@ from sqlalchemy.pool import NullPool
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
 from support.polling import close, encrypted, entered, name, polling_place, verify_kept, verify_record
 from support.postgres import Cluster, url_of
+from support.waiting import wait_until
 
 PAGE = Path(__file__).parents[2] / "docs" / "how-to" / "postgresql.md"
 PASSWORD = "chosen here"
@@ -54,6 +55,7 @@ def test_the_page_says_all_that_the_tests_run() -> None:
     ]  # fmt: skip
 
 
+@pytest.mark.e2e
 def test_two_databases_that_are_closed_to_each_other(server) -> None:
     for url, other in zip(urls(server), ("evote_box", "evote_register"), strict=True):
         run(url, "CREATE TABLE mine (n integer)")
@@ -61,6 +63,7 @@ def test_two_databases_that_are_closed_to_each_other(server) -> None:
             run(re.sub(r"@/\w+", f"@/{other}", url), "SELECT 1")
 
 
+@pytest.mark.e2e
 def test_an_election_runs_there(server, tmp_path) -> None:
     folder = polling_place(tmp_path / "e", 3, tuple(urls(server)))
     ballots = encrypted(folder, 2)
@@ -71,6 +74,7 @@ def test_an_election_runs_there(server, tmp_path) -> None:
     verify_record(folder, "closed")
 
 
+@pytest.mark.e2e
 def test_no_value_reaches_the_log(server) -> None:
     needle = "voter-4711"
     register = urls(server)[0]
@@ -82,11 +86,13 @@ def test_no_value_reaches_the_log(server) -> None:
     assert "duplicate key" in log
     assert needle not in log
     server.psql("ALTER SYSTEM SET log_error_verbosity = 'default'; SELECT pg_reload_conf();")
+    wait_until(lambda: server.sql("SHOW log_error_verbosity") == [("default",)], "the new setting")
     with pytest.raises(IntegrityError):  # without that setting the value is there
         run(register, "INSERT INTO mine VALUES (:who)", who=needle)
     assert needle in server.log.read_text()
 
 
+@pytest.mark.resilience
 def test_a_standby_takes_over(server, servers) -> None:
     server.psql(printed()["replication"], TYPED)
     standby = servers.copy_of(server, "standby", "user=postgres application_name=evote_standby")
@@ -130,6 +136,7 @@ def run_suites(folder: Path, adapters: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
 
 
+@pytest.mark.e2e
 def test_the_suites_for_other_databases_run_as_printed(tmp_path) -> None:
     sound = run_suites(tmp_path / "sound", ADAPTERS)
     assert sound.returncode == 0, sound.stdout

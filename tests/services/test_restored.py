@@ -21,6 +21,7 @@ from support.honest_server import Clock
 from support.polling import CONTEST, encrypted, name, polling_place, verify_kept
 from support.postgres import Cluster
 from support.simulator import OPENS
+from support.waiting import DEADLINE
 
 VOTERS = 6
 STORES = ("register.db", "box.db")
@@ -63,13 +64,16 @@ class Databases:
 
     def _copy(self, source: str, target: str) -> None:
         self._server.sql(
-            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = %s", [source]
+            "SELECT pg_terminate_backend(pid, %s) FROM pg_stat_activity WHERE datname = %s",
+            [int(1000 * DEADLINE), source],
         )
         owner = "evote_register" if "register" in source else "evote_box"
         self._server.sql(f"CREATE DATABASE {target} TEMPLATE {source} OWNER {owner}")
 
 
-@pytest.mark.parametrize("how", ["copied over", "renamed", "postgresql"])
+@pytest.mark.parametrize(
+    "how", ["copied over", "renamed", pytest.param("postgresql", marks=pytest.mark.resilience)]
+)
 def test_a_backup_that_is_copied_back_stops_the_box(request, tmp_path, how) -> None:
     """In each process of the service, at once; with the newest databases it goes on by itself."""
     server = request.getfixturevalue("postgres") if how == "postgresql" else None
@@ -106,6 +110,7 @@ def test_a_backup_that_is_copied_back_stops_the_box(request, tmp_path, how) -> N
     verify_kept(folder, references)
 
 
+@pytest.mark.resilience
 def test_what_changes_in_place_is_counted_now_and_then(tmp_path, postgres, monkeypatch) -> None:
     """A restore that neither server nor connections notice."""
     urls = postgres.fresh_urls()
@@ -115,7 +120,7 @@ def test_what_changes_in_place_is_counted_now_and_then(tmp_path, postgres, monke
         box.cast(name(0), ballots[0])
         box.cast(name(1), ballots[1])
         monkeypatch.setattr(restored, "_SECONDS", 0.0)
-        monkeypatch.setattr(restored, "_SECONDS_TO_WAIT", 60.0)
+        monkeypatch.setattr(restored, "_SECONDS_TO_WAIT", DEADLINE)
         lost = "UPDATE entitlements SET state = 0, voted_at = 0 WHERE voter = %s"
         postgres.sql(lost, [name(0)], database=make_url(urls[0]).database)
         with pytest.raises(StateError) as caught:
@@ -149,6 +154,7 @@ def test_people_vote_while_a_starting_worker_counts_files(tmp_path, monkeypatch)
         assert box.turnout() == {CONTEST: 2}
 
 
+@pytest.mark.resilience
 def test_a_cast_does_not_read_all_that_the_first_publication_adds(tmp_path, postgres) -> None:
     """The server would keep the plan that it made for the empty table."""
     folder = polling_place(tmp_path / "e", 20, postgres.fresh_urls())

@@ -11,6 +11,8 @@ from sqlalchemy.pool import NullPool
 
 from support.postgres import files_under, url_of
 
+pytestmark = pytest.mark.resilience
+
 
 def run(url, *statements):
     """Run statements in one transaction and return the rows of the last."""

@@ -16,7 +16,8 @@ from sqlalchemy.engine import make_url
 
 from evote.box import BallotBox
 from support.ports import reserved_port
-from support.postgres import url_of, wait_until
+from support.postgres import url_of
+from support.waiting import wait_until
 from support.website import EXAMPLES
 from voting_site.demo import HEADER, make_election
 
@@ -33,7 +34,7 @@ def services(folder: Path, hosts: str, ports: str) -> str:
     return str(path)
 
 
-@pytest.mark.exhaustive
+@pytest.mark.timing
 def test_people_sign_in_and_vote_soon_after_the_standby_took_over(tmp_path, servers, machine) -> None:
     primary = servers.new("primary", machine=machine)
     primary.sql("CREATE ROLE site LOGIN PASSWORD 'its own'")
@@ -79,11 +80,11 @@ def test_people_sign_in_and_vote_soon_after_the_standby_took_over(tmp_path, serv
         return True
 
     try:
-        wait_until(lambda: votes(0), said.read_text())
+        wait_until(lambda: votes(0), said.read_text)
         machine.cut()
         standby.promote()
         promoted = time.monotonic()
-        wait_until(lambda: votes(1), said.read_text())
+        wait_until(lambda: votes(1), said.read_text)
         assert time.monotonic() - promoted < SECONDS_TO_GO_ON
         assert votes(2)
     finally:

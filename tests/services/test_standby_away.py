@@ -17,7 +17,8 @@ from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_register import SqlRegister
 from evote.errors import StorageError
 from support.polling import encrypted, entered, name, polling_place, verify_kept
-from support.postgres import Cluster, url_of, wait_until
+from support.postgres import Cluster, url_of
+from support.waiting import wait_until
 
 STEPS = ((SqlRegister, "reserve"), (SqlBox, "put"), (SqlRegister, "confirm"))
 WAITING = "SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
@@ -39,11 +40,15 @@ def woken_at_last(process: int) -> Iterator[None]:
         os.kill(process, signal.SIGCONT)
 
 
+@pytest.mark.resilience
 def test_a_commit_whose_wait_is_cancelled_is_no_acknowledgement(
     tmp_path, servers, monkeypatch, caplog
 ) -> None:
     """At each of the three commits of a cast; the same ballot sent again gets its receipt once the standby is back."""
     monkeypatch.setattr(postgresql, "_SLOW_SECONDS", 0.1)
+    monkeypatch.setattr(
+        "evote.box.stores.troubles._told", {}
+    )  # what another test has logged is not logged again
     primary = servers.new("primary")
     databases = [make_url(url) for url in primary.fresh_urls()]
     standby = servers.standby_of(primary)

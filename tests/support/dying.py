@@ -40,14 +40,17 @@ class Dying:
         if self._left == 0:
             if last is not None:
                 last()
-            os.write(self._pipe, what.encode())
-            os.kill(os.getpid(), signal.SIGKILL)
+            self._die(what)
 
-    def watch(self) -> None:
-        """Count from now on."""
-        files.create_file = self._around(files.create_file, "create")
+    def _die(self, what: str) -> None:
+        os.write(self._pipe, what.encode())
+        os.kill(os.getpid(), signal.SIGKILL)
+
+    def watch(self, assign: Callable[[object, str, object], None] = setattr) -> None:
+        """Count from now on; pass `monkeypatch.setattr` to undo it later."""
+        assign(files, "create_file", self._around(files.create_file, "create"))
         for what in ("replace", "rename", "unlink", "fsync"):
-            setattr(os, what, self._around(getattr(os, what), what))
+            assign(os, what, self._around(getattr(os, what), what))
         commit = DefaultDialect.do_commit
 
         def dying_commit(dialect: DefaultDialect, connection: object) -> None:
@@ -57,7 +60,7 @@ class Dying:
             commit(dialect, connection)
             self.step("after commit")
 
-        DefaultDialect.do_commit = dying_commit
+        assign(DefaultDialect, "do_commit", dying_commit)
 
     def _around(self, function: Callable[..., object], what: str) -> Callable[..., object]:
         def dying(*arguments: object, **options: object) -> object:
@@ -68,6 +71,31 @@ class Dying:
             return result
 
         return dying
+
+
+class Died(BaseException):
+    """Takes the place of a kill."""
+
+
+class SimulatedDying(Dying):
+    """Raises `Died` instead of killing, and again at every later step: no clean-up reaches a file or a database.
+
+    Attributes:
+        died_at: The step; "" while it is not reached.
+    """
+
+    def __init__(self, place: int, only: str) -> None:
+        super().__init__(place, -1, only)
+        self.died_at = ""
+
+    def step(self, what: str, last: Callable[[], object] | None = None) -> None:
+        if self.died_at:
+            raise Died
+        super().step(what, last)
+
+    def _die(self, what: str) -> None:
+        self.died_at = what
+        raise Died
 
 
 def _file_name(path: object) -> str:

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import os
 import subprocess
 import sys
 import threading
@@ -27,7 +28,6 @@ from support.simulator import CLOSES, OPENS, contest, draft
 
 VOTERS_PROGRAM = Path(__file__).parents[1] / "services" / "voters.py"
 CONTEST = "one"
-PATIENCE = 300.0
 
 
 def name(number: int) -> str:
@@ -67,13 +67,13 @@ def entered(folder: Path, now: float = OPENS + 60) -> BallotBox:
 class Caster:
     """A process of the service; see services/voters.py."""
 
-    def __init__(self, folder: Path, patience: float = 0) -> None:
-        command = [sys.executable, str(VOTERS_PROGRAM), str(folder), str(patience)]
-        environment = {"PYTHONPATH": ":".join(filter(None, sys.path))}
+    def __init__(self, folder: Path, *, retrying: bool = False) -> None:
+        command = [sys.executable, str(VOTERS_PROGRAM), str(folder), *["retrying"] * retrying]
+        environment = os.environ | {"PYTHONPATH": ":".join(filter(None, sys.path))}
         self._process = subprocess.Popen(
             command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment
         )
-        self._tasks: Sequence[tuple[str, bytes]] = ()
+        self._tasks: list[tuple[str, bytes]] = []
         self.answers: dict[tuple[str, bytes], str] = {}
         self._reader = threading.Thread(target=self._read, daemon=True)
 
@@ -81,13 +81,13 @@ class Caster:
         """Wait until the process has opened the box."""
         line = self._process.stdout.readline()
         assert line == "ready\n", line
+        self._reader.start()
 
     def cast(self, tasks: Sequence[tuple[str, bytes]]) -> None:
         """Let the process cast ballots; its answers come by and by."""
-        self._tasks = tasks
-        self._process.stdin.write(json.dumps([(voter, ballot.hex()) for voter, ballot in tasks]) + "\n")
-        self._process.stdin.close()
-        self._reader.start()
+        self._tasks += tasks
+        self._process.stdin.writelines(json.dumps([voter, ballot.hex()]) + "\n" for voter, ballot in tasks)
+        self._process.stdin.flush()
 
     def _read(self) -> None:
         for line in self._process.stdout:
@@ -96,6 +96,7 @@ class Caster:
 
     def finish(self) -> dict[tuple[str, bytes], str]:
         """Wait for the end and return the answer to every voter's ballot."""
+        self._process.stdin.close()
         self._reader.join()
         self._process.stdout.close()
         assert self._process.wait() == 0

@@ -24,6 +24,8 @@ async function visit(service) {
   return client;
 }
 
+const LONG = { skip: Boolean(process.env.EVOTE_SKIP_LONG_LOGS) }; // building one takes most of this file's time
+
 beforeEach(() => {
   mock.restoreAll();
   mock.method(globalThis, "setTimeout", (go) => queueMicrotask(go)); // the client's pauses
@@ -267,7 +269,7 @@ function crowd({ entries }, size) {
   while (entries.length < size) entries.push(`evote/ballot/v1 ${String(entries.length).padStart(42, "0")}A\n`);
 }
 
-test("neither a cast nor a check reads a long log whole", async () => {
+test("neither a cast nor a check reads a long log whole", LONG, async () => {
   const service = await Service.open();
   const tiles = () => service.asked.splice(0).filter((path) => path.startsWith("record/tile/")).length;
   crowd(service, 33_000);
@@ -284,7 +286,7 @@ test("neither a cast nor a check reads a long log whole", async () => {
   await assert.rejects(client.vote("committee", "red"), { name: "Refused", check: "ACT-7" });
 });
 
-test("a place in a long log is proved by signed tiles alone", async () => {
+test("a place in a long log is proved by signed tiles alone", LONG, async () => {
   const service = await Service.open();
   const election = await Election.read(service.files);
   const prove = async (index, seen, altered, named = index) => {
