@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from dataclasses import astuple
 
+import pytest
 from benchmarks.ballots import COUNCIL, LISTS, measure_ballots, report
 from benchmarks.browser import chromium
 
@@ -12,6 +13,7 @@ from support.node import missing
 from support.questions import KINDS
 
 
+@pytest.mark.e2e
 def test_it_measures_a_kind_beside_the_lists() -> None:
     if chromium() is None:
         missing("NO CHROMIUM: install it (Debian: apt-get install chromium) to run this test")

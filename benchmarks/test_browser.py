@@ -9,6 +9,7 @@ import pytest
 from benchmarks.browser import chromium, measure_browser
 
 
+@pytest.mark.e2e
 def test_the_page_measures_both_ways() -> None:
     if chromium() is None:
         missing = (

@@ -10,6 +10,7 @@ from pytest_benchmark.fixture import BenchmarkFixture
 from support.postgres import require_programs
 
 
+@pytest.mark.timing
 @pytest.mark.parametrize("kind", ["sqlite", "postgresql"])
 def test_a_cast_beside_its_verification(benchmark: BenchmarkFixture, kind: str) -> None:
     if kind == "postgresql":

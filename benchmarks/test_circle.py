@@ -3,9 +3,11 @@
 
 from __future__ import annotations
 
+import pytest
 from benchmarks.circle import row, run
 
 
+@pytest.mark.e2e
 def test_it_measures_every_participant() -> None:
     found = run("toy-512", 3)
     assert all(0 < search < whole for search, whole in zip(found.searching, found.seconds, strict=True))

@@ -12,7 +12,7 @@ from pytest_benchmark.fixture import BenchmarkFixture
 
 from evote.crypto.fixed_base import base_table, plain_power
 
-pytestmark = pytest.mark.benchmark(group="encryption with proof")
+pytestmark = [pytest.mark.timing, pytest.mark.benchmark(group="encryption with proof")]
 
 
 def test_the_naive_way(subject: Subject, benchmark: BenchmarkFixture) -> None:

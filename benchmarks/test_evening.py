@@ -11,7 +11,7 @@ from benchmarks.evening import cast, count
 TRUSTEES = 3
 
 
-@pytest.mark.exhaustive
+@pytest.mark.timing
 def test_an_evening_from_closing_to_verified_minutes(tmp_path: Path) -> None:
     cast(tmp_path / "election", "toy-512", 60)
     evening = count(tmp_path / "election", tmp_path / "work")

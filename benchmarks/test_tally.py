@@ -12,6 +12,8 @@ from benchmarks.measures import Subject, measure_worker
 from evote.crypto.integers import product
 from evote.proofs.decryption import find_invalid_decryptions, verify_decryption
 
+pytestmark = pytest.mark.timing
+
 
 @pytest.mark.benchmark(group="sum")
 def test_sum(subject: Subject, compare: Compare) -> None:

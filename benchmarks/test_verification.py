@@ -12,7 +12,7 @@ from pytest_benchmark.fixture import BenchmarkFixture
 
 from evote.crypto.fixed_base import base_table
 
-pytestmark = pytest.mark.benchmark(group="verification")
+pytestmark = [pytest.mark.timing, pytest.mark.benchmark(group="verification")]
 
 
 def test_the_naive_way(subject: Subject, benchmark: BenchmarkFixture) -> None:
