@@ -72,10 +72,10 @@ def computing_once() -> Iterator[None]:
 def _once(real):
     known = {}
 
-    def once(*given):
+    def once(*given, **options):
         key = _RANDOM.sub("", repr(given)) if real.__name__ == "render_pdf" else given
         if key not in known:
-            known[key] = real(*given)
+            known[key] = real(*given, **options)
         return known[key]
 
     return once

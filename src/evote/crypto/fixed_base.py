@@ -13,6 +13,7 @@ from collections.abc import Callable
 from functools import lru_cache
 from itertools import count
 from typing import Final
+from weakref import WeakValueDictionary
 
 from evote.crypto.group import PublicKey
 from evote.crypto.integers import fma, inverse, mpz, power
@@ -25,6 +26,9 @@ _DIGIT: Final = 8  # bits of a table's digit: the exponent's own bytes
 _CHAIN_DIGIT: Final = 5  # bits of a chain's digit
 _BATCH_EXCESS: Final = 152  # bits that a batch's random factor and size add to a response
 _PLAIN_POWERS: Final = 32  # building a table costs this many plain powers
+_tables: WeakValueDictionary[PublicKey, FixedBase] = (
+    WeakValueDictionary()
+)  # those that `base_table` has built
 
 
 class FixedBase:
@@ -153,14 +157,15 @@ def base_table(key: PublicKey) -> PowerOfBase:
     This suits a process that encrypts or verifies many ballots. At 3072 bits the table takes 60 MB and about as long as
     20 ballots without it; it serves responses and the exponent of a batch.
     """
-    return FixedBase(key.base, key.n, key.parameters.response_bits + _BATCH_EXCESS)
+    table = _tables[key] = FixedBase(key.base, key.n, key.parameters.response_bits + _BATCH_EXCESS)
+    return table
 
 
 @lru_cache(maxsize=2)
 def service_power(key: PublicKey) -> PowerOfBase:
     """Return powers of H for a service that may verify one ballot or thousands.
 
-    The first few use plain exponentiation; later ones use the table.
+    The first few use plain exponentiation, unless this process has the table already; later ones use the table.
     """
     powers = plain_power(key)
     asked = count(1)
@@ -169,6 +174,6 @@ def service_power(key: PublicKey) -> PowerOfBase:
         nonlocal powers
         if next(asked) == _PLAIN_POWERS + 1:  # one thread builds the table; the others do without meanwhile
             powers = base_table(key)
-        return powers(exponent)
+        return _tables.get(key, powers)(exponent)
 
     return power_of_base

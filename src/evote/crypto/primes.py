@@ -10,8 +10,10 @@ import secrets
 from collections.abc import Callable, Iterator
 from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor, wait
 from functools import lru_cache
+from threading import Event
 
 from evote.crypto.integers import is_prime, mpz, power, release_interpreter
+from evote.crypto.threads import thread_count
 from evote.errors import ParameterError
 
 _SIEVE_BOUND = 1 << 20
@@ -33,18 +35,33 @@ def small_primes() -> tuple[int, ...]:
 
 def _candidates(bits: int) -> Iterator[mpz]:
     """Yield p = 2p' + 1 of `bits` bits, top two bits set, from a random window; no small factor in p or p'."""
-    start = mpz(secrets.randbits(bits - 1)) | (mpz(3) << (bits - 3)) | 1  # p', odd
+    start = secrets.randbits(bits - 1) | (3 << (bits - 3)) | 1  # p', odd
     window = min(_WINDOW, bits * bits // 4)  # toy primes, below 1024 bits, repay less sieving
     flags = bytearray([1]) * window  # flags[i] stands for p' = start + 2i
     for prime in small_primes()[: window // 3]:
-        half = (prime + 1) // 2  # inverse of 2
-        for residue in (0, (prime - 1) // 2):  # p' = 0, or 2p' + 1 = 0
-            first = int((residue - start) * half % prime)
-            flags[first::prime] = bytes(len(range(first, window, prime)))
+        half, rest = (prime + 1) // 2, start % prime  # half is the inverse of 2
+        for residue in (0, half - 1):  # p' = 0, or 2p' + 1 = 0
+            if (first := (residue - rest) * half % prime) < window:
+                flags[first::prime] = bytes(len(range(first, window, prime)))
     index = flags.find(1)
     while index >= 0:
-        yield 2 * (start + 2 * index) + 1
+        yield mpz(2 * (start + 2 * index) + 1)
         index = flags.find(1, index + 1)
+
+
+def _search_window(bits: int, stop: Event) -> mpz | None:
+    """Return the first safe prime of a fresh random window, if it has one and `stop` is not set before.
+
+    Never take a second one: the product of two close primes is easy to factor.
+    """
+    if bits < 64:
+        raise ParameterError("A safe prime needs at least 64 bits here.", check="PAR-2")
+    for p in _candidates(bits):
+        if p.bit_length() != bits or stop.is_set():
+            break
+        if power(mpz(2), p - 1, p) == 1 and is_prime(p >> 1, _ROUNDS) and is_prime(p, _ROUNDS):
+            return p
+    return None
 
 
 def safe_prime(bits: int) -> mpz:
@@ -52,18 +69,13 @@ def safe_prime(bits: int) -> mpz:
 
     Spec: KEY-1
     """
-    if bits < 64:
-        raise ParameterError("A safe prime needs at least 64 bits here.", check="PAR-2")
-    while True:
-        for p in _candidates(bits):
-            if p.bit_length() != bits:
-                break
-            if power(mpz(2), p - 1, p) == 1 and is_prime(p >> 1, _ROUNDS) and is_prime(p, _ROUNDS):
-                return p
+    while (p := _search_window(bits, Event())) is None:
+        pass
+    return p
 
 
 def safe_prime_pair(bits: int, progress: Callable[[], None] | None = None) -> tuple[mpz, mpz]:
-    """Return two different secret safe primes, searching in two threads.
+    """Return two different secret safe primes. Every free core searches until both are found.
 
     Args:
         bits: Length of each; their product has exactly 2 * bits bits.
@@ -71,12 +83,18 @@ def safe_prime_pair(bits: int, progress: Callable[[], None] | None = None) -> tu
 
     Spec: KEY-1
     """
-    with ThreadPoolExecutor(2, initializer=release_interpreter) as pool:
-        searches = [pool.submit(safe_prime, bits) for _ in range(2)]
-        pending = set(searches)
-        while pending:
-            _, pending = wait(pending, timeout=0.5, return_when=FIRST_COMPLETED)
-            if progress is not None:
-                progress()
-        first, second = (search.result() for search in searches)
-    return (first, second) if first != second else safe_prime_pair(bits, progress)
+    found, stop, threads = set[mpz](), Event(), thread_count(2 * bits)
+    small_primes()  # or every thread would compute them
+    with ThreadPoolExecutor(threads, initializer=release_interpreter if threads > 1 else None) as pool:
+        try:
+            pending = {pool.submit(_search_window, bits, stop) for _ in range(threads)}
+            while len(found) < 2:
+                done, pending = wait(pending, timeout=0.5, return_when=FIRST_COMPLETED)
+                found |= {p for search in done if (p := search.result()) is not None}
+                if len(found) < 2:
+                    pending |= {pool.submit(_search_window, bits, stop) for _ in done}
+                if progress is not None:
+                    progress()
+        finally:
+            stop.set()
+    return found.pop(), found.pop()

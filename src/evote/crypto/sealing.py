@@ -51,7 +51,7 @@ class SealingCost:
 
 
 STANDARD_COST: Final = SealingCost(256 << 10, 3, 1)
-TOY_COST: Final = SealingCost(8 << 10, 1, 1)  # for tests; protects little
+TOY_COST: Final = SealingCost(8 << 10, 1, 1)  # the lowest allowed; protects a chosen code little
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,7 +99,7 @@ def seal(secret: bytes, code: str, associated: bytes, *, cost: SealingCost = STA
         secret: At most 64 KiB; secret.
         code: What the holder will type; at least 8 characters once normalised (NFKC) and stripped; secret.
         associated: Public bytes that must be the same on opening.
-        cost: What one guess costs; lighter than the standard for toy elections only.
+        cost: What one guess costs; lighter than the standard only for toy keys and demonstrations.
 
     Raises:
         ParameterError: Code too short or too long, secret too long, cost out of bounds (KEY-9).

@@ -16,7 +16,7 @@ from evote.board.inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_fol
 from evote.board.journal import SERVICE, Journal
 from evote.board.record_folder import ElectionFolder
 from evote.clock import Clock, system_clock
-from evote.crypto.sealing import STANDARD_COST, TOY_COST
+from evote.crypto.sealing import STANDARD_COST, TOY_COST, SealingCost
 from evote.disk import exists, is_file, is_folder
 from evote.errors import (
     EncodingError,
@@ -33,8 +33,8 @@ from evote.files import (
     try_lock,
     write_durably,
 )
-from evote.keys.codes import verify_new_code
-from evote.keys.dealer import deal_keys
+from evote.keys.codes import random_code, verify_new_code
+from evote.keys.dealer import Deal, deal_keys
 from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.keys.drill_progress import DrillProgress, is_right, read_drill_progress
 from evote.keys.holders import verify_same_holders
@@ -45,7 +45,7 @@ from evote.record.events import Operation
 from evote.record.key_share import KeyShare
 from evote.record.keys import CircleRecord, Drill, KeyRecord, KeyShareFile
 from evote.record.quorum import names_at
-from evote.verify.drill import verify_drill
+from evote.verify.drill import remember_valid, verify_drill
 from evote.verify.keys import verify_circle, verify_key_record
 
 KEYS_FILE: Final = "keys.json"
@@ -176,8 +176,24 @@ def deal_sealed(
 
     Spec: KEY-1 to KEY-6, KEY-9
     """
-    dealt = deal_keys(draft, progress)
-    cost = TOY_COST if draft.sizes.toy else STANDARD_COST
+    return _sealed(deal_keys(draft, progress), codes, TOY_COST if draft.sizes.toy else STANDARD_COST)
+
+
+def deal_with_random_codes(draft: Draft) -> tuple[SealedDeal, dict[str, str]]:
+    """Deal a key for a bureau that the program plays, and return it with the secret codes by trustee id.
+
+    In mode TEST a guess at a code has the lowest cost. Nobody chooses these codes, and the key cannot serve a real
+    election (KEY-14).
+
+    Spec: KEY-9
+    """
+    codes = {member.id: random_code() for _, member in draft.policy.members}
+    if draft.mode != "TEST":
+        return deal_sealed(draft, codes), codes
+    return _sealed(deal_keys(draft), codes, TOY_COST), codes
+
+
+def _sealed(dealt: Deal, codes: Mapping[str, str], cost: SealingCost) -> SealedDeal:
     files = {
         trustee: seal_key_share(dealt.record, trustee, secret, codes[trustee], cost)
         for trustee, secret in dealt.secrets.items()
@@ -281,6 +297,7 @@ def hold_drill(
             check="DRL-3",
         )
     transcript = finish_drill(keys, progress.ordered, list(progress.shares.values()))
+    remember_valid(transcript)  # `progress` has every position, in order, and `finish_drill` checked the rest
     _note(directory, "drill-passed", keys, actor, clock())
     write_durably(ceremony_folder(directory) / DRILL_FILE, transcript.to_bytes())
     return transcript
@@ -315,7 +332,7 @@ def is_drilled(directory: Path, keys: KeyRecord) -> bool:
         return False
     try:
         drill = read_document(path, Drill)
-        verify_drill(keys, drill)
+        verify_drill(keys, drill, trusting=True)
     except (EncodingError, VerificationError):
         return False
     return True

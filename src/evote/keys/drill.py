@@ -8,8 +8,10 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Sequence
+from functools import partial
 
 from evote.crypto.integers import mpz
+from evote.crypto.threads import parallel_map
 from evote.crypto.threshold import combine_shares, root_from_combination
 from evote.errors import FaultyTrustee, InvalidProof, ProtocolError
 from evote.record.key_share import KeyShare, prove_share
@@ -41,7 +43,7 @@ def contribute_to_drill(keys: KeyRecord, share: KeyShare) -> DrillContribution:
 def make_drill_shares(
     keys: KeyRecord, share: KeyShare, contributions: Sequence[DrillContribution]
 ) -> DrillShares:
-    """Return this position's shares of all drill values.
+    """Return this position's shares of all drill values, computed on all free cores.
 
     Args:
         keys: The key record, verified.
@@ -51,12 +53,14 @@ def make_drill_shares(
     Spec: DRL-3
     """
     seed = drill_seed(keys, contributions)
+    contexts, bits = drill_contexts(keys, seed), keys.public_key.n.bit_length()
+    values = parallel_map(partial(prove_share, keys, share), contexts, bits)
     return DrillShares.make(
         keys=keys.digest(),
         seed=seed,
         group=share.position.group,
         member=share.position.member,
-        values=tuple(prove_share(keys, share, context) for context in drill_contexts(keys, seed)),
+        values=tuple(values),
     )
 
 
@@ -88,11 +92,13 @@ def finish_drill(
     table = drill_share_table(keys, posted)
     base = next(required_quorums(keys))
     n = keys.public_key.n
-    roots: list[mpz] = []
-    for k, context in enumerate(contexts):
+
+    def open_value(k: int) -> mpz:
         quorum = {g: {i: table[g, i][k] for i in members} for g, members in base.items()}
         combined = combine_shares(quorum, keys.clearing, n)
-        roots.append(root_from_combination(context.value, combined, keys.clearing, n))
+        return root_from_combination(contexts[k].value, combined, keys.clearing, n)
+
+    roots = parallel_map(open_value, range(len(contexts)), n.bit_length())
     try:
         verify_drill_roots(keys, contexts, table, roots)
     except InvalidProof as error:

@@ -131,7 +131,7 @@ class _Ceremony:
 
     def drill(self) -> Phrase:
         keys = self._keys()
-        verify_drill(keys, read_ceremony(self.directory, DRILL_FILE, Drill))
+        verify_drill(keys, read_ceremony(self.directory, DRILL_FILE, Drill), trusting=True)
         opens = Phrase("opens with {number} quorums", number=sum(1 for _ in required_quorums(keys)))
         substitutes = [one.name for one in keys.trustees if one.role == "substitute"]
         if not substitutes:

@@ -81,7 +81,7 @@ class Office:
         folder: The election folder.
         actor: Who acts; published in the log of operations.
         signed: Whether the bureau signs its acts in mode TEST too. In mode REAL it always does.
-        workers: How many processes verify ballots; None for one per core.
+        workers: How many cores verify a record; None for all. The key ceremony and decryption use all.
         clock: Returns the time in POSIX seconds; it dates every act and operation.
     """
 
@@ -202,10 +202,13 @@ class Office:
             hand_out_together(self.folder, dealt, out, self.actor, clock=self.clock)
         return {trustee: out / f"{trustee}.share" for trustee in dealt.files}
 
-    def drill(self, present: Iterable[Trustee] = ()) -> None:
+    def drill(self, present: Iterable[Trustee] = (), *, progress: Progress = silent) -> None:
         """Show that every required quorum can open the key; absent trustees have called `Trustee.drill`."""
-        for trustee in [*present] * 2:  # the drill has two rounds
-            trustee.drill()
+        trustees, done = list(present), 0
+        for trustee in trustees * 2:  # the drill has two rounds
+            _, posted = trustee.drill()
+            done += posted
+            progress("trustees", done, len(trustees))
         hold_drill(
             self.folder, read_verified_keys(self.folder, self.draft), actor=self.actor, clock=self.clock
         )

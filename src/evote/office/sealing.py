@@ -121,7 +121,7 @@ def _prepare(premises: Premises) -> Prepared:
     drill = read_ceremony(directory, "drill.json", Drill)
     verify_same_holders(directory, keys, manifest)
     verify_key_record(keys, manifest)
-    verify_drill(keys, drill)
+    verify_drill(keys, drill, trusting=True)
     professions = read_professions(directory, manifest)
     verify_untouched(premises)
     verify_two_roles(premises)

@@ -30,6 +30,7 @@ from evote.crypto.integers import (
     primorial,
     secret_power,
 )
+from evote.crypto.threads import parallel_map
 from evote.crypto.transcript import hash_to_unit
 from evote.errors import InvalidProof
 from evote.params import MOD_ROOTS, MOD_SQUARES, MOD_TRIAL_BOUND
@@ -86,9 +87,12 @@ def prove_modulus(key: PublicKey, p: mpz, q: mpz) -> ModulusCertificate:
     order = (p - 1) * (q - 1)
     root_exponent = inverse(key.n, order)
     square_exponent = (order // 4 + 1) // 2  # gives the square root that is itself a square
-    roots = [secret_power(y, root_exponent, key.n) for y in root_challenges(key)]
     squares = [y if jacobi(y, p) == 1 else key.n - y for y in square_challenges(key)]
-    return ModulusCertificate(tuple(roots), tuple(secret_power(y, square_exponent, key.n) for y in squares))
+
+    def powers(values: list[mpz], exponent: mpz) -> tuple[mpz, ...]:
+        return tuple(parallel_map(lambda y: secret_power(y, exponent, key.n), values, key.n.bit_length()))
+
+    return ModulusCertificate(powers(root_challenges(key), root_exponent), powers(squares, square_exponent))
 
 
 def verify_modulus(key: PublicKey, certificate: ModulusCertificate) -> None:
@@ -119,9 +123,10 @@ def verify_modulus(key: PublicKey, certificate: ModulusCertificate) -> None:
     if not all(is_unit(value, n) for value in (*certificate.roots, *certificate.square_roots)):
         raise InvalidProof("The modulus certificate holds a value that is not a unit.", check="MOD-6")
     # MOD-7. n-th powers permute the units: gcd(n, phi(n)) = 1.
-    for root, y in zip(certificate.roots, root_challenges(key), strict=True):
-        if power(root, n, n) != y:
-            raise InvalidProof("The modulus certificate has an invalid n-th root.", check="MOD-7")
+    if parallel_map(lambda root: power(root, n, n), certificate.roots, n.bit_length()) != root_challenges(
+        key
+    ):
+        raise InvalidProof("The modulus certificate has an invalid n-th root.", check="MOD-7")
     # MOD-8. Half of the classes of Jacobi symbol 1 are squares up to sign: two prime factors, 3 modulo 4.
     for root, y in zip(certificate.square_roots, square_challenges(key), strict=True):
         if root * root % n not in (y, n - y):

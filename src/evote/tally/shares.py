@@ -8,9 +8,11 @@ Spec: SHR
 
 from __future__ import annotations
 
+from functools import partial
 from pathlib import Path
 
 from evote.board.record_folder import ElectionFolder
+from evote.crypto.threads import parallel_map
 from evote.errors import StateError
 from evote.phrases import utc
 from evote.record.key_share import KeyShare, prove_share, verify_own_share
@@ -52,10 +54,10 @@ def decrypt_sums(
             check="SHR-5",
         )
     memory.bind(election.keys.digest(), election.id, closing.point.root)
-    made = []
-    for total in closing.sums.values():
-        if not needs_opening(total):
-            continue
+    made, totals = [], list(filter(needs_opening, closing.sums.values()))
+    contexts = [sum_context(election, total) for total in totals]
+    proofs = parallel_map(partial(prove_share, election.keys, share), contexts, election.key.n.bit_length())
+    for total, proven in zip(totals, proofs, strict=True):
         bare = DecryptionShare.make(
             version=total.version,
             election=election.id,
@@ -64,7 +66,7 @@ def decrypt_sums(
             unit=total.unit,
             trustee=share.trustee.id,
             machine=machine,
-            proven=prove_share(election.keys, share, sum_context(election, total)),
+            proven=proven,
             signature=b"",
         )
         made.append(bare.replace(signature=share.signing_key.sign(bare.signed_bytes())))

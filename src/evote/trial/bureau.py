@@ -7,11 +7,13 @@ from pathlib import Path
 from typing import Final, Protocol
 
 from evote.files import write_durably
-from evote.keys.codes import random_code
+from evote.keys.ceremony import deal_with_random_codes, dealing, read_keys
+from evote.keys.handover import hand_out_together, verify_free
 from evote.manifest import Contest, Draft, Question
 from evote.manifest.contests import AnyContest
 from evote.office.office import Office
 from evote.office.trustee import Trustee
+from evote.record.keys import KeyRecord
 from evote.tally.session import Outcome
 from evote.trial.electorate import FIRST_VOTER, Plan
 from evote.verify.log import Progress
@@ -22,22 +24,43 @@ QUORUM: Final = ("garnier", "moreau", "roux")  # the templates' secretary and tw
 
 def hold_ceremony(folder: Path) -> None:
     """Deal the key and drill it."""
-    office = Office.open(folder)
-    codes = {member.id: random_code() for _, member in office.draft.policy.members}
-    files = office.deal_keys(codes, folder / "shares")
+    deal(folder)
+    drill(folder)
+
+
+def deal(folder: Path) -> None:
+    """Deal the key, and write the share files and their codes."""
+    office, shares = Office.open(folder), folder / "shares"
+    with dealing(folder, again=False):
+        verify_free(office.draft, shares)
+        dealt, codes = deal_with_random_codes(office.draft)
+        hand_out_together(folder, dealt, shares, office.actor)
     lines = "".join(f"{trustee}\t{code}\n" for trustee, code in codes.items())
-    write_durably(folder / "shares" / "codes.tsv", lines.encode(), mode=0o600)
-    office.drill(Trustee.open(folder, file, codes[one]) for one, file in files.items())
+    write_durably(shares / "codes.tsv", lines.encode(), mode=0o600)
+
+
+def drill(folder: Path, progress: Progress = silent) -> None:
+    """Hold the drill with every trustee."""
+    keys = read_keys(folder)  # verified by the dealer, and again by `Office.drill`
+    trustees = (_open_share(folder, keys, one, code) for one, code in _read_codes(folder).items())
+    Office.open(folder).drill(trustees, progress=progress)
+
+
+def _read_codes(folder: Path) -> dict[str, str]:
+    return dict(line.split("\t") for line in (folder / "shares" / "codes.tsv").read_text().splitlines())
+
+
+def _open_share(folder: Path, keys: KeyRecord, trustee: str, code: str) -> Trustee:
+    return Trustee.open(folder, folder / "shares" / f"{trustee}.share", code, keys=keys)
 
 
 def hold_tally(folder: Path, progress: Progress = silent, workers: int | None = None) -> Outcome:
     """Let a quorum decrypt, or everybody if the bureau is another, and count. A ballot is verified once."""
     office = Office.open(folder, workers=workers)
     closing = office.start_count(progress=progress)
-    codes = dict(line.split("\t") for line in (folder / "shares" / "codes.tsv").read_text().splitlines())
-    keys = office.election.keys
+    codes, keys = _read_codes(folder), closing.election.keys
     for one in QUORUM if set(QUORUM) <= set(codes) and not keys.still_needed(QUORUM) else codes:
-        Trustee.open(folder, folder / "shares" / f"{one}.share", codes[one]).decrypt(closing)
+        _open_share(folder, keys, one, codes[one]).decrypt(closing)
     return office.count()
 
 

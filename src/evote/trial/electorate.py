@@ -11,6 +11,7 @@ from functools import lru_cache
 from pathlib import Path
 
 from evote.ballot import Choice, encrypt_ballot
+from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
 from evote.crypto.fixed_base import base_table
 from evote.manifest.ballot_plan import QuestionCount
@@ -20,8 +21,8 @@ from evote.verify import Engine
 from evote.verify.log import Progress
 
 FIRST_VOTER = 1_000_000_000
-_IN_A_CHUNK = 10  # voters per worker task
-_WORTH_WORKERS = 500  # ballots; casting fewer takes less time than building a worker's table
+_IN_A_CHUNK = 2  # voters per worker task; few, so that the workers finish together and stop promptly
+_WORTH_WORKERS = 500 * 512  # ballots times bits of the key; fewer take less time than starting workers
 VoterChoices = tuple[str, Mapping[str, str]]
 """A voter and what they choose: contest -> choice."""
 
@@ -98,7 +99,8 @@ def cast_all(folder: Path, plan: Plan, engine: Engine, progress: Progress) -> li
 def _cast_chunks(folder: Path, plan: Plan, engine: Engine) -> Iterator[tuple[int, str]]:
     voters = list(plan.choices.items())
     chunks = [voters[start : start + _IN_A_CHUNK] for start in range(0, len(voters), _IN_A_CHUNK)]
-    if engine.executor is None or plan.ballots < _WORTH_WORKERS:
+    bits = ElectionFolder(folder).election().key.parameters.modulus_bits
+    if engine.executor is None or plan.ballots * bits < _WORTH_WORKERS:
         with BallotBox.open(folder) as box:
             yield from (_cast(box, chunk) for chunk in chunks)
         return

@@ -252,7 +252,7 @@ def _audit_keys(report: Report, state: AuditState) -> bool:
         if drill.digest() != election.seal.drill:
             raise VerificationError("The seal names another drill.", check="ACT-1", subject=layout.DRILL)
         if state.certificate is None:
-            verify_drill(election.keys, drill)
+            verify_drill(election.keys, drill, trusting=state.means.trusting)
     report.stage = "sealed"
     return True
 

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import product
 
 from evote.crypto.integers import is_unit, mpz, power
+from evote.crypto.threads import parallel_map
 from evote.crypto.threshold import combine_shares
 from evote.crypto.transcript import framed_digest, hash_to_unit
 from evote.errors import InvalidProof, VerificationError
@@ -24,6 +25,7 @@ from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord
 
 SelectedMembers = Mapping[int, Sequence[int]]
 """group index -> member indices."""
+_valid: set[bytes] = set()  # digests of the transcripts that this process has verified
 
 
 def drill_seed(keys: KeyRecord, contributions: Sequence[DrillContribution]) -> bytes:
@@ -106,12 +108,13 @@ def verify_drill_shares(
         raise InvalidProof(error.phrase, check=error.check, subject=f"{position.group}.{position.member}")
 
 
-def verify_drill(keys: KeyRecord, drill: Drill) -> None:
+def verify_drill(keys: KeyRecord, drill: Drill, *, trusting: bool = False) -> None:
     """Check the transcript of the drill: the key opens with every required quorum.
 
     Args:
         keys: Checked before (KEY).
         drill: Untrusted.
+        trusting: Accept the very transcript that this process has verified before, for the same key (REC-7).
 
     Raises:
         VerificationError: DRL-1 contributions, DRL-3 shares.
@@ -121,6 +124,8 @@ def verify_drill(keys: KeyRecord, drill: Drill) -> None:
     """
     if drill.keys != keys.digest():
         raise VerificationError("The drill was run with another key.", check="DRL-1")
+    if trusting and drill.digest() in _valid:
+        return
     seed = drill_seed(keys, drill.contributions)
     contexts = drill_contexts(keys, seed)
     if [(shares.group, shares.member) for shares in drill.shares] != sorted(keys.positions):
@@ -128,6 +133,12 @@ def verify_drill(keys: KeyRecord, drill: Drill) -> None:
     verify_drill_shares(keys, seed, contexts, drill.shares)
     roots = [keys.public_key.read_number(root) for root in drill.roots]
     verify_drill_roots(keys, contexts, drill_share_table(keys, drill.shares), roots)
+    remember_valid(drill)
+
+
+def remember_valid(drill: Drill) -> None:
+    """Note that this process has checked DRL-1 to DRL-5 of a transcript, against the key that it names."""
+    _valid.add(drill.digest())
 
 
 ShareTable = Mapping[tuple[int, int], Sequence[mpz]]
@@ -154,8 +165,9 @@ def verify_drill_roots(
     """
     n = keys.public_key.n
     # DRL-4. R_k^n = X_k.
-    for context, root in zip(contexts, roots, strict=True):
-        if not is_unit(root, n) or power(root, n, n) != context.value:
+    raised = parallel_map(lambda root: power(root, n, n), roots, n.bit_length())
+    for context, root, value in zip(contexts, roots, raised, strict=True):
+        if not is_unit(root, n) or value != context.value:
             raise InvalidProof("The bureau's root of a drill value is wrong.", check="DRL-4")
     # DRL-5. The shares of a quorum combine to R_k^(4 Delta^2): it opens X_k to R_k.
     exponent = mpz(4 * keys.clearing**2)

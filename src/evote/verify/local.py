@@ -3,10 +3,10 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+from evote.crypto.threads import free_cores, thread_limit
 from evote.verify.state import Means
 from evote.verify.work.certificate import Certificates
 from evote.verify.work.engine import Engine
@@ -15,15 +15,15 @@ from evote.verify.work.processes import Processes
 _WORTH_WORKERS = 1000  # entries; fewer take less time than starting a worker
 
 
-def free_cores() -> int:
-    """Return how many cores this process may use."""
-    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+@contextmanager
+def local_engine(workers: int | None) -> Iterator[Engine]:
+    """Start worker processes, none for a single worker, and use no more threads than workers in the block."""
+    with thread_limit(workers), _processes(workers or free_cores()) as engine:
+        yield engine
 
 
 @contextmanager
-def local_engine(workers: int | None) -> Iterator[Engine]:
-    """Start worker processes; none for a single worker."""
-    count = workers or free_cores()
+def _processes(count: int) -> Iterator[Engine]:
     if count == 1:
         yield Engine()
         return

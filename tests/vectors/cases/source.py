@@ -8,6 +8,7 @@ import secrets
 from typing import Final, Self
 
 from evote.ballot import encrypt
+from evote.crypto import threads
 from evote.crypto.integers import mpz
 from evote.crypto.signing import SigningKey
 from evote.keys import dealer
@@ -73,6 +74,7 @@ def take_over() -> None:
         SOURCE.randbelow,
     )
     SigningKey.generate = classmethod(lambda cls: cls.from_seed(SOURCE.token_bytes(32)))
+    threads.free_cores = lambda: 1  # threads would draw in any order
     dealer.safe_prime_pair = lambda bits, _: next(
         tuple(mpz(int(prime, 16)) for prime in pair) for pair in PRIMES.values() if 4 * len(pair[0]) == bits
     )

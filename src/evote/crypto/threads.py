@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Long exponentiations on several cores.
+
+GMP computes a power without the interpreter lock, so threads are enough, and secrets never leave the process.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from contextvars import ContextVar
+from typing import Final, TypeVar
+
+from evote.crypto.integers import release_interpreter
+
+Item = TypeVar("Item")
+Result = TypeVar("Result")
+
+_WORTH_THREADS: Final = (
+    1024  # bits of the modulus; a shorter power takes less time than handing it to a thread
+)
+_limit: ContextVar[int | None] = ContextVar("thread_limit", default=None)
+
+
+def free_cores() -> int:
+    """Return how many cores this process may use."""
+    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+
+
+@contextmanager
+def thread_limit(count: int | None) -> Iterator[None]:
+    """Use at most this many threads for what the calling thread computes in the block; None changes nothing."""
+    before = _limit.get()
+    _limit.set(min(count, before or count) if count else before)
+    try:
+        yield
+    finally:
+        _limit.set(before)
+
+
+def thread_count(modulus_bits: int) -> int:
+    """Return how many threads to use for powers modulo a number of this length."""
+    cores = free_cores() if modulus_bits >= _WORTH_THREADS else 1
+    return min(cores, _limit.get() or cores)
+
+
+def parallel_map(
+    function: Callable[[Item], Result], items: Iterable[Item], modulus_bits: int
+) -> list[Result]:
+    """Return `function` of every item, in order; of several errors, raise that of the first item.
+
+    After an error or Ctrl-C, only the calls that have begun are finished.
+
+    Args:
+        function: Spends its time in `power` or `secret_power`, and has no side effects.
+        modulus_bits: The length of their modulus, which decides whether threads are worth starting.
+    """
+    inputs = list(items)
+    if (count := min(thread_count(modulus_bits), len(inputs))) > 1:
+        pool = ThreadPoolExecutor(count, initializer=release_interpreter)
+        try:
+            results = pool.map(function, inputs)
+        except RuntimeError:  # no thread can be started; errors of `function` come only with its results
+            pass
+        else:
+            return list(results)
+        finally:
+            pool.shutdown(cancel_futures=True)
+    return [function(item) for item in inputs]

@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The drill gives the same verdicts in threads and without, and is skipped only for a transcript verified before."""
+
+from __future__ import annotations
+
+import pytest
+
+from evote.crypto import threads
+from evote.errors import FaultyTrustee, InvalidProof, VerificationError
+from evote.keys.dealer import deal_keys
+from evote.keys.drill import finish_drill, make_drill_shares
+from evote.record.keys import Drill
+from evote.verify import drill as drill_module
+from evote.verify.drill import verify_drill
+from evote.verify.keys import verify_key_record
+from support.simulator import PLAN, dealt
+
+
+@pytest.fixture(params=[1, 3], ids=["serial", "parallel"])
+def cores(request, monkeypatch) -> None:
+    monkeypatch.setattr(threads, "free_cores", lambda: request.param)
+    monkeypatch.setattr(threads, "_WORTH_THREADS", 0)
+
+
+def with_swapped_roots(drill: Drill) -> Drill:
+    return drill.replace(roots=(*drill.roots[:-2], drill.roots[-1], drill.roots[-2]))
+
+
+@pytest.mark.usefixtures("cores")
+class TestSameVerdicts:
+    def test_dealt_key_verifies(self) -> None:
+        keys = deal_keys(PLAN).record
+        with threads.thread_limit(1):
+            verify_key_record(keys, PLAN)
+
+    def test_honest_drill_gives_the_same_roots(self) -> None:
+        deal, shares, drill = dealt()
+        remade = make_drill_shares(deal.record, shares["lefevre"], drill.contributions)
+        again = finish_drill(deal.record, drill.contributions, (remade, *drill.shares[1:]))
+        assert again.roots == drill.roots
+        verify_drill(deal.record, again)
+
+    def test_first_faulty_trustee_is_named(self) -> None:
+        deal, _, drill = dealt()
+        posted = list(drill.shares)
+        for place in (3, 5):
+            posted[place] = posted[place].replace(values=(*posted[place].values[:-1], posted[0].values[-1]))
+        with pytest.raises(FaultyTrustee, match="Claire Petit") as refused:
+            finish_drill(deal.record, drill.contributions, posted)
+        assert (refused.value.check, refused.value.subject) == ("DEC-3", "2.2")
+
+    def test_wrong_root_is_refused(self) -> None:
+        deal, _, drill = dealt()
+        with pytest.raises(InvalidProof) as refused:
+            verify_drill(deal.record, with_swapped_roots(drill))
+        assert refused.value.check == "DRL-4"
+
+
+def test_only_a_trusting_caller_skips_a_transcript_verified_before(monkeypatch) -> None:
+    deal, _, drill = dealt()
+    verified = []
+    monkeypatch.setattr(drill_module, "_valid", set())
+    monkeypatch.setattr(drill_module, "verify_drill_shares", lambda *_: verified.append(1))
+    for trusting, times in ((True, 1), (True, 1), (False, 2)):
+        verify_drill(deal.record, drill, trusting=trusting)
+        assert len(verified) == times
+
+
+def test_trusting_caller_refuses_another_transcript_or_key() -> None:
+    deal, _, drill = dealt()
+    verify_drill(deal.record, drill)
+    for _ in range(2):  # a refused transcript is not remembered
+        with pytest.raises(InvalidProof):
+            verify_drill(deal.record, with_swapped_roots(drill), trusting=True)
+    with pytest.raises(VerificationError) as refused:
+        verify_drill(deal.record.replace(mode="REAL"), drill, trusting=True)
+    assert refused.value.check == "DRL-1"
