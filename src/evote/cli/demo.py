@@ -4,10 +4,11 @@
 from __future__ import annotations
 
 import random
+import shlex
 import sys
 import tempfile
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from shutil import which
@@ -15,14 +16,17 @@ from typing import LiteralString
 
 import click
 
-from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
-from evote.cli.terminal.console import moment, progress_bar, say, spoken, waiting
-from evote.cli.terminal.findings import print_report
+from evote.cli.demo_summary import winner_lines
+from evote.cli.terminal.console import console, moment, progress_bar, say, spoken, waiting
+from evote.cli.terminal.findings import print_steps
 from evote.cli.terminal.options import A_FOLDER
-from evote.cli.terminal.voice import spoken_text
+from evote.cli.terminal.voice import language_in_use, spoken_text
 from evote.disk import exists
+from evote.documents.reading import read_record
+from evote.documents.whole import render_minutes
 from evote.errors import StateError, TallyMismatch
+from evote.files import write_durably
 from evote.keys.ceremony import read_keys
 from evote.manifest import Draft
 from evote.manifest.ballot_plan import QuestionCount
@@ -40,7 +44,7 @@ from evote.trial import bureau
 from evote.trial.bureau import plan_answers, plan_voters
 from evote.trial.electorate import Plan, cast_all
 from evote.trial.june_2024 import plan_2024
-from evote.verify import Engine, Means, audit_record
+from evote.verify import Engine, Means, Report, audit_record
 from evote.verify.local import local_engine
 
 REPLAYS = ("cspm-2024",)
@@ -79,7 +83,7 @@ def _chapter(title: LiteralString, **values: object) -> Iterator[None]:
     "--workers",
     type=click.IntRange(1, 1024),
     metavar="N",
-    help="Processes that cast and verify many ballots; by default one per free core.",
+    help="Cores to use; by default all.",
 )
 def demo(
     directory: Path | None,
@@ -121,22 +125,21 @@ def demo(
         plan = plan_voters(draft, voters or 60, source)
     folder = directory or Path(tempfile.mkdtemp(prefix="evote-demo-"))
     with local_engine(workers) as engine:
-        verified = _run(folder, draft, plan, engine, print_replay if replay else say_results)
+        verified = _run(folder, draft, plan, engine, replay=bool(replay))
     raise SystemExit(0 if verified else 1)
 
 
-def _run(
-    folder: Path, draft: Draft, plan: Plan, engine: Engine, show: Callable[[Draft, Outcome], bool | None]
-) -> bool:
+def _run(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, replay: bool) -> bool:
     """Run the election and return whether all its checks pass."""
     start = time.monotonic()
     with _chapter("Key ceremony: (president or secretary) and two of four delegates"):
         office = Office.create(folder, draft)
         hold_ceremony(folder, draft)
-    with _chapter("A roll of {electors:,} electors", electors=plan.electors):
+    with _chapter("A roll of {electors:,} electors", electors=plan.electors), waiting("Importing the roll"):
         office.import_roll(plan.roll())
     with _chapter("Seal and open"):
-        election = office.seal()
+        with waiting("Checking the set-up"):
+            election = office.seal()
         say("   Election id {id} …", id=spoken(election.id[:8]))
         office.open_vote()
     with (
@@ -145,33 +148,66 @@ def _run(
         ),
         progress_bar("Voting") as bar,
     ):
+        bar("ballots", 0, plan.ballots)
         references = cast_all(folder, plan, engine, bar)
     with _chapter("Close"):
         _close(folder, references)
     with _chapter("Tally by the secretary and two delegates: {names}", names=", ".join(bureau.QUORUM)):
         outcome = hold_tally(folder, engine)
         _verify_counts(draft, plan, outcome)
-    right = show(draft, outcome) is not False
+    if replay:
+        _print_replay(draft, outcome)
+    else:
+        say_results(draft, outcome)
     with _chapter("Verification from the record alone"), progress_bar("Verifying") as bar:
-        report = audit_record(ElectionFolder(folder).record.path, progress=bar, means=Means(engine))
-    print_report(report)
+        report = audit_record(office.record, progress=bar, means=Means(engine))
+    print_steps(report)
+    if not report.verified:
+        say("NOT VERIFIED")
+        _say_how_to_verify(office.record)
+        return False
+    with waiting("Writing the minutes"):
+        minutes = _write_minutes(office, report)
+    say()
+    right = _say_winners(draft, outcome, replay=replay)
+    say()
+    say("VERIFIED")
     say(
-        "{electors:,} electors, {voters:,} voters, {ballots:,} ballots.",
+        "{electors:,} electors, {voters:,} voters, {ballots:,} ballots. {seconds:.0f} s in all.",
         electors=plan.electors,
         voters=len(plan.choices),
         ballots=plan.ballots,
-    )
-    say(
-        "The record is in {record} ({seconds:.0f} s in all).",
-        record=ElectionFolder(folder).record.path,
         seconds=time.monotonic() - start,
     )
-    say(
-        "Verify it again: {evote} verify {record}",
-        evote=_own_command(),
-        record=ElectionFolder(folder).record.path,
-    )
-    return report.verified and right
+    say("Minutes: {file}", file=minutes)
+    _say_how_to_verify(office.record)
+    return right
+
+
+def _write_minutes(office: Office, report: Report) -> Path:
+    """Write the minutes of the record that was just verified: as PDF if typst is installed, or else as HTML."""
+    reading, language = read_record(office.record, report), language_in_use()
+    try:
+        form, data = "pdf", render_minutes(reading, "pdf", language)
+    except StateError:
+        form, data = "html", render_minutes(reading, "html", language)
+    write_durably(path := office.folder / f"minutes-{language}.{form}", data)
+    return path
+
+
+def _say_winners(draft: Draft, outcome: Outcome, *, replay: bool) -> bool:
+    """Say who won, in a replay only the CSPM; return False if a replay's seats are not those of 2024."""
+    say("── {title}", title=Phrase("Who won"))
+    contests = [draft.contest(college.contest) for college in COLLEGES] if replay else draft.contests
+    for line in winner_lines(contests, outcome):
+        console.print(line, markup=False)
+    verdicts = [_compare(college, outcome) for college in COLLEGES if replay and college.proclaimed]
+    return all(verdicts)
+
+
+def _say_how_to_verify(record: Path) -> None:
+    say("To verify the record again:")
+    console.print(f"  {_own_command()} verify {shlex.quote(str(record.absolute()))}", markup=False)
 
 
 def _own_command() -> str:
@@ -179,13 +215,13 @@ def _own_command() -> str:
     if which("evote"):
         return "evote"
     program = Path(sys.argv[0]).absolute()
-    return str(program) if program.name == "evote" else f"{sys.executable} -m evote"
+    return shlex.join([str(program)] if program.name == "evote" else [sys.executable, "-m", "evote"])
 
 
 def hold_ceremony(folder: Path, draft: Draft) -> None:
     """Deal and drill the key; the released demonstration site calls this too."""
     with waiting("Searching for two safe primes"):
-        bureau.hold_ceremony(folder)
+        bureau.deal(folder)
     keys = read_keys(folder)
     say(
         "   {parameters}: key {fingerprint} …, {shares} shares",
@@ -193,13 +229,16 @@ def hold_ceremony(folder: Path, draft: Draft) -> None:
         fingerprint=spoken(keys.digest()[:8]),
         shares=len(keys.trustees),
     )
+    with progress_bar("Each trustee decrypts test values") as bar:
+        bureau.drill(folder, bar)
     say("   The drill shows that the key opens with every required quorum.")
 
 
 def _close(folder: Path, references: Sequence[str]) -> None:
     """Close the vote, and look up the first and last references."""
     with BallotBox.open(folder) as box:
-        act = box.close_vote()
+        with waiting("Closing the vote"):
+            act = box.close_vote()
         say("   Closed {time}: as many ballots as attendance marks in every unit.", time=moment(act.time))
         for reference in (references[0], references[-1]):
             verdict = box.check_reference(reference)
@@ -215,7 +254,7 @@ def _close(folder: Path, references: Sequence[str]) -> None:
 
 def hold_tally(folder: Path, engine: Engine) -> Outcome:
     """Let a quorum decrypt, and count; the released demonstration site calls this too."""
-    with progress_bar("Verifying the record") as progress:
+    with progress_bar("Verifying, decrypting and counting") as progress:
         return bureau.hold_tally(folder, progress, engine.workers)
 
 
@@ -239,15 +278,13 @@ def _verify_counts(draft: Draft, plan: Plan, outcome: Outcome) -> None:
     say(matches)
 
 
-def print_replay(draft: Draft, outcome: Outcome) -> bool:
-    """Print the CSPM in full and other contests on one line each; return whether the seats match those of 2024."""
+def _print_replay(draft: Draft, outcome: Outcome) -> None:
+    """Print the CSPM in full and other contests on one line each."""
     for contest, seats in outcome.seats.items():
         if not contest.startswith("cspm"):
             say(_in_a_line(seats.questions[0]))
     for college in COLLEGES:
         say_result(draft.contest(college.contest), outcome.seats[college.contest])
-    verdicts = [_compare(college, outcome) for college in COLLEGES if college.proclaimed]
-    return all(verdicts)
 
 
 def _in_a_line(seats: QuestionOutcome) -> Phrase:

@@ -79,6 +79,11 @@ def write_minutes(
     if form not in ("html", "pdf"):
         raise ParameterError("The file name must end in .html or .pdf.")
     reading = read_verified(folder, workers, progress)
-    wording = Wording(language or reading.election.manifest.languages[0], own_zone())
-    write_durably(file, render(compose(minutes_paper(reading), wording), form, "minutes")[0][1])
+    write_durably(file, render_minutes(reading, form, language))
     return reading.report
+
+
+def render_minutes(reading: Reading, form: str, language: Language | None) -> bytes:
+    """Return the minutes as «html» or «pdf», by default in the election's first language."""
+    wording = Wording(language or reading.election.manifest.languages[0], own_zone())
+    return render(compose(minutes_paper(reading), wording), form, "minutes")[0][1]

@@ -23,6 +23,12 @@ _STATES: dict[Stage, Phrase] = {
 
 def print_report(report: Report) -> None:
     """Print every step with counts and times, every finding with its place, and the verdict."""
+    print_steps(report)
+    tell("VERIFIED" if report.verified else "NOT VERIFIED")
+
+
+def print_steps(report: Report) -> None:
+    """Print a report without its verdict."""
     table = Table(show_edge=False, box=None, padding=(0, 2, 0, 0))
     table.add_column(justify="right")
     table.add_column(spoken_text("Check"))
@@ -47,7 +53,6 @@ def print_report(report: Report) -> None:
     for remark in report.remarks:
         tell("Note: {note}", note=remark)
     tell(_STATES[report.stage].filled(election=report.election or Phrase("unknown")))
-    tell("VERIFIED" if report.verified else "NOT VERIFIED")
 
 
 def tell_finding(finding: Finding) -> None:

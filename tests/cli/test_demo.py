@@ -1,0 +1,137 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The last screen of `evote demo`."""
+
+from __future__ import annotations
+
+import shlex
+import sys
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner, Result
+
+from evote.cli import demo, main
+from evote.manifest.template import demonstration
+from evote.trial.electorate import Plan
+from evote.verify import audit
+
+SMALL = ("--parameters", "toy-512", "--workers", "1", "--seed", "1")
+LISTS = [option.id for option in demonstration(0, "toy-512", 10).contests[0].lists]
+
+
+@pytest.fixture(autouse=True)
+def short_paths(tmp_path, monkeypatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("LANGUAGE", "en")
+    monkeypatch.setattr(demo, "which", lambda name: name)
+
+
+@pytest.fixture
+def without_typst(monkeypatch) -> None:
+    monkeypatch.setitem(sys.modules, "typst", None)
+
+
+def run_demo(*arguments: str) -> Result:
+    return CliRunner().invoke(main, ["demo", "my vote", *SMALL, *arguments], catch_exceptions=False)
+
+
+def last_screen(result: Result) -> list[str]:
+    return result.stdout.rpartition("\n── ")[2].splitlines()
+
+
+def plan_votes(monkeypatch, votes: dict[str, list[str]]) -> None:
+    """Let the n-th voter choose the n-th list given for each contest."""
+    choices = {}
+    for contest, chosen in votes.items():
+        for number, choice in enumerate(chosen):
+            choices.setdefault(str(number), {})[contest] = choice
+    monkeypatch.setattr(demo, "plan_voters", lambda *_: Plan(choices))
+
+
+def test_last_screen_has_winners_verdict_minutes_and_a_command_that_works(monkeypatch) -> None:
+    first, second, third = LISTS[:3]
+    plan_votes(
+        monkeypatch,
+        {
+            "cspm-1": [second] * 3 + [first] * 2,
+            "cspm-2": [third],
+            "cspm-3": ["blank"],
+            "csn": [first],
+            "cd": [second],
+        },
+    )
+    result = run_demo()
+    *screen, totals, minutes, again, command = last_screen(result)
+    assert result.exit_code == 0
+    assert screen == [
+        "Who won",
+        "CSPM, collège 1",
+        "  CMH – INPH – SNAM-HP: 3 seats, APH – Amuf – Syncass-CFDT: 2 seats",
+        "CSPM, collège 2",
+        "  Jeunes Médecins: 5 seats",
+        "CSPM, collège 3",
+        "  Nobody is elected. 5 seats remain vacant.",
+        "CSN, Médecine",
+        "  APH – Amuf – Syncass-CFDT: 6 seats",
+        "CD, Médecine",
+        "  CMH – INPH – SNAM-HP: 6 seats",
+        "",
+        "VERIFIED",
+    ]
+    assert result.stdout.count("VERIFIED") == 1
+    assert totals.startswith("5 electors, 5 voters, 9 ballots. ")
+    assert (minutes, again) == ("Minutes: my vote/minutes-en.pdf", "To verify the record again:")
+    assert Path("my vote/minutes-en.pdf").read_bytes().startswith(b"%PDF")
+    program, *arguments = shlex.split(command)
+    assert program == "evote"
+    assert CliRunner().invoke(main, [*arguments, "--workers", "1"]).stdout.endswith("\nVERIFIED\n")
+
+
+@pytest.mark.usefixtures("without_typst")
+def test_longest_result_fits_a_screen_in_french_with_minutes_in_html(monkeypatch) -> None:
+    monkeypatch.setenv("LANGUAGE", "fr")
+    plan_votes(
+        monkeypatch, dict.fromkeys(("cspm-1", "cspm-2", "cspm-3", "cd"), LISTS[:5]) | {"csn": LISTS[:3]}
+    )
+    *screen, _ = last_screen(run_demo())  # the command is as long as the folder's path
+    assert len(screen) + 2 <= 24  # with the command and the prompt
+    assert max(map(len, screen)) <= 80
+    assert "VÉRIFIÉ" in screen
+    assert "".join(screen).count("siège") == 23
+    assert 'lang="fr"' in Path("my vote/minutes-fr.html").read_text(encoding="utf-8")
+
+
+@pytest.mark.usefixtures("without_typst")
+def test_final_verification_is_the_only_one_after_the_count_and_trusts_nothing(monkeypatch) -> None:
+    audits, examine = [], audit.examine
+
+    def noting(path, until, means, progress):
+        audits.append((until, means.trusting, means.certificates))
+        return examine(path, until, means, progress)
+
+    monkeypatch.setattr(audit, "examine", noting)
+    result = run_demo("--template", "association", "--voters", "3")
+    assert [one for one in audits if one[0] == "end"] == [("end", False, None)]
+    assert any(line.startswith("    Median grade: ") for line in last_screen(result))
+
+
+def test_damaged_record_ends_without_winners_or_minutes(monkeypatch) -> None:
+    monkeypatch.setattr(
+        demo, "say_results", lambda *_: Path("my vote/record/results/stray.json").write_text("{}")
+    )
+    result = run_demo("--voters", "1", "--lists", "3")
+    assert result.exit_code == 1
+    assert "NOT VERIFIED" in last_screen(result)
+    assert "VERIFIED" not in result.stdout.splitlines()
+    assert "Who won" not in result.stdout
+    assert not list(Path("my vote").glob("minutes-*"))
+
+
+def test_counts_that_differ_from_the_choices_are_never_verified(monkeypatch) -> None:
+    votes = Plan.votes
+    monkeypatch.setattr(Plan, "votes", lambda *given: tuple(replace(one, blank=9) for one in votes(*given)))
+    result = run_demo("--voters", "1", "--lists", "3")
+    assert result.exit_code == 1
+    assert "do not match what the synthetic voters chose" in result.stderr
+    assert "VERIFIED" not in result.stdout
