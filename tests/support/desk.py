@@ -11,113 +11,24 @@ import re
 import signal
 import subprocess
 import sys
-import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from email import message_from_string, policy
-from io import BytesIO
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
-import openpyxl
+from bs4 import BeautifulSoup
 from playwright.sync_api import BrowserContext, Locator, expect
 
-from evote.languages import say_in
-from support.browsing import PATIENCE, QUICKLY, Person, VotingSite, _wait_until_served
+from support.browsing import QUICKLY, Person, VotingSite, _wait_until_served
+from support.desk_data import HOLDERS, PDF, TITLES, File, candidates_table, electors_table
 from support.ports import reserved_port
-
-HOLDERS = {
-    "Anne Lefèvre": "brume tilleul 47 cargo vitrail",
-    "Paul Garnier": "orage menthe 83 piston galet",
-    "Claire Petit": "falaise cumin 26 radar toupie",
-    "Samir Roux": "lagune sorbet 59 boulon figue",
-    "Lucie Fontaine": "sillage poivre 31 tandem hublot",
-}
-DOWNLOADER, ABSENT, FORGETFUL = "Claire Petit", "Paul Garnier", "Samir Roux"
-WRONG_CODE = "lagune sorbet 95 boulon figue"
-OBSERVATION = "Un électeur signale un courriel reçu en retard."
-TITLES = {
-    "works-council": "Élection du CSE 2027",
-    "referendum": "Accord sur le télétravail",
-    "lists": "Conseil de la faculté",
-}
-FIRST_NAMES = (
-    "Élise",
-    "Bruno",
-    "Gaëlle",
-    "Farid",
-    "Inès",
-    "Hugo",
-    "Léa",
-    "Marc",
-    "Nadia",
-    "Yann",
-    "Thérèse",
-    "Ugo",
-)
-LAST_NAMES = (
-    "Aubry",
-    "Benoît",
-    "Caron",
-    "Dumas",
-    "Étienne",
-    "Faure",
-    "Imbert",
-    "Klein",
-    "Noël",
-    "Vidal",
-    "Weber",
-    "Blanc",
-)
-PDF = b"%PDF-1.4\n1 0 obj<</Type/Catalog>>endobj\ntrailer<</Root 1 0 R>>\n%%EOF\n"
+from support.waiting import DEADLINE, wait_until
 
 
 def upload(name: str, data: bytes) -> dict:
     return {"name": name, "mimeType": "application/octet-stream", "buffer": data}
-
-
-def workbook(rows: list[list[object]]) -> bytes:
-    book = openpyxl.Workbook()
-    for row in rows:
-        book.active.append(row)
-    book.save(file := BytesIO())
-    return file.getvalue()
-
-
-def electors_table(kind: str) -> dict:
-    """Twelve electors with a title on top and an empty row; one address lacks its @, and one number is there twice."""
-    rows = [
-        [1001 + at, last.upper(), first, f"e{1001 + at}@example.org"]
-        for at, (first, last) in enumerate(zip(FIRST_NAMES, reversed(LAST_NAMES), strict=True))
-    ]
-    rows[4][3], rows[9][0] = "e1005.example.org", 1002
-    table = [["Liste électorale"], [], ["MATRICULE", "Nom", "Prénom", "E-mail"], *rows[:6], [], *rows[6:]]
-    if kind == "works-council":
-        return upload("électeurs.xlsx", workbook(table))
-    text = "".join((";" if kind == "lists" else "\t").join(map(str, row)) + "\r\n" for row in table)
-    return upload("électeurs.csv", text.encode("cp1252" if kind == "lists" else "utf-16"))
-
-
-def candidates_table(kind: str) -> dict:
-    """Two lists of three for each contest."""
-    people = [
-        (last, first, f"{3 + at}/05/{1960 + 2 * at}")
-        for at, (first, last) in enumerate(zip(FIRST_NAMES, LAST_NAMES, strict=True))
-    ]
-    rows = [
-        [("Titulaires", "Suppléants")[at // 6], ("Ensemble", "Avenir")[at // 3 % 2], *one]
-        for at, one in enumerate(people)
-    ]
-    header = ["Scrutin", "Liste", "Nom", "Prénom", "Date de naissance"]
-    if kind == "lists":
-        return upload(
-            "candidats.xlsx", workbook([["Candidatures"], header[1:4], *(row[1:4] for row in rows[:6])])
-        )
-    return upload(
-        "candidats.csv", "".join(";".join(row) + "\r\n" for row in (header, *rows)).encode("cp1252")
-    )
 
 
 class Laptop:
@@ -144,22 +55,23 @@ class Laptop:
             started = subprocess.Popen(
                 command, env=self.environment, stdout=log, stderr=log, start_new_session=True
             )
-        end = time.monotonic() + 4 * PATIENCE
-        while not (found := re.search(rb"(http://\S+)\n", self.said.read_bytes()[since:])):
-            assert time.monotonic() < end, self.said.read_text()
+
+        def address() -> re.Match[bytes] | None:
             assert not started.poll(), self.said.read_text()
-            time.sleep(0.05)
+            return re.search(rb"(http://\S+)\n", self.said.read_bytes()[since:])
+
+        found = wait_until(address, self.said.read_text)
         if self.process is None:
             self.process = started
         else:
-            assert started.wait(PATIENCE) == 0
+            assert started.wait(DEADLINE) == 0
         return found[1].decode()
 
     def stop(self, number: int = signal.SIGKILL) -> None:
         """End the program and all that it has started."""
         if self.process:
             os.killpg(self.process.pid, number)
-            self.process.wait(PATIENCE)
+            self.process.wait(DEADLINE)
             self.process = None
 
 
@@ -228,7 +140,7 @@ class Organiser(Person):
         seen: Callable[[Organiser, str], object] = lambda *_: None,
     ) -> None:
         super().__init__(context, None, "anna", language)
-        self.page.set_default_timeout(2 * PATIENCE * 1000)
+        self.page.set_default_timeout(DEADLINE * 1000)
         self.look = lambda name: seen(self, name)
         self.broken: list[str] = []
         self.page.on("pageerror", lambda error: self.broken.append(str(error)))
@@ -238,10 +150,10 @@ class Organiser(Person):
         with self.page.expect_navigation():
             (self.find(button) if isinstance(button, str) else button).click()
 
-    def drop(self, field: str, file: dict) -> None:
+    def drop(self, field: str, file: File) -> None:
         """Choose a file that is read at once."""
         with self.page.expect_navigation():
-            self.page.locator(field).set_input_files(file)
+            self.page.locator(field).set_input_files(upload(*file))
 
     def prepare(self, kind: str, *, real: bool = False, minutes: int = 600) -> None:
         """Fill in every page of a new election."""
@@ -281,7 +193,11 @@ class Organiser(Person):
 
     def hours(self, minutes: int = 600) -> None:
         now = datetime.now(ZoneInfo("Europe/Paris"))
-        for name, moment in (("opens", now), ("closes", now + timedelta(minutes=minutes))):
+        length = timedelta(minutes=minutes)
+        if (now - timedelta(hours=2)).dst() != (now + length + timedelta(hours=2)).dst():
+            now = now.astimezone(UTC)  # the desk refuses an hour at which the clocks change
+            self.page.locator("#zone").select_option("UTC")
+        for name, moment in (("opens", now), ("closes", now + length)):
             self.page.locator(f"#{name}_day").fill(f"{moment:%Y-%m-%d}")
             self.page.locator(f"#{name}_hour").fill(f"{moment:%H:%M}")
         self.look("hours")
@@ -310,8 +226,25 @@ class Organiser(Person):
 
     def wait(self) -> None:
         """Wait until the machine has finished its work."""
-        self.page.locator("main:not(:has(#work))").wait_for(timeout=10 * PATIENCE * 1000)
+        self.page.locator("main:not(:has(#work))").wait_for()
         self.page.wait_for_load_state()
+
+    def document(self) -> BeautifulSoup:
+        return BeautifulSoup(self.page.content(), "html.parser")
+
+    def reply(self, button: str, **fields: str) -> None:
+        """Answer a session's question by the first button that a selector finds."""
+        for name, value in fields.items():
+            self.page.locator(f"#question #{name}").fill(value)
+        self.press(self.page.locator(f"#question {button}").first)
+
+    def download(self, link: str) -> bytes:
+        with self.page.expect_download() as download:
+            self.click(link)
+        return download.value.path().read_bytes()
+
+    def give_share(self, file: File) -> None:
+        self.drop("#file", file)
 
     def hand_over(self, button: str, folder: Path) -> tuple[Path, str]:
         """Press one button; return the file that the browser saves, and the password on the page."""
@@ -339,112 +272,6 @@ class Organiser(Person):
             field_.fill("un nouveau mot de passe")
         self.press(self.page.locator("main button"))
         self.heading("My elections")
-
-
-@dataclass
-class Room:
-    """The bureau around the desk. It knows nothing but what the page asks, so it can go on from anywhere."""
-
-    at: Organiser
-    downloads: Path
-    counting: bool = False
-    mistyped: bool = False
-    typed: list[str] = field(default_factory=list)
-    heard: list[str] = field(default_factory=list)
-
-    def says(self, template: str) -> str:
-        """Return the beginning of one of the library's texts."""
-        return " ".join(say_in(self.at.language, template).partition("{")[0].split()).rstrip(" :")
-
-    def sit(self, button: str) -> None:
-        """Hold a whole session."""
-        self.at.press(button)
-        while self.answer():
-            pass
-
-    def answer(self) -> bool:
-        """Answer the question on the page; tell whether there was one."""
-        self.at.wait()
-        found = self.at.run("""const form = document.querySelector("#question");
-            const text = (one) => one.textContent.replace(/\\s+/g, " ").trim();
-            return form && [form.dataset.kind, text(document.querySelector("h1")), text(form), text(document.querySelector("main > * > *")),
-                [...form.querySelectorAll("[name=way]")].map(text), [...document.querySelectorAll("[role=alert]")].map(text)]""")
-        if not found:
-            return False
-        kind, heading, asked, whole, ways, failures = found
-        self.heard.append(whole)
-        assert len(self.heard) < 2000, whole
-        assert not failures or "KEY-9" in failures[0], whole
-        self.at.look(f"{'count' if self.counting else 'ceremony'}-{kind}")
-        who = next((name for name in HOLDERS if name in heading), "")
-        getattr(self, f"_{kind}")(who, asked, ways)
-        return True
-
-    def _submit(self, selector: str = ".button") -> None:
-        self.at.press(self.at.page.locator(f"#question {selector}").first)
-
-    def _continue(self, *_: object) -> None:
-        self._submit()
-
-    _confirm = _continue
-
-    def _choose(self, _: str, asked: str, ways: list[str]) -> None:
-        def first(*templates: str) -> int | None:
-            return next(
-                (at for one in templates for at, way in enumerate(ways) if way.startswith(self.says(one))),
-                None,
-            )
-
-        people = [
-            at
-            for at, way in enumerate(ways)
-            if way.startswith(tuple(HOLDERS)) and not (self.counting and ABSENT in way)
-        ]
-        enough = first("Destroy no more shares now; later ones are entered in the archive")
-        chosen = first(
-            "To each holder's USB stick or folder in turn (recommended)",
-            "Lots were drawn by hand, from a hat: enter what was drawn",
-            "Trustees work at this machine: a common machine, which the minutes will record",
-        )
-        if asked.startswith(self.says("Drawn in place {place}:")):
-            chosen = 0
-        elif enough is not None and len(people) <= 2:
-            chosen = enough
-        assert people or chosen is not None, self.heard[-1]
-        self._submit(f"[name=way][value='{people[0] if chosen is None else chosen}']")
-
-    def _text(self, *_: object) -> None:
-        self.at.page.locator("#text").fill("Anne Lefèvre, Paul Garnier")
-        self._submit()
-
-    def _observations(self, *_: object) -> None:
-        self.at.page.locator("#text").fill(OBSERVATION)
-        self._submit()
-
-    def _secret(self, who: str, *_: object) -> None:
-        wrong = self.counting and who == FORGETFUL and not self.mistyped
-        self.mistyped |= wrong
-        for one in self.at.page.locator("[type=password]").all():
-            one.fill(WRONG_CODE if wrong else HOLDERS[who])
-        self.typed.append(who)
-        self._submit()
-
-    def _place(self, who: str, *_: object) -> None:
-        self._submit(
-            "[name=download]"
-            if who == DOWNLOADER
-            else f"[name=stick]:has-text('{who.split(maxsplit=1)[0].upper()}')"
-        )
-
-    def _download(self, *_: object) -> None:
-        with self.at.page.expect_download() as download:
-            self.at.find("Download my share").click()
-        download.value.save_as(self.downloads / "mine.share")
-        self._submit("[data-then]")
-
-    def _share(self, who: str, *_: object) -> None:
-        assert who == DOWNLOADER, self.heard[-1]
-        self.at.drop("#file", upload("mine.share", (self.downloads / "mine.share").read_bytes()))
 
 
 def vote(
@@ -493,11 +320,12 @@ def vote_on_the_laptop(at: Organiser, row: int, choice: str) -> None:
 
 def mail_to(site: VotingSite, address: str, pattern: str) -> str:
     """Wait for an email to somebody, and return the first group of a pattern in it."""
-    end = time.monotonic() + PATIENCE
-    while time.monotonic() < end:
+
+    def find() -> str | None:
         for text in site.said.read_text(encoding="utf-8").split("-" * 79)[:-1]:
             mail = message_from_string(text[text.index("Content-Type:") :], policy=policy.default)
             if mail["To"] == address and (found := re.search(pattern, mail.get_payload())):
                 return found[1]
-        time.sleep(0.1)
-    raise AssertionError(site.said.read_text(encoding="utf-8"))
+        return None
+
+    return wait_until(find, site.said.read_text)

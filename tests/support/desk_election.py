@@ -9,33 +9,20 @@ from functools import partial
 from pathlib import Path
 
 import httpx
-import pypdfium2
 from playwright.sync_api import Browser, expect
 
 from evote import Office
-from support.browsing import LARGE, PATIENCE, VotingSite
-from support.desk import (
-    ABSENT,
-    FORGETFUL,
-    HOLDERS,
-    OBSERVATION,
-    TITLES,
-    WRONG_CODE,
-    Organiser,
-    Room,
-    laptop,
-    mail_to,
-    server,
-    vote,
-    vote_on_the_laptop,
-)
+from support.browsing import LARGE, VotingSite
+from support.desk import Organiser, laptop, mail_to, server, vote, vote_on_the_laptop
+from support.desk_data import ABSENT, FORGETFUL, HOLDERS, OBSERVATION, STICKS, TITLES, WRONG_CODE, text_of_pdf
+from support.desk_room import Room
+from support.waiting import DEADLINE, wait_until
 
 CHOICES = {
     "works-council": ("ensemble", "avenir"),
     "lists": ("ensemble", "avenir"),
     "referendum": ("oui", "non"),
 }
-STICKS = [name.split()[0].upper() for name in HOLDERS]
 
 
 def until_all_show(site: VotingSite, path: str, text: str) -> None:
@@ -47,12 +34,9 @@ def until_all_show(site: VotingSite, path: str, text: str) -> None:
         return bool(restarts) and ended >= len(restarts) * first.count("Started server process")
 
     def shown() -> bool:
-        return text in httpx.get(site.url + path, headers={"Accept-Language": "en"}, timeout=PATIENCE).text
+        return text in httpx.get(site.url + path, headers={"Accept-Language": "en"}, timeout=DEADLINE).text
 
-    end = time.monotonic() + 4 * PATIENCE
-    while not (shown() and replaced()):
-        assert time.monotonic() < end, site.said.read_text()
-        time.sleep(0.5)
+    wait_until(lambda: replaced() and shown(), site.said.read_text)
 
 
 def hold_election(
@@ -94,7 +78,8 @@ def hold_election(
         file, secret = at.hand_over("Hand over to the voting site", folder)
         assert b"example.org" not in file.read_bytes()
 
-        assert "No vote is under way" in httpx.get(site.url, headers={"Accept-Language": "en"}).text
+        empty = httpx.get(site.url, headers={"Accept-Language": "en"}, timeout=DEADLINE)
+        assert "No vote is under way" in empty.text
         office = Organiser(browser.new_context(**LARGE | {"locale": language}), language, seen)
         office.sign_in_to_office(site, password)
         office.receive("Receive an election from the bureau", file, secret)
@@ -117,7 +102,9 @@ def hold_election(
                 )
 
         (on_the_server,) = (site.folder / "elections").glob("[!.]*")
-        time.sleep(max(0, Office(on_the_server).election.timetable.closes + 1 - time.time()) if real else 0)
+        if real:
+            closes = Office(on_the_server).election.timetable.closes
+            wait_until(lambda: time.time() > closes + 1, "the closing time")
         office.press("Back to the election")
         file, _ = office.hand_over("Hand over to the bureau" if real else "Stop the vote early", folder)
         at.receive("Receive it back", file)
@@ -127,13 +114,7 @@ def hold_election(
         assert FORGETFUL in room.typed
         assert ABSENT not in room.typed
         at.look("minutes")
-        with at.page.expect_download() as download:
-            at.click("Download the minutes (PDF)")
-        printed = " ".join(
-            " ".join(
-                page.get_textpage().get_text_range() for page in pypdfium2.PdfDocument(download.value.path())
-            ).split()
-        )
+        printed = text_of_pdf(at.download("Download the minutes (PDF)"))
         assert TITLES[kind] in printed
         assert OBSERVATION in printed
 

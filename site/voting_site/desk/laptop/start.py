@@ -12,6 +12,7 @@ import webbrowser
 from pathlib import Path
 from typing import Any
 
+import django
 import uvicorn
 from a2wsgi import WSGIMiddleware
 from django.core.wsgi import get_wsgi_application
@@ -28,19 +29,31 @@ from voting_site.digests import FOLDERS
 _LEFTOVERS = ("passing", "rehearsing", "arriving", "discarded", "site")
 
 
+def environment(folder: Path, sticks: Path | None, home: str) -> dict[str, str]:
+    """Return what the laptop's settings read; `home` is the path below which the pages lie."""
+    return {
+        "DJANGO_SETTINGS_MODULE": "voting_site.desk.laptop.settings",
+        "EVOTE_DESK": str(folder),
+        "EVOTE_DESK_PATH": home,
+        "EVOTE_STICKS": str(sticks.absolute()) if sticks else "",
+    }
+
+
+def application(host: str, home: str, entry: Path) -> Door:
+    """Return the desk's pages and files behind their `Door`, which describes the arguments."""
+    pages: Any = WSGIMiddleware(get_wsgi_application())  # type: ignore[arg-type]
+    routes = [Mount("/static/site", StaticFiles(directory=FOLDERS["site"])), Mount(home, pages)]
+    return Door(Router(routes), host, home, entry)
+
+
 def run(folder: Path, sticks: Path | None, *, browse: bool) -> None:
     """Serve a folder's desk until Ctrl-C. If it is served already, only open it again."""
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))  # a core file would hold the key
     own, home = folder / ".desk", f"/{secrets.token_hex(12)}"
     make_folder(folder, mode=0o700)
     make_folder(own, mode=0o700)
-    os.environ |= {
-        "DJANGO_SETTINGS_MODULE": "voting_site.desk.laptop.settings",
-        "EVOTE_DESK": str(folder),
-        "EVOTE_DESK_PATH": home,
-        "EVOTE_STICKS": str(sticks.absolute()) if sticks else "",
-    }
-    pages: Any = WSGIMiddleware(get_wsgi_application())  # type: ignore[arg-type]
+    os.environ |= environment(folder, sticks, home)
+    django.setup(set_prefix=False)
     with try_lock(own / "lock") as alone, override(language_of_locale()):
         if not alone:
             _open((own / "host").read_text(encoding="ascii"), own, browse=browse)
@@ -50,8 +63,7 @@ def run(folder: Path, sticks: Path | None, *, browse: bool) -> None:
         listening = socket.create_server(("127.0.0.1", 0))
         host = f"127.0.0.1:{listening.getsockname()[1]}"
         write_durably(own / "host", host.encode())
-        routes = [Mount("/static/site", StaticFiles(directory=FOLDERS["site"])), Mount(home, pages)]
-        door = Door(Router(routes), host, home, own / "entry")
+        door = application(host, home, own / "entry")
         print(
             _(
                 "Your elections are kept in %(folder)s. Leave this window open while you work. "

@@ -6,28 +6,26 @@ Killing every process stands for a power cut; `tests/session/power_cut.py` tries
 
 from __future__ import annotations
 
-import math
 import os
 import random
-import re
 import signal
-import time
 from collections import Counter
 from contextlib import suppress
 from pathlib import Path
+from urllib.parse import urljoin
 
 import pytest
 from playwright.sync_api import Browser, Error
 
 from evote import BallotBox, Choice, Office, encrypt_ballot
-from evote.encoding import decode_base64url
-from evote.keys.ceremony import is_key_dealt, read_keys
-from evote.tally.remarks import Remarks
 from support.browsing import LARGE, launch
-from support.desk import HOLDERS, OBSERVATION, WRONG_CODE, Laptop, Organiser, Room, laptop
+from support.desk import Laptop, Organiser, laptop
+from support.desk_data import OBSERVATION, STICKS
+from support.desk_room import Room
+from support.desk_traces import achieved, folder_of, verify_nothing_in_clear
+from support.waiting import DEADLINE
 
 KIND = "lists"
-IN_CLEAR = [one.encode() for one in (*HOLDERS.values(), WRONG_CODE)]
 
 
 class Stopped(Exception):
@@ -35,7 +33,7 @@ class Stopped(Exception):
 
 
 class Mishaps:
-    """Strikes a random time after a random press, and not too often in one step, or the deal would never end."""
+    """Strikes soon after a random press, and not too often in one step, or the deal would never end."""
 
     def __init__(self, seed: int, wanted: int, gap: int) -> None:
         self.chance, self.left, self.gap, self.until = random.Random(seed), wanted, gap, 2
@@ -56,10 +54,12 @@ class Unlucky(Organiser):
     def press(self, button) -> None:
         if not self.mishaps.strikes(self.page.title()):
             return super().press(button)
+        emblem = urljoin(self.page.url, "/static/site/emblem.svg")
         (self.find(button) if isinstance(button, str) else button).evaluate(
             "one => setTimeout(() => one.click())"
         )
-        time.sleep(self.mishaps.chance.expovariate(1 / 0.15))
+        for _ in range(int(self.mishaps.chance.expovariate(1 / 15))):  # the desk works on meanwhile
+            self.page.request.get(emblem, timeout=DEADLINE * 1000)
         raise Stopped
 
 
@@ -83,7 +83,7 @@ def go_on(at: Organiser, room: Room, machine: Laptop) -> bool:
     else:
         if at.page.get_by_role("button", name="Close and count").count():
             room.counting = True
-            cast(folder_of(machine))
+            cast(folder_of(machine.home))
         at.press(
             at.page.locator(
                 "main :is(.election, #next, form.flow, form.buttons:not([action])) .button, main:not(:has(.election)) .title-row a"
@@ -92,50 +92,12 @@ def go_on(at: Organiser, room: Room, machine: Laptop) -> bool:
     return False
 
 
-def folder_of(machine: Laptop) -> Path | None:
-    found = [one.parent for one in machine.folder.glob("*/manifest.json")]
-    assert len(found) <= 1
-    return found[0] if found else None
-
-
 def cast(folder: Path) -> None:
     with BallotBox.open(folder) as box:
         (contest,) = box.public.manifest.contests
         for voter in ("1001", "1005", "1010") if not box.turnout()[contest.id] else ():
             ballot = encrypt_ballot(box.public, box.slot(voter, contest.id), Choice.list("avenir"))
             box.cast(voter, ballot.to_bytes())
-
-
-def achieved(machine: Laptop) -> set[str]:
-    """Return all that must never be lost."""
-    if (folder := folder_of(machine)) is None:
-        return set()
-    to_do = (folder / "private" / "desk" / "notes.json").read_text()
-    found = {
-        step for step in ("ballots", "hours", "electors", "bureau", "review") if f'"{step}"' not in to_do
-    }
-    found |= Office(folder).agenda().done - {"order"}
-    found |= {read_keys(folder).digest().hex()} if is_key_dealt(folder) else set()
-    return found | (
-        {OBSERVATION} if "closing" in found and OBSERVATION in Remarks(folder).proposed() else set()
-    )
-
-
-def verify_nothing_in_clear(machine: Laptop) -> None:
-    """No code, and no number that factors the key."""
-    folder = folder_of(machine)
-    n = int.from_bytes(read_keys(folder).modulus) if folder and is_key_dealt(folder) else 1
-    for path in (one for one in machine.home.rglob("*") if one.is_file()):
-        data = path.read_bytes()
-        assert not [one for one in IN_CLEAR if one in data], path
-        for word in re.findall(rb"[\w-]{40,}", data):
-            for read in (
-                int,
-                lambda text: int(text, 16),
-                lambda text: int.from_bytes(decode_base64url(text)),
-            ):
-                with suppress(ValueError):
-                    assert math.gcd(read(word.decode()), n) in (1, n), path
 
 
 def kill(browser: Browser) -> None:
@@ -148,7 +110,7 @@ def kill(browser: Browser) -> None:
 
 def hold_one(browser: Browser, home: Path, mishaps: Mishaps) -> None:
     with laptop(home) as machine:
-        machine.plug_in(*(name.split()[0].upper() for name in HOLDERS))
+        machine.plug_in(*STICKS)
         room, own, before = Room(None, home / "Downloads"), launch(browser.browser_type), set()
         while True:
             room.at = at = Unlucky(own.new_context(**LARGE))
@@ -162,17 +124,17 @@ def hold_one(browser: Browser, home: Path, mishaps: Mishaps) -> None:
                 what = mishaps.chance.choice(("browser", "program", "power"))
             if what != "browser":
                 machine.stop(signal.SIGKILL if what == "power" else signal.SIGINT)
-                verify_nothing_in_clear(machine)
-                assert before <= (before := achieved(machine))
+                verify_nothing_in_clear(machine.home)
+                assert before <= (before := achieved(machine.home))
             if what == "program":
                 at.page.context.close()
             else:
                 kill(own)
                 own = launch(browser.browser_type)
         own.close()
-        verify_nothing_in_clear(machine)
-        assert before | {OBSERVATION, "end"} <= achieved(machine)
-        office = Office(folder_of(machine))
+        verify_nothing_in_clear(machine.home)
+        assert before | {OBSERVATION, "end"} <= achieved(machine.home)
+        office = Office(folder_of(machine.home))
         assert office.verify().verified
         (seats,) = office.count().seats.values()
         assert [one.votes for one in seats.lists] == [0, 3]

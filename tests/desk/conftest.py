@@ -1,0 +1,39 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An empty desk, and the stages of one election that is held on the desk's pages. Each stage is a laptop's home folder."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import pytest
+
+from desk import meeting
+from support.browsing import browser  # noqa: F401 - a fixture
+from support.desk_tab import Laptop, laptop
+from support.shared import built_once
+
+
+@pytest.fixture
+def at(tmp_path: Path) -> Iterator[Laptop]:
+    with laptop(tmp_path / "laptop") as desk:
+        yield desk
+
+
+@pytest.fixture
+def stage(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Callable[[str], Path]:
+    """Return a function that copies a stage of `meeting.STAGES`. Call it while no desk runs."""
+
+    def built(name: str) -> Path:
+        before, go_on = meeting.STAGES[name]
+
+        def build(folder: Path) -> None:
+            if before:
+                shutil.copytree(built(before), folder, dirs_exist_ok=True)
+            with laptop(folder) as desk:
+                go_on(desk)
+
+        return built_once(tmp_path_factory, f"desk-{name}", build)
+
+    return lambda name: shutil.copytree(built(name), tmp_path / name)

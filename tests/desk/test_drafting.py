@@ -1,0 +1,186 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The pages for name, hours, bureau and review, the list of elections, and deleting a draft."""
+
+from __future__ import annotations
+
+import json
+from datetime import UTC, datetime
+
+import pytest
+import time_machine
+
+from desk import meeting
+from evote.manifest.kinds import KINDS
+from evote.manifest.template import cspm_2024, small
+from evote.params import DEFAULT_PARAMETERS
+from support.desk_data import HOLDERS
+from support.desk_tab import NOW, Laptop, laptop
+from support.forms import text_of
+
+
+@pytest.mark.parametrize("kind", [*KINDS, pytest.param("cspm", marks=pytest.mark.e2e), "small"])
+def test_pages_saved_unchanged_leave_a_manifest_as_it_is(at: Laptop, kind: str) -> None:
+    draft = (KINDS | {"cspm": cspm_2024, "small": small})[kind](NOW)
+    office = at.open("same", draft)
+    for name in ("ballots/", "hours/", "bureau/"):
+        assert at.step(name).save().path.endswith("/review/"), at.text
+    assert office.draft == draft
+
+
+def test_a_new_election_needs_a_name_and_a_kind(at: Laptop) -> None:
+    assert "Give the election a name." in at.begin("board", " ", organiser="Club").alert
+    assert (at.field("organiser")["value"], at.page.select_one("[name=example][checked]")["value"]) == (
+        "Club",
+        "board",
+    )
+    assert "Choose a kind of vote." in at.go("new/").save({"title": "Essai"}).alert
+    assert not at.elections
+
+
+def test_going_back_from_the_second_page_leaves_one_election(at: Laptop) -> None:
+    at.begin("board", "Retour").begin("association", "Retour")
+    assert at.elections == ["retour"]
+    assert at.office.draft.contests[0].questions[1:]
+
+
+def test_an_election_that_was_worked_on_is_not_replaced_by_its_namesake(at: Laptop) -> None:
+    at.begin("referendum").save({"b0-0-title": "Oui ?"}).begin("board")
+    assert at.elections == ["essai", "essai-2"]
+
+
+def test_only_a_practice_run_has_a_toy_key_and_renaming_can_end_it(at: Laptop) -> None:
+    draft = at.begin("board", "Vraie", trial=False).office.draft
+    assert (draft.mode, draft.parameters) == ("REAL", DEFAULT_PARAMETERS)
+    office = at.begin("board").office
+    assert (office.draft.mode, office.draft.parameters) == ("TEST", "toy-512")
+    assert "Give the election a name." in at.step("name/").save({"title": "", "organiser": "Club"}).alert
+    draft = at.save({"title": "Conseil", "trial": False}).office.draft
+    assert (draft.event, draft.title, draft.mode, draft.parameters) == (
+        "Conseil",
+        "Club",
+        "REAL",
+        DEFAULT_PARAMETERS,
+    )
+    assert at.step("name/").save({"trial": True}).office.draft.mode == "TEST"
+
+
+@time_machine.travel(datetime(2098, 6, 1, tzinfo=UTC))
+def test_wrong_hours_are_named_and_stay_on_the_page(at: Laptop) -> None:
+    draft = at.begin("referendum").office.draft
+    at.step("hours/")
+    for changes, words in (
+        ({"closes_day": "2001-01-01"}, "must close after it opens"),
+        ({"closes_day": "2099-01-04", "closes_hour": "09:00"}, "must close after it opens"),
+        ({"opens_day": "2098-05-01", "closes_day": "2098-05-31"}, "have already passed"),
+        ({"closes_day": "2100-01-05"}, "more than a year"),
+        ({"opens_day": ""}, "Enter a day and a time"),
+        ({"opens_day": "2099-10-25", "opens_hour": "02:30"}, "The clocks change"),
+    ):
+        typed = {
+            "opens_day": "2099-01-04",
+            "opens_hour": "09:00",
+            "closes_day": "2099-01-05",
+            "closes_hour": "17:00",
+        } | changes
+        assert words in at.save(typed).alert
+        assert {name: at.field(name).get("value", "") for name in typed} == typed
+    assert "not a time zone" in at.post("hours/", **typed, zone="../etc").alert
+    assert at.office.draft == draft
+
+
+@time_machine.travel(datetime(2098, 6, 1, tzinfo=UTC))
+def test_hours_are_in_their_zone(at: Laptop) -> None:
+    at.begin("referendum", "La Réunion").step("hours/")
+    at.save({"opens_day": "2099-01-04", "closes_day": "2099-01-07", "zone": "Indian/Reunion"})
+    written = json.loads((at.office.folder / "manifest.json").read_text())
+    assert written["timetable"] == {
+        "opens": "2099-01-04T09:00:00+04:00",
+        "closes": "2099-01-07T17:00:00+04:00",
+        "grace_ends": "2099-01-07T17:20:00+04:00",
+    }
+    assert len(written["publication"]["times"]) == 3
+    assert "09:00" in at.step("review/").text
+    assert "not finished yet" in at.press("This is correct").alert
+
+
+def test_the_bureau_has_a_rule_by_role_and_substitutes(at: Laptop) -> None:
+    assert "open the box alone" in at.begin("lists").step("bureau/").name_the_bureau({"needed": "1"}).alert
+    assert "Two separate groups" in at.save({"rule": "officer", "role-4": "substitute"}).alert
+    groups = at.save({"rivals": True}).office.draft.policy.groups
+    assert [(one.threshold, [each.index for each in one.members]) for one in groups] == [
+        (1, [1, 2]),
+        (1, [1, 2, 2]),
+    ]
+
+
+def test_a_person_is_added_to_the_bureau_and_more_than_half_are_needed(at: Laptop) -> None:
+    draft = at.begin("board").office.draft
+    at.step("bureau/").fill({f"name-{row}": name for row, name in enumerate(HOLDERS)}).press("Add a person")
+    assert at.office.draft == draft
+    (group,) = at.fill({"name-5": "Zoé Lys"}).press_enter().office.draft.policy.groups
+    assert (group.threshold, [one.name for one in group.members]) == (4, [*HOLDERS, "Zoé Lys"])
+
+
+def test_a_wrong_bureau_is_refused(at: Laptop) -> None:
+    draft = at.begin("board").office.draft
+    form = at.step("bureau/").response
+    for changes, words in (
+        ({"name-4": "LEFEVRE Anne"}, "appears twice"),
+        ({"role-0": "substitute"}, "Put a substitute below"),
+        ({"role-1": "trustee"}, "needs a president and a secretary"),
+        ({"needed": "6"}, "from 1 to 5"),
+        ({"name-4": "", "needed": "2"}, "Enter 3 or more"),
+        ({"rule": "officer", "name-3": "", "name-4": ""}, "Name more people"),
+    ):
+        assert words in at._show(form).name_the_bureau(changes).alert
+        assert at.field("name-2")["value"] == "Claire Petit"
+    assert at.office.draft == draft
+
+
+def test_a_prepared_election_is_listed_reviewed_previewed_and_downloaded(stage) -> None:
+    with laptop(stage("prepared")) as at:
+        assert "Ready for the bureau" in at.text
+        at.follow(meeting.TITLE)
+        assert at.download("Download the election file") == (at.office.folder / "manifest.json").read_bytes()
+        at.follow("Review or change")
+        assert all(one in at.text for one in ("Cy Lys, Di Val", "Electors 12", *HOLDERS))
+        marks = {one["value"] for one in at.follow("See the ballot").page.select("#choice input[value]")}
+        assert marks >= {"blank", *(one.id for one in at.office.draft.options)}
+        for path in ("files/minutes-en.pdf", "files/private", "send/", "session/share"):
+            assert at.step(path).response.status_code == 404
+
+
+def test_the_preview_shows_the_chosen_ballot(at: Laptop) -> None:
+    at.open("council", KINDS["works-council"](NOW))
+    assert text_of(at.step("preview/").page.h1) == "Membres titulaires"
+    assert text_of(at.follow("Membres suppléants").page.h1) == "Membres suppléants"
+
+
+def test_an_unreadable_election_does_not_hide_the_others(at: Laptop) -> None:
+    at.begin("board", "Lisible")
+    (at.open("broken", small(NOW)).folder / "manifest.json").write_text("{")
+    assert at.step().response.status_code == 409
+    assert "The folder “broken” cannot be read." in at.go().text
+    assert at.follow("Continue preparing").path.endswith("/lisible/ballots/")
+
+
+def test_a_draft_is_deleted_only_after_the_question(at: Laptop) -> None:
+    at.begin("board", "Autre").begin("board").step().follow("Delete this draft")
+    assert at.elections == ["autre", "essai"]
+    assert at.press("Delete this draft").elections == ["autre"]
+    assert not list((at.folder / ".desk").rglob("manifest.json"))
+
+
+def test_an_election_with_a_key_is_neither_deleted_nor_made_real(at: Laptop) -> None:
+    office = meeting.dealt(at)
+    assert "can no longer change" in at.step("name/").save({"trial": False}).alert
+    assert at.post("delete/").elections == ["dealt"]
+    assert office.draft.mode == "TEST"
+
+
+def test_an_open_election_is_no_longer_edited(stage) -> None:
+    with laptop(stage("open")) as at:
+        draft = at.go(meeting.PAGE).office.draft
+        for page in ("name/", "ballots/", "hours/", "electors/", "bureau/", "review/", "delete/"):
+            assert at.post(page, title="Autre").path.endswith(meeting.PAGE)
+        assert at.office.draft == draft

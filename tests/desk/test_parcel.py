@@ -1,0 +1,70 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Handing an election from one desk to another."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from desk import meeting
+from evote.manifest.template import small
+from evote.office.setup import voter_ids
+from support.desk_tab import NOW, laptop
+
+HAND_OVER = "Hand over to the voting site"
+
+
+def test_an_election_travels_whole_once_and_without_its_shares(tmp_path: Path) -> None:
+    with laptop(tmp_path / "one") as at:
+        (office := meeting.dealt(at)).seal()
+        parcel, password = at.step().hand_over(HAND_OVER)
+    flipped = parcel[:-50] + bytes([parcel[-50] ^ 1]) + parcel[-49:]
+    with laptop(tmp_path / "two") as other:
+        assert "First choose a file." in other.go("receive/").press("Receive the election").alert
+        for file, typed, words in (
+            (b"PK", password, "not handed over by a desk"),
+            (parcel, "", "Enter the transport password"),
+            (parcel, password[:-1], "Enter the transport password"),
+            (parcel[:-32], password, "incomplete or damaged"),
+            (flipped, password, "incomplete or damaged"),
+            (parcel.replace(b'"journey": 1', b'"journey": 2'), password, "incomplete or damaged"),
+        ):
+            assert words in other.receive(file, typed).alert
+            assert not other.elections
+        assert other.receive(parcel, password.lower()).office.election == office.election
+        assert voter_ids(other.office.folder) == ["1"]
+        assert not [one for one in other.office.folder.rglob("*") if one.suffix in (".share", ".tsv")]
+        assert {one.stat().st_mode & 0o077 for one in (other.office.folder / "private").rglob("*")} == {0}
+        assert "already has this election" in other.go("receive/").receive(parcel, password).alert
+    with laptop(tmp_path / "one") as at:
+        assert "already has this election" in at.go("receive/").receive(parcel, password).alert
+        assert "Receive it back" in at.go("elections/dealt/ballots/").text
+        assert "Receive it back" in at.post("do/ceremony/").text
+        assert "Open the vote" in at.follow("The site never received it").press("Take it back").text
+
+
+def test_an_open_vote_that_counts_cannot_be_taken_back(stage, monkeypatch) -> None:
+    with laptop(stage("open")) as at:
+        from voting_site.desk.standing import Standing
+
+        parcel, _ = at.go(meeting.PAGE).hand_over(HAND_OVER)
+        assert b"example.org" not in parcel
+        assert "The site never received it" in at.text
+        monkeypatch.setattr(Standing, "is_trial", False)  # a real election would need a key of full size
+        assert "Receive it back" in at.post("take-back/").text
+        assert "The site never received it" not in at.text
+
+
+@pytest.mark.parametrize("name", ["../outside", "/outside", "shares/lefevre.share", ".hidden"])
+def test_a_parcel_with_a_forbidden_name_is_refused(tmp_path: Path, name: str) -> None:
+    with laptop(tmp_path / "one") as at, pytest.MonkeyPatch.context() as patch:
+        name = name if name[0] != "/" else f"{tmp_path}{name}"
+        patch.setattr("voting_site.desk.parcel._pieces", lambda _: [f"{name}\0data".encode(), b""])
+        at.open("small", small(NOW).replace(parameters="toy-512"))
+        at.post("do/hand-over/")
+        parcel, password = at.download("Download the file"), at.page.find(id="password").text
+    with laptop(tmp_path / "two") as other:
+        assert "incomplete or damaged" in other.go("receive/").receive(parcel, password).alert
+        assert not other.elections
+    assert not list(tmp_path.rglob(Path(name).name))

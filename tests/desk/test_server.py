@@ -1,0 +1,178 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The desk in the site's office: preparing, putting online, inviting and handing back."""
+
+from __future__ import annotations
+
+import csv
+import json
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from unittest.mock import patch
+
+import pytest
+import time_machine
+from django.core import mail
+
+from desk import meeting
+from evote import NotOpen
+from evote.manifest.template import small
+from support.desk_data import PDF
+from support.desk_tab import NOW, Desk, laptop, server
+from support.forms import Tab
+from voting_site.configuration import ONLINE
+
+TO_THE_SITE = "Hand over to the voting site"
+
+
+@pytest.fixture
+def machine(stage) -> Path:
+    return stage("open")
+
+
+@pytest.fixture
+def site(machine: Path, tmp_path: Path) -> Path:
+    """A server that has received the open election."""
+    with laptop(machine) as at:
+        parcel = at.go(meeting.PAGE).hand_over(TO_THE_SITE)
+    with server(tmp_path / "site") as office:
+        office.follow("Receive an election from the bureau").receive(*parcel)
+    return tmp_path / "site"
+
+
+@pytest.fixture
+def office(site: Path) -> Iterator[Desk]:
+    with server(site) as desk:
+        yield desk.follow(meeting.TITLE)
+
+
+def voters() -> list[str]:
+    from voting_site.accounts.models import Account
+
+    return sorted(Account.objects.filter(identifier__gt="").values_list("user__username", flat=True))
+
+
+def test_only_a_signed_in_organiser_reaches_the_desk(tmp_path: Path) -> None:
+    with server(tmp_path, "bureau") as other:
+        assert other.go().response.status_code == other.go("new/").response.status_code == 403
+    with server(tmp_path) as office:
+        office.begin("board")
+        assert office.http.post(f"{office.home}/elections/essai/delete/").status_code == 403
+        office.press("Sign out")
+        for path in ("", "new/", "files/desk.js", "elections/essai/", "elections/essai/identifiers.csv"):
+            assert office.go(path).path == "/office/sign-in/"
+        assert office.elections == ["essai"]
+
+
+def test_an_election_is_prepared_on_the_server_and_handed_to_the_bureau(tmp_path: Path) -> None:
+    with server(tmp_path / "site") as office:
+        meeting.prepare(office)
+        draft = office.office.draft
+        assert (draft.title, draft.origin.partition("/")[0]) == ("Ateliers", "vote.example.org")
+        for deed in ("ceremony", "rehearse", "put-online"):
+            assert "Ready for the bureau" in office.post(f"do/{deed}/").text
+        assert (office.elections, voters()) == ([meeting.NAME], [])
+        assert office.step("session/").response.status_code == 404
+        parcel = office.step().hand_over("Hand over to the bureau")
+        assert office.step("name/").path.endswith(meeting.PAGE)
+    with laptop(tmp_path / "laptop") as at:
+        assert at.follow("Receive an election").receive(*parcel).office.draft == draft
+        assert "Start the session" in at.text
+
+
+def test_a_draft_on_the_server_is_renamed_previewed_downloaded_and_deleted(tmp_path: Path) -> None:
+    with server(tmp_path) as office:
+        made = office.open("small", small(NOW))
+        assert office.step("name/").save({"title": "Autre"}).office.draft.event == "Autre"
+        office.step("ballots/").save(
+            {"b0-0-0-file": ("a.pdf", PDF + bytes(2 << 20))}
+        )  # above the site's limit
+        assert "Liste B" in office.step("preview/").text
+        assert office.step(
+            f"preview/{made.draft.options[0].professions[0].file}"
+        ).response.content.startswith(PDF)
+        assert json.loads(office.step("files/manifest.json").response.content)["event"] == "Autre"
+        assert "Email" in office.step("model/electors.csv").response.text
+        assert not office.step("delete/").press("Delete this draft").elections
+        assert office.go("files/desk.css").response.headers["Content-Type"] == "text/css"
+
+
+def test_every_voter_is_invited_once_and_signs_in_with_what_was_sent(site: Path) -> None:
+    with server(site) as office:
+        office.follow(meeting.TITLE).post("invite/")
+        assert not mail.outbox
+        office.press("Put it online")
+        assert voters() == [str(one) for one in range(1001, 1013)]
+    with server(site) as office:
+        letters = office.follow(meeting.TITLE).download("Download them, for letters").decode("utf-8-sig")
+        identifiers = {row[0]: row[3] for row in list(csv.reader(letters.splitlines(), delimiter=";"))[1:]}
+        assert "Sent: 0 of 12." in office.follow("Send the identifiers").text
+        assert "Sent: 12 of 12." in send_all(office).text
+        office.post("invite/", again="")
+        sent = [(one.to[0], re.search(r"identifier is (\w+)\.", one.body)[1]) for one in mail.outbox]
+        assert sorted(sent) == [(f"e{voter}@example.org", one) for voter, one in identifiers.items()]
+        assert len(set(identifiers.values())) == 12
+        assert "also be asked for: Staff number." in mail.outbox[0].body
+        voter = Tab(office.application).visit("/sign-in/")
+        voter.fill({"Voting identifier": identifiers["1005"], "Staff number": "1005"}).press("Send me")
+        assert mail.outbox[-1].to == ["e1005@example.org"]
+        voter.fill({"Sign-in code": re.search(r"\d{8}", mail.outbox[-1].body)[0]}).press("Sign in")
+        assert meeting.TITLE in voter.text
+
+
+def send_all(office: Desk, button: str = "Send them") -> Desk:
+    """Press the button again for as long as the page's script would."""
+    office.press(button)
+    while office.page.select("button[data-at-once]"):
+        office.press("Send them")
+    return office
+
+
+def test_only_the_invitations_that_failed_are_sent_again(office: Desk) -> None:
+    office.press("Put it online").follow("Send the identifiers")
+    with patch("voting_site.desk.server._SECONDS_OF_MAIL", 0):
+        assert office.press("Send them").page.select("button[data-at-once]")
+    with patch("voting_site.desk.server.mail_now", lambda one: one.to != ["e1001@example.org"]):
+        assert "Sent: 11 of 12." in send_all(office).text
+    assert "Élise BLANC" in office.text
+    assert "Sent: 12 of 12." in send_all(office, "Try those again").text
+    assert [one.to for one in mail.outbox] == [["e1001@example.org"]]
+
+
+def test_a_real_election_that_is_not_counted_stays_online(office: Desk) -> None:
+    page = office.path
+    office.open("real", small(NOW).replace(mode="REAL"))
+    (office.folder / ONLINE).write_text(shown := json.dumps({"folder": "real"}))
+    assert "The site still shows “Élection du comité”" in office.visit(page).press("Put it online").alert
+    assert ((office.folder / ONLINE).read_text(), voters()) == (shown, [])
+
+
+def test_a_site_that_cannot_restart_itself_says_so(office: Desk) -> None:
+    with patch("voting_site.serve.restart", return_value=False):
+        assert "administrator has restarted the site" in office.press("Put it online").alert
+    assert len(voters()) == 12
+
+
+def test_the_votes_go_to_the_bureau_and_the_results_come_back(machine: Path, site: Path) -> None:
+    with server(site) as office:
+        voted = office.press("Put it online").office.folder
+        meeting.cast(voted)
+        parcel, _ = office.step().hand_over("Stop the vote early")
+        with pytest.raises(NotOpen):
+            meeting.cast(voted, {"1002": meeting.BALLOTS["1001"]})
+    with laptop(machine) as at:
+        at.follow("Receive it back").receive(parcel)
+        assert at.elections == [f"{meeting.NAME}-2"]
+        meeting.room_of(at, counting=True).sit("Start the count")
+        parcel, _ = at.hand_over(TO_THE_SITE)
+    with server(site) as office:
+        counted = office.follow("Receive it back").receive(parcel).press("Put it online").office
+        assert meeting.votes_in(counted) == meeting.VOTES
+    with server(site) as office:
+        assert "record.tar" in office.visit("/results/").response.text
+        online = (office.folder / ONLINE).stat().st_mtime
+        for seconds, kept in ((299, True), (301, False)):
+            with time_machine.travel(online + seconds, tick=False):
+                office.go()
+            assert voted.exists() == kept
+    assert not list(site.rglob("*.share"))
