@@ -84,7 +84,8 @@ def _contest(folder: Path, old: AnyContest, ballot: Ballot) -> AnyContest:
     for asked in ballot.parts:
         was = before.get(asked.was) or _first_of(asked)
         alone = len(ballot.parts) == 1 and asked.kind in ("lists", "names")
-        typed = title if alone and (not ballot.was or was.title == old.title) else asked.title
+        has_own_title = ballot.was and was.title != old.title and asked.title.strip()
+        typed = title if alone and not has_own_title else asked.title
         missing = _("Say what is elected.") if asked.kind in ("lists", "names") else _("Write the question.")
         heading = text_of(typed, f"{asked.key}-title", missing=missing)
         name = was.id if ballot.was and asked.was else unique(slug(heading, 30) or "question", taken)
@@ -98,9 +99,8 @@ def _contest(folder: Path, old: AnyContest, ballot: Ballot) -> AnyContest:
 def _first_of(asked: Asked) -> Question:
     """Return the rules of a question that was added on the page."""
     rule = {"names": MostVotesRule.make(seats=1), "grades": CountsRule.make(grades=True)}.get(asked.kind)
-    return Question.make(
-        id="new", title="?", options=[{"id": "new", "name": "?"}], result=rule or AnswerRule.make()
-    )
+    options = [Option.make(id="new", name="?")]
+    return Question.make(id="new", title="?", options=options, result=rule or AnswerRule.make())
 
 
 def _question(folder: Path, old: Question, asked: Asked) -> Question:

@@ -157,11 +157,7 @@ def ballots_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]
         "of_lists": {one.id for one in draft.contests if one.ballot == "list"},
         "pairs": standing.notes.example == "order",
     }
-    for entry in (one for asked in questions for one in asked.parts):
-        if file := request.FILES.get(place := f"{entry.key}-file"):
-            entry.statement = keep_statement(
-                dossier.folder, bytes_of(file, MAX_PROFESSION_BYTES, place), place
-            )
+    _attach_statements(request, dossier, [one for asked in questions for one in asked.parts])
     professions = ElectionFolder(dossier.folder).professions
     entries = [one for asked in questions for one in asked.parts if one.statement]
     shown["lost"] = {
@@ -185,6 +181,20 @@ def ballots_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]
         _save_ballots(dossier, draft, with_ballots(dossier.folder, draft, ballots))
         return True
     return False
+
+
+def _attach_statements(request: HttpRequest, dossier: Dossier, entries: list[sheet.Entry]) -> None:
+    """Keep every good file before refusing a bad one: a browser empties the fields for files."""
+    refused = []
+    for entry in entries:
+        if file := request.FILES.get(place := f"{entry.key}-file"):
+            try:
+                data = bytes_of(file, MAX_PROFESSION_BYTES, place)
+                entry.statement = keep_statement(dossier.folder, data, place)
+            except Wrong as wrong:
+                refused.append(wrong)
+    if refused:
+        raise refused[0]
 
 
 def _save_ballots(dossier: Dossier, old: Draft, new: Draft) -> None:
