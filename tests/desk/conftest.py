@@ -36,4 +36,17 @@ def stage(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Callable[
 
         return built_once(tmp_path_factory, f"desk-{name}", build)
 
-    return lambda name: shutil.copytree(built(name), tmp_path / name)
+    def copy(name: str) -> Path:
+        own = shutil.copytree(shared := built(name), tmp_path / name)
+        for note in own.rglob("shares-folders"):  # or the test would hand out the shared stage's files
+            note.write_text(note.read_text().replace(str(shared), str(own)))
+        return own
+
+    return copy
+
+
+@pytest.fixture
+def dealt(stage: Callable[[str], Path]) -> Iterator[Laptop]:
+    """The page of an election whose share files are all in one folder."""
+    with laptop(stage("dealt")) as desk:
+        yield desk.follow("dealt")

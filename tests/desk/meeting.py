@@ -74,15 +74,15 @@ def votes_in(office: Office) -> list[tuple[int, ...]]:
     return [one.votes for one in outcome.questions]
 
 
-def dealt(at: Laptop) -> Office:
-    """Show another, small election, whose key a command has dealt: its share files are all in one folder."""
+def deal_by_command(at: Laptop) -> None:
+    """Make another, small election, whose key a command has dealt: its share files are all in one folder."""
     office = at.open("dealt", small(NOW).replace(parameters="toy-512", event="dealt"))
     office.import_roll([{"voter_id": "1", "name": "A"}])
     hold_ceremony(office.folder)
-    return at.step().office
 
 
 STAGES = {
+    "dealt": ("", deal_by_command),
     "prepared": ("", prepare),
     "open": ("prepared", open_vote),
     "counted": ("open", count),

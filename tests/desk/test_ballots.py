@@ -80,9 +80,11 @@ def do(at: Laptop, order: str) -> Laptop:
     return at.press(at.page.find("button", value=order))
 
 
+@pytest.mark.parametrize("parts", ["last", pytest.param("all", marks=pytest.mark.exhaustive)])
 @pytest.mark.parametrize("state", ["new", "saved"])
 @pytest.mark.parametrize("kind", EXAMPLES)
-def test_every_button_leads_to_a_draft_that_saves(at: Laptop, kind: str, state: str) -> None:
+def test_every_button_leads_to_a_draft_that_saves(at: Laptop, kind: str, state: str, parts: str) -> None:
+    """A button that every list, question or ballot has is pressed on the last one, or on all."""
     if state == "new":
         before = [[(rule, 2) for rule in one] for one in EXAMPLES[kind]]
         at.begin(kind)
@@ -94,7 +96,8 @@ def test_every_button_leads_to_a_draft_that_saves(at: Laptop, kind: str, state: 
     orders = [one["value"] for one in at.page.select("[name=do]:not([value=read])")]
     deeds = {one.split()[0] for one in orders}
     assert deeds >= ({"copy", "add", "remove"} if kind in ("works-council", "lists") else {"copy", *ADDED})
-    for order in orders:
+    last = {re.sub(r"\d", "", one): one for one in orders}
+    for order in orders if parts == "all" else last.values():
         complete(do(at._show(form), order))
         assert not at.save().alert, order
         assert shape_of(office.draft) == after(before, order), order

@@ -171,8 +171,8 @@ def test_a_draft_is_deleted_only_after_the_question(at: Laptop) -> None:
     assert not list((at.folder / ".desk").rglob("manifest.json"))
 
 
-def test_an_election_with_a_key_is_neither_deleted_nor_made_real(at: Laptop) -> None:
-    office = meeting.dealt(at)
+def test_an_election_with_a_key_is_neither_deleted_nor_made_real(dealt: Laptop) -> None:
+    at, office = dealt, dealt.office
     assert "can no longer change" in at.step("name/").save({"trial": False}).alert
     assert at.post("delete/").elections == ["dealt"]
     assert office.draft.mode == "TEST"

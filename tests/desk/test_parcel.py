@@ -15,9 +15,9 @@ from support.desk_tab import NOW, laptop
 HAND_OVER = "Hand over to the voting site"
 
 
-def test_an_election_travels_whole_once_and_without_its_shares(tmp_path: Path) -> None:
-    with laptop(tmp_path / "one") as at:
-        (office := meeting.dealt(at)).seal()
+def test_an_election_travels_whole_once_and_without_its_shares(stage, tmp_path: Path) -> None:
+    with laptop(first := stage("dealt")) as at:
+        (office := at.follow("dealt").office).seal()
         parcel, password = at.step().hand_over(HAND_OVER)
     flipped = parcel[:-50] + bytes([parcel[-50] ^ 1]) + parcel[-49:]
     with laptop(tmp_path / "two") as other:
@@ -37,7 +37,7 @@ def test_an_election_travels_whole_once_and_without_its_shares(tmp_path: Path) -
         assert not [one for one in other.office.folder.rglob("*") if one.suffix in (".share", ".tsv")]
         assert {one.stat().st_mode & 0o077 for one in (other.office.folder / "private").rglob("*")} == {0}
         assert "already has this election" in other.go("receive/").receive(parcel, password).alert
-    with laptop(tmp_path / "one") as at:
+    with laptop(first) as at:
         assert "already has this election" in at.go("receive/").receive(parcel, password).alert
         assert "Receive it back" in at.go("elections/dealt/ballots/").text
         assert "Receive it back" in at.post("do/ceremony/").text

@@ -153,7 +153,9 @@ def test_a_site_that_cannot_restart_itself_says_so(office: Desk) -> None:
     assert len(voters()) == 12
 
 
-def test_the_votes_go_to_the_bureau_and_the_results_come_back(machine: Path, site: Path) -> None:
+def test_the_votes_go_to_the_bureau_and_the_old_folder_is_removed_after_five_minutes(
+    machine: Path, site: Path
+) -> None:
     with server(site) as office:
         voted = office.press("Put it online").office.folder
         meeting.cast(voted)
@@ -163,16 +165,25 @@ def test_the_votes_go_to_the_bureau_and_the_results_come_back(machine: Path, sit
     with laptop(machine) as at:
         at.follow("Receive it back").receive(parcel)
         assert at.elections == [f"{meeting.NAME}-2"]
-        meeting.room_of(at, counting=True).sit("Start the count")
-        parcel, _ = at.hand_over(TO_THE_SITE)
+        assert all(one in at.text for one in ("3 of 12", "Start the count"))
+        parcel = at.post("do/hand-over/").download("Download the file")
     with server(site) as office:
-        counted = office.follow("Receive it back").receive(parcel).press("Put it online").office
-        assert meeting.votes_in(counted) == meeting.VOTES
+        office.follow("Receive it back").receive(parcel).post("do/put-online/")
     with server(site) as office:
-        assert "record.tar" in office.visit("/results/").response.text
         online = (office.folder / ONLINE).stat().st_mtime
         for seconds, kept in ((299, True), (301, False)):
             with time_machine.travel(online + seconds, tick=False):
                 office.go()
             assert voted.exists() == kept
+
+
+def test_a_counted_election_shows_its_results_online(stage, tmp_path: Path) -> None:
+    with laptop(stage("counted")) as at:
+        parcel = at.go(meeting.PAGE).hand_over(TO_THE_SITE)
+    with server(site := tmp_path / "site") as office:
+        counted = office.go("receive/").receive(*parcel).press("Put it online").office
+        assert meeting.votes_in(counted) == meeting.VOTES
+    with server(site) as office:
+        assert "record.tar" in office.visit("/results/").response.text
+        assert "Di Val" in office.text
     assert not list(site.rglob("*.share"))

@@ -168,8 +168,8 @@ def test_lots_for_the_order_of_lists_are_committed_and_revealed(at: Laptop) -> N
     assert not at.step("ballots/").press("Remove list 2").save().office.draft.drawings
 
 
-def test_a_share_survives_a_download_that_is_abandoned(at: Laptop) -> None:
-    office = meeting.dealt(at)
+def test_a_share_survives_a_download_that_is_abandoned(dealt: Laptop) -> None:
+    at, office = dealt, dealt.office
     at.press("Resume the session").press("Anne Lefèvre (president) takes their share").press(
         "Download it instead"
     )
@@ -180,8 +180,8 @@ def test_a_share_survives_a_download_that_is_abandoned(at: Laptop) -> None:
     assert not list((at.folder / ".desk").rglob("*.share"))
 
 
-def test_a_share_goes_to_a_stick_plugged_in_late_or_to_a_typed_folder(at: Laptop) -> None:
-    office = meeting.dealt(at)
+def test_a_share_goes_to_a_stick_plugged_in_late_or_to_a_typed_folder(dealt: Laptop) -> None:
+    at, office = dealt, dealt.office
     at.press("Resume the session").press("Anne Lefèvre").press("Back").press("Anne Lefèvre")
     assert "No USB stick is plugged in." in at.text
     at.plug_in("ANNE")
@@ -211,9 +211,8 @@ def test_a_holder_finds_their_share_in_every_way_and_can_go_back(stage) -> None:
         assert "Signed by Samir Roux" in at.text
 
 
-def test_a_trustees_desk_shows_what_is_due_and_nothing_else(tmp_path) -> None:
-    with laptop(tmp_path / "bureau") as at:
-        office = meeting.dealt(at)
+def test_a_trustees_desk_shows_what_is_due_and_nothing_else(stage, tmp_path) -> None:
+    office = Office(stage("dealt") / "Elections" / "dealt")
     with pytest.raises(StateError, match="Signatures are missing"):
         Office(office.folder, signed=True).seal()
     codes = dict(
