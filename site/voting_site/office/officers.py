@@ -68,7 +68,7 @@ def sign_in(request: HttpRequest) -> HttpResponse:
     Passwords take long to check, and many at once would keep voters waiting: so misses count, whatever the name.
     """
     address = f"officers at {request.META.get('REMOTE_ADDR')}"
-    if request.method == "POST" and not within_limit(address, MISSES, count=0):
+    if request.method == "POST" and not within_limit(address, MISSES - 1, count=0):  # room for this one
         return render(request, "office/sign-in.html", {"form": OfficerForm(), "limit": True}, status=429)
     form = OfficerForm(request, request.POST or None)
     if not form.is_valid():
