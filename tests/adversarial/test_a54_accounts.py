@@ -1,5 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A54: strangers learn from the site's accounts who may vote, take one over, or lock its voter out."""
+"""A54: strangers learn from the site's accounts who may vote, take one over, or lock its voter out.
+
+What they try through an identity provider is in tests/site/test_identity.py.
+"""
+# ruff: noqa: F811 - imported fixtures are named as arguments
 
 from __future__ import annotations
 
@@ -8,39 +12,28 @@ import socket
 import sqlite3
 import time
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
-from html import unescape
 from itertools import pairwise, product
 from pathlib import Path
+from threading import Event
 
 import httpx
 import pytest
 
-from evote.box import BallotBox
-from support import honest_server as office
-from support.browsing import PEOPLE, VotingSite, voting_site
-from support.stranger import Stranger, begin_an_hour, other
+from support import in_process
+from support.browsing import PEOPLE, VotingSite, open_election, voting_site
+from support.in_process import messages_sent
+from support.local_site import LocalSite, site, start_site  # noqa: F401 - fixtures
+from support.site_stages import (
+    PASSWORD,
+)
+from support.stranger import Stranger, other, signed_in
+from support.waiting import DEADLINE, wait_until
 from voting_site.accounts.numbers import normal_identifier, normal_number
 
 ANNA, HUGO, LINA = (PEOPLE[name] for name in ("anna", "hugo", "lina"))
-
-
-@pytest.fixture(scope="module")
-def processes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[VotingSite, VotingSite]]:
-    """Serve the same site by two processes."""
-    folder = tmp_path_factory.mktemp("site") / "open"
-    with (
-        voting_site(folder, quick=False, SECRET="shared") as one,
-        voting_site(folder, SECRET="shared") as other,
-    ):
-        yield one, other
-
-
-@pytest.fixture
-def site(processes: tuple[VotingSite, VotingSite]) -> VotingSite:
-    return processes[0]
 
 
 def seen(answer: httpx.Response) -> tuple[object, ...]:
@@ -56,7 +49,7 @@ def seen(answer: httpx.Response) -> tuple[object, ...]:
     return hidden.sub("", str(steps)), hidden.sub("", answer.text)
 
 
-def test_answers_do_not_tell_who_exists(site: VotingSite) -> None:
+def test_answers_do_not_tell_who_exists(site: LocalSite) -> None:
     answers = [
         Stranger(site).ask(*who)
         for who in (
@@ -80,7 +73,15 @@ def test_answers_do_not_tell_who_exists(site: VotingSite) -> None:
     assert seen(guesses[0]) == seen(guesses[1])
 
 
-def test_times_do_not_tell_who_exists(site: VotingSite) -> None:
+@pytest.fixture
+def slow_site(tmp_path: Path) -> Iterator[VotingSite]:
+    """A site in a process of its own, which hashes passwords at their real cost."""
+    with voting_site(tmp_path / "open", quick=False) as started:
+        yield started
+
+
+@pytest.mark.timing
+def test_times_do_not_tell_who_exists(slow_site: VotingSite) -> None:
     """The quickest of some answers differ by less than it takes to hash a password or to send a mail."""
     quickest = dict.fromkeys(product(("ask", "code"), (HUGO["identifier"], "NOBODY22")), 1e9)
 
@@ -89,10 +90,10 @@ def test_times_do_not_tell_who_exists(site: VotingSite) -> None:
 
     for trial in range(200):  # on a busy machine few answers come undisturbed
         if trial % 16 == 0:  # past the limit on codes, nothing would be sent
-            with closing(sqlite3.connect(site.folder / "site.db")) as database, database:
+            with closing(sqlite3.connect(slow_site.folder / "site.db")) as database, database:
                 database.execute("DELETE FROM accounts_trial")
         for identifier in (HUGO["identifier"], "NOBODY22"):
-            stranger = Stranger(site)
+            stranger = Stranger(slow_site)
             stranger.http.get("/sign-in/")
             stranger.http.follow_redirects = False
             moments = [time.perf_counter()]
@@ -107,47 +108,89 @@ def test_times_do_not_tell_who_exists(site: VotingSite) -> None:
     raise AssertionError(quickest)
 
 
-def test_a_code_is_good_once_for_one_browser_and_the_voter_is_told(site: VotingSite) -> None:
+def test_no_answer_waits_for_a_message_or_makes_fewer_rows_for_nobody(
+    site: LocalSite, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """What would make times differ, without measuring any."""
+    from voting_site.accounts.models import Code, Trial
+
+    answered, stranger = Event(), Stranger(site).visit("/sign-in/")
+    monkeypatch.setattr(in_process, "send_text", lambda *_: answered_first.append(answered.wait(DEADLINE)))
+    answered_first: list[bool] = []
+    for made, identifier in enumerate((HUGO["identifier"], "NOBODY22"), 1):
+        form = {
+            "identifier": identifier,
+            "number": HUGO["number"],
+            "csrfmiddlewaretoken": stranger.cookie("csrftoken"),
+        }
+        stranger.http.post("/sign-in/", data=form, headers={"Origin": site.url})
+        assert Code.objects.count() == Trial.objects.count() == made
+    answered.set()
+    messages_sent()
+    assert answered_first == [True]
+
+
+def test_a_code_is_good_once_for_one_browser_and_the_voter_is_told(site: LocalSite) -> None:
     anna, thief = Stranger(site), Stranger(site)
     code = anna.code_of(ANNA)
     thief.ask("NOBODY22", ANNA["number"])
     assert not thief.enters(code)
-    anna.post("/sign-in/openid/")  # a session begins
-    before, session = site.now(), anna.http.cookies["sessionid"]
+    anna.post("/sign-in/passkey/options/")  # a session begins
+    planted = {"Cookie": f"__Host-sessionid={anna.cookie('sessionid')}"}
     assert anna.enters(code)
-    site.wait_for(f"To: ({ANNA['email']}).*Your voting account has just been used to sign in", before)
-    thief.http.cookies.set("sessionid", session, domain="localhost.local")  # as if it had been planted
-    assert thief.http.get("/scrutins/").url.path == "/sign-in/"
+    (notice,) = site.mails_to(ANNA["email"])
+    assert "Your voting account has just been used to sign in" in notice.body
+    assert thief.http.get("/scrutins/", headers=planted).url.path == "/sign-in/"
     anna.http.cookies.clear()
     assert not anna.enters(code)
 
 
-def test_a_week_of_guessing_finds_no_code(site: VotingSite) -> None:
+def test_a_week_of_guessing_finds_no_code(site: LocalSite) -> None:
     """Who holds a voter's letter can try five times with each of twenty codes, every hour; more are twice as long."""
     guesses = 7 * 24 * 20 * 5
     assert guesses / 10 ** len(Stranger(site).code_of(ANNA)) < 0.001
 
 
-def test_a_voter_is_told_of_a_recovery(site: VotingSite) -> None:
-    before = site.now()
+def test_a_voter_is_told_of_a_recovery(site: LocalSite) -> None:
+    stranger = Stranger(site).visit("/sign-in/").follow("I cannot find my identifier")
+    page = stranger.fill(number=LINA["number"]).press("Send me my identifier").response.text
+    (sent,), (told,) = site.mails_to(LINA["email"]), site.texts_to(LINA["phone"])
+    assert "Your voting identifier has been emailed" in told
+    assert [LINA["identifier"] in one for one in (sent.body, told, page)] == [True, False, False]
+
+
+def test_an_identifier_is_sent_three_times_an_hour_and_strangers_see_no_difference(site: LocalSite) -> None:
+    answers = [Stranger(site).post("/recover/", number=LINA["number"]) for _ in range(4)]
+    assert len({seen(answer) for answer in answers}) == 1
+    assert len(site.mails_to(LINA["email"])) == 3
+    site.clock.shift(3600)
     Stranger(site).post("/recover/", number=LINA["number"])
-    site.wait_for(f"To: ({LINA['email']}).*{LINA['identifier']}", before)
-    site.wait_for(rf"({re.escape(LINA['phone'])}): .*Your voting identifier has been emailed", before)
+    assert len(site.mails_to(LINA["email"])) == 4
 
 
-def test_a_code_ends_after_a_quarter_of_an_hour(site: VotingSite) -> None:
-    for seconds, good in ((880, True), (901, False)):
+def test_an_address_asks_for_200_identifiers_an_hour_and_still_signs_in(site: LocalSite) -> None:
+    from voting_site.accounts.limits import within_limit
+
+    hospital = Stranger(site, "198.51.100.7")
+    within_limit("recoveries from 198.51.100.7", 200, count=199)
+    assert [hospital.post("/recover/", number=one["number"]).status_code for one in (ANNA, HUGO)] == [
+        200,
+        429,
+    ]
+    assert site.mails_to(HUGO["email"]) == []
+    assert Stranger(site).post("/recover/", number=HUGO["number"]).status_code == 200
+    assert hospital.enters(hospital.code_of(HUGO))
+
+
+def test_a_code_ends_after_a_quarter_of_an_hour(site: LocalSite) -> None:
+    for seconds, good in ((899, True), (900, False)):
         anna = Stranger(site)
         code = anna.code_of(ANNA)
-        with sqlite3.connect(site.folder / "site.db") as database:
-            newest = "WHERE id = (SELECT max(id) FROM accounts_code)"
-            later = f"strftime('%Y-%m-%d %H:%M:%f', made, '-{seconds} seconds')"
-            database.execute(f"UPDATE accounts_code SET made = {later} {newest}")
-        database.close()
+        site.clock.shift(seconds)
         assert anna.enters(code) == good
 
 
-def test_five_wrong_codes_end_one_and_no_stranger_ends_a_voters(site: VotingSite) -> None:
+def test_five_wrong_codes_end_one_and_no_stranger_ends_a_voters(site: LocalSite) -> None:
     for wrong, good in ((4, True), (5, False)):
         lina, thief = Stranger(site), Stranger(site)
         code = lina.code_of(LINA)
@@ -159,62 +202,47 @@ def test_five_wrong_codes_end_one_and_no_stranger_ends_a_voters(site: VotingSite
         assert lina.enters(code) == good
 
 
-def test_an_answer_that_nobody_asked_the_provider_for_signs_nobody_in(site: VotingSite) -> None:
-    stranger = Stranger(site)
-    answer = stranger.http.get("/sign-in/openid/back/?code=stolen&state=stolen")
-    assert "Your identity was not confirmed." in answer.text
-    assert stranger.http.get("/sign-in/openid/number/").url.path == "/sign-in/"
+def test_who_tries_numbers_sends_no_code_and_uses_up_none(site: LocalSite) -> None:
+    colleague = Stranger(site)
+    for trial in range(21):
+        colleague.ask(HUGO["identifier"], f"{30000 + trial}")
+    assert site.texts_to(HUGO["phone"]) == []
+    assert len(colleague.code_of(HUGO)) == 8
 
 
-def test_an_identity_that_was_made_for_another_sign_in_signs_nobody_in(site: VotingSite) -> None:
-    stranger = Stranger(site)
-    asked = unescape(re.search(r'url=([^"]+)', stranger.post("/sign-in/openid/").text)[1])
-    other = re.sub("nonce=[^&]+", "nonce=another", asked)
-    back = httpx.get(f"{other}&subject=anna").headers["Location"]
-    assert "Your identity was not confirmed." in stranger.http.get(back).text
+@pytest.mark.resilience
+def test_limits_hold_over_processes_and_lock_nobody_else_out(tmp_path: Path) -> None:
+    open_election()  # before the clock is read
+    alike = {"SECRET": "shared", "clock": time.time()}  # their hour does not end
+    with voting_site(tmp_path / "open", **alike) as one, voting_site(tmp_path / "open", **alike) as another:
+
+        def codes_sent() -> list[str]:
+            printed = "".join(each.said.read_text(encoding="utf-8") for each in (one, another))
+            return re.findall(rf"{re.escape(HUGO['phone'])}: \D*Your sign-in code\D*([\d ]+)\n", printed)
+
+        colleagues = [Stranger(each, "198.51.100.7") for each in (one, another)]
+        for colleague in colleagues:
+            colleague.http.follow_redirects = False
+        for trial in range(201):  # somebody tries numbers
+            colleagues[trial % 2].ask(HUGO["identifier"], f"{30000 + trial}")
+        assert len(colleagues[0].code_of(HUGO)) == 8  # from the same hospital
+        thief = Stranger(one)
+        for _ in range(
+            30
+        ):  # who knows both cannot flood a phone: one more comes, which is good in every browser
+            thief.ask(HUGO["identifier"], HUGO["number"])
+        hugo = Stranger(another, "198.51.100.7")
+        hugo.ask(HUGO["identifier"], HUGO["number"])
+        wait_until(lambda: len(codes_sent()) >= 21, "all codes")
+        assert hugo.enters(max(codes_sent(), key=len))
+    assert sorted(map(len, codes_sent())) == [8] * 20 + [
+        19
+    ]  # a process that ends first sends what it has ordered
 
 
-def codes_sent(processes: tuple[VotingSite, VotingSite], voter: dict[str, str]) -> int:
-    """Return how many codes a voter got, when all have come."""
-    time.sleep(0.5)
-    return printed(processes).count(f"{voter['phone']}: Démonstration du logiciel evote – Your sign-in code")
-
-
-def printed(processes: tuple[VotingSite, VotingSite]) -> str:
-    """Return what both processes printed."""
-    return "".join(site.said.read_text(encoding="utf-8") for site in processes)
-
-
-def test_limits_hold_over_processes_and_lock_nobody_else_out(
-    processes: tuple[VotingSite, VotingSite],
-) -> None:
-    begin_an_hour()
-    with closing(sqlite3.connect(processes[0].folder / "site.db", timeout=60)) as database, database:
-        database.execute("DELETE FROM accounts_trial")  # earlier tests may have run in this hour or the last
-    before = codes_sent(processes, HUGO)
-    colleagues = [Stranger(site, "198.51.100.7") for site in processes]
-    for colleague in colleagues:
-        colleague.http.follow_redirects = False
-    for trial in range(201):  # somebody tries numbers
-        colleagues[trial % 2].ask(HUGO["identifier"], f"{30000 + trial}")
-    assert codes_sent(processes, HUGO) == before
-    colleagues[0].ask(HUGO["identifier"], HUGO["number"])  # from the same hospital
-    assert codes_sent(processes, HUGO) == before + 1
-    thief = Stranger(processes[0])
-    for _ in range(
-        30
-    ):  # who knows both cannot flood a phone: one more comes, which is long and good in every browser
-        thief.ask(HUGO["identifier"], HUGO["number"])
-    hugo = Stranger(processes[1], "198.51.100.7")
-    hugo.ask(HUGO["identifier"], HUGO["number"])
-    assert codes_sent(processes, HUGO) == before + 21
-    (long,) = re.findall(rf"{re.escape(HUGO['phone'])}: \D*((?:\d{{4}} ?){{4}})\n", printed(processes))
-    assert hugo.enters(long)
-
-
-def test_who_tries_officers_names_keeps_no_voter_waiting(site: VotingSite) -> None:
+@pytest.mark.resilience
+def test_who_tries_officers_names_keeps_no_voter_waiting(site: LocalSite) -> None:
     """A password takes long to check: many at once took every thread of the site."""
-    begin_an_hour()
     stranger = Stranger(site, "198.51.100.8")
     stranger.http.get("/sign-in/")
 
@@ -230,7 +258,26 @@ def test_who_tries_officers_names_keeps_no_voter_waiting(site: VotingSite) -> No
     )
 
 
-@pytest.mark.exhaustive  # always: providers that hang, in tests/site/test_codes.py and test_identity.py
+def test_an_address_fails_30_sign_ins_of_officers_an_hour_and_no_more(site: LocalSite) -> None:
+    def sign_in(password: str, address: str = "198.51.100.8") -> tuple[int, str]:
+        answer = Stranger(site, address).post("/office/sign-in/", username="member", password=password)
+        return answer.status_code, answer.url.path
+
+    guesser = Stranger(site, "198.51.100.8")
+    for trial in range(29):
+        assert (
+            guesser.post("/office/sign-in/", username=f"president{trial}", password="a guess").status_code
+            == 200
+        )
+    assert sign_in(PASSWORD) == (200, "/bureau/")  # which does not count
+    assert sign_in("a guess") == (200, "/office/sign-in/")
+    assert sign_in(PASSWORD) == (429, "/office/sign-in/")
+    assert sign_in(PASSWORD, "198.51.100.9") == (200, "/bureau/")
+    site.clock.shift(3600)
+    assert sign_in(PASSWORD) == (200, "/bureau/")
+
+
+@pytest.mark.timing  # always: providers that hang, in tests/site/test_codes.py and test_identity.py
 def test_providers_that_answer_nothing_stop_no_code(tmp_path: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as mute:
         port = mute.getsockname()[1]
@@ -250,21 +297,23 @@ def test_providers_that_answer_nothing_stop_no_code(tmp_path: Path) -> None:
             assert "The service that confirms your identity is not answering." in answer.text
 
 
-def test_nobody_fills_a_mailbox_with_proofs_of_attendance(site: VotingSite) -> None:
-    election, paul = site.folder / "election", PEOPLE["paul"]
-    with BallotBox.open(election) as box:
-        box.cast(paul["voter"], office.encrypt(box, paul["voter"], "csn", "blank").to_bytes())
-        address = f"/scrutins/{box.public.id.hex()[:12]}/csn/attendance/"
-    voter = Stranger(site)
-    assert voter.enters(voter.code_of(paul))
-    begin_an_hour()
-    asked = [voter.post(address) for _ in range(21)]
+def test_nobody_fills_a_mailbox_with_proofs_of_attendance(
+    start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    site = start_site("voted")
+    monkeypatch.setattr(
+        "voting_site.pages.attendance.as_pdf", lambda _: b"%PDF"
+    )  # each takes a tenth of a second
+    voter, address = signed_in(site, ANNA), f"/scrutins/{site.place}/cspm-1/attendance"
+    asked = [voter.post(f"{address}/") for _ in range(21)]
     assert [answer.status_code for answer in asked] == [200] * 20 + [429]
-    assert paul["email"] in asked[0].text
+    assert ANNA["email"] in asked[0].text
     assert "Too many attempts." in asked[-1].text
+    assert [one.subject for one in site.mails_to(ANNA["email"])].count("Your proof of attendance") == 20
+    assert [voter.http.get(f"{address}.pdf").status_code for _ in range(21)] == [200] * 20 + [429]
 
 
-def test_rows_of_strangers_make_signing_in_no_slower(site: VotingSite) -> None:
+def test_rows_of_strangers_make_signing_in_no_slower(site: LocalSite) -> None:
     """Each trial is a row for an hour; what is old is found without reading them all."""
     with sqlite3.connect(site.folder / "site.db") as database:
         for table, column in (("accounts_trial", "hour"), ("accounts_code", "made")):

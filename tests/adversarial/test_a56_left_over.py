@@ -11,6 +11,7 @@ from __future__ import annotations
 import os
 import random
 import re
+import shutil
 import subprocess
 import sys
 import tarfile
@@ -34,11 +35,14 @@ from evote.crypto.merkle import leaf_hash
 from evote.office.purge import delete_due, read_purge
 from evote.record.ballot import Ballot
 from evote.record.reference import Reference
-from support.browsing import LARGE, Person, VotingSite, chromium, keeping, voting_site
+from support.browsing import LARGE, Person, VotingSite, chromium, keeping, voting_site, week_long_draft
 from support.device import Device
+from support.waiting import DEADLINE
 from support.webdriver import Driven, firefox
 from support.website import EXAMPLES
 from voting_site.demo import HEADER, make_election
+
+pytestmark = pytest.mark.e2e
 
 CONTEST = "csn"
 LISTS = ("aph-amuf-cfdt", "cmh-inph-snam", "jeunes-medecins")
@@ -72,11 +76,11 @@ class Voter:
         return Reference.parse(self.reference).leaf_hash
 
 
-def electorate() -> list[Voter]:
+def electorate(chance: random.Random) -> list[Voter]:
     """Return voters whose every detail is found nowhere by chance."""
 
     def signs(alphabet: str, number: int) -> str:
-        return "".join(random.choices(alphabet, k=number))
+        return "".join(chance.choices(alphabet, k=number))
 
     digits = "0123456789"
     return [
@@ -85,7 +89,7 @@ def electorate() -> list[Voter]:
                 "voter": f"elector{signs(digits, 8)}",
                 "identifier": signs("ABCDEFGHJKMNPQRSTVWXYZ", 10),
                 "number": f"10{signs(digits, 9)}",
-                "name": f"{random.choice(NAMES)} Québ{signs('aeioulmnrst', 9)}",
+                "name": f"{chance.choice(NAMES)} Québ{signs('aeioulmnrst', 9)}",
                 "phone": f"+336{signs(digits, 8)}",
                 "email": f"{signs(digits, 10)}@example.org",
                 "openid": f"subject{signs(digits, 10)}",
@@ -134,7 +138,7 @@ def vote_with_own_device(site: VotingSite, voter: Voter) -> None:
     """Sign in and vote over HTTP, as the client does."""
     name = RecordFolder(site.folder / "election" / "record").election().id.hex()[:12]
     headers = {"Accept-Language": "en"}
-    with httpx.Client(base_url=site.url, headers=headers, follow_redirects=True, timeout=60) as http:
+    with httpx.Client(base_url=site.url, headers=headers, follow_redirects=True, timeout=DEADLINE) as http:
         http.get("/sign-in/")
         before, token = site.now(), {"csrfmiddlewaretoken": http.cookies["csrftoken"]}
         http.post("/sign-in/", data={**token, **{one: voter.row[one] for one in ("identifier", "number")}})
@@ -192,7 +196,11 @@ def vote_at_a_shell(left: Left, voter: Voter) -> None:
     (left.root / "shell").mkdir()
     history = {"HISTFILE": str(left.root / "shell" / "history"), "HISTTIMEFORMAT": "%F %T ", "PS1": "$ "}
     shell = pexpect.spawn(
-        "bash", ["--norc", "--noprofile", "-i"], env={**os.environ, **history}, encoding="utf-8", timeout=60
+        "bash",
+        ["--norc", "--noprofile", "-i"],
+        env={**os.environ, **history},
+        encoding="utf-8",
+        timeout=DEADLINE,
     )
 
     def look() -> None:
@@ -238,15 +246,16 @@ def end(left: Left, site: VotingSite) -> None:
 )
 def left(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Left]:
     root = tmp_path_factory.mktemp("left") / "over"
-    voters = electorate()
+    chance = random.Random(56)
+    voters = electorate(chance)
     rows = [
         {
             **one.row,
             "contests": CONTEST,
-            "number": str(random.randrange(10**4, 10**6)),
+            "number": str(chance.randrange(10**4, 10**6)),
             "rpps": one.row["number"],
         }
-        for one in random.sample(voters, len(voters))
+        for one in chance.sample(voters, len(voters))
     ]
     found = Left(root, voters)
     with pytest.MonkeyPatch.context() as patch:
@@ -255,7 +264,7 @@ def left(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactor
             patch.setenv(name, str(root / folder))
         patch.delenv("EVOTE_STATE_HOME", raising=False)
         table = "\n".join([HEADER, *(",".join(map(row.get, HEADER.split(","))) for row in rows), ""])
-        make_election(found.election, "toy-512", voters=table)
+        make_election(found.election, "toy-512", voters=table, draft=week_long_draft())
         (root / "office" / "voters.csv").write_text(table, encoding="utf-8")
         with voting_site(root / "office") as site:
             with request.param(root / "browser", site) as shared:
@@ -360,6 +369,16 @@ def spread(number: int) -> float:
     return (number * (number - 1) * (2 * number + 5) / 18) ** 0.5
 
 
+@pytest.fixture
+def put_back(left: Left, tmp_path: Path) -> Iterator[None]:
+    """Restore the office's files for the other tests. It knows where its shares lie, so a copy would not do."""
+    shutil.copytree(left.root / "office", tmp_path / "office")
+    yield
+    shutil.rmtree(left.root / "office")
+    shutil.copytree(tmp_path / "office", left.root / "office")
+
+
+@pytest.mark.usefixtures("put_back")
 def test_after_two_years_nothing_of_a_voter_or_a_ballot_is_left_with_the_office(left: Left) -> None:
     """What purge and the site's own command leave is searched again."""
     delete_due(left.election, by="Bea", now=read_purge(left.election).due)

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The voting site runs in processes of its own, and people use it in real browsers."""
+"""Fixtures for the voting site in this process, and for Chromium."""
 
 from support.browsing import browser  # noqa: F401 - a fixture
+from support.local_site import serve_site, served, site, start_site  # noqa: F401 - fixtures

@@ -6,7 +6,7 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Callable
 from itertools import cycle, product
 from pathlib import Path
 
@@ -15,8 +15,12 @@ import pytest
 from playwright.sync_api import Browser, Locator, expect
 
 from support import tour
-from support.browsing import LARGE, PHONE, Person, VotingSite, voting_site
+from support.browsing import LARGE, PHONE, Person
 from support.desk_election import hold_election
+from support.local_site import LocalSite
+from support.shared import built_once
+
+pytestmark = pytest.mark.e2e
 
 AXE = "axe-core@4.14.1"
 DEVICES = {"phone": PHONE, "large": LARGE}
@@ -27,23 +31,23 @@ return [spilling.map((one) => one.outerHTML.slice(0, 80)), document.querySelecto
 
 
 @pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
-    with voting_site(tmp_path_factory.mktemp("site") / "open") as served:
-        yield served
-
-
-@pytest.fixture(scope="module")
 def axe(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Fetch the program that finds barriers."""
     if shutil.which("npm") is None:
         missing = pytest.fail if "EVOTE_REQUIRE_BROWSER" in os.environ else pytest.skip
         missing("There is no npm here.")
-    folder = tmp_path_factory.mktemp("axe")
-    subprocess.run(
-        ["npm", "install", "--silent", "--ignore-scripts", "--no-audit", "--no-fund", AXE],
-        cwd=folder,
-        check=True,
-    )
+    install = [
+        "npm",
+        "install",
+        "--silent",
+        "--ignore-scripts",
+        "--no-audit",
+        "--no-fund",
+        "--prefix",
+        ".",
+        AXE,
+    ]
+    folder = built_once(tmp_path_factory, "axe", lambda here: subprocess.run(install, cwd=here, check=True))
     return folder / "node_modules" / "axe-core" / "axe.min.js"
 
 
@@ -81,7 +85,7 @@ def barriers(person: Person, axe: Path) -> list[tuple[str, object]]:
     ],
 )
 def test_no_page_has_a_barrier(
-    browser: Browser, axe: Path, tmp_path: Path, language: str, device: str, size: str, every: int
+    browser: Browser, axe: Path, served: LocalSite, language: str, device: str, size: str, every: int
 ) -> None:
     """All pages are visited, and every n-th is examined."""
     turns = cycle(range(every))
@@ -90,39 +94,38 @@ def test_no_page_has_a_barrier(
         person.page.wait_for_load_state()
         return [] if next(turns) else barriers(person, axe)
 
-    def somebody(site: VotingSite) -> Person:
+    def somebody() -> Person:
         context = browser.new_context(**DEVICES[device], bypass_csp=True, reduced_motion="reduce")
-        person = Person(context, site, "anna", language)
+        person = Person(context, served, "anna", language)
         person.visit(f"/?lang={language}&text={size}")
         expect(person.page.locator("html")).to_have_attribute("data-text", size)
         return person
 
     references: list[str] = []
-    with voting_site(tmp_path / "open") as site:
-        voter, officer = somebody(site), somebody(site)
-        found = {page: examine(voter) for page in tour.the_guide(voter, references)}
-        found |= {page: examine(officer) for page in tour.the_office(officer)}
-        site.count()
-        found |= {page: examine(voter) for page in tour.after_the_count(voter, references[0])}
-        voter.open_menu()
-        found["menu"] = barriers(voter, axe)
-        assert len(found) == 41
-        assert {page: faults for page, faults in found.items() if faults} == {}
-        voter.run("document.querySelector('main h2').outerHTML = '<img src=data:,>'")
-        assert "image-alt" in dict(barriers(voter, axe))
+    voter, officer = somebody(), somebody()
+    found = {page: examine(voter) for page in tour.the_guide(voter, references)}
+    found |= {page: examine(officer) for page in tour.the_office(officer)}
+    served.count()
+    found |= {page: examine(voter) for page in tour.after_the_count(voter, references[0])}
+    voter.open_menu()
+    found["menu"] = barriers(voter, axe)
+    assert len(found) == 41
+    assert {page: faults for page, faults in found.items() if faults} == {}
+    voter.run("document.querySelector('main h2').outerHTML = '<img src=data:,>'")
+    assert "image-alt" in dict(barriers(voter, axe))
 
 
 @pytest.mark.parametrize("every", [6, pytest.param(1, marks=pytest.mark.exhaustive)])
 def test_the_page_before_the_opening_has_no_barrier(
-    browser: Browser, axe: Path, tmp_path: Path, every: int
+    browser: Browser, axe: Path, serve_site: Callable[..., LocalSite], every: int
 ) -> None:
     long_name = "Direction générale des établissements publics et de leurs personnels médicaux"
-    with voting_site(tmp_path / "sealed", opens_in=86400, ORGANISER=long_name, ACCENT="#b0213a") as site:
-        for device in DEVICES.values():
-            person = Person(browser.new_context(**device, bypass_csp=True), site, "anna", "fr")
-            for language, size in list(product(("fr", "en"), "321"))[::every]:
-                person.visit(f"/?lang={language}&text={size}")
-                assert barriers(person, axe) == []
+    site = serve_site("sealed", ORGANISER=long_name, ACCENT="#b0213a")
+    for device in DEVICES.values():
+        person = Person(browser.new_context(**device, bypass_csp=True), site, "anna", "fr")
+        for language, size in list(product(("fr", "en"), "321"))[::every]:
+            person.visit(f"/?lang={language}&text={size}")
+            assert barriers(person, axe) == []
 
 
 @pytest.mark.exhaustive
@@ -137,8 +140,8 @@ def test_no_page_of_the_desk_has_a_barrier(browser: Browser, axe: Path, tmp_path
     assert {page: faults for page, faults in found.items() if faults} == {}
 
 
-def test_a_keyboard_is_enough_to_vote(site: VotingSite, browser: Browser) -> None:
-    lina = Person(browser.new_context(**LARGE), site, "lina", "en")
+def test_a_keyboard_is_enough_to_vote(served: LocalSite, browser: Browser) -> None:
+    lina = Person(browser.new_context(**LARGE), served, "lina", "en")
     keys = lina.page.keyboard
 
     def go_to(place: Locator) -> None:
@@ -154,7 +157,7 @@ def test_a_keyboard_is_enough_to_vote(site: VotingSite, browser: Browser) -> Non
     keys.type(lina.identity["identifier"])
     go_to(lina.field("RPPS or Ordre number"))
     keys.type(lina.identity["number"])
-    before = site.now()
+    before = served.now()
     keys.press("Enter")
     lina.heading("Enter your sign-in code")
     go_to(lina.field("Sign-in code"))
@@ -183,11 +186,11 @@ def test_a_keyboard_is_enough_to_vote(site: VotingSite, browser: Browser) -> Non
 
 @pytest.mark.parametrize(("name", "language"), [("hugo", "fr"), ("paul", "en")])
 def test_three_pages_lead_to_a_receipt_whose_first_screen_has_all_that_matters(
-    site: VotingSite, browser: Browser, name: str, language: str
+    served: LocalSite, browser: Browser, name: str, language: str
 ) -> None:
     """The screen is what a phone of 844 pixels leaves between the browser's bars."""
     voter = Person(
-        browser.new_context(**PHONE | {"viewport": {"width": 390, "height": 664}}), site, name, language
+        browser.new_context(**PHONE | {"viewport": {"width": 390, "height": 664}}), served, name, language
     )
     voter.visit(f"/?lang={language}")
     voter.sign_in()
@@ -212,21 +215,21 @@ def test_three_pages_lead_to_a_receipt_whose_first_screen_has_all_that_matters(
     voter.reads("Choose one list, or vote blank.")
 
 
-def test_a_first_visit_weighs_under_80_kb(site: VotingSite, browser: Browser) -> None:
+def test_a_first_visit_weighs_under_80_kb(served: LocalSite, browser: Browser) -> None:
     """Counted as sent, with headers, font and emblem; the pages that load the encryption client are apart."""
     for path in ("/", "/sign-in/", "/lists/", "/program/", "/personal-data/"):
-        person = Person(browser.new_context(**PHONE), site, "anna", "fr")
-        person.page.goto(site.url + path, wait_until="networkidle")
+        person = Person(browser.new_context(**PHONE), served, "anna", "fr")
+        person.page.goto(served.url + path, wait_until="networkidle")
         sizes = [request.sizes() for request in person.sent]
         assert any(request.url.endswith(".woff2") for request in person.sent)
         assert sum(one["responseBodySize"] + one["responseHeadersSize"] for one in sizes) < 80_000, path
 
 
-def test_the_style_sheet_in_a_page_is_allowed_and_no_other(site: VotingSite, browser: Browser) -> None:
+def test_the_style_sheet_in_a_page_is_allowed_and_no_other(served: LocalSite, browser: Browser) -> None:
     page = browser.new_page()
-    page.goto(site.url)
+    page.goto(served.url)
     page.evaluate(
         "document.head.append(Object.assign(document.createElement('style'), {textContent: 'body {color: red}'}))"
     )
     expect(page.locator("body")).to_have_css("color", "rgb(23, 35, 43)")
-    assert "unsafe" not in httpx.get(site.url).headers["Content-Security-Policy"]
+    assert "unsafe" not in httpx.get(served.url).headers["Content-Security-Policy"]

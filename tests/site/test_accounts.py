@@ -7,46 +7,30 @@ import csv
 import io
 import re
 import sqlite3
-import time
-from collections.abc import Iterator
-from contextlib import closing, suppress
+from collections.abc import Callable
+from contextlib import closing
+from functools import partial
 from pathlib import Path
+from threading import Event
 
-import httpx
 import pytest
+from anyio.from_thread import start_blocking_portal
+from django.core.management import CommandError
+from django.db import connection
 from playwright.sync_api import Browser
 
-from evote.board.record_folder import RecordFolder
-from support.browsing import LARGE, PATIENCE, PEOPLE, Person, VotingSite, command, keeping, voting_site
-from support.postgres import Cluster, wait_until
+from support.browsing import LARGE, PEOPLE, Person, command, keeping
+from support.in_process import site_application
+from support.local_site import LocalSite
+from support.postgres import Cluster
 from support.spreadsheets import as_csv, saved
-from support.stranger import Stranger
-from voting_site.demo import VOTERS, make_election
+from support.stranger import Stranger, officer, signed_in
+from support.waiting import DEADLINE
 
 ANNA, HUGO, LINA, PAUL = (PEOPLE[name] for name in ("anna", "hugo", "lina", "paul"))
 
 
-@pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
-    folder = tmp_path_factory.mktemp("site")
-    make_election(
-        folder / "election",
-        "toy-512",
-        VOTERS + "".join(f"{one},,,No Account,,,,csn,\n" for one in ("1005", "1006", "0012")),
-    )
-    (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
-    with voting_site(folder) as site:
-        yield site
-
-
-@pytest.fixture
-def changing(site: VotingSite) -> Iterator[VotingSite]:
-    """Give the accounts back as they were."""
-    yield site
-    load(site, PEOPLE.values(), "--all")
-
-
-def load(site: VotingSite, people: object, *options: str) -> str:
+def load(site: LocalSite, people: object, *options: str) -> str:
     """Load a table; return what is said."""
     text = io.StringIO()
     writer = csv.DictWriter(text, fieldnames=[*ANNA], lineterminator="\n")
@@ -54,40 +38,36 @@ def load(site: VotingSite, people: object, *options: str) -> str:
     writer.writerows(people)
     file = site.folder / "accounts.csv"
     file.write_text(text.getvalue(), encoding="utf-8")
-    done = command(site, "load_accounts", str(file), *options)
-    return done.stdout + done.stderr
-
-
-def signed_in(site: VotingSite, *voters: dict[str, str]) -> list[Stranger]:
-    strangers = [Stranger(site) for _ in voters]
-    assert all(one.enters(one.code_of(voter)) for one, voter in zip(strangers, voters, strict=True))
-    return strangers
+    try:
+        return site.manage("load_accounts", file, *options)
+    except CommandError as refusal:
+        return str(refusal)
 
 
 @pytest.mark.parametrize("number", ["12345", "75-12345", "75/12 345", "10000000001", "8 10 000 000 001"])
-def test_either_number_signs_in_as_people_write_it(site: VotingSite, number: str) -> None:
+def test_either_number_signs_in_as_people_write_it(site: LocalSite, number: str) -> None:
     anna = Stranger(site)
     assert anna.enters(anna.code_of(ANNA | {"number": number}))
 
 
-def test_an_identifier_is_read_as_a_letter_prints_it(site: VotingSite) -> None:
+def test_an_identifier_is_read_as_a_letter_prints_it(site: LocalSite) -> None:
     anna = Stranger(site)
     assert anna.enters(anna.code_of(ANNA | {"identifier": "anna\u20117k2m\u200b"}))
 
 
-def test_a_site_asks_by_name_for_the_number_that_it_knows(changing: VotingSite) -> None:
+def test_a_site_asks_by_name_for_the_number_that_it_knows(site: LocalSite) -> None:
     for known, label in (("rpps", "RPPS number"), ("number", "Ordre registration number")):
-        other = {"rpps": "number", "number": "rpps"}[known]
-        load(changing, [person | {other: ""} for person in PEOPLE.values()])
-        stranger = Stranger(changing)
+        unknown = {"rpps": "number", "number": "rpps"}[known]
+        load(site, [person | {unknown: ""} for person in PEOPLE.values()])
+        stranger = Stranger(site)
         assert label in stranger.http.get("/sign-in/").text
-        refused = stranger.ask(ANNA["identifier"], ANNA[other])
+        refused = stranger.ask(ANNA["identifier"], ANNA[unknown])
         assert refused.url.path == "/sign-in/"
         assert stranger.enters(stranger.code_of(ANNA | {"number": ANNA[known]}))
 
 
-def test_who_is_changed_or_gone_is_signed_out_at_once(site: VotingSite) -> None:
-    browsers = signed_in(site, ANNA, HUGO, LINA)
+def test_who_is_changed_or_gone_is_signed_out_at_once(site: LocalSite) -> None:
+    browsers = [signed_in(site, one) for one in (ANNA, HUGO, LINA)]
     waiting = Stranger(site)
     code = waiting.code_of(HUGO)
     said = load(site, [ANNA, LINA | {"phone": "+33 6 00 00 00 99"}, PAUL])
@@ -101,33 +81,33 @@ def test_who_is_changed_or_gone_is_signed_out_at_once(site: VotingSite) -> None:
     assert signed_in(site, HUGO)
 
 
-def test_two_voters_exchange_their_identifiers(changing: VotingSite) -> None:
+def test_two_voters_exchange_their_identifiers(site: LocalSite) -> None:
     swapped = [
         ANNA | {"identifier": HUGO["identifier"]},
         HUGO | {"identifier": ANNA["identifier"]},
         LINA,
         PAUL,
     ]
-    assert "2 changed and 0 no longer" in load(changing, swapped)
-    assert signed_in(changing, *swapped[:2])
+    assert "2 changed and 0 no longer" in load(site, swapped)
+    assert all(signed_in(site, one) for one in swapped[:2])
 
 
 @pytest.mark.parametrize("column", ["voter", "identifier", "openid"])
-def test_two_lines_of_one_voter_are_both_named_and_nothing_is_loaded(site: VotingSite, column: str) -> None:
-    (anna,) = signed_in(site, ANNA)
+def test_two_lines_of_one_voter_are_both_named_and_nothing_is_loaded(site: LocalSite, column: str) -> None:
+    anna = signed_in(site, ANNA)
     said = load(site, [ANNA | {"phone": ""}, HUGO, LINA, PAUL | {column: HUGO[column]}])
     assert f"line 5: it has the same {column} as line 3. Nothing was loaded." in said
     assert anna.is_signed_in()
 
 
 @pytest.mark.parametrize("column", ["identifier", "openid"])
-def test_nobody_is_added_with_what_another_account_holds(site: VotingSite, column: str) -> None:
+def test_nobody_is_added_with_what_another_account_holds(site: LocalSite, column: str) -> None:
     new = PAUL | {"voter": "1006", "identifier": "LEAA2B3C", "openid": "lea", column: ANNA[column]}
     said = load(site, [new], "--add")
     assert f"Voter 1006 has the same {column} as the account of voter 1001. Nothing was loaded." in said
 
 
-def test_accounts_read_alike_however_they_were_saved(changing: VotingSite, tmp_path: Path) -> None:
+def test_accounts_read_alike_however_they_were_saved(site: LocalSite, tmp_path: Path) -> None:
     people = [
         ANNA | {"name": "Zoé Lefèvre", "phone": "0600000001"},
         HUGO | {"name": "=1+1 Noël", "email": ""},
@@ -136,26 +116,21 @@ def test_accounts_read_alike_however_they_were_saved(changing: VotingSite, tmp_p
     ]
     rows = [[*ANNA], *([*one.values()] for one in people)]
     (clean := tmp_path / "clean").write_text(as_csv(rows), encoding="utf-8")
-    for number, (_, data) in enumerate(saved(rows)):
-        (tmp_path / f"{number}.table").write_bytes(data)
-    each = f"""
-from pathlib import Path
-from django.core.management import call_command
-for file in [{str(clean)!r}, *Path({str(tmp_path)!r}).glob("*.table")]:
-    call_command("load_accounts", str(file))
-call_command("mail_merge", {str(clean)!r})
-"""
-    done = command(changing, "shell", "-c", each)
-    assert done.returncode == 0, done.stderr[-1000:]
-    assert (done.stdout.count("4 accounts."), done.stdout.count("changed")) == (number + 2, 1)
-    assert "3 on the roll have no account and cannot sign in: 1004, 1005, 1006" in done.stderr
+    first = site.manage("load_accounts", clean)
+    assert ("4 accounts." in first, "changed" in first) == (True, True)
+    assert "24 on the roll have no account and cannot sign in: 1004, 1005, 1006, member, v0," in first
+    for how, data in saved(rows):
+        (tmp_path / "table").write_bytes(data)
+        said = site.manage("load_accounts", tmp_path / "table")
+        assert ("4 accounts." in said, "changed" in said) == (True, False), how
+    site.manage("mail_merge", clean)
     letters = clean.read_text(encoding="utf-8")
     assert letters.startswith("\ufeffvoter,")
     assert ",Zoé Lefèvre," in letters
     assert ",'=1+1 Noël," in letters
 
 
-def test_what_a_spreadsheet_did_to_accounts_is_named(site: VotingSite) -> None:
+def test_what_a_spreadsheet_did_to_accounts_is_named(site: LocalSite) -> None:
     faults = [
         ({"phone": "3,36E+10"}, "shortened"),
         ({"phone": "600000001"}, "lost its 0"),
@@ -173,71 +148,64 @@ def test_what_a_spreadsheet_did_to_accounts_is_named(site: VotingSite) -> None:
     assert ANNA["identifier"] not in said
 
 
-def test_a_voter_whom_no_code_can_reach_is_named(site: VotingSite) -> None:
+def test_a_voter_whom_no_code_can_reach_is_named(site: LocalSite) -> None:
     assert "line 3: it has neither phone nor email" in load(
         site, [ANNA, HUGO | {"phone": "", "email": ""}, LINA, PAUL]
     )
 
 
-def test_decimals_are_no_digits_of_a_professional_number(site: VotingSite) -> None:
+def test_decimals_are_no_digits_of_a_professional_number(site: LocalSite) -> None:
     said = load(site, [ANNA | {"number": "12345.0"}, HUGO, LINA, PAUL])
     assert ("4 accounts." in said, "changed" in said) == (True, False)
 
 
-def test_downloads_have_the_headers_of_pages_before_and_after_the_count(site: VotingSite) -> None:
-    election = site.folder / "election"
-    address = (
-        f"{site.url}/published/{RecordFolder(election / 'record').election().id.hex()[:12]}/minutes.html"
-    )
-    before = httpx.get(address)
-    (election / "published").mkdir()
-    (election / "published" / "minutes.html").write_text("<p>")
-    for answer, status in ((before, 404), (httpx.get(address), 200)):
+def test_downloads_have_the_headers_of_pages_before_and_after_the_count(site: LocalSite) -> None:
+    http, address = Stranger(site).http, f"/published/{site.place}/minutes.html"
+    before = http.get(address)
+    (site.election / "published").mkdir()
+    (site.election / "published" / "minutes.html").write_text("<p>")
+    for answer, status in ((before, 404), (http.get(address), 200)):
         assert (answer.status_code, answer.headers.get("x-content-type-options")) == (status, "nosniff")
         assert "script-src 'none'" in answer.headers["content-security-policy"]
 
 
-def test_a_table_of_others_is_not_taken_for_the_whole(changing: VotingSite) -> None:
-    (anna,) = signed_in(changing, ANNA)
+def test_a_table_of_others_is_not_taken_for_the_whole(site: LocalSite) -> None:
+    anna = signed_in(site, ANNA)
     new = PAUL | {"voter": "1005", "identifier": "ZOEA2B3C", "openid": "zoe"}
-    said = load(changing, [new])
+    said = load(site, [new])
     assert "The table lacks 4 of 4 voters who have accounts." in said
-    assert "5 accounts." in load(changing, [new], "--add")
+    assert "5 accounts." in load(site, [new], "--add")
     assert anna.is_signed_in()
-    assert "1 accounts." in load(changing, [new], "--all")
+    assert "1 accounts." in load(site, [new], "--all")
     assert not anna.is_signed_in()
 
 
-def test_the_help_desk_stops_an_account_and_opens_it_again(site: VotingSite) -> None:
-    officers = {}
-    for name, role in (("desk", "help-desk"), ("member", "bureau")):
-        made = command(site, "make_officer", name, "--role", role, "--password-alone").stdout
-        officers[name] = Stranger(site)
-        password = re.search(r"first sign-in: (\S+)", made)[1]
-        officers[name].post("/office/sign-in/", username=name, password=password)
-        officers[name].post("/office/", new_password1="one of her own", new_password2="one of her own")
-    desk = officers["desk"]
-    (thief,) = signed_in(site, LINA)
+def test_a_table_may_lack_half_of_the_voters_and_no_more(site: LocalSite) -> None:
+    assert "The table lacks 3 of 4 voters" in load(site, [ANNA])
+    assert "0 changed and 2 no longer in the file" in load(site, [ANNA, HUGO])
+
+
+def test_the_help_desk_stops_an_account_and_opens_it_again(site: LocalSite) -> None:
+    desk, thief = officer(site, "helper").follow("Voters’ accounts"), signed_in(site, LINA)
 
     def do(deed: str) -> str:
-        page = desk.post("/help-desk/identifiers/", number=LINA["rpps"]).text
-        account = re.search(r'name="account" value="(\d+)"', page)[1]
-        return desk.post("/help-desk/identifiers/", account=account, deed=deed).text
+        site.clock.shift(1)  # the log is ordered by time
+        return desk.fill(number=LINA["rpps"]).press("Find the voter").press(deed).text
 
-    assert "The account of Lina Garcia is blocked" in do("stopped")
+    assert "The account of Lina Garcia is blocked" in do("Block the account")
     assert not thief.is_signed_in()
     assert "This account is blocked" in thief.ask(LINA["identifier"], LINA["number"]).text
     load(site, [person | {"phone": "+33 6 00 00 00 98"} for person in PEOPLE.values()])  # no table opens it
     assert "This account is blocked" in thief.ask(LINA["identifier"], LINA["number"]).text
-    assert "Lina Garcia can sign in again" in do("opened")
+    assert "Lina Garcia can sign in again" in do("Unblock the account")
     load(site, PEOPLE.values())
     assert signed_in(site, LINA)
-    noted = officers["member"].http.get("/bureau/").text
-    assert re.search("Lina Garcia, account unblocked .desk.*Lina Garcia, account blocked .desk", noted, re.S)
+    noted = officer(site, "member").text
+    assert re.search("Lina Garcia, account unblocked .helper.*Lina Garcia, account blocked .helper", noted)
     assert desk.post("/help-desk/identifiers/", account="abc", deed="stopped").status_code == 200
 
 
-def rows(site: VotingSite) -> set[tuple[object, ...]]:
+def rows(site: LocalSite) -> set[tuple[object, ...]]:
     """Return every row of every table, without what numbers them."""
     with closing(sqlite3.connect(site.folder / "site.db")) as database:
         names = [name for (name,) in database.execute("SELECT name FROM sqlite_master WHERE type = 'table'")]
@@ -249,47 +217,40 @@ def rows(site: VotingSite) -> set[tuple[object, ...]]:
         }
 
 
-def test_nothing_tells_when_a_voter_was_here(site: VotingSite) -> None:
-    with closing(sqlite3.connect(site.folder / "site.db")) as database:
-        for table in ("django_session", "accounts_code", "accounts_trial"):
-            database.execute(f"DELETE FROM {table}")
-        database.commit()
+def files(site: LocalSite) -> bytes:
+    return b"".join(file.read_bytes() for file in site.folder.glob("site.db*"))
+
+
+def test_nothing_tells_when_a_voter_was_here(site: LocalSite) -> None:
     before = rows(site)
-    anna, hugo = signed_in(site, ANNA, HUGO)
-    sessions = [one.http.cookies["sessionid"].encode() for one in (anna, hugo)]
+    anna, hugo = signed_in(site, ANNA), signed_in(site, HUGO)
+    sessions = [one.cookie("sessionid").encode() for one in (anna, hugo)]
     Stranger(site).ask(LINA["identifier"], LINA["number"])
     anna.post("/sign-out/")  # Hugo closes his browser
-    with closing(sqlite3.connect(site.folder / "site.db")) as database:  # some hours later
-        database.execute(
-            "PRAGMA secure_delete = ON"
-        )  # as the site does; only some builds of SQLite have it by default
-        database.execute("UPDATE django_session SET expire_date = datetime(expire_date, '-2 hours')")
-        database.execute("UPDATE accounts_code SET made = datetime(made, '-2 hours')")
-        database.execute("UPDATE accounts_trial SET hour = hour - 2")
-        database.commit()
-
-    def erased() -> bool:
-        """The site may have the database open just now: then the next time does it."""
-        command(site, "clearsessions")
-        with suppress(FileNotFoundError):
-            data = b"".join(file.read_bytes() for file in site.folder.glob("site.db*"))
-            return not any(one in data for one in sessions)
-        return False
-
-    wait_until(erased, "files without sessions")
+    present = rows(site)
+    site.manage("clearsessions")
+    assert rows(site) == present  # nothing has expired
+    assert sessions[1] in files(site)
+    site.clock.shift(3600)
+    site.manage("clearsessions")
+    assert not any(one in files(site) for one in sessions)
     assert rows(site) == before
 
 
-def test_a_site_forgets_by_itself(site: VotingSite) -> None:
+def test_a_site_forgets_by_itself(site: LocalSite, monkeypatch: pytest.MonkeyPatch) -> None:
+    from voting_site.accounts import sessions
+
+    before, clear, cleared = rows(site), sessions._clear, Event()
+    monkeypatch.setattr(sessions, "_clear", lambda: (clear(), cleared.set()))
     signed_in(site, ANNA)
-    with closing(sqlite3.connect(site.folder / "site.db")) as database:
-        database.execute("UPDATE django_session SET expire_date = datetime(expire_date, '-2 hours')")
-        database.commit()
-        with voting_site(site.folder):
-            end = time.monotonic() + PATIENCE
-            while database.execute("SELECT count(*) FROM django_session").fetchone() != (0,):
-                assert time.monotonic() < end
-                time.sleep(0.05)
+    site.clock.shift(3540)
+    application = site_application()
+    with (
+        start_blocking_portal() as loop,
+        loop.wrap_async_context_manager(application.router.lifespan_context(application)),
+    ):
+        assert cleared.wait(DEADLINE)
+    assert rows(site) == before
 
 
 OLD = """
@@ -319,23 +280,10 @@ print(User.objects.get(username="garnier").has_perm("voting_site.see_turnout"))
 """
 
 
-@pytest.mark.parametrize("engine", ["SQLite", "PostgreSQL"])
-def test_accounts_of_before_are_brought_up_to_date(
-    site: VotingSite, engine: str, tmp_path: Path, request: pytest.FixtureRequest
-) -> None:
-    settings = {"SITE_DATABASE": str(tmp_path / "old.db")}
-    if engine == "PostgreSQL":
-        cluster: Cluster = request.getfixturevalue("postgres")
-        cluster.sql("CREATE DATABASE site")
-        service = f"[site]\nhost=127.0.0.1\nport={cluster.port}\nuser=site\npassword=x\ndbname=site\n"
-        cluster.sql("CREATE ROLE site LOGIN SUPERUSER PASSWORD 'x'")
-        (tmp_path / "services").write_text(service)
-        settings = {"SITE_POSTGRESQL": "site", "PGSERVICEFILE": str(tmp_path / "services")}
-    made = command(site, "shell", "--no-imports", "--command", OLD, **settings)
-    assert made.returncode == 0, made.stderr
-    assert command(site, "migrate", **settings).returncode == 0
-    found = command(site, "shell", "--no-imports", "--command", NEW, **settings).stdout
-    assert found.splitlines() == [
+def brought_up_to_date(manage: Callable[..., str]) -> None:
+    manage("shell", "--no-imports", "--command", OLD)
+    manage("migrate")
+    assert manage("shell", "--no-imports", "--command", NEW).splitlines() == [
         "('12345', '') ('', '10000000002')",
         "None None",
         "('garnier', 'hugo', 'sent')",
@@ -343,28 +291,58 @@ def test_accounts_of_before_are_brought_up_to_date(
     ]
 
 
+def test_accounts_of_before_are_brought_up_to_date(site: LocalSite) -> None:
+    connection.close()
+    (site.folder / "site.db").write_bytes(b"")
+    brought_up_to_date(site.manage)
+
+
+@pytest.mark.e2e
+def test_accounts_of_before_are_brought_up_to_date_in_postgresql(
+    site: LocalSite, postgres: Cluster, tmp_path: Path
+) -> None:
+    postgres.sql("CREATE DATABASE site")
+    postgres.sql("CREATE ROLE site LOGIN SUPERUSER PASSWORD 'x'")
+    (tmp_path / "services").write_text(
+        f"[site]\nhost=127.0.0.1\nport={postgres.port}\nuser=site\npassword=x\ndbname=site\n"
+    )
+    settings = {"SITE_POSTGRESQL": "site", "PGSERVICEFILE": str(tmp_path / "services")}
+    brought_up_to_date(partial(command, site.folder, **settings))
+
+
+@pytest.mark.e2e
 def test_closing_the_browser_signs_out_and_nothing_typed_stays(
-    site: VotingSite, browser: Browser, tmp_path: Path
+    served: LocalSite, browser: Browser, tmp_path: Path
 ) -> None:
     people = keeping(browser, tmp_path / "profile", **LARGE)
-    anna = Person(people, site, "anna", "en")
+    anna = Person(people, served, "anna", "en")
     anna.sign_in()
-    anna.page.wait_for_timeout(2000)  # the browser writes what it keeps after a while
+    anna.run(  # once the browser has written this, it has written whatever it keeps of earlier forms
+        """document.body.innerHTML = '<form action="/advice/"><input name="nickname"></form>'"""
+    )
+    anna.page.locator("input").press_sequentially("typed-last")
+    anna.page.keyboard.press("Enter")
+    profile = tmp_path / "profile" / "Default"
+    anna.wait_for(lambda: any(b"typed-last" in file.read_bytes() for file in profile.glob("Web Data*")))
     people.close()
-    with closing(sqlite3.connect(tmp_path / "profile" / "Default" / "Web Data")) as kept:
+    with closing(sqlite3.connect(profile / "Web Data")) as kept:
         typed = {value for (value,) in kept.execute("SELECT value FROM autofill")}
     assert not typed & {ANNA["identifier"], ANNA["number"]}
     people = keeping(browser, tmp_path / "profile", **LARGE)
-    next_one = Person(people, site, "anna", "en")
+    next_one = Person(people, served, "anna", "en")
     next_one.visit("/scrutins/")
     next_one.heading("Sign in")
     people.close()
 
 
-def test_two_years_later_every_voter_is_forgotten(site: VotingSite, tmp_path: Path) -> None:
-    settings = {"SITE_DATABASE": str(tmp_path / "copy.db")}
-    with closing(sqlite3.connect(site.folder / "site.db")) as database:
-        database.execute("VACUUM INTO ?", [settings["SITE_DATABASE"]])
-    done = command(site, "forget_voters", **settings)
-    assert "No account of a voter is left." in done.stdout, done.stderr
-    assert ANNA["identifier"].encode() not in (tmp_path / "copy.db").read_bytes()
+def test_two_years_later_every_voter_is_forgotten(site: LocalSite) -> None:
+    anna = signed_in(site, ANNA)
+    officer(site, "member").post("/bureau/attendance/", voter=ANNA["voter"])
+    assert ANNA["identifier"].encode() in files(site)
+    assert "No account of a voter is left." in site.manage("forget_voters")
+    assert not [one for one in ("identifier", "email", "rpps") if ANNA[one].encode() in files(site)]
+    assert not {"voting_site_look", "accounts_code", "accounts_trial", "django_session"} & {
+        row[0] for row in rows(site)
+    }
+    assert not anna.is_signed_in()
+    assert officer(site, "member").path == "/bureau/"

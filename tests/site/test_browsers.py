@@ -13,7 +13,7 @@ import httpx
 import pytest
 
 from support import tour
-from support.browsing import LARGE, PHONE, Person, VotingSite, chromium, voting_site
+from support.browsing import LARGE, PATIENCE, PHONE, Person, VotingSite, chromium, voting_site
 from support.webdriver import Driven, firefox, webkitgtk
 
 DEVICES = {"phone": PHONE, "large": LARGE}
@@ -64,12 +64,13 @@ def test_three_voters_see_every_page(engine: str, device: str, tmp_path: Path) -
             assert look_at(voter, tour.after_the_count(voter, reference), engine, device) == 3
 
 
-@pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
-    with voting_site(tmp_path_factory.mktemp("site") / "open") as served:
-        yield served
+@pytest.fixture
+def site(tmp_path: Path) -> Iterator[VotingSite]:
+    with voting_site(tmp_path / "open") as started:
+        yield started
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("engine", "device", "name"),
     [pytest.param("firefox", "large", "anna", marks=pytest.mark.exhaustive), ("webkit", "phone", "lina")],
@@ -78,7 +79,7 @@ def test_a_voter_votes_and_checks_with_and_without_a_network(
     site: VotingSite, engine: str, device: str, name: str, tmp_path: Path
 ) -> None:
     saved, references = tmp_path / "proof-of-vote.html", list[str]()
-    saved.write_bytes(httpx.get(f"{site.url}/proof/offline.html").content)
+    saved.write_bytes(httpx.get(f"{site.url}/proof/offline.html", timeout=PATIENCE).content)
     with people(engine, device, site, tmp_path) as somebody:
         voter = somebody(name)
         voter.sign_in()

@@ -5,145 +5,225 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import sqlite3
+import subprocess
 import time
-from collections.abc import Iterator
+from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
+from django.core import mail
 
 from evote import BallotBox
 from evote.board.journal import Journal
 from evote.errors import InvalidBallot
 from support import honest_server
-from support.browsing import PEOPLE, VotingSite, command, voting_site
+from support.browsing import PEOPLE, open_election, voting_site
+from support.local_site import LocalSite
 from support.ports import reserved_port
-from support.postgres import wait_until
 from support.senders import providers
-from support.stranger import Stranger, begin_an_hour
-from support.visitors import Visitor, cast, signed_in, words
-from voting_site.demo import VOTERS, make_election
+from support.site_stages import (
+    CLOSES,
+    CROWD,
+    DAY_BEFORE,
+    NOW,
+    OPENS,
+    cast,
+    close,
+)
+from support.stranger import Stranger, officer, signed_in, words
+from support.waiting import DEADLINE
+from voting_site.demo import VOTERS
 
-CROWD = [f"v{number}" for number in range(20)]
 LOOKS = "/bureau/attendance/"
+BUREAU = "bureau@example.org"
 
 
-@pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
-    folder = tmp_path_factory.mktemp("site") / "open"
-    make_election(
-        folder / "election", "toy-512", VOTERS + "".join(f"{one},,,A {one},,,,cd\n" for one in CROWD)
-    )
-    (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
-    with voting_site(folder, CHECK_MINUTES="0") as served:
-        yield served
+@pytest.fixture
+def member(site: LocalSite) -> Stranger:
+    return officer(site, "member")
 
 
-@pytest.fixture(scope="module")
-def member(site: VotingSite) -> Iterator[Visitor]:
-    yield from signed_in(site, "member", "bureau")
+def page_of(member: Stranger) -> str:
+    return member.visit("/bureau/").text
 
 
-def page_of(member: Visitor, query: str = "") -> str:
-    return words(member.get(f"/bureau/{query}").text)
-
-
-def checked(member: Visitor) -> str:
+def checked(member: Stranger) -> str:
     """Press the button, and return the page once the check is over."""
-    member.fill("/bureau/")
-    wait_until(lambda: "A check is running" not in page_of(member), "the check")
-    return page_of(member)
+    member.site.clock.shift(1)  # reports are ordered by time
+    return member.visit("/bureau/").press("Run a check now").text
 
 
-def test_the_bureau_sees_turnout_and_checks_integrity(site: VotingSite, member: Visitor) -> None:
-    folder = site.folder / "election"
+def operations(election: Path) -> list[tuple[str, str]]:
+    return [(one.actor, one.operation) for one in Journal(election / "private").events()]
+
+
+def test_the_bureau_sees_turnout_and_checks_integrity(site: LocalSite, member: Stranger) -> None:
+    folder = site.election
     assert "CSN, Médecine 0.0% 0 of 3" in page_of(member)
     cast(folder, "1001", "csn")
     assert "CSN, Médecine 33.3% 1 of 3" in page_of(member)
-    assert '<li class="now" aria-current="step"><strong>Voting</strong>' in member.get("/bureau/").text
-    key, before = folder / "private" / "register.key", site.now()
+    assert '<li class="now" aria-current="step"><strong>Voting</strong>' in member.response.text
+    key = folder / "private" / "register.key"
     key.rename(folder / "away")
-    try:
-        assert "Restore it" in checked(member)
-    finally:
-        (folder / "away").rename(key)
-    assert "a key of the service is missing" in site.wait_for(r"To: bureau@example.org(.+?)\n---", before)
+    assert "Restore it" in checked(member)
+    (folder / "away").rename(key)
+    assert "a key of the service is missing" in site.mails_to(BUREAU)[0].body
     sound = checked(member)
     assert "No anomaly found" in sound
     assert "Restore it" in sound  # what was found stays to be read
+    assert len(site.mails_to(BUREAU)) == 1
+    assert ("member", "integrity-checked") in operations(folder)
     max((folder / "record" / "tile" / "0").glob("*/*"), key=lambda tile: int(tile.name)).unlink()
     assert "rewritten" in checked(member)
 
 
-def test_hours_are_told_from_ten_voters_on(site: VotingSite, member: Visitor) -> None:
-    def columns(query: str = "") -> list[int]:
-        return [*map(int, re.findall(r"<b>(\d+)</b><svg", member.get(f"/bureau/{query}").text))]
+def test_hours_are_told_from_ten_voters_on(site: LocalSite, member: Stranger) -> None:
+    def columns(page: Stranger) -> list[int]:
+        return [*map(int, re.findall(r"<b>(\d+)</b><svg", page.response.text))]
 
-    begin_an_hour()
-    for voter in CROWD[:9]:
-        cast(site.folder / "election", voter, "cd")
-    assert columns() == []
-    for voter in CROWD[9:]:
-        cast(site.folder / "election", voter, "cd")
-    assert columns() == columns("?contest=cd&day=nonsense") == [20]
-    assert columns("?contest=csn") == []
+    def vote(voters: list[str]) -> Stranger:
+        with BallotBox.open(site.election) as box:
+            for voter in voters:
+                box.cast(voter, honest_server.encrypt(box, voter, "cd", "blank").to_bytes())
+        return member.visit("/bureau/")
+
+    assert columns(vote(CROWD[:9])) == []
+    assert columns(vote(CROWD[9:])) == columns(member.visit("/bureau/?contest=cd&day=nonsense")) == [20]
+    assert columns(member.fill(contest="csn").press("Show")) == []
+    assert columns(member.fill(contest="cd").press("Show")) == [20]
 
 
-def test_a_copied_ballot_is_reported_at_once_and_without_its_voter(site: VotingSite, member: Visitor) -> None:
-    with BallotBox.open(site.folder / "election") as box:
+def test_a_copied_ballot_is_reported_at_once_and_without_its_voter(site: LocalSite, member: Stranger) -> None:
+    with BallotBox.open(site.election) as box:
         ballot = honest_server.encrypt(box, "1002", "cspm-2", "blank").to_bytes()
         box.cast("1002", ballot)
         with pytest.raises(InvalidBallot):
             box.cast("1004", ballot)
-    paul = Stranger(site)
-    assert paul.enters(paul.code_of(PEOPLE["paul"]))
-    api, before = re.search(r'"api": "([^"]+)"', paul.http.get("/proof/").text)[1], site.now()
+    paul = signed_in(site, PEOPLE["paul"])
     for _ in range(3):
         refusal = paul.http.post(
-            f"{api}/ballot", content=ballot, headers={"Content-Type": "application/json"}
+            f"/vote/{site.place}/v1/ballot", content=ballot, headers={"Content-Type": "application/json"}
         )
         assert "BAL-4" in refusal.text
-    mail = site.wait_for(r"To: bureau@example.org(.+?)\n---", before)
-    assert "a copy of a ballot was refused" in mail
+    (alert,) = site.mails_to(BUREAU)
+    assert "a copy of a ballot was refused" in alert.body
     assert page_of(member).count("was cast again") == 2  # for attention, and in the log
-    assert "Besson" not in mail
+    assert "Besson" not in alert.body
 
 
 def test_attendance_is_looked_up_one_voter_at_a_time_and_each_look_is_logged(
-    site: VotingSite, member: Visitor
+    site: LocalSite, member: Stranger
 ) -> None:
-    begin_an_hour()
-    cast(site.folder / "election", "1003", "cspm-3")
+    cast(site.election, "1003", "cspm-3")
+    member.follow("Look up whether a voter has voted")
     for partial in ("100", "Garcia", "%", "3456"):
-        assert "No voter has this number" in member.fill(LOOKS, wanted=partial).text
-    found = words(member.fill(LOOKS, wanted="75/34567").text)
+        assert "No voter has this number" in member.fill(wanted=partial).press("Find the voter").text
+    found = member.fill(wanted="75/34567").press("Find the voter").text
     assert "Lina Garcia (1003) Show attendance" in found
     assert "Nobody has been looked up" in found
-    assert "Voted" not in found + words(member.get(f"{LOOKS}?voter=1003").text)
-    for cell in signed_in(site, "cell", "supervision"):
-        assert "CSPM, collège 3 Voted" in words(cell.fill(LOOKS, voter="1003").text)
-        assert "CSPM, collège 1 Not voted yet" in words(cell.fill(LOOKS, voter="1001").text)
-        answers = [cell.fill(LOOKS, voter="v0") for _ in range(29)]
+    assert "Voted" not in found + member.visit(f"{LOOKS}?voter=1003").text
+    cell = officer(site, "cell").visit(LOOKS).fill(wanted="1003").press("Find the voter")
+    assert "CSPM, collège 3 Voted" in cell.press("Show attendance").text
+    assert "CSPM, collège 1 Not voted yet" in words(cell.post(LOOKS, voter="1001"))
+    answers = [cell.post(LOOKS, voter="v0") for _ in range(29)]
     assert [one.status_code for one in answers] == [200] * 28 + [429]
-    assert "CD, Médecine" not in words(answers[-1].text)
-    assert "cell looked up Lina Garcia (1003)" in words(member.get(LOOKS).text)
+    assert "CD, Médecine" not in words(answers[-1])
+    assert "cell looked up Lina Garcia (1003)" in member.visit(LOOKS).text
     assert "look-ups in the last 24 hours: 30" in page_of(member)
-    for helper in signed_in(site, "helper", "help-desk"):
-        assert helper.fill(LOOKS, voter="1003").status_code == 403
-    with Visitor(site) as anybody:
-        assert anybody.fill(LOOKS, voter="1003").url.path == "/office/sign-in/"
+    assert officer(site, "helper").post(LOOKS, voter="1003").status_code == 403
+    for anybody in (Stranger(site), signed_in(site, PEOPLE["anna"])):
+        assert anybody.post(LOOKS, voter="1003").url.path == "/office/sign-in/"
 
 
+def test_nobody_is_looked_up_after_the_closing(site: LocalSite, member: Stranger) -> None:
+    close(site.folder)
+    told = words(member.post(LOOKS, voter="1003"))
+    assert "only while voting is open" in told
+    assert "Nobody has been looked up" in told
+
+
+@pytest.mark.parametrize(
+    ("stage", "moment", "step", "point"),
+    [
+        ("sealed", DAY_BEFORE, "Opening", "Nothing needs attention."),
+        ("sealed", OPENS, "Opening", "The opening time has passed, but the vote is not open."),
+        ("open", CLOSES - 1, "Voting", "Nothing needs attention."),
+        ("open", CLOSES + 1, "Closing", "The bureau has yet to close the vote."),
+        ("counted", CLOSES, "Minutes published", "The results are online, but not the minutes."),
+        ("published", CLOSES, None, "Nothing needs attention."),
+    ],
+)
+def test_the_bureau_is_told_which_step_is_due(
+    start_site: Callable[..., LocalSite], stage: str, moment: int, step: str | None, point: str
+) -> None:
+    site = start_site(stage)
+    site.clock.move_to(moment)
+    member = officer(site, "member")
+    assert point in member.text
+    assert [one.text for one in member.page.select(".way .now strong")] == ([step] if step else [])
+
+
+def test_the_bureau_is_told_when_checks_or_alerts_cannot_reach_it(
+    start_site: Callable[..., LocalSite],
+) -> None:
+    site = start_site(ALERTS_TO="", CHECK_MINUTES="5")
+    site.clock.move_to(NOW + 20 * 60)
+    member = officer(site, "member")
+    assert "No email address is set for alerts" in member.text
+    assert "No integrity check has finished" not in member.text
+    site.clock.shift(1)
+    assert "No integrity check has finished" in page_of(member)
+
+
+def test_a_check_that_is_interrupted_blames_nobody(
+    site: LocalSite, member: Stranger, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def interrupted(command: list[str], timeout: float, **_: object) -> None:
+        raise subprocess.TimeoutExpired(command, timeout)
+
+    monkeypatch.setattr("voting_site.office.watch.subprocess.run", interrupted)
+    assert "could not be completed, which says nothing about the election" in checked(member)
+    assert not member.page.select("main .notice.bad")
+    assert site.mails_to(BUREAU)[0].subject.endswith("A check needs attention")
+
+
+def test_a_check_starts_when_it_is_due_and_its_alert_is_mailed_again_after_a_minute(
+    start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    site = start_site(CHECK_MINUTES="10")
+    from voting_site.box import places
+    from voting_site.office import alerts, watch
+
+    def watched(seconds: int) -> tuple[int, int]:
+        """Return how many checks and mails there have been, some seconds later."""
+        site.clock.shift(seconds)
+        alerts.mail_overdue()
+        watch.check(places()[0])
+        return operations(site.election).count(("service", "integrity-checked")), len(site.mails_to(BUREAU))
+
+    assert places()[0].box  # the site has started
+    (site.election / "private" / "register.key").unlink()
+    assert watched(599) == (0, 0)
+    with monkeypatch.context() as away:
+        away.setattr(mail.EmailMessage, "send", Mock(side_effect=ConnectionRefusedError))
+        assert watched(1) == (1, 0)
+    assert "An alert has not been emailed yet" in officer(site, "member").text
+    assert [watched(seconds) for seconds in (59, 2, 120)] == [(1, 0), (1, 1), (1, 1)]
+
+
+@pytest.mark.resilience
 def test_one_check_starts_by_itself_and_its_alert_waits_for_the_mail_server(tmp_path: Path) -> None:
     """Two workers both find the check due; the first mail server is away."""
-    election = tmp_path / "election"
-    make_election(election, "toy-512")
+    election = shutil.copytree(open_election(), tmp_path / "election")
     (tmp_path / "voters.csv").write_text(VOTERS, encoding="utf-8")
     (election / "private" / "register.key").rename(tmp_path / "away")
 
     def in_the_database(statement: str) -> list[tuple]:
-        with closing(sqlite3.connect(tmp_path / "site.db", timeout=30)) as database, database:
+        with closing(sqlite3.connect(tmp_path / "site.db", timeout=DEADLINE)) as database, database:
             return database.execute(statement).fetchall()
 
     (election / "private" / "checking.lock").touch()
@@ -159,31 +239,27 @@ def test_one_check_starts_by_itself_and_its_alert_waits_for_the_mail_server(tmp_
         with voting_site(tmp_path, **settings):
             assert "a key of the service is missing" in mails.next_to("bureau@example.org")
     assert in_the_database("SELECT count(*) FROM voting_site_report") == [(1,)]
-    operations = [(one.actor, one.operation) for one in Journal(election / "private").events()]
-    assert operations.count(("service", "integrity-checked")) == 1
+    assert operations(election).count(("service", "integrity-checked")) == 1
 
 
-def test_no_check_holds_up_a_publication_or_the_closing(site: VotingSite) -> None:
-    program = (
-        "from voting_site.office.watch import first_free; "
-        "print([first_free(due, 200, (1000, 1200, 5000), 9000) for due in (700, 900, 1030, 4990, 8700, 8900)])"
-    )
-    assert command(site, "shell", "-c", program).stdout.endswith("[700, 1260, 1260, 5060, 8700, None]\n")
+def test_no_check_holds_up_a_publication_or_the_closing(site: LocalSite) -> None:
+    from voting_site.office.watch import first_free
+
+    starts = [first_free(due, 200, (1000, 1200, 5000), 9000) for due in (700, 900, 1030, 4990, 8700, 8900)]
+    assert starts == [700, 1260, 1260, 5060, 8700, None]
 
 
-def test_a_check_runs_once_and_is_mailed_without_the_sites_database(site: VotingSite, tmp_path: Path) -> None:
-    election = honest_server.copy(site.folder / "election", tmp_path / "election")
-    (election / "private" / "register.key").unlink()
-    (election / "private" / "checking.lock").touch()
-    os.utime(election / "private" / "checking.lock", (0, time.time() - 3660))
-    program = """from voting_site.box import places
-from voting_site.office.watch import beside, check
-for _ in range(2):
-    beside(check, places()[0]).join()"""
-    console = "django.core.mail.backends.console.EmailBackend"
-    without_tables = VotingSite("", tmp_path, tmp_path)
-    done = command(
-        without_tables, "shell", "-c", program, ALERTS_TO="bureau@example.org", EMAIL_BACKEND=console
-    )
-    assert "OperationalError" in done.stderr
-    assert done.stdout.count("a key of the service is missing") == 1
+def test_a_check_runs_once_and_is_mailed_without_the_sites_database(
+    site: LocalSite, caplog: pytest.LogCaptureFixture
+) -> None:
+    from voting_site.box import places
+    from voting_site.office.watch import beside, check
+
+    (site.election / "private" / "register.key").unlink()
+    os.utime(site.election / "private" / "checking.lock", (0, NOW - 3660))
+    (site.folder / "site.db").write_bytes(b"")
+    for _ in range(2):
+        beside(check, places()[0]).join()
+    assert "OperationalError" in caplog.text
+    (alert,) = site.mails_to(BUREAU)
+    assert "a key of the service is missing" in alert.body

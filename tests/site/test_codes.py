@@ -4,92 +4,87 @@
 from __future__ import annotations
 
 import re
-import time
-from collections.abc import Iterator
-from pathlib import Path
+from collections.abc import Callable
+from queue import SimpleQueue
+from smtplib import SMTPException
+from threading import Event
+from unittest.mock import Mock
 
 import pytest
+from django.core.mail import EmailMessage
 from playwright.sync_api import Browser, Route
 
-from support.browsing import LARGE, PATIENCE, PEOPLE, Person, VotingSite, voting_site
-from support.postgres import wait_until
-from support.senders import Provider, providers
-from support.stranger import Stranger, begin_an_hour
-from voting_site.demo import VOTERS, make_election
+from support import in_process
+from support.browsing import LARGE, PEOPLE, Person
+from support.in_process import messages_sent
+from support.local_site import LocalSite
+from support.senders import providers
+from support.site_stages import (
+    NOW,
+    OPENS,
+)
+from support.stranger import Stranger, officer, other
+from support.waiting import DEADLINE
+from voting_site.accounts import outside
+from voting_site.demo import VOTERS
 
 ANNA, HUGO, LINA, PAUL = (PEOPLE[name] for name in ("anna", "hugo", "lina", "paul"))
+CODE = re.compile(r"(?:[0-9]{4} ){3}[0-9]{4}|[0-9]{8}")
 
 
-@pytest.fixture(scope="module")
-def served(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[VotingSite, Provider, Provider]]:
-    folder = tmp_path_factory.mktemp("site") / "open"
-    with providers() as (texts, mails, settings), voting_site(folder, **settings) as site:
-        yield site, texts, mails
+def codes_texted(site: LocalSite, voter: dict[str, str]) -> list[str]:
+    return CODE.findall("\n".join(site.texts_to(voter["phone"])))
 
 
-@pytest.fixture
-def site(served: tuple[VotingSite, Provider, Provider]) -> VotingSite:
-    return served[0]
+def code_mailed(site: LocalSite, voter: dict[str, str]) -> str:
+    return CODE.search(site.mails_to(voter["email"])[-1].body)[0]
 
 
-@pytest.fixture
-def texts(served: tuple[VotingSite, Provider, Provider]) -> Iterator[Provider]:
-    yield served[1]
-    served[1].works = True
+def test_a_voter_signs_in_by_the_buttons_and_comes_to_their_ballots(site: LocalSite) -> None:
+    anna = Stranger(site).visit("/").follow("Vote")
+    anna.fill({"Voting identifier": ANNA["identifier"], "RPPS or Ordre number": ANNA["number"]})
+    assert "a sign-in code is on its way" in anna.press("Send me a sign-in code").text
+    (code,) = codes_texted(site, ANNA)
+    assert site.texts_to(ANNA["phone"]) == [f"Hôpital Saint-Éloi – Your sign-in code for the vote: {code}"]
+    assert site.mails_to(ANNA["email"]) == []
+    assert "This is a tracking code" in anna.fill(code="hagt-tqac-c3f0").press("Sign in").text
+    assert "This sign-in code is wrong" in anna.fill(code=other(code)).press("Sign in").text
+    assert anna.fill(code=code).press("Sign in").text.startswith("Hello Anna Lemaire")
 
 
-@pytest.fixture
-def mails(served: tuple[VotingSite, Provider, Provider]) -> Iterator[Provider]:
-    yield served[2]
-    served[2].works = True
+def test_the_page_of_the_code_is_for_who_has_asked_for_one(site: LocalSite) -> None:
+    assert Stranger(site).visit("/sign-in/code/").path == "/sign-in/"
 
 
-def codes_to(provider: Provider, whom: str, since: int) -> list[str]:
-    """Return the codes among somebody's messages; the notice of an earlier sign-in may come at any time."""
-    messages = "\n".join(text for to, text in provider.delivered[since:] if to == whom)
-    return re.findall(r"(?:[0-9]{4} ){3}[0-9]{4}|[0-9]{8}", messages)
+def test_a_site_without_text_messages_mails_the_code_in_the_voters_language(
+    start_site: Callable[..., LocalSite],
+) -> None:
+    site = start_site(SEND_TEXT="none")
+    anna = Stranger(site, language="fr")
+    anna.ask(ANNA["identifier"], ANNA["number"])
+    (sent,) = site.mails_to(ANNA["email"])
+    assert sent.subject == "Votre code de connexion"
+    assert ANNA["identifier"] not in sent.body
+    assert anna.enters(code_mailed(site, ANNA))
 
 
-def next_code(provider: Provider, whom: str, since: int) -> str:
-    wait_until(lambda: codes_to(provider, whom, since), "a code")
-    return codes_to(provider, whom, since)[0]
-
-
-def asked(stranger: Stranger, voter: dict[str, str], provider: Provider, whom: str) -> str:
-    """Ask for a code; return it as it arrives."""
-    since = len(provider.delivered)
-    stranger.ask(voter["identifier"], voter["number"])
-    return next_code(provider, whom, since)
-
-
-def wait_until_told(stranger: Stranger, text: str) -> None:
-    """Look at the page until it says what became of the code."""
-    end = time.monotonic() + PATIENCE
-    while text not in (page := stranger.http.get("/sign-in/code/").text):
-        assert "a sign-in code is on its way" in page
-        assert time.monotonic() < end
-        time.sleep(0.05)
-
-
-def test_every_code_is_good_that_a_browser_asked_for(site: VotingSite, texts: Provider) -> None:
+def test_every_code_is_good_that_a_browser_asked_for(site: LocalSite) -> None:
     for typed in (0, 1, 2):
         anna = Stranger(site)
-        codes = [asked(anna, ANNA, texts, ANNA["phone"]) for _ in range(3)]
+        codes = [anna.code_of(ANNA) for _ in range(3)]
         assert not Stranger(site).enters(codes[typed])
         assert anna.enters(codes[typed])
 
 
-def test_the_whole_message_may_be_pasted(site: VotingSite, texts: Provider) -> None:
+def test_the_whole_message_may_be_pasted(site: LocalSite) -> None:
     anna = Stranger(site)
-    code = asked(anna, ANNA, texts, ANNA["phone"])
+    code = anna.code_of(ANNA)
     assert anna.enters(f"Vote 2027 – Your sign-in code for the vote: {code[:4]} {code[4:]}")
 
 
-def test_a_right_code_whose_answer_was_lost_signs_in_when_it_is_sent_again(
-    site: VotingSite, texts: Provider
-) -> None:
+def test_a_right_code_whose_answer_was_lost_signs_in_when_it_is_sent_again(site: LocalSite) -> None:
     anna = Stranger(site)
-    code = asked(anna, ANNA, texts, ANNA["phone"])
+    code = anna.code_of(ANNA)
     before = dict(anna.http.cookies)
     assert anna.enters(code)
     lost = Stranger(site)
@@ -98,66 +93,100 @@ def test_a_right_code_whose_answer_was_lost_signs_in_when_it_is_sent_again(
     assert not anna.enters(code)  # whoever sits down there next
 
 
-def test_two_clicks_ask_once(site: VotingSite, texts: Provider, browser: Browser) -> None:
+@pytest.mark.parametrize(("seconds", "good"), [(59, True), (60, False)])
+def test_a_used_code_can_be_sent_again_for_a_minute(site: LocalSite, seconds: int, good: bool) -> None:
+    anna, lost = Stranger(site), Stranger(site)
+    code = anna.code_of(ANNA)
+    lost.http.cookies.update(dict(anna.http.cookies))
+    assert anna.enters(code)
+    site.clock.shift(seconds)
+    assert lost.enters(code) == good
+
+
+@pytest.mark.e2e
+def test_two_clicks_ask_once(served: LocalSite, browser: Browser) -> None:
     """On a line where an answer takes longer than the second click."""
-    anna = Person(browser.new_context(**LARGE), site, "anna", "en")
+    anna = Person(browser.new_context(**LARGE), served, "anna", "en")
     held: list[Route] = []
+    anna.page.clock.install(time=NOW)
     anna.visit("/sign-in/")
     anna.write("Voting identifier", ANNA["identifier"])
     anna.write("RPPS or Ordre number", ANNA["number"])
     anna.page.route("**/sign-in/", held.append)
-    since = len(texts.delivered)
     anna.find("Send me a sign-in code").scroll_into_view_if_needed()
     button = anna.find("Send me a sign-in code").bounding_box()
+    anna.page.clock.pause_at(NOW + 86_400)
     for _ in range(2):
         anna.page.mouse.click(button["x"] + 9, button["y"] + 9)
-        wait_until(lambda: anna.page.wait_for_timeout(200) or held, "the request")
-    for route in held:
-        route.continue_()
+        anna.wait_for(lambda: held)
+    held[0].continue_()  # a second request would have cancelled it
     anna.heading("Enter your sign-in code")
-    assert len(held) == 1
-    assert next_code(texts, ANNA["phone"], since)
+    assert len(held) == len(codes_texted(served, ANNA)) == 1
 
 
 def test_a_code_is_mailed_if_text_messages_fail_and_the_page_says_so(
-    site: VotingSite, texts: Provider, mails: Provider, browser: Browser
+    site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    texts.works = False
-    hugo = Person(browser.new_context(**LARGE), site, "hugo", "en")
-    since = len(mails.delivered)
-    hugo.visit("/sign-in/")
-    hugo.write("Voting identifier", HUGO["identifier"])
-    hugo.write("RPPS or Ordre number", HUGO["number"])
-    hugo.click("Send me a sign-in code")
-    hugo.reads("Text messages are not getting through, so your sign-in code was emailed")
-    hugo.write("Sign-in code", next_code(mails, HUGO["email"], since))
-    hugo.click("Sign in")
-    hugo.heading("Hello")
+    hugo = Stranger(site)
+    with monkeypatch.context() as failing:
+        failing.setattr(in_process, "send_text", Mock(side_effect=ConnectionError))
+        hugo.ask(HUGO["identifier"], HUGO["number"])
+    assert (
+        "Text messages are not getting through, so your sign-in code was emailed"
+        in hugo.visit("/sign-in/code/").text
+    )
+    assert hugo.enters(code_mailed(site, HUGO))
+    (notice,) = site.texts_to(HUGO["phone"])  # somebody else may read the mail
+    assert "has just been used to sign in" in notice
+
+
+@pytest.mark.e2e
+def test_the_open_page_learns_that_a_real_provider_refused_and_the_code_was_mailed(
+    serve_site: Callable[..., LocalSite], browser: Browser
+) -> None:
+    with providers() as (texts, mails, settings):
+        texts.works = False
+        texts.goes_on.clear()
+        hugo = Person(browser.new_context(**LARGE), serve_site(**settings), "hugo", "en")
+        hugo.page.clock.install(time=NOW)
+        hugo.page.clock.pause_at(NOW + 86_400)
+        hugo.visit("/sign-in/")
+        hugo.write("Voting identifier", HUGO["identifier"])
+        hugo.write("RPPS or Ordre number", HUGO["number"])
+        hugo.click("Send me a sign-in code")
+        hugo.reads("If the identifier and the number are both yours")
+        hugo.page.wait_for_load_state()
+        texts.goes_on.set()
+        messages_sent()
+        hugo.page.clock.run_for(2000)
+        hugo.reads("Text messages are not getting through, so your sign-in code was emailed")
+        hugo.write("Sign-in code", CODE.search(mails.next_to(HUGO["email"]))[0])
+        hugo.click("Sign in")
+        hugo.heading("Hello")
+        messages_sent()
 
 
 def test_what_was_not_sent_is_said_and_counts_against_nobody(
-    site: VotingSite, texts: Provider, mails: Provider
+    site: LocalSite, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
-    begin_an_hour()
-    texts.works = mails.works = False
     paul = Stranger(site)
-    for _ in range(25):
-        before = site.now()
-        paul.ask(PAUL["identifier"], PAUL["number"])
-        site.wait_for("(could not be sent: SMTP)", before)
-        wait_until_told(paul, "Your sign-in code could not be sent.")
-    texts.works = mails.works = True
-    assert len(asked(paul, PAUL, texts, PAUL["phone"])) == 8
+    with monkeypatch.context() as failing:
+        failing.setattr(in_process, "send_text", Mock(side_effect=ConnectionError(PAUL["phone"])))
+        failing.setattr(EmailMessage, "send", Mock(side_effect=SMTPException(PAUL["email"])))
+        for _ in range(25):
+            paul.ask(PAUL["identifier"], PAUL["number"])
+            assert "Your sign-in code could not be sent." in paul.http.get("/sign-in/code/").text
+    assert caplog.text.count("could not be sent: SMTP") == 25
+    assert PAUL["phone"] not in caplog.text
+    assert PAUL["email"] not in caplog.text
+    assert "25 sign-in codes could not be sent" in officer(site, "member").text
+    assert len(paul.code_of(PAUL)) == 8
 
 
-def test_who_asks_in_a_voters_name_again_and_again_keeps_nobody_out(
-    site: VotingSite, texts: Provider
-) -> None:
-    begin_an_hour()
+def test_who_asks_in_a_voters_name_again_and_again_keeps_nobody_out(site: LocalSite) -> None:
     hospital = "198.51.100.9"
     thief, lina, nobody = (Stranger(site, hospital) for _ in range(3))
-    since = len(texts.delivered)
-    for _ in range(40):
+    for _ in range(22):
         assert thief.ask(LINA["identifier"], LINA["number"]).status_code == 200
         nobody.ask("NOBODY22", LINA["number"])
     pages = [
@@ -167,51 +196,58 @@ def test_who_asks_in_a_voters_name_again_and_again_keeps_nobody_out(
     assert "one with 16 digits that works in any browser" in pages[0]
     hidden = re.compile(r'value="\w{64}"|data-now="[^"]+"')
     assert len({hidden.sub("", page) for page in pages}) == 1  # it does not tell who exists
-    wait_until(lambda: len(codes_to(texts, LINA["phone"], since)) >= 21, "all codes")
-    *short, long = sorted(codes_to(texts, LINA["phone"], since), key=len)
-    assert len(short) == 20
+    *short, long = codes_texted(site, LINA)
+    assert [*map(len, short)] == [8] * 20
     assert len(long) == 19
     assert not nobody.enters(long)
     assert lina.enters(long)
     assert not thief.enters(long)
-    assert len(asked(Stranger(site), LINA, texts, LINA["phone"])) == 19  # she signs in once more
+    assert len(Stranger(site).code_of(LINA)) == 19  # she signs in once more
 
 
-@pytest.fixture
-def apart(site: VotingSite) -> Iterator[tuple[VotingSite, Provider, Provider]]:
-    """Serve by another process, since one remembers that a provider was silent."""
-    with providers() as (texts, mails, settings), voting_site(site.folder, **settings) as other:
-        yield other, texts, mails
+def test_a_long_code_is_sent_every_ten_minutes_and_short_ones_return_with_the_hour(
+    site: LocalSite, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("voting_site.accounts.views.CODES", 1)
+    anna = Stranger(site)
+    for moment, sent in ((NOW, 1), (NOW, 2), (NOW + 599, 2), (NOW + 600, 3), (OPENS + 3600, 4)):
+        site.clock.move_to(moment)
+        anna.ask(ANNA["identifier"], ANNA["number"])
+        assert len(codes_texted(site, ANNA)) == sent
+    assert [*map(len, codes_texted(site, ANNA))] == [8, 19, 19, 8]
 
 
 def test_a_provider_that_hangs_is_passed_over_and_its_late_message_is_good(
-    apart: tuple[VotingSite, Provider, Provider],
+    site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    site, texts, mails = apart
-    since = len(texts.delivered)
-    texts.goes_on.clear()
+    goes_on, late = Event(), SimpleQueue()
+    monkeypatch.setattr(
+        in_process, "send_text", lambda *message: goes_on.wait(DEADLINE) and late.put(message)
+    )
+    monkeypatch.setattr("voting_site.accounts.sending._texts._seconds", 0)
+    monkeypatch.setattr(outside, "REST", 1e9)
     anna, paul = Stranger(site), Stranger(site)
-    code = asked(anna, ANNA, mails, ANNA["email"])
-    wait_until_told(anna, "your sign-in code was emailed")
-    later = asked(paul, PAUL, mails, PAUL["email"])
-    assert texts.delivered[since:] == []
-    texts.goes_on.set()
-    assert next_code(texts, ANNA["phone"], since) == code
+    anna.ask(ANNA["identifier"], ANNA["number"])
+    code = code_mailed(site, ANNA)
+    assert "your sign-in code was emailed" in anna.visit("/sign-in/code/").text
+    paul.ask(PAUL["identifier"], PAUL["number"])
+    later = code_mailed(site, PAUL)
+    assert late.empty()
+    goes_on.set()
+    phone, text = late.get(timeout=DEADLINE)
+    assert (phone, CODE.search(text)[0]) == (ANNA["phone"], code)
+    assert late.empty()  # it was not asked for Paul
     assert anna.enters(code)
     assert paul.enters(later)
 
 
-def test_staff_sign_in_with_a_number_that_the_organiser_names(tmp_path: Path) -> None:
-    make_election(tmp_path / "election", "toy-512")
-    (tmp_path / "voters.csv").write_text(VOTERS.replace(",12345,", ",007-b,"), encoding="utf-8")
-    with voting_site(tmp_path, NUMBER_NAME="Matricule | Staff number") as site:
-        anna = Stranger(site)
-        for path in ("/", "/sign-in/", "/recover/"):
-            page = anna.http.get(path).text
-            assert ("staff number" in page.lower(), "RPPS" in page, "Ordre" in page) == (
-                True,
-                False,
-                False,
-            ), path
-        assert "up to ten letters and digits" in anna.ask(ANNA["identifier"], ANNA["rpps"]).text
-        assert anna.enters(anna.code_of(ANNA | {"number": "7B"}))
+def test_staff_sign_in_with_a_number_that_the_organiser_names(start_site: Callable[..., LocalSite]) -> None:
+    site = start_site(NUMBER_NAME="Matricule | Staff number")
+    (site.folder / "voters.csv").write_text(VOTERS.replace(",12345,", ",007-b,"), encoding="utf-8")
+    site.manage("load_accounts", site.folder / "voters.csv")
+    anna = Stranger(site)
+    for path in ("/", "/sign-in/", "/recover/"):
+        page = anna.http.get(path).text
+        assert ("staff number" in page.lower(), "RPPS" in page, "Ordre" in page) == (True, False, False), path
+    assert "up to ten letters and digits" in anna.ask(ANNA["identifier"], ANNA["rpps"]).text
+    assert anna.enters(anna.code_of(ANNA | {"number": "7B"}))

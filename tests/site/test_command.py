@@ -10,24 +10,27 @@ import signal
 import stat
 import subprocess
 import sys
-import time
 import tomllib
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import chdir, contextmanager
 from pathlib import Path
+from unittest.mock import Mock
 
 import httpx
 import pytest
-from click.testing import CliRunner
 
 from evote.manifest.template import demonstration
 from evote.office.setup import create_election_folder
+from support.forms import Tab
+from support.in_process import configured, site_application, start_django
 from support.ports import reserved_port
 from support.postgres import PASSWORDS, Cluster
+from support.site_commands import MAILS_STAY_HERE, environment, evote_site
+from support.site_stages import NOW, WITHOUT_ACCOUNT, stage
+from support.waiting import DEADLINE, wait_until
 from voting_site import colours
-from voting_site.command import main
-from voting_site.configuration import FOLDER, NAMES, Configuration, WrongSetting
-from voting_site.demo import VOTERS, make_election
+from voting_site.configuration import FOLDER, Configuration, WrongSetting
+from voting_site.demo import VOTERS
 from voting_site.digests import in_groups, site_digest
 
 ROOT = Path(__file__).parents[2]
@@ -41,17 +44,10 @@ PAGES = {
     "eligibility.fr.md": "Les praticiens en **activité**\r\n".encode("utf-8-sig"),
     "personal-data.en.md": b"<script>alert(1)</script>\n\nA <b>word</b>, and [a link](javascript:alert(2))\n",
 }
-PATIENCE = 300  # seconds for a site to start, on a busy machine
-
-
-def environment(**changed: str) -> dict[str, str]:
-    """Return this process's, without anything that would stand in for a setting."""
-    ours = (*NAMES, FOLDER, "DJANGO_SETTINGS_MODULE", "PYTHONPATH")
-    return {name: value for name, value in os.environ.items() if name not in ours} | changed
 
 
 def run(*words: object, status: int = 0, program=PROGRAM, cwd: Path | None = None, **changed: str) -> str:
-    """Run a command to its end, and return all that it said."""
+    """Run a command in a process of its own, and return all that it said."""
     done = subprocess.run(
         [*program, *map(str, words)],
         cwd=cwd,
@@ -59,7 +55,7 @@ def run(*words: object, status: int = 0, program=PROGRAM, cwd: Path | None = Non
         capture_output=True,
         text=True,
         check=False,
-        timeout=PATIENCE,
+        timeout=DEADLINE,
     )
     said = done.stdout + done.stderr
     assert done.returncode == status, said
@@ -79,16 +75,15 @@ def serving(command: list[object], port: int, folder: Path, **changed: str) -> I
     with log.open("wb") as file:
         server = subprocess.Popen(command, cwd=folder, env=environment(**changed), stdout=file, stderr=file)
     try:
-        with httpx.Client(base_url=f"http://localhost:{port}", follow_redirects=True, timeout=60) as visitor:
-            end = time.monotonic() + PATIENCE
-            while not _answers(visitor):
-                assert server.poll() is None, log.read_text()
-                assert time.monotonic() < end, log.read_text()
-                time.sleep(0.1)
+        with httpx.Client(
+            base_url=f"http://localhost:{port}", follow_redirects=True, timeout=DEADLINE
+        ) as visitor:
+            wait_until(lambda: server.poll() is not None or _answers(visitor), log.read_text)
+            assert server.poll() is None, log.read_text()
             yield visitor
     finally:
         server.send_signal(signal.SIGINT)
-        server.wait(PATIENCE)
+        server.wait(DEADLINE)
 
 
 def _answers(visitor: httpx.Client) -> bool:
@@ -101,9 +96,9 @@ def _answers(visitor: httpx.Client) -> bool:
 
 @pytest.fixture(scope="module")
 def election(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    folder = tmp_path_factory.mktemp("sealed") / "election"
-    make_election(folder, "toy-512", opens_in=3600)
-    return folder
+    return shutil.copytree(
+        stage(tmp_path_factory, "sealed") / "election", tmp_path_factory.mktemp("sealed") / "election"
+    )
 
 
 @pytest.fixture(scope="module")
@@ -113,9 +108,10 @@ def site(election: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     (here / "Logo.SVG").write_bytes(EMBLEM)
     name, host = "100% $ite", f"http://localhost:{reserved_port()}/"
     words = setup(Path(name), Path(os.path.relpath(election, here)), host)
-    said = run(*words, "--emblem", "Logo.SVG", "--accent", ACCENT, "--without-tls", cwd=here)
+    with chdir(here):
+        said = evote_site(*words, "--emblem", "Logo.SVG", "--accent", ACCENT, "--without-tls")
     for missing in (
-        "without an account: 4 of 4",
+        "without an account: 28 of 28",
         "The bureau has no account",
         "legal-notice.fr.md",
         "SEND_TEXT",
@@ -133,11 +129,38 @@ def copy(site: Path, tmp_path: Path) -> Path:
     return shutil.copytree(site, tmp_path / "site", ignore=ignored)
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def visitor(site: Path) -> Iterator[httpx.Client]:
+    with configured({FOLDER: str(site), **MAILS_STAY_HERE}):
+        yield Tab(site_application(), "http://localhost").http
+
+
+@pytest.mark.e2e
+def test_a_site_that_is_set_up_is_served(site: Path) -> None:
     port = tomllib.loads((site / "settings.toml").read_text(encoding="utf-8"))["PORT"]
     with serving([*PROGRAM, "serve", site], port, site.parent, WORKERS="1") as started:
-        yield started
+        assert "Saint-Éloi" in started.get("/").text
+
+
+def test_serve_gives_the_settings_to_a_server_that_logs_no_request(
+    site: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("uvicorn.run", server := Mock())
+    monkeypatch.setattr("resource.getrlimit", lambda _: (1024, 1 << 20))
+    monkeypatch.setattr("resource.setrlimit", limit := Mock())
+    evote_site("serve", site, WORKERS="3")
+    port = tomllib.loads((site / "settings.toml").read_text(encoding="utf-8"))["PORT"]
+    expected = {
+        "host": "127.0.0.1",
+        "port": port,
+        "workers": 3,
+        "access_log": False,
+        "forwarded_allow_ips": None,
+    }
+    assert server.call_args.args == ("voting_site.asgi:application",)
+    assert {name: server.call_args.kwargs[name] for name in expected} == expected
+    assert server.call_args.kwargs["timeout_worker_healthcheck"] == 60
+    assert limit.call_args.args[1] == (65_536, 1 << 20)
 
 
 def test_a_site_shows_its_organiser(visitor: httpx.Client) -> None:
@@ -189,9 +212,10 @@ def test_the_files_for_nginx_and_systemd_name_this_site(site: Path) -> None:
 
 
 def test_check_stops_listing_what_has_been_done(copy: Path, tmp_path: Path) -> None:
-    (tmp_path / "accounts.csv").write_text(VOTERS, encoding="utf-8")
-    assert "4 accounts." in run("load-accounts", copy, tmp_path / "accounts.csv")
-    assert "otpauth://totp/" in run("make-officer", copy, "garnier", "--role", "bureau")
+    others = "".join(f"{one},ID{one},5678,A Voter,+33600000009,,,,\n" for one in WITHOUT_ACCOUNT)
+    (tmp_path / "accounts.csv").write_text(VOTERS + others, encoding="utf-8")
+    assert "28 accounts." in evote_site("load-accounts", copy, tmp_path / "accounts.csv")
+    assert "otpauth://totp/" in evote_site("make-officer", copy, "garnier", "--role", "bureau")
     for page in ("accessibility.fr.md", "personal-data.en.md"):
         (copy / "pages" / page).write_text("Done.")
     (copy / "messages.py").write_text("def send(phone, text):\n    print('Through the provider:', phone)\n")
@@ -206,14 +230,57 @@ def test_check_stops_listing_what_has_been_done(copy: Path, tmp_path: Path) -> N
         text = text.replace(old, new)
     settings.write_text(text, encoding="utf-8")
 
-    after = run("check", copy, "--phone", "+33600000001", status=1)
+    after = evote_site("check", copy, "--phone", "+33600000001", "--email", "bureau@example.org", status=1)
+    del sys.modules["messages"]
+    assert "An email was sent to bureau@example.org." in after
     assert "Through the provider: +33600000001" in after
     (left,) = re.findall("^- .*", after, re.MULTILINE)
     assert "is a test election" in left
 
 
+def test_check_succeeds_once_nothing_is_missing(site: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    start_django()
+    for part in ("_elections", "_people", "_look"):
+        monkeypatch.setattr(f"voting_site.command.readiness.{part}", tuple)
+    assert evote_site("check", site).startswith("Nothing is missing.")
+
+
+def test_accounts_are_added_replaced_listed_for_letters_and_forgotten(copy: Path, tmp_path: Path) -> None:
+    header, *lines = VOTERS.splitlines(keepends=True)
+    table, letters = tmp_path / "accounts.csv", tmp_path / "letters.csv"
+
+    def load(rows: list[str], *options: str, status: int = 0) -> str:
+        table.write_text("".join([header, *rows]), encoding="utf-8")
+        return evote_site("load-accounts", copy, table, *options, status=status)
+
+    def listed() -> list[str]:
+        evote_site("mail-merge", copy, letters, "--excel")
+        return letters.read_text(encoding="utf-8-sig").splitlines()[1:]
+
+    assert "3 accounts." in load(lines[1:])
+    assert "The table lacks 3 of 3 voters" in load(lines[:1], status=1)
+    assert "4 accounts." in load(lines[:1], "--add")
+    assert "1 accounts." in load(lines[:1], "--all")
+    evote_site("forget-voters", copy, typed="n\n", status=1)
+    assert listed() == ["1001;Anna Lemaire;ANNA7K2M"]
+    assert "No account of a voter is left." in evote_site("forget-voters", copy, typed="y\n")
+    assert listed() == []
+
+
+def test_results_are_published_after_the_count_and_not_before(
+    site: Path, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    assert "The record is not ended" in evote_site("publish-results", site, status=1)
+    counted = shutil.copytree(stage(tmp_path_factory, "counted") / "election", tmp_path / "election")
+    evote_site(*setup(tmp_path / "site", counted))
+    assert str(counted / "published") in evote_site("publish-results", tmp_path / "site")
+    assert {"minutes-fr.pdf", "results.csv", "record.tar"} <= {
+        one.name for one in (counted / "published").iterdir()
+    }
+
+
 def test_a_pale_colour_is_refused_with_one_that_works(election: Path, tmp_path: Path) -> None:
-    said = run(*setup(tmp_path, election), "--accent", "#ffcc00", status=1)
+    said = evote_site(*setup(tmp_path, election), "--accent", "#ffcc00", status=1)
     suggested = re.search("too pale to read; the nearest shade that works is (#[0-9a-f]{6})", said)[1]
     assert colours.accent_of(suggested) == suggested
     assert not list(tmp_path.iterdir())
@@ -222,13 +289,13 @@ def test_a_pale_colour_is_refused_with_one_that_works(election: Path, tmp_path: 
 def test_a_failed_setup_leaves_the_folder_empty(election: Path, tmp_path: Path) -> None:
     folder, table = tmp_path / "site", tmp_path / "accounts.csv"
     table.write_text(VOTERS.replace("1004,", "9999,"), encoding="utf-8")
-    assert "Nothing was loaded" in run(*setup(folder, election), "--accounts", table, status=1)
+    assert "Nothing was loaded" in evote_site(*setup(folder, election), "--accounts", table, status=1)
     assert not list(folder.iterdir())
 
 
 def test_setup_refuses_before_it_writes(election: Path, tmp_path: Path) -> None:
     draft, used, new = tmp_path / "draft", tmp_path / "used", tmp_path / "new"
-    create_election_folder(draft, demonstration(int(time.time()), "toy-512", 5))
+    create_election_folder(draft, demonstration(NOW, "toy-512", 5))
     used.mkdir()
     (used / "notes").write_text("kept")
     for words, sentence in (
@@ -237,20 +304,24 @@ def test_setup_refuses_before_it_writes(election: Path, tmp_path: Path) -> None:
         (setup(new, election, "example.org/vote"), "Invalid host name"),
         (setup(used, election), "is not empty"),
     ):
-        result = CliRunner().invoke(main, words)  # Django is not started
-        assert (result.exit_code, sentence in result.output) == (1, True), result.output
+        assert sentence in evote_site(*words, status=1)
     assert not new.exists()
     assert [path.name for path in used.iterdir()] == ["notes"]
 
 
-def test_an_unsealed_election_is_not_served(copy: Path, tmp_path: Path) -> None:
-    create_election_folder(tmp_path / "draft", demonstration(int(time.time()), "toy-512", 5))
+def test_an_unsealed_election_is_not_served(
+    copy: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("voting_site.serve.main", server := Mock())
+    create_election_folder(tmp_path / "draft", demonstration(NOW, "toy-512", 5))
     settings = copy / "settings.toml"
     text = re.sub("ELECTIONS = .*", 'ELECTIONS = ["../draft"]', settings.read_text(encoding="utf-8"))
     settings.write_text(text, encoding="utf-8")
-    assert "is not sealed yet" in run("serve", copy, status=1)
+    assert "is not sealed yet" in evote_site("serve", copy, status=1)
+    server.assert_not_called()
 
 
+@pytest.mark.e2e
 def test_postgresql_says_why_it_refuses_and_setup_can_be_repeated(
     election: Path, postgres: Cluster, tmp_path: Path
 ) -> None:
@@ -266,6 +337,7 @@ def test_postgresql_says_why_it_refuses_and_setup_can_be_repeated(
     assert not (tmp_path / "site" / "site.db").exists()
 
 
+@pytest.mark.e2e
 def test_a_missing_driver_is_named(election: Path, tmp_path: Path) -> None:
     without = "import sys; sys.modules['psycopg'] = None; from voting_site.command import main; main()"
     words = (*setup(tmp_path, election), "--postgresql", "accounts")
@@ -309,6 +381,7 @@ def test_both_packages_agree_on_what_the_site_needs() -> None:
     assert ours["optional-dependencies"]["postgresql"] == extras["postgresql"]
 
 
+@pytest.mark.e2e
 def test_the_examples_find_the_site_in_a_clone(copy: Path) -> None:
     said = run(
         "check",

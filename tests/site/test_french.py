@@ -4,17 +4,19 @@
 from __future__ import annotations
 
 import re
-import subprocess
-import sys
+import runpy
+from functools import cache
 
 import pytest
 from babel.messages.pofile import read_po
 
+from support.in_process import start_django
 from voting_site.digests import PACKAGE
 
 CATALOGUE = PACKAGE / "locale" / "fr" / "LC_MESSAGES" / "django.po"
 
 
+@cache
 def pairs() -> list[tuple[str, str]]:
     with CATALOGUE.open("rb") as file:
         messages = [message for message in read_po(file, "fr") if message.id]
@@ -25,12 +27,12 @@ def pairs() -> list[tuple[str, str]]:
     ]
 
 
-def test_every_text_has_its_french() -> None:
-    script = PACKAGE.parents[1] / "scripts" / "make" / "site_catalogue.py"
-    run = subprocess.run([sys.executable, script, "--check"], capture_output=True, text=True, check=False)
-    assert run.returncode == 0, (
-        f"{run.stderr}\nRun scripts/make/site_catalogue.py, and translate what it names."
-    )
+def test_every_text_has_its_french(monkeypatch: pytest.MonkeyPatch) -> None:
+    scripts = PACKAGE.parents[1] / "scripts" / "make"
+    monkeypatch.syspath_prepend(scripts)
+    start_django()  # or the script would give this process its own settings
+    check = runpy.run_path(str(scripts / "site_catalogue.py"))["main"]
+    assert check(["--check"]) == 0, "Run scripts/make/site_catalogue.py, and translate what it names."
 
 
 def test_values_and_spaces_are_right() -> None:

@@ -7,16 +7,15 @@ import hashlib
 import re
 import subprocess
 import sys
-import threading
 from collections.abc import Iterator
-from datetime import datetime
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from unittest.mock import Mock
 from urllib.parse import unquote_plus
 
 import httpx
 import pypdfium2
 import pytest
+import requests
 import zxingcpp
 from PIL import Image
 from playwright.sync_api import Browser, Route, expect
@@ -24,13 +23,11 @@ from playwright.sync_api import Browser, Route, expect
 from evote.board.record_folder import RecordFolder
 from evote.record.attendance_note import AttendanceNote
 from support import tour
-from support.browsing import LARGE, PHONE, Person, VotingSite, voting_site
-
-
-@pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
-    with voting_site(tmp_path_factory.mktemp("site") / "open") as served:
-        yield served
+from support.asgi import AsgiTransport
+from support.browsing import LARGE, PEOPLE, PHONE, Person, VotingSite, voting_site
+from support.local_site import LocalSite
+from support.site_commands import evote_site, requests_answered_by
+from support.stranger import Stranger, signed_in
 
 
 @pytest.fixture
@@ -57,11 +54,12 @@ def shape_without_choice(person: Person, contest: str) -> tuple[set[str], set[tu
     return got, posted
 
 
+@pytest.mark.e2e
 def test_a_voter_is_told_what_to_do_with_a_receipt_of_another_ballot(
-    site: VotingSite, browser: Browser
+    served: LocalSite, browser: Browser
 ) -> None:
     """Their first ballot is in the box; the second one's receipt is that of the first."""
-    paul = Person(browser.new_context(**LARGE), site, "paul", "en")
+    paul = Person(browser.new_context(**LARGE), served, "paul", "en")
     paul.sign_in()
     receipts: list[str] = []
 
@@ -83,6 +81,7 @@ def test_a_voter_is_told_what_to_do_with_a_receipt_of_another_ballot(
     expect(paul.page.locator(".confirm")).to_have_count(0)
 
 
+@pytest.mark.e2e
 def test_three_voters_walk_the_whole_guide(own_site: VotingSite, browser: Browser, tmp_path: Path) -> None:
     site = own_site
     anna = Person(browser.new_context(**PHONE), site, "anna", "fr")
@@ -128,6 +127,8 @@ def test_three_voters_walk_the_whole_guide(own_site: VotingSite, browser: Browse
         check=False,
     )
     assert verified.returncode == 0, verified.stdout
+    election = RecordFolder(site.folder / "election" / "record").election().id.hex()
+    subprocess.run([sys.executable, "-m", "voting_site.served", site.url, election], check=True)
 
 
 def read_before_voting(person: Person, contest: str) -> None:
@@ -176,7 +177,7 @@ def vote(person: Person, folder: Path, *, blank: bool) -> str:
     shown = person.page.locator("#receipt dl").inner_text()
     assert person.identity["name"] in shown
     assert re.fullmatch("[0-9A-Z]{4}-[0-9A-Z]{4}-[0-9A-Z]{4}", person.text("#receipt .code"))
-    assert str(datetime.now().year) in shown
+    assert re.search(r"\b20[0-9]{2}\b", shown)
     with person.page.expect_download() as saved:
         person.click("Save my receipt")
     kept = saved.value.path().read_text()
@@ -234,37 +235,24 @@ def leave(person: Person) -> None:
     person.heading("Sign in")
 
 
-def test_changing_the_language_leads_to_no_other_site(site: VotingSite) -> None:
-    answers = [httpx.get(f"{site.url}{path}?lang=en") for path in ("/advice/", "//elsewhere.example/")]
+def test_changing_the_language_leads_to_no_other_site(site: LocalSite) -> None:
+    http = Stranger(site).http
+    answers = [
+        http.get(f"{site.url}{path}?lang=en", follow_redirects=False)
+        for path in ("/advice/", "//elsewhere.example/")
+    ]
     assert [one.headers["Location"] for one in answers] == ["/advice/", "/%2Felsewhere.example/"]
 
 
-def test_the_thread_that_encrypts_reaches_this_site_alone(site: VotingSite, browser: Browser) -> None:
+@pytest.mark.e2e
+def test_the_thread_that_encrypts_reaches_this_site_alone(served: LocalSite, browser: Browser) -> None:
     page = browser.new_page()
     with page.expect_event("worker") as worker:
-        page.goto(f"{site.url}/proof/")
+        page.goto(f"{served.url}/proof/")
     send = "address => fetch(address, { mode: 'no-cors' }).then(() => 'sent', () => 'refused')"
-    here = f"{site.url}/static/site/nothing"
+    here = f"{served.url}/static/site/nothing"
     elsewhere = here.replace("localhost", "127.0.0.1")  # for a browser
     assert [worker.value.evaluate(send, address) for address in (here, elsewhere)] == ["sent", "refused"]
-
-
-class Proxy(BaseHTTPRequestHandler):
-    """A server between a site and whoever looks at it, which changes one word and names no module in advance."""
-
-    url, change = "", ("", "")
-
-    def do_GET(self) -> None:
-        answer = httpx.get(self.url + self.path, headers={"Cookie": self.headers.get("Cookie", "")})
-        body = re.sub('<link rel="modulepreload".*', "", answer.text).replace(*self.change).encode()
-        self.send_response(answer.status_code)
-        policy = answer.headers.get("Content-Security-Policy", "").replace(*self.change)
-        self.send_header("Content-Security-Policy", policy)
-        self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
-
-    def log_message(self, *_: object) -> None: ...
 
 
 CHANGES = {  # what somebody between the site and the voter changes -> what is found
@@ -285,62 +273,67 @@ CHANGES = {  # what somebody between the site and the voter changes -> what is f
 }
 
 
-@pytest.mark.parametrize("every", [4, pytest.param(1, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize(("change", "finding"), CHANGES.items(), ids=range(len(CHANGES)))
 def test_anybody_can_compare_what_is_served_with_the_seal(
-    site: VotingSite, browser: Browser, every: int
+    site: LocalSite, monkeypatch: pytest.MonkeyPatch, change: tuple[str, str], finding: str
 ) -> None:
-    hugo = Person(browser.new_context(**LARGE), site, "hugo", "en")
-    hugo.sign_in()
-    session = next(one["value"] for one in hugo.page.context.cookies() if one["name"] == "sessionid")
-    election = RecordFolder(site.folder / "election" / "record").election().id.hex()
-    with ThreadingHTTPServer(("127.0.0.1", 0), Proxy) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        command = ["-m", "voting_site.served", f"http://127.0.0.1:{server.server_port}", election, session]
-        for change, finding in list(CHANGES.items())[::every]:
-            Proxy.url, Proxy.change = site.url, change
-            done = subprocess.run([sys.executable, *command], capture_output=True, text=True, check=False)
-            assert finding in done.stdout + done.stderr
-            assert done.returncode == int(change != ("", ""))
-        server.shutdown()
-    for address, given in ((command[2], election), (site.url, "12ab")):  # nobody answers there any more
-        done = subprocess.run(
-            [sys.executable, "-m", "voting_site", "compare", address, given],
-            capture_output=True,
-            text=True,
-            check=False,
+    hugo, behind = signed_in(site, PEOPLE["hugo"]), AsgiTransport(site.application)
+
+    def altered(request: httpx.Request) -> httpx.Response:
+        """Change one word on the way, and name no module in advance."""
+        request.headers["Accept-Encoding"] = "identity"
+        answer = behind.handle_request(request)
+        body = re.sub('<link rel="modulepreload".*', "", answer.read().decode()).replace(*change)
+        policy = answer.headers.get("Content-Security-Policy", "").replace(*change)
+        return httpx.Response(answer.status_code, headers={"Content-Security-Policy": policy}, text=body)
+
+    monkeypatch.setattr("voting_site.served.getpass", lambda _: hugo.cookie("sessionid"))
+    with requests_answered_by(altered):
+        assert finding in evote_site(
+            "compare", site.url, site.election_id, "--session", status=int(any(change))
         )
-        assert (done.returncode, done.stderr[:21]) == (3, "Could not be checked.")
 
 
-def test_the_published_program_is_named_by_its_digests(site: VotingSite) -> None:
-    page = httpx.get(f"{site.url}/program/", headers={"Accept-Language": "en"}).text
-    version = subprocess.run(
-        [sys.executable, "-m", "voting_site", "--version"], capture_output=True, text=True, check=True
-    )
-    digests = re.findall(r"(?:[0-9a-f]{4} ){15}[0-9a-f]{4}", version.stdout)
+def test_a_comparison_that_cannot_be_made_blames_nobody(site: LocalSite) -> None:
+    with requests_answered_by(Mock(side_effect=requests.ConnectionError)):
+        for given, reason in ((site.election_id, "does not answer"), ("12ab", "has 64 digits")):
+            said = evote_site("compare", site.url, given, status=3)
+            assert said.startswith("Could not be checked.")
+            assert reason in said
+
+
+def test_a_site_of_another_election_fails_the_comparison(site: LocalSite) -> None:
+    with requests_answered_by(Stranger(site).http.send):
+        assert "The site shows another election." in evote_site("compare", site.url, "0" * 64, status=1)
+
+
+def test_the_published_program_is_named_by_its_digests(site: LocalSite) -> None:
+    visitor = Stranger(site).http
+    page = visitor.get("/program/").text
+    digests = re.findall(r"(?:[0-9a-f]{4} ){15}[0-9a-f]{4}", evote_site("--version"))
     assert len(set(digests)) == 2
     assert all(digest in page for digest in digests)
     assert "it runs the sealed version" in page
-    with httpx.Client(base_url=site.url) as visitor:
-        listed = dict(line.split()[::-1] for line in visitor.get("/program/SHA256SUMS").text.splitlines())
-        assert {"static/site/vote.js", "static/client/ballot.js"} <= set(listed)
-        assert {name: hashlib.sha256(visitor.get(name).content).hexdigest() for name in listed} == listed
-        contest = re.search(r'href="(/lists/(\w+)/[^"]+)"', visitor.get("/lists/").text)
-        profession = re.search(r'href="(/professions/[^"]+)"', visitor.get(contest[1]).text)[1]
-        named = (
-            "/lists/",
-            contest[1],
-            f"{contest[1][:-1]}.pdf",
-            profession,
-            f"/vote/{contest[2]}/v1/manifest.json",
-        )
-        for path in named:  # R211-535
-            assert "noindex" in visitor.get(path).raise_for_status().headers["X-Robots-Tag"]
-        assert "X-Robots-Tag" not in visitor.get("/").headers
+    listed = dict(line.split()[::-1] for line in visitor.get("/program/SHA256SUMS").text.splitlines())
+    assert {"static/site/vote.js", "static/client/ballot.js"} <= set(listed)
+    assert {name: hashlib.sha256(visitor.get(name).content).hexdigest() for name in listed} == listed
+    contest = re.search(r'href="(/lists/(\w+)/[^"]+)"', visitor.get("/lists/").text)
+    profession = re.search(r'href="(/professions/[^"]+)"', visitor.get(contest[1]).text)[1]
+    named = (
+        "/lists/",
+        contest[1],
+        f"{contest[1][:-1]}.pdf",
+        profession,
+        f"/vote/{contest[2]}/v1/manifest.json",
+    )
+    for path in named:  # R211-535
+        assert "noindex" in visitor.get(path).raise_for_status().headers["X-Robots-Tag"]
+    assert "X-Robots-Tag" not in visitor.get("/").headers
 
 
-def test_the_two_codes_are_told_apart(site: VotingSite, browser: Browser) -> None:
-    lina = Person(browser.new_context(**PHONE), site, "lina", "fr")
+@pytest.mark.e2e
+def test_the_two_codes_are_told_apart(served: LocalSite, browser: Browser) -> None:
+    lina = Person(browser.new_context(**PHONE), served, "lina", "fr")
     code = lina.ask_for_code()
     lina.write("Sign-in code", "HAGT-TQAC-C3F0")
     lina.click("Sign in")

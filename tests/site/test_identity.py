@@ -6,28 +6,47 @@ from __future__ import annotations
 import json
 import re
 import socket
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from html import unescape
+from functools import cache
 from pathlib import Path
+from threading import Event, Semaphore
 from types import MappingProxyType
 from typing import Any
+from unittest.mock import patch
 
 import httpx
 import pytest
+import requests
+from joserfc.jwk import RSAKey
 from playwright.sync_api import Browser, expect
 from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 from starlette.routing import Route
 
-from support.browsing import LARGE, PEOPLE, Person, VotingSite, voting_site
-from support.stranger import Stranger, begin_an_hour
+from support.asgi import AsgiTransport
+from support.browsing import LARGE, PEOPLE, Person, voting_site
+from support.local_site import LocalSite
+from support.site_commands import requests_answered_by
+from support.site_stages import (
+    NOW,
+)
+from support.stranger import Stranger, officer
+from support.waiting import DEADLINE
 from support.website import serve
+from voting_site.accounts import outside
 from voting_site.accounts.provider import Provider
-from voting_site.demo import VOTERS, make_election
+from voting_site.demo import VOTERS
 
 ANNA, HUGO, PAUL = (PEOPLE[name] for name in ("anna", "hugo", "paul"))
+ISSUER = "https://id.example.org"
+SILENT = "The service that confirms your identity is not answering."
+
+
+@cache
+def signing_key() -> RSAKey:
+    return RSAKey.generate_key(2048, {"kid": "demonstration"})
 
 
 class Crooked(Provider):
@@ -41,6 +60,10 @@ class Crooked(Provider):
 
     remembers, silent = False, False
     changes: Mapping[str, Any] = MappingProxyType({})
+
+    def __init__(self, issuer: str, voters: Path) -> None:
+        with patch.object(RSAKey, "generate_key", return_value=signing_key()):
+            super().__init__(issuer, voters)
 
     def authorize(self, request: Request) -> Response:
         if self.remembers:
@@ -56,51 +79,84 @@ class Crooked(Provider):
         return JSONResponse({"access_token": "x", "token_type": "Bearer"}) if self.silent else answer
 
 
-@pytest.fixture(scope="module")
-def served(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[VotingSite, Crooked]]:
-    folder = tmp_path_factory.mktemp("site")
-    (folder / "people.csv").write_text(VOTERS, encoding="utf-8")
-    provider = Crooked("", folder / "people.csv")
-    with (
-        serve(provider.application()) as provider.issuer,  # to a browser another site than localhost
-        voting_site(folder / "open", OPENID=provider.issuer) as site,
-    ):
-        yield site, provider
+@pytest.fixture
+def provider(request: pytest.FixtureRequest, tmp_path: Path) -> Crooked:
+    (tmp_path / "people.csv").write_text(VOTERS, encoding="utf-8")
+    return getattr(request, "param", Crooked)(ISSUER, tmp_path / "people.csv")
 
 
 @pytest.fixture
-def site(served: tuple[VotingSite, Crooked]) -> VotingSite:
-    return served[0]
+def at_provider(provider: Crooked) -> Iterator[httpx.Client]:
+    """A browser at the provider, which the site reaches too."""
+    transport = AsgiTransport(provider.application())
+    with requests_answered_by(transport.handle_request), httpx.Client(transport=transport) as client:
+        yield client
 
 
 @pytest.fixture
-def provider(served: tuple[VotingSite, Crooked]) -> Iterator[Crooked]:
-    yield served[1]
-    for name in ("remembers", "silent", "changes"):
-        vars(served[1]).pop(name, None)
-    served[1].signed_in.clear()
+def site(start_site: Callable[..., LocalSite], at_provider: httpx.Client) -> LocalSite:
+    return start_site(OPENID=ISSUER, OPENID_SECRET="of this test")
+
+
+@pytest.fixture
+def served(serve_site: Callable[..., LocalSite], provider: Crooked) -> Iterator[LocalSite]:
+    with serve(provider.application()) as provider.issuer:  # to a browser another site than localhost
+        yield serve_site(OPENID=provider.issuer, OPENID_SECRET="of this test")
+
+
+def onward(stranger: Stranger) -> str:
+    return stranger.page.main.a["href"]
 
 
 def begin(stranger: Stranger) -> str:
     """Press the button; return where that leads."""
-    page = stranger.post("/sign-in/openid/").text
-    return unescape(re.search(r'url=([^"]+)', page)[1])
+    return onward(stranger.visit("/sign-in/").press("Use "))
 
 
-def show_identity(stranger: Stranger, subject: str = "anna") -> httpx.Response:
-    """Be somebody to the provider; return where the site takes them."""
-    return stranger.http.get(httpx.get(f"{begin(stranger)}&subject={subject}").headers["Location"])
+def show_identity(stranger: Stranger, at_provider: httpx.Client, subject: str = "anna") -> Stranger:
+    """Be somebody to the provider, and go where that leads."""
+    return stranger.visit(at_provider.get(f"{begin(stranger)}&subject={subject}").headers["Location"])
 
 
+def test_a_voter_signs_in_by_identity_and_number_and_signs_out_of_both(
+    site: LocalSite, provider: Provider, at_provider: httpx.Client
+) -> None:
+    anna = Stranger(site)
+    assert "Who are you?" in at_provider.get(begin(anna)).text
+    assert "One last step" in show_identity(anna, at_provider).text
+    assert not anna.is_signed_in()
+    assert "does not match the identity" in anna.fill(number=HUGO["number"]).press("Sign in").text
+    assert anna.fill(number=ANNA["number"]).press("Sign in").text.startswith("Hello Anna Lemaire")
+    assert "Who are you?" in at_provider.get(begin(Stranger(site))).text  # although it knows her
+    back = at_provider.get(onward(anna.press("Sign out"))).headers["Location"]
+    assert anna.visit(back).path == "/signed-out/"
+    assert (provider.signed_in, anna.is_signed_in()) == ({}, False)
+
+
+def test_who_cancels_leaves_no_proven_identity_behind(site: LocalSite, at_provider: httpx.Client) -> None:
+    anna = show_identity(Stranger(site), at_provider).press("Cancel signing in")
+    assert onward(anna).startswith(f"{ISSUER}/end?")
+    assert anna.post("/sign-in/openid/number/", number=ANNA["number"]).url.path == "/sign-in/"
+
+
+def test_an_identity_does_not_open_a_blocked_account(site: LocalSite, at_provider: httpx.Client) -> None:
+    helper = officer(site, "helper").follow("Voters’ accounts")
+    helper.fill(number=ANNA["number"]).press("Find the voter").press("Block the account")
+    anna = show_identity(Stranger(site), at_provider)
+    assert "This account is blocked" in anna.fill(number=ANNA["number"]).press("Sign in").text
+    assert not anna.is_signed_in()
+
+
+@pytest.mark.e2e
 def test_the_next_person_at_a_computer_is_asked_who_they_are(
-    site: VotingSite, provider: Provider, browser: Browser
+    served: LocalSite, provider: Provider, browser: Browser
 ) -> None:
     context = browser.new_context(**LARGE)
-    anna = Person(context, site, "anna", "en")
+    anna = Person(context, served, "anna", "en")
     anna.sign_in_by_identity()
     context.clear_cookies(domain="localhost")  # she goes without signing out; the provider knows her still
     assert [subject for subject, _ in provider.signed_in.values()] == ["anna"]
-    hugo = Person(context, site, "hugo", "en")
+    hugo = Person(context, served, "hugo", "en")
     hugo.sign_in_by_identity()
     hugo.click("Sign out")
     hugo.heading("You are signed out")
@@ -123,56 +179,56 @@ def test_the_next_person_at_a_computer_is_asked_who_they_are(
     ids=str,
 )
 def test_an_identity_that_is_not_proven_now_and_here_signs_nobody_in(
-    site: VotingSite, provider: Crooked, error: dict[str, Any]
+    site: LocalSite, provider: Crooked, at_provider: httpx.Client, error: dict[str, Any]
 ) -> None:
     vars(provider).update(error)
     stranger = Stranger(site)
     if "remembers" in error:
-        provider.signed_in["a colleague"] = ("anna", 1_700_000_000)
-        back = httpx.get(begin(stranger), cookies={"provider": "a colleague"}).headers["Location"]
+        provider.signed_in["colleague"] = ("anna", NOW - 6)
+        back = at_provider.get(begin(stranger), headers={"Cookie": "provider=colleague"}).headers["Location"]
         answer = stranger.http.get(back)
     else:
-        answer = show_identity(stranger)
+        answer = show_identity(stranger, at_provider).response
     assert answer.status_code == 200
     assert "Your identity was not confirmed." in answer.text
     assert stranger.http.get("/sign-in/openid/number/").url.path == "/sign-in/"
 
 
-def test_whoever_began_twice_may_go_on_with_either(site: VotingSite, provider: Provider) -> None:
+def test_whoever_began_twice_may_go_on_with_either(site: LocalSite, at_provider: httpx.Client) -> None:
     anna = Stranger(site)
     first, _ = begin(anna), begin(anna)
-    answer = anna.http.get(httpx.get(f"{first}&subject=anna").headers["Location"])
+    answer = anna.http.get(at_provider.get(f"{first}&subject=anna").headers["Location"])
     assert answer.url.path == "/sign-in/openid/number/"
     assert anna.post("/sign-in/openid/number/", number=ANNA["rpps"]).url.path == "/scrutins/"
 
 
 def test_who_is_mistaken_too_often_is_told_so_and_right_ones_do_not_count(
-    site: VotingSite, provider: Provider
+    site: LocalSite, at_provider: httpx.Client
 ) -> None:
-    """Paul is kept out for the hour, so no other test names him."""
-    begin_an_hour()
-    for _ in range(12):
+    for _ in range(2):
         paul = Stranger(site)
-        show_identity(paul, "paul")
+        show_identity(paul, at_provider, "paul")
         assert paul.post("/sign-in/openid/number/", number=PAUL["number"]).url.path == "/scrutins/"
-    show_identity(paul, "paul")
+    show_identity(paul, at_provider, "paul")
     answers = [paul.post("/sign-in/openid/number/", number=f"{60000 + trial}").text for trial in range(11)]
     assert all("This number does not match the identity" in answer for answer in answers[:10])
+    assert "Too many attempts." in answers[10]
     assert "Too many attempts." in paul.post("/sign-in/openid/number/", number=PAUL["number"]).text
 
 
+@pytest.mark.e2e
 def test_a_link_elsewhere_signs_nobody_out_and_hides_nobody(
-    site: VotingSite, provider: Provider, browser: Browser
+    served: LocalSite, provider: Provider, browser: Browser
 ) -> None:
     context = browser.new_context(**LARGE)
-    anna = Person(context, site, "anna", "en")
+    anna = Person(context, served, "anna", "en")
     anna.sign_in()
-    tab = Person(context, site, "anna", "en")
+    tab = Person(context, served, "anna", "en")
     for path in ("/sign-in/openid/", "/sign-in/", "/scrutins/", "/"):
         tab.page.goto(f"{provider.issuer}/keys")
-        tab.page.set_content(f'<a href="{site.url}{path}">Vote</a>')
+        tab.page.set_content(f'<a href="{served.url}{path}">Vote</a>')
         tab.page.get_by_role("link").click()
-        expect(tab.page).to_have_url(re.compile(re.escape(site.url)))
+        expect(tab.page).to_have_url(re.compile(re.escape(served.url)))
         expect(tab.page.get_by_role("link", name=ANNA["name"])).to_be_visible()
     anna.click("Sign out")
     anna.heading("You are signed out")
@@ -180,11 +236,11 @@ def test_a_link_elsewhere_signs_nobody_out_and_hides_nobody(
     anna.heading("Sign in")
 
 
-def test_a_page_of_before_signs_out_whoever_signed_in_since(site: VotingSite) -> None:
+def test_a_page_of_before_signs_out_whoever_signed_in_since(site: LocalSite) -> None:
     """Its form has a token that is none any more; another site's form signs nobody out."""
     shared = Stranger(site)
     assert shared.enters(shared.code_of(ANNA))
-    old = {"csrfmiddlewaretoken": shared.http.cookies["csrftoken"]}
+    old = {"csrfmiddlewaretoken": shared.cookie("csrftoken")}
     assert shared.enters(shared.code_of(HUGO))
     shared.http.post("/sign-out/", data=old, headers={"Origin": "https://elsewhere.example"})
     assert shared.is_signed_in()
@@ -192,6 +248,7 @@ def test_a_page_of_before_signs_out_whoever_signed_in_since(site: VotingSite) ->
     assert not shared.is_signed_in()
 
 
+@pytest.mark.timing
 def test_a_provider_that_never_answers_holds_up_nobody_else(tmp_path: Path) -> None:
     """Of the 16 threads that answer voters it gets few, and after that none for a while."""
     with (
@@ -203,7 +260,7 @@ def test_a_provider_that_never_answers_holds_up_nobody_else(tmp_path: Path) -> N
         for voter in voters:
             voter.http.get("/sign-in/")
         answers = list(hands.map(lambda voter: voter.post("/sign-in/openid/").text, voters))
-        assert all("The service that confirms your identity is not answering." in page for page in answers)
+        assert all(SILENT in page for page in answers)
         mute.setblocking(False)
         asked = 0
         with suppress(BlockingIOError):
@@ -211,6 +268,47 @@ def test_a_provider_that_never_answers_holds_up_nobody_else(tmp_path: Path) -> N
                 mute.accept()[0].close()
                 asked += 1
         assert 1 <= asked <= 6
+
+
+def test_six_voters_wait_for_a_slow_provider_and_the_seventh_is_told(
+    site: LocalSite, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    asked, over = Semaphore(0), Event()
+
+    def hang(_: httpx.Request) -> httpx.Response:
+        asked.release()
+        over.wait(DEADLINE)
+        raise requests.ConnectionError
+
+    monkeypatch.setattr(outside, "BRIEFLY", 0)
+    *first, seventh = [Stranger(site).visit("/sign-in/") for _ in range(7)]
+    with requests_answered_by(hang), ThreadPoolExecutor(6) as hands:
+        waiting = [hands.submit(one.press, "Use ") for one in first]
+        try:
+            assert all(asked.acquire(timeout=DEADLINE) for _ in first)
+            assert SILENT in seventh.press("Use ").text
+            assert not asked.acquire(blocking=False)
+            assert seventh.enters(seventh.code_of(ANNA))
+        finally:
+            over.set()
+    assert all(SILENT in one.result().text for one in waiting)
+
+
+def test_an_answer_that_nobody_asked_the_provider_for_signs_nobody_in(site: LocalSite) -> None:
+    """A54."""
+    stranger = Stranger(site).visit("/sign-in/openid/back/?code=stolen&state=stolen")
+    assert "Your identity was not confirmed." in stranger.text
+    assert stranger.visit("/sign-in/openid/number/").path == "/sign-in/"
+
+
+def test_an_identity_that_was_made_for_another_sign_in_signs_nobody_in(
+    site: LocalSite, at_provider: httpx.Client
+) -> None:
+    """A54."""
+    stranger = Stranger(site)
+    another = re.sub("nonce=[^&]+", "nonce=another", begin(stranger))
+    back = at_provider.get(f"{another}&subject=anna").headers["Location"]
+    assert "Your identity was not confirmed." in stranger.visit(back).text
 
 
 class LikeProSanteConnect(Crooked):
@@ -238,27 +336,21 @@ class LikeProSanteConnect(Crooked):
         return await super().token(request)
 
 
-def test_the_site_is_set_up_for_pro_sante_connect(tmp_path: Path) -> None:
-    provider = LikeProSanteConnect("", tmp_path / "voters.csv")
+@pytest.mark.parametrize("provider", [LikeProSanteConnect], indirect=True)
+def test_the_site_is_set_up_for_pro_sante_connect(
+    start_site: Callable[..., LocalSite], provider: LikeProSanteConnect, at_provider: httpx.Client
+) -> None:
+    site = start_site(OPENID=ISSUER, OPENID_SECRET="of this test", OPENID_PROFILE="pro-sante-connect")
     provider.voters.write_text(VOTERS.replace(",anna,", ",,"), encoding="utf-8")
-    make_election(tmp_path / "election", "toy-512")
-    with (
-        serve(provider.application()) as provider.issuer,
-        voting_site(
-            tmp_path,
-            OPENID=provider.issuer,
-            OPENID_PROFILE="pro-sante-connect",
-        ) as site,
+    site.manage("load_accounts", provider.voters)
+    assert "Use Pro Santé Connect" in Stranger(site).visit("/sign-in/").text
+    for provider.changes, enters in (
+        ({"SubjectNameID": "8" + HUGO["rpps"]}, False),
+        ({}, True),
+        ({"SubjectNameID": None}, True),
+        ({"acr": "0"}, False),
+        ({"SubjectNameID": None, "sub": "another"}, False),
     ):
-        assert "Use Pro Santé Connect" in Stranger(site).http.get("/sign-in/").text
-        for provider.changes, enters in (
-            ({"SubjectNameID": "8" + HUGO["rpps"]}, False),
-            ({}, True),
-            ({"SubjectNameID": None}, True),
-            ({"acr": "0"}, False),
-            ({"SubjectNameID": None, "sub": "another"}, False),
-        ):
-            anna = Stranger(site)
-            show_identity(anna)
-            anna.post("/sign-in/openid/number/", number=ANNA["number"])
-            assert anna.is_signed_in() == enters
+        anna = show_identity(Stranger(site), at_provider)
+        anna.post("/sign-in/openid/number/", number=ANNA["number"])
+        assert anna.is_signed_in() == enters

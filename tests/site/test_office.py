@@ -5,159 +5,196 @@ from __future__ import annotations
 
 import csv
 import re
-import time
 from base64 import b32decode
-from collections.abc import Iterator
+from collections.abc import Callable
 from pathlib import Path
+from unittest.mock import Mock
 from urllib.parse import parse_qs, urlsplit
 
 import pypdfium2
 import pytest
+from django.core.mail import EmailMessage
+from django.core.management import CommandError
 from playwright.sync_api import Browser, expect
 
-from support.browsing import Person, VotingSite, command, voting_site
-from support.postgres import wait_until
-from support.visitors import CONTEST, PASSWORD, Visitor, cast, changed, new_password, signed_in
-from voting_site.demo import VOTERS, make_election
+from support.browsing import PEOPLE, Person
+from support.in_process import configured, site_environment
+from support.local_site import LocalSite
+from support.site_stages import (
+    PASSWORD,
+    receipt_in,
+)
+from support.stranger import Stranger, changed, officer, signed_in
+from voting_site.demo import VOTERS
 
-CROWD = [f"v{number}" for number in range(20)]
+
+@pytest.fixture
+def member(site: LocalSite) -> Stranger:
+    return officer(site, "member")
 
 
-@pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
-    folder = tmp_path_factory.mktemp("site") / "open"
-    rows = (
-        f"{voter},{voter},{5000 + place},A {voter},,{voter}@example.org,{voter},cd\n"
-        for place, voter in enumerate(CROWD)
+@pytest.fixture
+def helper(site: LocalSite) -> Stranger:
+    return officer(site, "helper")
+
+
+def signing_in(site: LocalSite, **fields: str) -> Stranger:
+    return Stranger(site).visit("/office/").fill(fields).press("Sign in")
+
+
+def test_a_password_that_was_printed_is_good_once(site: LocalSite) -> None:
+    made = site.manage("make_officer", "garnier", "--role", "bureau", "--password-alone")
+    printed = re.search(r"first sign-in: (\S+)", made)[1]
+    garnier = signing_in(site, username="garnier", password=printed)
+    assert "Choose your own" in garnier.text
+    assert signing_in(site, username="garnier", password=printed).path == "/office/sign-in/"
+    assert (
+        "too short"
+        in garnier.fill(new_password1="short", new_password2="short").press("Save my password").text
     )
-    voters = VOTERS + "".join(rows)
-    make_election(folder / "election", "toy-512", voters + "member,,,A Voter,,,,cspm-3\n")
-    (folder / "voters.csv").write_text(voters, encoding="utf-8")
-    with voting_site(folder) as served:
-        yield served
+    assert (
+        garnier.fill(new_password1=PASSWORD, new_password2=PASSWORD).press("Save my password").path
+        == "/bureau/"
+    )
+    assert signing_in(site, username="garnier", password=PASSWORD).path == "/bureau/"
 
 
-@pytest.fixture(scope="module")
-def member(site: VotingSite) -> Iterator[Visitor]:
-    """A member of the bureau, signed in."""
-    yield from signed_in(site, "member", "bureau")
+def test_an_officer_who_is_made_anew_loses_session_password_and_former_duty(
+    site: LocalSite, member: Stranger
+) -> None:
+    made = site.manage("make_officer", "member", "--role", "help-desk", "--password-alone")
+    assert member.visit("/bureau/").path == "/office/sign-in/"
+    assert signing_in(site, username="member", password=PASSWORD).path == "/office/sign-in/"
+    anew = signing_in(site, username="member", password=re.search(r"first sign-in: (\S+)", made)[1])
+    assert anew.visit("/bureau/").response.status_code == 403
 
 
-@pytest.fixture(scope="module")
-def helper(site: VotingSite) -> Iterator[Visitor]:
-    """Somebody of the help desk, signed in."""
-    yield from signed_in(site, "helper", "help-desk")
-
-
-def test_a_password_that_was_printed_is_good_once(site: VotingSite) -> None:
-    printed = new_password(site, "garnier", "bureau")
-    with Visitor(site) as officer, Visitor(site) as thief:
-        first = officer.fill("/office/sign-in/", username="garnier", password=printed)
-        assert "Choose your own" in first.text
-        assert "Election office" in thief.fill("/office/sign-in/", username="garnier", password=printed).text
-        assert "too short" in officer.fill("/office/", new_password1="short", new_password2="short").text
-        assert officer.fill("/office/", new_password1=PASSWORD, new_password2=PASSWORD).url.path == "/bureau/"
-        assert thief.fill("/office/sign-in/", username="garnier", password=PASSWORD).url.path == "/bureau/"
-
-
-def test_an_authenticator_is_asked_for_its_code(site: VotingSite) -> None:
+def test_an_authenticator_is_asked_for_its_code(site: LocalSite) -> None:
     from django_otp.oath import TOTP
 
-    made = command(site, "make_officer", "moreau", "--role", "help-desk").stdout
-    password = re.search(r"first sign-in: (\S+)", made)[1]
+    made = site.manage("make_officer", "moreau", "--role", "help-desk")
+    form = {"username": "moreau", "password": re.search(r"first sign-in: (\S+)", made)[1]}
     (secret,) = parse_qs(urlsplit(re.search(r"otpauth://\S+", made)[0]).query)["secret"]
-    code = TOTP(b32decode(secret)).token()
-    form = {"username": "moreau", "password": password}
-    with Visitor(site) as visitor:
-        for typed in ("", f"{(code + 1) % 10**6:06}"):
-            refused = visitor.fill("/office/sign-in/", **form, code=typed)
-            assert refused.url.path == "/office/sign-in/"
-        time.sleep(2.5)  # the authenticator rests after wrong codes, ever longer
-        code = TOTP(b32decode(secret)).token()
-        assert visitor.fill("/office/sign-in/", **form, code=f"{code:06}").url.path == "/office/"
+    key = b32decode(secret)
+    near = {TOTP(key, drift=drift).token() for drift in range(-1, 3)}
+    for typed in ("", f"{min(set(range(5)) - near):06}"):
+        assert signing_in(site, **form, code=typed).path == "/office/sign-in/"
+        site.clock.shift(5)  # the authenticator rests after wrong codes, ever longer
+    assert signing_in(site, **form, code=f"{TOTP(key).token():06}").path == "/office/"
 
 
 def test_voters_and_officers_stay_apart(
-    site: VotingSite, member: Visitor, helper: Visitor, tmp_path: Path
+    site: LocalSite, member: Stranger, helper: Stranger, tmp_path: Path
 ) -> None:
-    assert "is a voter" in command(site, "make_officer", "1001", "--role", "bureau").stderr
+    with pytest.raises(CommandError, match="is a voter"):
+        site.manage("make_officer", "1001", "--role", "bureau")
     voters = tmp_path / "voters.csv"
     voters.write_text(f"{VOTERS}member,MEMB4P9T,56789,A Voter,,voter@example.org,,csn\n", encoding="utf-8")
-    assert "member is an officer" in command(site, "load_accounts", str(voters)).stderr
-    assert helper.get("/help-desk/").url.path == "/help-desk/"
-    assert member.get("/bureau/").url.path == "/bureau/"
-    assert helper.get("/bureau/").status_code == member.get("/help-desk/").status_code == 403
-    api = re.search(r'"api": "([^"]+)"', member.get("/proof/").text)[1]
-    assert member.get(f"{api}/turnout").status_code == 200
-    assert helper.get(f"{api}/turnout").status_code == 403
-    assert member.get(f"{api}/voter").status_code == helper.get(f"{api}/voter").status_code == 401
+    with pytest.raises(CommandError, match="member is an officer"):
+        site.manage("load_accounts", voters)
+    assert (helper.path, member.path) == ("/help-desk/", "/bureau/")
+    assert helper.http.get("/bureau/").status_code == member.http.get("/help-desk/").status_code == 403
+    assert member.post("/help-desk/identifiers/", account="1", deed="stopped").status_code == 403
+    api, anna = f"/vote/{site.place}/v1", signed_in(site, PEOPLE["anna"])
+    assert [one.http.get(f"{api}/turnout").status_code for one in (member, helper, anna)] == [200, 403, 403]
+    assert [one.http.get(f"{api}/voter").status_code for one in (member, helper, anna)] == [401, 401, 200]
+    assert "You are not on the roll" in member.visit("/scrutins/").text  # a voter of this name is
+    for path in ("/office/", "/bureau/", "/help-desk/", "/help-desk/identifiers/"):
+        assert anna.visit(path).path == "/office/sign-in/"
 
 
-def test_neighbours_of_the_same_domain_plant_no_cookie(site: VotingSite) -> None:
+def test_neighbours_of_the_same_domain_plant_no_cookie(site: LocalSite) -> None:
     """Browsers take cookies with this prefix from the very host alone, by TLS."""
-    ask = (
-        "from django.contrib.auth.models import User; from django.test import Client; "
-        "voter = Client(headers={'host': 'localhost'}); voter.force_login(User.objects.get(username='1001')); "
-        "voter.get('/sign-in/', secure=True); print(voter.cookies.output())"
-    )
-    cookies = command(site, "shell", "--command", ask).stdout
-    assert re.findall(r"Set-Cookie: (\S+?)=", cookies) == ["__Host-csrftoken", "__Host-sessionid"]
+    cookies = "\n".join(signed_in(site, PEOPLE["anna"]).http.get("/sign-in/").headers.get_list("Set-Cookie"))
+    assert re.findall(r"(?m)^(\S+?)=", cookies) == ["__Host-csrftoken", "__Host-sessionid"]
     assert cookies.count("Path=/;") == cookies.count("Secure") == 2
     assert "Domain" not in cookies
 
 
-def test_the_help_desk_finds_codes_without_names_and_keeps_none(site: VotingSite, helper: Visitor) -> None:
-    code = cast(site.folder / "election", "1002", "cspm-2").code
-    found = helper.fill("/help-desk/", short_code=code.lower()).text
+def test_the_help_desk_finds_codes_without_names_and_keeps_none(
+    start_site: Callable[..., LocalSite], caplog: pytest.LogCaptureFixture
+) -> None:
+    site = start_site("voted")
+    helper, code = officer(site, "helper"), receipt_in(site.folder, "kept").code
+    found = helper.fill(short_code=code.lower()).press("Search").response.text
     assert "A ballot with this tracking code is in the ballot box" in found
-    assert "Perrin" not in found
-    assert "mistyped" in helper.fill("/help-desk/", short_code=changed(code, -1)).text
-    kept = [path.read_bytes() for path in (site.said, *site.folder.glob("site.db*"))]
+    assert "Lemaire" not in found
+    assert "mistyped" in helper.fill(short_code=changed(code, -1)).press("Search").text
+    lost = receipt_in(site.folder, "lost").code
+    assert "No published ballot has this tracking code" in helper.fill(short_code=lost).press("Search").text
+    kept = [caplog.text.encode(), *(path.read_bytes() for path in site.folder.glob("site.db*"))]
     assert not any(code.encode() in data.upper() for data in kept)
 
 
 def test_an_identifier_is_sent_again_to_the_address_that_is_known(
-    site: VotingSite, member: Visitor, helper: Visitor
+    site: LocalSite, member: Stranger, helper: Stranger
 ) -> None:
-    assert "No voter has this number" in helper.fill("/help-desk/identifiers/", number="34568").text
-    page = helper.fill("/help-desk/identifiers/", number="75/34567").text
-    account = re.search(r'name="account" value="(\d+)"', page)[1]
-    since = site.now()
-    answer = helper.fill("/help-desk/identifiers/", account=account).text
-    assert "LINA8R3W" in site.wait_for(r"To: lina@example.org(.+?)\n---", since)
-    noted = member.get("/bureau/").text
+    helper.follow("Voters’ accounts")
+    assert "No voter has this number" in helper.fill(number="34568").press("Find the voter").text
+    page = helper.fill(number="75/34567").press("Find the voter").response.text
+    answer = helper.press("Resend the identifier").response.text
+    (sent,) = site.mails_to("lina@example.org")
+    assert "LINA8R3W" in sent.body
+    noted = member.visit("/bureau/").response.text
     assert "Lina Garcia, identifier sent again (helper)" in noted
     assert "Help desk actions on accounts" in noted
     assert "LINA8R3W" not in page + answer + noted
 
 
-def test_what_is_missing_is_named_in_one_line(site: VotingSite, tmp_path: Path) -> None:
-    without = command(site, "check", SEND_TEXT="")
-    assert re.fullmatch(r"The setting SEND_TEXT is missing: .*\n", without.stderr)
+def test_an_identifier_that_could_not_be_sent_is_not_logged_as_sent(
+    member: Stranger, helper: Stranger, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(EmailMessage, "send", Mock(side_effect=ConnectionRefusedError))
+    helper.follow("Voters’ accounts").fill(number="34567").press("Find the voter")
+    assert "could not be sent to Lina Garcia" in helper.press("Resend the identifier").text
+    assert "Lina Garcia" not in member.visit("/bureau/").text
+
+
+def test_a_missing_setting_is_named_in_one_line(tmp_path: Path) -> None:
+    without = site_environment(tmp_path, SEND_TEXT="")
+    with pytest.raises(SystemExit, match=r"^The setting SEND_TEXT is missing: .*\Z"), configured(without):
+        pass
+
+
+def test_a_missing_column_is_named(site: LocalSite, tmp_path: Path) -> None:
     roll = tmp_path / "voters.csv"
     roll.write_text("voter_id,name,contests\n1001,Ada Martin,csn\n", encoding="utf-8")
-    wrong = command(site, "load_accounts", str(roll))
-    assert "has no column identifier / identifiant. Nothing was loaded." in wrong.stderr
+    with pytest.raises(
+        CommandError, match=re.escape("has no column identifier / identifiant. Nothing was loaded.")
+    ):
+        site.manage("load_accounts", roll)
     assert (site.folder / "site.db").stat().st_mode & 0o077 == 0
 
 
-def test_letters_are_made_from_a_file_that_nobody_else_reads(site: VotingSite, tmp_path: Path) -> None:
+def test_letters_are_made_from_a_file_that_nobody_else_reads(site: LocalSite, tmp_path: Path) -> None:
     file = tmp_path / "letters.csv"
-    assert command(site, "mail_merge", str(file)).returncode == 0
+    site.manage("mail_merge", file)
     assert file.stat().st_mode & 0o777 == 0o600
     with file.open(encoding="utf-8", newline="") as lines:
         rows = {row["name"]: row["identifier"] for row in csv.DictReader(lines)}
-    assert len(rows) == 4 + len(CROWD)
-    assert rows["Anna Lemaire"] == "ANNA7K2M"
+    assert rows == {one["name"]: one["identifier"] for one in PEOPLE.values()}
 
 
-@pytest.fixture(scope="module")
-def kiosk(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
-    with voting_site(tmp_path_factory.mktemp("site") / "kiosk", KIOSK="1") as served:
-        yield served
+def test_a_kiosk_offers_nothing_that_would_remember_a_voter(start_site: Callable[..., LocalSite]) -> None:
+    lina = signed_in(start_site("voted", KIOSK="1", OPENID="https://id.example.org"), PEOPLE["lina"])
+    assert "Passkeys" not in lina.visit("/profile/").text
+    for path in ("/sign-in/openid/", "/sign-in/passkey/options/", "/profile/passkeys/options/"):
+        assert lina.post(path).status_code == 404
+    assert "Download" not in lina.visit("/scrutins/").text
+    assert lina.page.body["data-session"] == "120"
+    assert lina.press("I have finished").path == "/"
+    assert lina.response.history[0].headers["Clear-Site-Data"] == '"cache", "cookies", "storage"'
+    assert not lina.is_signed_in()
+    assert lina.visit("/sign-in/").press("Start again").path == "/"
 
 
-def test_nothing_stays_at_a_kiosk(kiosk: VotingSite, browser: Browser) -> None:
+@pytest.fixture
+def kiosk(serve_site: Callable[..., LocalSite]) -> LocalSite:
+    return serve_site(KIOSK="1")
+
+
+@pytest.mark.e2e
+def test_nothing_stays_at_a_kiosk(kiosk: LocalSite, browser: Browser) -> None:
     with browser.new_context(locale="en-GB") as context:
         person = Person(context, kiosk, "lina", "en")
         page = person.page
@@ -189,7 +226,8 @@ def test_nothing_stays_at_a_kiosk(kiosk: VotingSite, browser: Browser) -> None:
         expect(page).to_have_url(f"{kiosk.url}/")
 
 
-def test_a_late_acknowledgement_stays_its_time_at_a_kiosk(kiosk: VotingSite, browser: Browser) -> None:
+@pytest.mark.e2e
+def test_a_late_acknowledgement_stays_its_time_at_a_kiosk(kiosk: LocalSite, browser: Browser) -> None:
     anna = Person(browser.new_context(locale="en-GB"), kiosk, "anna", "en")
     page, held = anna.page, []
     page.clock.install()
@@ -198,24 +236,25 @@ def test_a_late_acknowledgement_stays_its_time_at_a_kiosk(kiosk: VotingSite, bro
     anna.choose("blank")
     page.context.route("**/v1/ballot", held.append)
     anna.click("Confirm my vote")
-    wait_until(lambda: page.wait_for_timeout(50) or held, "the ballot")
+    anna.wait_for(lambda: held)
     answer = held[0].fetch()
     with page.expect_response("**/sign-out/"):
         page.clock.fast_forward(125_000)
     held[0].fulfill(response=answer)
     anna.heading("You have voted!")
-    page.clock.fast_forward(60_000)
-    page.wait_for_timeout(500)  # a page that leaves would be gone
+    anna.stays_for(60)
     anna.heading("You have voted!")
     assert anna.identity["name"] not in anna.text("body")
     page.clock.fast_forward(65_000)
     expect(page).to_have_url(f"{kiosk.url}/")
 
 
-def test_lists_have_a_profession_de_foi(site: VotingSite) -> None:
-    with Visitor(site) as visitor:
-        contest = re.search(rf'href="(/lists/\w+/{CONTEST}/)"', visitor.get("/lists/").text)[1]
-        addresses = re.findall(r'href="(/professions/[^"]+)"', visitor.get(contest).text)
-        assert len(addresses) == 5
-        page = pypdfium2.PdfDocument(visitor.get(addresses[0]).content)[0]
-        assert "Profession de foi – démonstration" in page.get_textpage().get_text_range()
+def test_lists_have_a_profession_de_foi(site: LocalSite) -> None:
+    http = Stranger(site).http
+    contest = re.search(r'href="(/lists/\w+/cspm-1/)"', http.get("/lists/").text)[1]
+    addresses = re.findall(r'href="(/professions/[^"]+)"', http.get(contest).text)
+    assert len(addresses) == 5
+    page = pypdfium2.PdfDocument(http.get(addresses[0]).content)[0]
+    assert "Profession de foi – démonstration" in page.get_textpage().get_text_range()
+    (site.election / "record" / "professions" / "unsealed.pdf").write_bytes(b"%PDF")
+    assert http.get(f"/professions/{site.place}/unsealed.pdf").status_code == 404

@@ -3,13 +3,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 import pytest
 from playwright.sync_api import Browser, BrowserContext, expect
 
 from evote.box import BallotBox
-from support.browsing import LARGE, Person, VotingSite, voting_site
+from support.browsing import LARGE, Person
+from support.local_site import LocalSite
+
+pytestmark = pytest.mark.e2e
 
 LATER_THAN_THE_OLDEST = """
 const later = {
@@ -58,14 +59,8 @@ def lacking(browser: Browser, script: str) -> BrowserContext:
     return context
 
 
-@pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
-    with voting_site(tmp_path_factory.mktemp("site") / "open") as served:
-        yield served
-
-
-def test_the_oldest_browsers_show_the_acknowledgement(site: VotingSite, browser: Browser) -> None:
-    anna = Person(lacking(browser, LATER_THAN_THE_OLDEST), site, "anna", "en")
+def test_the_oldest_browsers_show_the_acknowledgement(served: LocalSite, browser: Browser) -> None:
+    anna = Person(lacking(browser, LATER_THAN_THE_OLDEST), served, "anna", "en")
     anna.sign_in()
     anna.click("Vote")
     with pytest.raises(Exception, match="not a valid selector"):
@@ -84,28 +79,28 @@ def test_the_oldest_browsers_show_the_acknowledgement(site: VotingSite, browser:
     "missing",
     [
         "globalThis.Worker",
-        pytest.param("globalThis.DOMParser", marks=pytest.mark.exhaustive),
-        pytest.param("SubtleCrypto.prototype.digest", marks=pytest.mark.exhaustive),
+        "globalThis.DOMParser",
+        "SubtleCrypto.prototype.digest",
     ],
 )
 def test_who_could_get_no_acknowledgement_is_told_before_the_vote(
-    site: VotingSite, browser: Browser, missing: str
+    served: LocalSite, browser: Browser, missing: str
 ) -> None:
-    hugo = Person(lacking(browser, f"delete {missing}"), site, "hugo", "en")
+    hugo = Person(lacking(browser, f"delete {missing}"), served, "hugo", "en")
     hugo.sign_in()
     hugo.click("Vote")
     hugo.reads("The voting program does not run here, and nothing was sent.")
     expect(hugo.page.locator("#choice")).to_be_hidden()
-    with BallotBox.open(site.folder / "election") as box:
+    with BallotBox.open(served.folder / "election") as box:
         assert "voted" not in box.status(hugo.identity["voter"]).values()
 
 
-def test_who_has_a_browser_that_cannot_read_the_program_is_told(site: VotingSite, browser: Browser) -> None:
+def test_who_has_a_browser_that_cannot_read_the_program_is_told(served: LocalSite, browser: Browser) -> None:
     context = browser.new_context(**LARGE)
     context.route(
         "**/static/site/vote.js", lambda route: route.fulfill(body="let let", content_type="text/javascript")
     )
-    lina = Person(context, site, "lina", "en")
+    lina = Person(context, served, "lina", "en")
     lina.sign_in()
     lina.click("Vote")
     lina.reads("If this message stays, reload the page")

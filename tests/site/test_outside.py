@@ -6,11 +6,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
-from threading import Event
+from threading import Event, Semaphore
+from types import SimpleNamespace
 
 import pytest
 
-from support.postgres import wait_until
+from support.waiting import DEADLINE
 from voting_site.accounts import outside
 from voting_site.accounts.outside import Outside
 from voting_site.postgresql import database_of
@@ -24,36 +25,58 @@ def answer() -> Iterator[Event]:
     event.set()
 
 
+@pytest.fixture
+def clock(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
+    """The module's clock, which shows `now`."""
+    stopped = SimpleNamespace(now=0.0, monotonic=lambda: stopped.now)
+    monkeypatch.setattr(outside, "time", stopped)
+    return stopped
+
+
 @pytest.mark.parametrize("healthy", [True, False])
 def test_a_call_too_many_waits_unless_the_others_are_slow(
-    monkeypatch: pytest.MonkeyPatch, answer: Event, healthy: bool
+    monkeypatch: pytest.MonkeyPatch, clock: SimpleNamespace, answer: Event, healthy: bool
 ) -> None:
-    monkeypatch.setattr(outside, "BRIEFLY", 600 if healthy else 0)
-    service, begun = Outside(at_once=1, seconds=60), Event()
+    service, begun, queued, patience = Outside(at_once=1, seconds=DEADLINE), Event(), Event(), []
+    wait_for = service._turns.wait_for
+
+    def queue(has_turn: object, seconds: float) -> bool:
+        patience.append(seconds)
+        queued.set()
+        return wait_for(has_turn, DEADLINE if seconds > 0 else 0)
+
     with ThreadPoolExecutor(2) as hands:
         hands.submit(service.ask, lambda: begun.set() or answer.wait())
         begun.wait()
+        monkeypatch.setattr(service._turns, "wait_for", queue)
+        clock.now = 1.5 if healthy else 2
         second = hands.submit(service.ask, int)
-        early = wait([second], 0.1 if healthy else 60).done
+        queued.wait()
+        early = wait([second], 0 if healthy else DEADLINE).done
         answer.set()
+    assert patience == [0.5 if healthy else 0]
     assert bool(early) != healthy
     assert (second.exception() is None) == healthy
 
 
 def test_calls_that_never_return_stay_few_and_the_service_comes_back(
-    monkeypatch: pytest.MonkeyPatch, answer: Event
+    clock: SimpleNamespace, answer: Event
 ) -> None:
-    monkeypatch.setattr(outside, "REST", 600)
-    service, made = Outside(at_once=40, seconds=0.001), []
+    service, made = Outside(at_once=40, seconds=0), Semaphore(0)
+    assert not service.silent
     for _ in range(100):
         with pytest.raises(TimeoutError):
-            service.ask(lambda: made.append(1) or answer.wait())
-    wait_until(lambda: len(made) >= 40, "the calls")
-    assert len(made) == 40
-    monkeypatch.setattr(outside, "REST", 0)
-    monkeypatch.setattr(service, "_seconds", 60)
+            service.ask(lambda: made.release() or answer.wait())
+    assert all(made.acquire(timeout=DEADLINE) for _ in range(40))
+    assert not made.acquire(blocking=False)
+    service._seconds, clock.now = DEADLINE, 29.9
+    assert service.silent
+    with pytest.raises(TimeoutError):
+        service.ask(int, "0")
+    clock.now = 30
+    assert not service.silent
     assert service.ask(int, "1") == 1
-    monkeypatch.setattr(outside, "REST", 600)
+    clock.now = 0  # an answer has ended the rest
     assert service.ask(int, "2") == 2
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The voting site's pages for everybody: hours, sessions, receipts, and life without JavaScript."""
+"""The voting site's pages in a browser: hours, sessions, receipts, and life without JavaScript."""
 
 from __future__ import annotations
 
@@ -7,11 +7,9 @@ import base64
 import json
 import re
 import sqlite3
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from contextlib import closing
 from datetime import UTC, datetime, timedelta
-from functools import partial
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
@@ -20,30 +18,26 @@ import pytest
 from playwright.sync_api import Browser, Route, expect
 
 from evote.box import BallotBox
-from evote.manifest import Draft
 from evote.record.reference import Reference
-from support.browsing import LARGE, PHONE, Person, VotingSite, keeping, voting_site
-from support.postgres import wait_until
-from voting_site import demo
+from support.browsing import LARGE, PHONE, Person, keeping
+from support.local_site import LocalSite
+from support.site_stages import (
+    CLOSES,
+    DAY_BEFORE,
+)
+
+pytestmark = pytest.mark.e2e
 
 SESSION = 300
 
 
-@pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
-    with voting_site(tmp_path_factory.mktemp("site") / "open") as served:
-        yield served
-
-
-@pytest.fixture(scope="module")
-def sealed_site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
+@pytest.fixture
+def sealed_site(serve_site: Callable[..., LocalSite]) -> LocalSite:
     """Serve an election that opens tomorrow, and sign people out sooner than others."""
-    folder = tmp_path_factory.mktemp("site") / "sealed"
-    with voting_site(folder, opens_in=86400, SESSION_SECONDS=str(SESSION)) as served:
-        yield served
+    return serve_site("sealed", SESSION_SECONDS=str(SESSION))
 
 
-def test_before_the_opening_the_minutes_are_counted(sealed_site: VotingSite, browser: Browser) -> None:
+def test_before_the_opening_the_minutes_are_counted(sealed_site: LocalSite, browser: Browser) -> None:
     anna = Person(browser.new_context(**PHONE), sealed_site, "anna", "fr")
     anna.page.clock.install()
     anna.visit()
@@ -57,16 +51,16 @@ def test_before_the_opening_the_minutes_are_counted(sealed_site: VotingSite, bro
     anna.page.clock.fast_forward(86400_000)
     with anna.page.expect_navigation():
         anna.page.clock.fast_forward(31_000)
-    anna.page.wait_for_timeout(1000)
+    anna.stays_for(31)
     assert [one.url for one in anna.sent if one.is_navigation_request()] == [f"{sealed_site.url}/"]
     anna.sign_in()
     assert anna.page.get_by_role("link", name=re.compile("^Voter –")).count() == 0
 
 
-def test_hours_are_those_of_the_server_and_of_the_reader(sealed_site: VotingSite, browser: Browser) -> None:
+def test_hours_are_those_of_the_server_and_of_the_reader(sealed_site: LocalSite, browser: Browser) -> None:
     abroad = browser.new_context(**LARGE, timezone_id="America/Guadeloupe")
     hugo = Person(abroad, sealed_site, "hugo", "en")
-    hugo.page.clock.install(time=datetime.now(UTC) - timedelta(hours=3))  # a device that is slow
+    hugo.page.clock.install(time=DAY_BEFORE - 3 * 3600)  # a device that is slow
     hugo.visit()
     expect(hugo.page.locator(".countdown")).to_have_text(re.compile(r"0 days\s+23 hours|1 day\s+0 hours"))
     with BallotBox.open(sealed_site.folder / "election") as box:
@@ -83,28 +77,15 @@ def test_hours_are_those_of_the_server_and_of_the_reader(sealed_site: VotingSite
     expect(anna.page.locator("footer p")).to_contain_text("00, de 9 h à 18 h (heure de Paris)")
 
 
-def public_draft(make: Callable[..., Draft], *given: object) -> Draft:
-    """Make a draft whose log everybody may read while the vote is open."""
-    draft = make(*given)
-    publication = draft.publication.model_copy(update={"audience": "public"})
-    return draft.model_copy(update={"publication": publication})
-
-
-@pytest.fixture(scope="module")
-def late_site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
+@pytest.fixture
+def late_site(serve_site: Callable[..., LocalSite]) -> LocalSite:
     """Serve an election whose hour of closing has just passed; who was connected has twenty minutes."""
-    folder = tmp_path_factory.mktemp("site") / "late"
-    with pytest.MonkeyPatch.context() as patch:
-        draft = partial(public_draft, demo.demonstration)
-        patch.setattr(demo, "demonstration", draft)
-        patch.setattr(demo.BallotBox, "open", partial(demo.BallotBox.open, clock=lambda: time.time() - 300))
-        demo.make_election(folder / "election", "toy-512", opens_in=-3660)
-    (folder / "voters.csv").write_text(demo.VOTERS, encoding="utf-8")
-    with voting_site(folder) as served:
-        yield served
+    started = serve_site("public-log")
+    started.clock.move_to(CLOSES + 60)
+    return started
 
 
-def test_after_the_hour_only_who_was_connected_votes(late_site: VotingSite, browser: Browser) -> None:
+def test_after_the_hour_only_who_was_connected_votes(late_site: LocalSite, browser: Browser) -> None:
     hugo = Person(browser.new_context(**LARGE), late_site, "hugo", "en")
     with BallotBox.open(late_site.folder / "election") as box:
         closes = box.public.timetable.closes
@@ -126,10 +107,10 @@ def test_after_the_hour_only_who_was_connected_votes(late_site: VotingSite, brow
 
     two_days = timedelta(days=2)  # by which this device is ahead
     ahead = Person(browser.new_context(**LARGE), late_site, "hugo", "en")
-    ahead.page.clock.install(time=datetime.now(UTC) + two_days)
+    ahead.page.clock.install(time=CLOSES + 60 + two_days.total_seconds())
 
     def set_clock(route: Route) -> None:
-        set_it = f"const right = Date.now; Date.now = () => right() + {1000 * two_days.total_seconds()};\n"
+        set_it = f"Date.now = () => {1000 * (CLOSES + 60 + two_days.total_seconds())};\n"
         answer = route.fetch()
         route.fulfill(response=answer, body=set_it + answer.text())
 
@@ -141,15 +122,6 @@ def test_after_the_hour_only_who_was_connected_votes(late_site: VotingSite, brow
     assert ahead.page.locator("#verdict .missing").count() == 0
 
 
-def test_who_is_signed_in_shortly_before_the_closing_is_connected(browser: Browser, tmp_path: Path) -> None:
-    with voting_site(tmp_path / "site", SESSION_SECONDS="3600") as served:  # the vote closes within the hour
-        anna = Person(browser.new_context(**LARGE), served, "anna", "en")
-        anna.sign_in()
-        states = anna.states()
-        assert "in progress" in states
-        assert "not voted" not in states
-
-
 def alone(person: Person, seconds: int) -> None:
     """Do nothing for some time."""
     person.page.wait_for_load_state()  # its programs count from then
@@ -158,9 +130,9 @@ def alone(person: Person, seconds: int) -> None:
 
 @pytest.mark.parametrize("device", [PHONE, LARGE], ids=["phone", "large"])
 def test_who_leaves_is_signed_out_wherever_the_page_was_scrolled(
-    site: VotingSite, browser: Browser, device: dict[str, object]
+    served: LocalSite, browser: Browser, device: dict[str, object]
 ) -> None:
-    hugo = Person(browser.new_context(**device | {"locale": "en-GB"}), site, "hugo", "en")
+    hugo = Person(browser.new_context(**device | {"locale": "en-GB"}), served, "hugo", "en")
     hugo.page.clock.install()
     hugo.sign_in()
     hugo.visit("/lists/")
@@ -169,7 +141,7 @@ def test_who_leaves_is_signed_out_wherever_the_page_was_scrolled(
     hugo.page.evaluate("scrollTo(0, 900)")
     alone(hugo, 545)
     hugo.reads("You will be signed out in")  # which moves the page
-    hugo.page.wait_for_timeout(200)
+    hugo.page.screenshot()  # scrolling is reported with the next frame
     alone(hugo, 60)
     hugo.reads("For your safety, the session ended")
     assert hugo.page.locator("#sign-out").count() == 0
@@ -177,8 +149,8 @@ def test_who_leaves_is_signed_out_wherever_the_page_was_scrolled(
     hugo.heading("Sign in")
 
 
-def test_who_is_there_stays_signed_in_and_nobody_else(site: VotingSite, browser: Browser) -> None:
-    anna = Person(browser.new_context(**LARGE), site, "anna", "en")
+def test_who_is_there_stays_signed_in_and_nobody_else(served: LocalSite, browser: Browser) -> None:
+    anna = Person(browser.new_context(**LARGE), served, "anna", "en")
     anna.page.clock.install()
     anna.sign_in()
     for _ in range(3):
@@ -186,46 +158,46 @@ def test_who_is_there_stays_signed_in_and_nobody_else(site: VotingSite, browser:
         anna.click("Stay signed in")
         anna.reads("Hello")
         expect(anna.find("Stay signed in")).to_be_hidden()
-    hugo = Person(anna.page.context, site, "hugo", "en")
+    hugo = Person(anna.page.context, served, "hugo", "en")
     hugo.sign_in()
-    expect(anna.page).to_have_url(f"{site.url}/?left")  # the page named her
+    expect(anna.page).to_have_url(f"{served.url}/?left")  # the page named her
     anna.reads("Someone signed in or out in another tab")
     other = anna.page.context.new_page()
-    other.goto(f"{site.url}/scrutins/")
+    other.goto(f"{served.url}/scrutins/")
     expect(other.get_by_role("link", name=hugo.identity["name"])).to_be_visible()
     other.locator("#sign-out").click()
-    expect(other).to_have_url(f"{site.url}/signed-out/")
-    expect(hugo.page).to_have_url(f"{site.url}/?left")
+    expect(other).to_have_url(f"{served.url}/signed-out/")
+    expect(hugo.page).to_have_url(f"{served.url}/?left")
 
 
 def test_signing_out_on_a_slow_network_is_not_taken_for_another_tab(
-    site: VotingSite, browser: Browser
+    served: LocalSite, browser: Browser
 ) -> None:
     """The answer erases the browser's storage while the page is still there, waiting for the next one."""
-    anna = Person(browser.new_context(**LARGE), site, "anna", "en")
+    anna = Person(browser.new_context(**LARGE), served, "anna", "en")
     anna.sign_in()
     anna.page.wait_for_load_state()
     slow = {"offline": False, "latency": 1500, "downloadThroughput": -1, "uploadThroughput": -1}
     anna.page.context.new_cdp_session(anna.page).send("Network.emulateNetworkConditions", slow)
     with anna.page.expect_navigation(wait_until="commit"):
         anna.click("Sign out")
-    assert anna.page.url == f"{site.url}/signed-out/"
+    assert anna.page.url == f"{served.url}/signed-out/"
 
 
-def test_what_cannot_be_had_again_stays_without_its_voter(site: VotingSite, browser: Browser) -> None:
-    lina = Person(browser.new_context(**LARGE), site, "lina", "en")
+def test_what_cannot_be_had_again_stays_without_its_voter(served: LocalSite, browser: Browser) -> None:
+    lina = Person(browser.new_context(**LARGE), served, "lina", "en")
     lina.page.clock.install()
     lina.sign_in()
     lina.page.evaluate("document.body.dataset.keep = ''")
     with lina.page.expect_response("**/sign-out/"):
         alone(lina, 605)
     expect(lina.page.get_by_text(lina.identity["name"])).to_have_count(0)
-    expect(lina.page).to_have_url(f"{site.url}/scrutins/")
-    lina.page.context.new_page().goto(f"{site.url}/scrutins/")
+    expect(lina.page).to_have_url(f"{served.url}/scrutins/")
+    lina.page.context.new_page().goto(f"{served.url}/scrutins/")
     expect(lina.page.context.pages[1].get_by_role("heading", name="Sign in")).to_be_visible()
     lina.page.evaluate("delete document.body.dataset.keep")
     alone(lina, 605)
-    expect(lina.page).to_have_url(f"{site.url}/signed-out/?idle")
+    expect(lina.page).to_have_url(f"{served.url}/signed-out/?idle")
 
 
 def at_the_recap(person: Person, contest: str) -> None:
@@ -240,7 +212,7 @@ def signed_out_while_sending(person: Person, *, arrives: bool) -> Route:
     held: list[Route] = []
     person.page.context.route("**/v1/ballot", held.append)
     person.click("Confirm my vote")
-    wait_until(lambda: person.page.wait_for_timeout(50) or held, "the ballot")
+    person.wait_for(lambda: held)
     assert not arrives or held[0].fetch().ok
     with person.page.expect_response("**/sign-out/"):
         alone(person, 605)
@@ -249,15 +221,14 @@ def signed_out_while_sending(person: Person, *, arrives: bool) -> Route:
 
 def stays_to_be_read(person: Person, text: str) -> None:
     person.reads(text)
-    alone(person, 400)
-    person.page.wait_for_timeout(500)  # a page that leaves would be gone
+    person.stays_for(400)
     person.reads(text)
     alone(person, 205)
     expect(person.page).to_have_url(f"{person.site.url}/signed-out/?idle")
 
 
-def test_a_refusal_after_the_sign_out_stays_to_be_read(site: VotingSite, browser: Browser) -> None:
-    anna = Person(browser.new_context(**LARGE), site, "anna", "en")
+def test_a_refusal_after_the_sign_out_stays_to_be_read(served: LocalSite, browser: Browser) -> None:
+    anna = Person(browser.new_context(**LARGE), served, "anna", "en")
     at_the_recap(anna, "csn")
     expect(anna.page.locator(".as:visible")).to_have_text(
         "The attendance list will show Anna Lemaire, no. 1001 on the roll. Your choice stays secret."
@@ -268,16 +239,16 @@ def test_a_refusal_after_the_sign_out_stays_to_be_read(site: VotingSite, browser
 
 
 def test_an_acknowledgement_outlasts_sign_outs_a_closed_tab_and_a_print_dialog(
-    site: VotingSite, browser: Browser
+    served: LocalSite, browser: Browser
 ) -> None:
-    hugo = Person(browser.new_context(**LARGE), site, "hugo", "en")
+    hugo = Person(browser.new_context(**LARGE), served, "hugo", "en")
     at_the_recap(hugo, "cd")
     signed_out_while_sending(hugo, arrives=True)
     hugo.page.close()
-    hugo = Person(hugo.page.context, site, "hugo", "en")
+    hugo = Person(hugo.page.context, served, "hugo", "en")
     hugo.sign_in()
     alone(hugo, 605)  # on a page that holds no ballot
-    expect(hugo.page).to_have_url(f"{site.url}/signed-out/?idle")
+    expect(hugo.page).to_have_url(f"{served.url}/signed-out/?idle")
     hugo.sign_in()
     hugo.click("Get my receipt")
     hugo.heading("You have voted!")
@@ -306,13 +277,13 @@ CLIENT = """{
     ],
 )
 def test_the_page_says_what_the_client_found_and_no_more(
-    site: VotingSite, browser: Browser, check: str, text: str
+    served: LocalSite, browser: Browser, check: str, text: str
 ) -> None:
     answers = {
         "place": [{"result": {"voter": "1004", "weight": 64, "rare": True}}],
         "cast": [{"error": {"name": "Refused", "check": check}}],
     }
-    paul = Person(browser.new_context(**LARGE), site, "paul", "en")
+    paul = Person(browser.new_context(**LARGE), served, "paul", "en")
     paul.page.add_init_script(CLIENT % json.dumps(answers))
     at_the_recap(paul, "csn")
     expect(paul.page.locator(".as:visible")).to_have_text(
@@ -325,18 +296,18 @@ def test_the_page_says_what_the_client_found_and_no_more(
 
 
 def test_a_scanned_reference_is_not_in_the_history_that_the_browser_shows(
-    site: VotingSite, browser: Browser, tmp_path: Path
+    served: LocalSite, browser: Browser, tmp_path: Path
 ) -> None:
     reference = Reference(b"keyi", b"election", 0, b"l" * 32, 1_700_000_000, b"s" * 64)
     device = keeping(browser, tmp_path, **PHONE)
-    anna = Person(device, site, "anna", "fr")
+    anna = Person(device, served, "anna", "fr")
     anna.visit(f"/r#{reference}")
     anna.reads("This reference is incomplete")
-    expect(anna.page).to_have_url(f"{site.url}/r")
+    expect(anna.page).to_have_url(f"{served.url}/r")
     device.close()
     with closing(sqlite3.connect(tmp_path / "Default" / "History")) as history:
         shown = {address for (address,) in history.execute("SELECT url FROM urls WHERE NOT hidden")}
-    assert shown == {f"{site.url}/r"}
+    assert shown == {f"{served.url}/r"}
 
 
 def printed(voter: Person) -> str:
@@ -348,9 +319,9 @@ def printed(voter: Person) -> str:
 
 
 def test_a_receipt_on_paper_or_in_a_file_names_neither_voter_nor_minute(
-    site: VotingSite, browser: Browser
+    served: LocalSite, browser: Browser
 ) -> None:
-    paul = Person(browser.new_context(**LARGE), site, "paul", "en")
+    paul = Person(browser.new_context(**LARGE), served, "paul", "en")
     paul.sign_in()
     paul.click("Vote")
     paul.choose("blank")
@@ -363,7 +334,7 @@ def test_a_receipt_on_paper_or_in_a_file_names_neither_voter_nor_minute(
     with paul.page.expect_download() as saved:
         paul.click("Save my receipt")
     file = saved.value.path().read_text()
-    for text in (one.replace(site.url, "") for one in (file, printed(paul))):
+    for text in (one.replace(served.url, "") for one in (file, printed(paul))):
         assert reference in "".join(text.split())
         for own in ("Paul", "Besson", "1004", "example.org", ":"):
             assert own not in text
@@ -376,14 +347,14 @@ def test_a_receipt_on_paper_or_in_a_file_names_neither_voter_nor_minute(
         paul.page.evaluate("given => import('/static/site/receipt.js').then(one => one.draw(given))", given)
         assert hyphens in "".join(printed(paul).split())
     paul.visit("/proof/")
-    for pasted in (file, f"{site.url}/r#{reference}"):
+    for pasted in (file, f"{served.url}/r#{reference}"):
         paul.write("Tracking code or ballot reference", pasted)
         paul.follow("#check button:enabled")
         paul.reads("The signature is valid: the ballot is unaltered.")
 
 
-def test_without_javascript_it_is_explained(site: VotingSite, browser: Browser) -> None:
-    lina = Person(browser.new_context(**LARGE, java_script_enabled=False), site, "anna", "en")
+def test_without_javascript_it_is_explained(served: LocalSite, browser: Browser) -> None:
+    lina = Person(browser.new_context(**LARGE, java_script_enabled=False), served, "anna", "en")
     lina.visit("/proof/")
     expect(lina.page.locator("noscript p").filter(visible=True)).to_have_text(
         lina.word("Your device does the checking")
@@ -396,14 +367,13 @@ def test_without_javascript_it_is_explained(site: VotingSite, browser: Browser) 
     expect(lina.page.locator("noscript p").filter(visible=True)).to_have_text(
         lina.word("Your ballot is encrypted on this device, so")
     )
-    with closing(sqlite3.connect(site.folder / "site.db")) as database, database:
-        database.execute("UPDATE django_session SET expire_date = datetime(expire_date, ?)", ["-600 seconds"])
+    served.clock.shift(600)
     lina.visit("/scrutins/")  # the server forgets by itself
     lina.heading("Sign in")
 
 
-def test_hours_are_right_on_the_night_that_clocks_change(site: VotingSite, browser: Browser) -> None:
-    reader = Person(browser.new_context(**LARGE, timezone_id="Europe/Paris"), site, "anna", "en")
+def test_hours_are_right_on_the_night_that_clocks_change(served: LocalSite, browser: Browser) -> None:
+    reader = Person(browser.new_context(**LARGE, timezone_id="Europe/Paris"), served, "anna", "en")
     reader.visit("/")
     told = "return import('/static/site/time.js').then((time) => time.written(new Date(arguments[0])))"
     assert reader.run(told, "2024-03-31T00:59Z") == "Sunday 31\u00a0March 2024 at 01:59 (Paris time)"

@@ -1,18 +1,20 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Passkeys, made and used by Chromium's virtual authenticator; and signing out on every device."""
+"""Passkeys, made and used by a software authenticator and by Chromium's virtual one; and signing out on every device."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
-from urllib.parse import parse_qs
+from dataclasses import replace
 
 import pytest
-from playwright.sync_api import Browser, Route, expect
+from playwright.sync_api import Browser, expect
 
-from support.browsing import LARGE, PEOPLE, Person, VotingSite, voting_site
-from support.stranger import Stranger
+from support.authenticator import Authenticator
+from support.browsing import LARGE, PEOPLE, Person
+from support.local_site import LocalSite
+from support.stranger import Stranger, signed_in
 
+ANNA, HUGO = PEOPLE["anna"], PEOPLE["hugo"]
 AUTHENTICATOR = {
     "protocol": "ctap2",
     "transport": "internal",
@@ -22,16 +24,122 @@ AUTHENTICATOR = {
 }
 
 
-@pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingSite]:
-    with voting_site(tmp_path_factory.mktemp("site") / "open") as served:
-        yield served
+def add(owner: Stranger, device: Authenticator) -> bool:
+    options = owner.visit("/profile/").post("/profile/passkeys/options/").json()
+    return (
+        "Your passkey has been added."
+        in owner.fill(credential=device.create(options)).press("Add a passkey").text
+    )
+
+
+def answered(user: Stranger, device: Authenticator) -> str:
+    return device.get(user.visit("/sign-in/").post("/sign-in/passkey/options/").json())
+
+
+def accepted(user: Stranger, credential: str) -> bool:
+    user.visit("/sign-in/").fill(credential=credential).press("Use my passkey")
+    assert ("This passkey was not accepted" in user.text) != (user.path == "/sign-in/openid/number/")
+    return user.path == "/sign-in/openid/number/"
+
+
+def works(site: LocalSite, device: Authenticator) -> bool:
+    user = Stranger(site)
+    return accepted(user, answered(user, device))
+
+
+@pytest.fixture
+def device(site: LocalSite) -> Authenticator:
+    """One with a passkey of Anna's."""
+    made = Authenticator(site.url)
+    assert add(signed_in(site, ANNA), made)
+    return made
+
+
+def test_a_passkey_and_its_owners_number_sign_in_until_it_is_removed(
+    site: LocalSite, device: Authenticator
+) -> None:
+    assert "A passkey was added to your voting account" in site.texts_to(ANNA["phone"])[-1]
+    anna = Stranger(site)
+    assert accepted(anna, answered(anna, device))
+    assert not anna.is_signed_in()
+    assert "This number does not match" in anna.fill(number=HUGO["number"]).press("Sign in").text
+    assert "Hello Anna Lemaire" in anna.fill(number=ANNA["number"]).press("Sign in").text
+    signed_in(site, HUGO).post("/profile/passkeys/remove/")
+    assert "You have 1 passkey." in anna.visit("/profile/").text
+    assert "no longer work" in anna.press("Remove my passkeys").text
+    assert not works(site, device)
+
+
+def test_ending_all_sessions_ends_passkeys_and_codes_too(site: LocalSite, device: Authenticator) -> None:
+    here, elsewhere, hugo, waiting = (
+        signed_in(site, ANNA),
+        signed_in(site, ANNA),
+        signed_in(site, HUGO),
+        Stranger(site),
+    )
+    code = waiting.code_of(ANNA)
+    assert (
+        "Your sessions have ended on every device."
+        in here.visit("/profile/").press("End all my sessions").text
+    )
+    assert [one.is_signed_in() for one in (here, elsewhere, hugo)] == [False, False, True]
+    assert not waiting.enters(code)
+    assert not works(site, device)
+
+
+def test_an_answer_is_good_once_in_its_own_browser_and_unchanged(
+    site: LocalSite, device: Authenticator
+) -> None:
+    device.step = 0  # so that the counter refuses nothing
+    anna, thief = Stranger(site), Stranger(site)
+    first = answered(anna, device)
+    thief.post("/sign-in/passkey/options/")
+    assert not accepted(thief, first)
+    altered = json.loads(answered(anna, device))
+    altered["response"]["signature"] = json.loads(first)["response"]["signature"]
+    assert not accepted(anna, json.dumps(altered))
+    for nonsense in ("", "[]", '{"id": 1}', "[" * 5000):
+        answered(anna, device)
+        assert not accepted(anna, nonsense)
+    assert accepted(anna, last := answered(anna, device))
+    assert not accepted(anna, last)
+
+
+@pytest.mark.parametrize(("seconds", "good"), [(300, True), (301, False)])
+def test_a_challenge_lasts_five_minutes(
+    site: LocalSite, device: Authenticator, seconds: int, good: bool
+) -> None:
+    credential = answered(anna := Stranger(site), device)
+    site.clock.shift(seconds)
+    assert accepted(anna, credential) == good
+
+
+def test_a_device_that_is_locked_unknown_copied_or_on_another_site_is_refused(
+    site: LocalSite, device: Authenticator
+) -> None:
+    assert not works(site, replace(device, unlocked=False))
+    assert not works(site, replace(device, origin="https://other.vote.example.org"))
+    assert not works(site, Authenticator(site.url))
+    copy = replace(device)
+    assert works(site, device)
+    assert not works(site, copy)
+    assert not works(site, replace(device, uses=0, step=0))
+
+
+def test_no_passkey_is_added_that_is_locked_taken_or_the_eleventh(
+    site: LocalSite, device: Authenticator
+) -> None:
+    assert Stranger(site).post("/profile/passkeys/options/").url.path == "/sign-in/"
+    hugo = signed_in(site, HUGO)
+    assert not add(hugo, Authenticator(site.url, unlocked=False))
+    assert not add(hugo, device)
+    assert [add(hugo, Authenticator(site.url)) for _ in range(11)] == [True] * 10 + [False]
 
 
 class Owner(Person):
     """A voter who has added a passkey, and signed out."""
 
-    def __init__(self, browser: Browser, site: VotingSite, name: str) -> None:
+    def __init__(self, browser: Browser, site: LocalSite, name: str) -> None:
         super().__init__(browser.new_context(**LARGE), site, name, "en")
         self._tools = self.page.context.new_cdp_session(self.page)
         self._tools.send("WebAuthn.enable")
@@ -58,10 +166,11 @@ class Owner(Person):
         self.click("Sign in")
 
 
+@pytest.mark.e2e
 def test_a_passkey_signs_in_its_owner_until_they_sign_out_everywhere(
-    site: VotingSite, browser: Browser
+    served: LocalSite, browser: Browser
 ) -> None:
-    anna, elsewhere = Owner(browser, site, "anna"), Stranger(site)
+    anna, elsewhere = Owner(browser, served, "anna"), Stranger(served)
     assert elsewhere.enters(elsewhere.code_of(PEOPLE["anna"]))
     anna.use_passkey()
     anna.complete(PEOPLE["hugo"]["number"])
@@ -79,48 +188,11 @@ def test_a_passkey_signs_in_its_owner_until_they_sign_out_everywhere(
     anna.reads("This passkey was not accepted")
 
 
-def test_an_answer_is_good_once_in_its_own_browser_and_unchanged(site: VotingSite, browser: Browser) -> None:
-    hugo, held = Owner(browser, site, "hugo"), list[str]()
-
-    def hold(route: Route) -> None:
-        held.append(parse_qs(route.request.post_data)["credential"][0])
-        route.fulfill(body="<h1>Held</h1>", content_type="text/html")
-
-    def answered() -> str:
-        hugo.use_passkey()
-        expect(hugo.page.locator("h1")).to_have_text("Held")
-        return held[-1]
-
-    def accepted(credential: str) -> bool:
-        sender = Stranger(site)
-        sender.http.cookies.update({one["name"]: one["value"] for one in hugo.page.context.cookies()})
-        return (
-            sender.http.post(
-                "/sign-in/passkey/",
-                data={"credential": credential, "csrfmiddlewaretoken": sender.http.cookies["csrftoken"]},
-                follow_redirects=False,
-            ).headers["Location"]
-            == "/sign-in/openid/number/"
-        )
-
-    hugo.page.route("**/sign-in/passkey/", hold)
-    first, thief = answered(), Stranger(site)
-    thief.post("/sign-in/passkey/options/")
-    assert "was not accepted" in thief.post("/sign-in/passkey/", credential=first).text
-    altered = json.loads(answered())
-    altered["response"]["signature"] = json.loads(first)["response"]["signature"]
-    assert not accepted(json.dumps(altered))
-    for nonsense in ("", "[]", '{"id": 1}', "[" * 5000):
-        answered()
-        assert not accepted(nonsense)
-    assert accepted(answered())
-    assert not accepted(held[-1])
-
-
+@pytest.mark.e2e
 def test_a_device_that_is_not_unlocked_or_is_a_copy_signs_nobody_in(
-    site: VotingSite, browser: Browser
+    served: LocalSite, browser: Browser
 ) -> None:
-    lina = Owner(browser, site, "lina")
+    lina = Owner(browser, served, "lina")
     (copy,) = lina.device("getCredentials")["credentials"]
     lina.device("setResponseOverrideBits", isBadUV=True)
     lina.use_passkey()

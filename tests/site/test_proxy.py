@@ -6,7 +6,6 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
-import time
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -24,7 +23,10 @@ from playwright.sync_api import Browser, expect
 
 from support.browsing import LARGE, Person, VotingSite, keeping, voting_site
 from support.ports import reserved_port
+from support.waiting import DEADLINE, wait_until
 from voting_site.digests import PACKAGE
+
+pytestmark = pytest.mark.e2e
 
 SHIPPED = PACKAGE / "deployment" / "nginx.conf"
 CODE = "/vote/0123456789ab/v1/code/0000-0000-0000"
@@ -64,6 +66,7 @@ def proxy(folder: Path, behind: str) -> Iterator[str]:
     for shipped, here in {
         "server 127.0.0.1:8000": f"server {behind}",
         "server_name vote.example.org": "server_name localhost",
+        "rate=5r/s": "rate=1r/m",  # so that a slow machine reaches the limit too
         "listen 80": f"listen 127.0.0.1:{reserved_port()}",
         "listen 443": f"listen 127.0.0.1:{port}",
         "/etc/ssl/vote.example.org.pem": str(certificate),
@@ -84,11 +87,8 @@ def proxy(folder: Path, behind: str) -> Iterator[str]:
     )
     server = subprocess.Popen([program, "-p", folder, "-c", main, "-e", folder / "main.log"])
     try:
-        for _ in range(200):
-            assert server.poll() is None, (folder / "main.log").read_text()
-            if (folder / "pid").exists():
-                break
-            time.sleep(0.05)
+        wait_until(lambda: server.poll() is not None or (folder / "pid").exists(), "nginx")
+        assert server.poll() is None, (folder / "main.log").read_text()
         yield f"https://localhost:{port}"
     finally:
         server.terminate()
@@ -119,7 +119,9 @@ def echoed(tmp_path: Path) -> Iterator[httpx.Client]:
     with proxy(tmp_path, f"127.0.0.1:{server.server_port}") as address:
         cookies = {"sessionid": "a-voter", "django_language": "fr"}
         headers = {"X-Forwarded-For": "192.0.2.1", "X-Forwarded-Proto": "http"}
-        with httpx.Client(base_url=address, verify=False, cookies=cookies, headers=headers) as client:
+        with httpx.Client(
+            base_url=address, verify=False, cookies=cookies, headers=headers, timeout=DEADLINE
+        ) as client:
             yield client
     server.shutdown()
     server.server_close()

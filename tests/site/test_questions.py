@@ -4,8 +4,7 @@
 from __future__ import annotations
 
 import re
-import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from itertools import product
 from pathlib import Path
 
@@ -16,59 +15,21 @@ from tests.site.test_access import ALWAYS, DEVICES, axe, barriers  # noqa: F401 
 
 from evote.board.record_folder import RecordFolder
 from evote.documents.reading import read_contest
-from evote.manifest import Draft, MostVotesRule, Option, Question
-from evote.manifest.contests import QuestionContest
 from evote.manifest.kinds import KINDS
-from evote.manifest.template import bureau_policy, template_draft
-from evote.trial.electorate import Plan
-from support.browsing import PATIENCE, Person, VotingSite, voting_site
-from voting_site.demo import make, make_from
+from evote.trial.electorate import Plan, cast_all
+from evote.verify.local import local_engine
+from support.browsing import PATIENCE, PEOPLE, Person, voting_site
+from support.every_kind import CHOSEN, COMMITTEE, CONTESTS, CROWD, LIST_B, MARKUP, MEETING, NAMES, PAIRS
+from support.forms import text_of
+from support.local_site import LocalSite
+from support.site_stages import (
+    count,
+)
+from support.stranger import Stranger, signed_in
+from voting_site.demo import make
 
-MARKUP = "<img src=x> & %(chosen)s"
-DRAFTS = [kind(0) for kind in KINDS.values()]
-OWN = QuestionContest.make(
-    id="delegues",
-    title="Délégués",
-    accept_small=True,
-    questions=[
-        Question.make(
-            id="hidden",  # also a property of forms
-            title="Qui ira au congrès ?",
-            options=[Option.make(id=one, name=MARKUP if one == "a" else one.upper()) for one in "abcd"],
-            least=2,
-            most=3,
-            blank=False,
-            result=MostVotesRule.make(seats=2),
-        )
-    ],
-)
-WITHHELD = OWN.replace(id="secret", title="Trop peu de votants", accept_small=False)
-CONTESTS = {one.id: one for one in (*(each for draft in DRAFTS for each in draft.contests), OWN)}
-NAMES, PAIRS = CONTESTS["conseil"].questions[0], CONTESTS["ordre"].questions[0]
-COMMITTEE = CONTESTS["assemblee"].questions[2]
-LIST_B = [one.name for one in CONTESTS["titulaires"].questions[0].options[1].candidates]
-MEETING = "comptes=oui statuts=non comite={} courts=bien vestiaires=passable ecole=blank"
-CHOSEN = {
-    "titulaires": "listes=syndicat-b:1,3",
-    "suppleants": "listes=blank",
-    "conseil": f"membres={','.join(NAMES.ids[1:4])}",
-    "ordre": f"binomes={PAIRS.ids[6]}",
-    "referendum": "horaires=oui teletravail=non mutuelle=blank",
-    "assemblee": MEETING.format("blank"),
-    "delegues": "hidden=a,c",
-}
-"""What the voter of `voting` chooses."""
-OTHERS = {"titulaires": "listes=syndicat-b", "assemblee": MEETING.format(",".join(COMMITTEE.ids[1:]))}
-CROWD = Plan(
-    {f"v{number}": OTHERS | {"secret": "hidden=a,b"} for number in range(3)},
-    absent={f"w{number}": ["secret"] for number in range(3)},
-)
+WINNERS = ["Oui", "Non", *(one.name for one in COMMITTEE.options[1:4]), "Bien", "Passable"]
 ALWAYS_EXAMINED = {"all-struck", "strike-recap", "names", "unanswered", "results"}
-
-
-def all_kinds() -> Draft:
-    contests = (*CONTESTS.values(), WITHHELD)
-    return template_draft("Tous les votes", "toy-512", int(time.time()) - 60, 1, contests, bureau_policy())
 
 
 def box(person: Person, question: str, option: str) -> Locator:
@@ -209,7 +170,7 @@ def reading(person: Person, place: str) -> Iterator[str]:
     for contest in ("titulaires", "assemblee"):
         person.visit(f"/lists/{place}/{contest}/")
         statement = person.find("Election statement").get_attribute("href")
-        assert httpx.get(person.site.url + statement).content.startswith(b"%PDF")
+        assert httpx.get(person.site.url + statement, timeout=PATIENCE).content.startswith(b"%PDF")
         yield f"contest-{contest}"
     person.sign_in()
 
@@ -222,9 +183,7 @@ def results(person: Person, place: str) -> Iterator[str]:
     expect(council.locator(".struck").nth(1).locator("td")).to_have_text(list("13041304"))
     expect(council.locator("caption").nth(1)).to_contain_text(in_language(person, "3,50", "3.50"))
     expect(council.locator(".chamber .seat")).to_have_count(4)
-    expect(meeting.locator(".wins strong")).to_have_text(
-        ["Oui", "Non", *(one.name for one in COMMITTEE.options[1:4]), "Bien", "Passable"]
-    )
+    expect(meeting.locator(".wins strong")).to_have_text(WINNERS)
     person.reads("The oldest candidate goes first.")
     expect(meeting).to_contain_text(in_language(person, "Quorum : 4, atteint", "Quorum: 4, reached"))
     expect(meeting).to_contain_text(in_language(person, "Majorité requise : 3", "Majority required: 3"))
@@ -233,7 +192,10 @@ def results(person: Person, place: str) -> Iterator[str]:
     expect(person.page.locator(f"#secret-{place} .bar")).to_have_count(0)
     person.reads("Too few ballots were cast")
     table = person.find("Figures for the works council").get_attribute("href")
-    assert f"{LIST_B[0]};Syndicat B;Syndicat B;4;3;14;4;3,50" in httpx.get(person.site.url + table).text
+    assert (
+        f"{LIST_B[0]};Syndicat B;Syndicat B;4;3;14;4;3,50"
+        in httpx.get(person.site.url + table, timeout=PATIENCE).text
+    )
     yield "results"
 
 
@@ -254,13 +216,14 @@ def whole_election(person: Person) -> Iterator[str]:
     yield from results(person, place)
 
 
-def somebody(browser: Browser, site: VotingSite, language: str, device: str, size: str) -> Person:
+def somebody(browser: Browser, site: LocalSite, language: str, device: str, size: str) -> Person:
     context = browser.new_context(**DEVICES[device], bypass_csp=True, reduced_motion="reduce")
     person = Person(context, site, "anna", language)
     person.visit(f"/?lang={language}&text={size}")
     return person
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("view", "examined"),
     [
@@ -274,17 +237,56 @@ def somebody(browser: Browser, site: VotingSite, language: str, device: str, siz
 def test_every_kind_is_voted_without_a_barrier_and_counted_as_chosen(
     browser: Browser,
     axe: Path,  # noqa: F811
-    tmp_path: Path,
+    serve_site: Callable[..., LocalSite],
     view: tuple[str, str, str],
     examined: set[str] | None,
 ) -> None:
     """QST-8: the page allows lawful answers only."""
-    make_from(tmp_path / "site", all_kinds(), CROWD)
-    with voting_site(tmp_path / "site") as site:
-        person = somebody(browser, site, *view)
-        states = whole_election(person)
-        found = {state: barriers(person, axe) for state in states if examined is None or state in examined}
+    person = somebody(browser, serve_site("questions"), *view)
+    states = whole_election(person)
+    found = {state: barriers(person, axe) for state in states if examined is None or state in examined}
     assert {state: faults for state, faults in found.items() if faults} == {}
+
+
+def test_each_kind_of_question_has_its_fields_and_its_instruction(
+    start_site: Callable[..., LocalSite],
+) -> None:
+    site = start_site("questions")
+    anna = signed_in(site, PEOPLE["anna"])
+    for contest, question, kind, instruction in (
+        ("titulaires", "listes", "radio", "Choose one list."),
+        ("conseil", "membres", "checkbox", "Tick up to 3 names."),
+        ("ordre", "binomes", "checkbox", "Tick up to 4 pairs."),
+        ("delegues", "hidden", "checkbox", "Tick from 2 to 3 choices."),
+        ("referendum", "horaires", "radio", "Choose one answer."),
+        ("assemblee", "courts", "radio", "Choose one grade."),
+    ):
+        (asked,) = (one for one in CONTESTS[contest].questions if one.id == question)
+        assert instruction in anna.visit(f"/scrutins/{site.place}/{contest}/").text
+        fields = anna.page.select(f"[name=answer-{question}]")
+        assert [one["value"] for one in fields] == [*asked.ids, *["blank"] * asked.blank]
+        assert fields[0]["type"] == kind
+        assert asked.options[0].name in anna.visit(f"/lists/{site.place}/{contest}/").text
+    assert MARKUP in anna.visit(f"/scrutins/{site.place}/delegues/").text
+
+
+def test_results_of_questions_name_winners_and_withhold_small_counts(
+    start_site: Callable[..., LocalSite],
+) -> None:
+    site = start_site("questions")
+    with local_engine(1) as engine:
+        cast_all(site.election, Plan({"1001": CHOSEN}), engine, lambda *_: None)
+    count(site.folder)
+    page = Stranger(site).visit("/results/").page
+    council, meeting, secret = (
+        page.find(id=f"{one}-{site.place}") for one in ("titulaires", "assemblee", "secret")
+    )
+    assert ", ".join(LIST_B[at] for at in (1, 3, 0, 2)) in text_of(council.select_one(".notice"))
+    assert len(council.select(".chamber .seat")) == 4
+    assert "Quorum: 4, reached" in text_of(meeting)
+    assert [text_of(one) for one in meeting.select(".wins strong")] == WINNERS
+    assert "Too few ballots were cast" in text_of(secret)
+    assert not secret.select(".bar")
 
 
 @pytest.mark.exhaustive

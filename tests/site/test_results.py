@@ -3,113 +3,121 @@
 
 from __future__ import annotations
 
+import json
 import re
 import tarfile
-from collections.abc import Iterator
-from dataclasses import dataclass
+from base64 import b64decode
+from collections.abc import Callable
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
 import pypdfium2
 import pytest
 import zxingcpp
+from django.core.management import CommandError
 from playwright.sync_api import Browser, Page, expect
 
+from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.record.reference import Receipt
-from evote.trial.bureau import hold_tally
+from evote.record.attendance_note import AttendanceNote
 from evote.verify import audit_record
-from support import honest_server as office
-from support.browsing import PEOPLE, VotingSite, command, voting_site
-from support.stranger import Stranger
-from support.visitors import CONTEST, Visitor, cast, changed, words
+from support.browsing import PEOPLE
+from support.local_site import LocalSite
+from support.site_stages import (
+    NOW,
+    close,
+    count,
+    receipt_in,
+)
+from support.stranger import Stranger, changed, signed_in
 from voting_site.pages.chamber import chamber
 
 
-@dataclass(frozen=True)
-class Counted:
-    """An election whose record is ended.
-
-    Attributes:
-        site: Its site.
-        kept: Receipt of a ballot that is in the log.
-        lost: Receipt of one that the log lacks: it was cast into a copy of the box.
-        early: The proof page as it was saved during the vote.
-        nothing: The page of results at that time.
-        refused: What `publish_results` said before the count.
-        unpublished: The page of results after the count, before `publish_results`.
-    """
-
-    site: VotingSite
-    kept: Receipt
-    lost: Receipt
-    early: bytes
-    nothing: str
-    refused: str
-    unpublished: str
+def test_no_results_are_shown_or_published_before_the_end_of_the_record(
+    start_site: Callable[..., LocalSite],
+) -> None:
+    site = start_site("voted")
+    assert "once the votes have been counted" in Stranger(site).visit("/results/").text
+    close(site.folder)
+    assert "once the votes have been counted" in Stranger(site).visit("/results/").text
+    with pytest.raises(CommandError, match="The record is not ended"):
+        site.manage("publish_results")
 
 
-@pytest.fixture(scope="module")
-def counted(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Counted]:
-    """An election that is voted on, closed and counted while its site runs."""
-    folder = tmp_path_factory.mktemp("site") / "counted"
-    with voting_site(folder) as site, Visitor(site) as visitor:
-        election = folder / "election"
-        kept = cast(election, "1001")
-        cast(election, "1003", "cspm-3", "cmh-inph-snam")
-        lost = cast(office.copy(election, folder / "copy"), "1002", "csn")
-        early, nothing = visitor.get("/proof/offline.html"), visitor.get("/results/").text
-        with BallotBox.open(election) as box:
-            box.close_vote()
-        refused = command(site, "publish_results")
-        hold_tally(election, workers=1)
-        yield Counted(site, kept, lost, early.content, nothing, refused.stderr, visitor.get("/results/").text)
+def test_results_are_shown_after_the_end_of_the_record(start_site: Callable[..., LocalSite]) -> None:
+    visitor = Stranger(start_site("counted")).visit("/").follow("See the results")
+    page = visitor.response.text
+    first, third = (visitor.text.split(f"CSPM, collège {college} Conseil")[1] for college in (1, 3))
+    assert (
+        "Turnout 100.0% Registered 1 Ballots cast 1 Blank votes 1 Vacant seats 5 Votes for lists: 0" in first
+    )
+    assert re.search(r"CMH – INPH – SNAM-HP 5 seats 1 vote, 100.0% Elected: ([^,]+, ){4}", third)
+    assert 'aria-label="5 seats. CMH – INPH – SNAM-HP (5)"' in page
+    assert all(f'id="{anchor}"' in page for anchor in re.findall('href="#([^"]+)"', page))
+    assert 'record.tar"' not in page
+    assert "Participation 100,0 %" in visitor.follow("Français").text
 
 
-def test_results_are_shown_after_the_end_of_the_record(counted: Counted) -> None:
-    assert "once the votes have been counted" in counted.nothing
-    assert "The record is not ended" in counted.refused
-    with Visitor(counted.site) as visitor:
-        assert 'href="/results/"' in visitor.get("/").text
-        page = visitor.get("/results/").text
-        first, third = (words(page).split(f"CSPM, collège {college} Conseil")[1] for college in (1, 3))
-        assert (
-            "Turnout 100.0% Registered 1 Ballots cast 1 Blank votes 1 Vacant seats 5 Votes for lists: 0"
-            in first
-        )
-        assert re.search(r"CMH – INPH – SNAM-HP 5 seats 1 vote, 100.0% Elected: ([^,]+, ){4}", third)
-        assert 'aria-label="5 seats. CMH – INPH – SNAM-HP (5)"' in page
-        assert all(f'id="{anchor}"' in page for anchor in re.findall('href="#([^"]+)"', page))
-        assert 'record.tar"' not in counted.unpublished
+def test_a_record_that_does_not_verify_is_not_published(start_site: Callable[..., LocalSite]) -> None:
+    site = start_site("counted")
+    statement = min((site.election / "record" / "professions").iterdir())
+    statement.unlink()
+    statement.write_bytes(b"%PDF another")
+    with pytest.raises(CommandError, match="The record is not verified"):
+        site.manage("publish_results")
+    assert not (site.election / "published").exists()
 
 
-def test_minutes_and_record_can_be_downloaded_and_verified(counted: Counted, tmp_path: Path) -> None:
-    made = command(counted.site, "publish_results")
-    assert made.returncode == 0, made.stderr
-    with Visitor(counted.site) as visitor:
-        files = re.findall(r'href="(/published/[^"]+)"', visitor.get("/results/").text)
-        names = {address.rpartition("/")[2]: address for address in files}
-        assert {"minutes-fr.pdf", "results.csv", "record.tar"} <= set(names)
-        minutes = pypdfium2.PdfDocument(visitor.get(names["minutes-fr.pdf"]).content)
-        assert "CSN, Médecine" in minutes[0].get_textpage().get_text_range()
-        (tmp_path / "record.tar").write_bytes(visitor.get(names["record.tar"]).content)
+def test_minutes_and_record_can_be_downloaded_and_verified(
+    start_site: Callable[..., LocalSite], tmp_path: Path
+) -> None:
+    http = Stranger(start_site("published")).http
+    files = re.findall(r'href="(/published/[^"]+)"', http.get("/results/").text)
+    names = {address.rpartition("/")[2]: address for address in files}
+    assert {"minutes-fr.pdf", "results.csv", "record.tar"} <= set(names)
+    minutes = pypdfium2.PdfDocument(http.get(names["minutes-fr.pdf"]).content)
+    assert "CSN, Médecine" in minutes[0].get_textpage().get_text_range()
+    (tmp_path / "record.tar").write_bytes(http.get(names["record.tar"]).content)
     with tarfile.open(tmp_path / "record.tar") as archive:
         archive.extractall(tmp_path, filter="data")
     assert audit_record(tmp_path / "record").verified
 
 
+def test_the_saved_page_has_the_log_only_once_the_vote_is_closed(
+    start_site: Callable[..., LocalSite],
+) -> None:
+    site = start_site("voted")
+
+    def saved_files() -> dict[str, bytes]:
+        visitor = Stranger(site).visit("/proof/offline.html")
+        assert visitor.response.headers["Content-Disposition"].startswith("attachment")
+        assert not visitor.page.select("script[src], link[href^='/']")
+        (election,) = json.loads(visitor.page.find(id="settings").string)
+        return {name: b64decode(data) for name, data in election["files"].items()}
+
+    early = saved_files()
+    assert set(early) == {"election", "seal.json", "manifest.json", "keys.json"}
+    close(site.folder)
+    log = {name: data for name, data in saved_files().items() if name not in early}
+    assert len(log) == 3  # checkpoint, hashes and entries
+    assert log == {name: (site.election / name).read_bytes() for name in log}
+
+
 SIGNED = "The signature is valid"
 
 
+@pytest.mark.e2e
 def test_a_saved_page_checks_references_without_a_network(
-    counted: Counted, browser: Browser, tmp_path: Path
+    start_site: Callable[..., LocalSite], browser: Browser, tmp_path: Path
 ) -> None:
-    with Visitor(counted.site) as visitor:
-        late = visitor.get("/proof/offline.html").content
-    kept, lost = counted.kept, counted.lost
+    site = start_site("voted")
+    early = Stranger(site).http.get("/proof/offline.html").content
+    count(site.folder)
+    late = Stranger(site).http.get("/proof/offline.html").content
+    kept, lost = (receipt_in(site.folder, name) for name in ("kept", "lost"))
     reference = str(kept.reference)
     wrong = changed(reference, -9)
-    page = opened(browser, tmp_path / "early.html", counted.early)
+    page = opened(browser, tmp_path / "early.html", early)
     assert_verdict(page, reference, SIGNED, "This page was saved before voting closed")
     assert_verdict(page, wrong, "This reference is incomplete")
     page = opened(browser, tmp_path / "late.html", late)
@@ -146,7 +154,7 @@ def assert_verdict(page: Page, typed: str, *texts: str) -> None:
     page.locator("#reference").fill(typed)
     page.get_by_role("button", name="Check", exact=True).click()
     for text in texts:
-        expect(page.locator("main")).to_contain_text(text, timeout=60_000)
+        expect(page.locator("main")).to_contain_text(text)
 
 
 @pytest.mark.parametrize("seats", [1, 2, 12, 13, 120])
@@ -160,12 +168,12 @@ def test_every_seat_is_drawn_once_within_the_picture(seats: int) -> None:
     assert chamber([("1", "first")] * 121, "", "") == ""
 
 
-def test_a_proof_of_attendance_is_a_pdf_that_anybody_can_check(counted: Counted) -> None:
-    site, anna = counted.site, Stranger(counted.site)
-    assert anna.enters(anna.code_of(PEOPLE["anna"]))
+def test_a_proof_of_attendance_is_a_pdf_that_anybody_can_check(start_site: Callable[..., LocalSite]) -> None:
+    site = start_site("counted")
+    anna = signed_in(site, PEOPLE["anna"])
     (address,) = re.findall(r'href="([^"]+attendance\.pdf)"', anna.http.get("/scrutins/").text)
     pdf = anna.http.get(address).content
-    assert anna.http.get(address.replace(CONTEST, "csn")).status_code == 404  # she did not vote there
+    assert anna.http.get(address.replace("cspm-1", "csn")).status_code == 404  # she did not vote there
     with pypdfium2.PdfDocument(pdf) as document:
         (page,) = document
         text = page.get_textpage().get_text_range()
@@ -173,24 +181,33 @@ def test_a_proof_of_attendance_is_a_pdf_that_anybody_can_check(counted: Counted)
     assert all(
         told in text for told in ("Proof of attendance", "Anna Lemaire", "CSPM, collège 1", "Test election")
     )
-    assert counted.kept.code not in text
-    with BallotBox.open(site.folder / "election") as box:
-        note = box.attendance_note("1001", CONTEST)
+    assert receipt_in(site.folder, "kept").code not in text
+    with BallotBox.open(site.election) as box:
+        note = box.attendance_note("1001", "cspm-1")
     forged = note.replace(b"\n1001\n", b"\n1002\n")
-    with Visitor(site) as employer:
+    employer = Stranger(site)
 
-        def told_of(file: bytes) -> str:
-            return words(employer.post("/attendance/", files={"file": ("proof", file)}).text)
+    def told_of(file: bytes) -> str:
+        return employer.visit("/attendance/").fill(file=("proof", file)).press("Check").text
 
-        assert employer.get(address).url.path == "/sign-in/"
-        for told in (words(employer.get(link).text), told_of(pdf), told_of(note.replace(b"\n", b"\r\n"))):
-            assert "the person below has voted" in told
-            assert "Name Anna Lemaire Number on the roll 1001" in told
-        for told in (
-            told_of(forged),
-            *(words(employer.get(one).text) for one in (link[:-9], changed(link, -20))),
-        ):
-            assert "not a valid proof" in told
-            assert "Perrin" not in told
-        for unread in (b"", b"%PDF-1.4 a scan", bytes(2 << 20)):
-            assert "could not be checked" in told_of(unread)
+    assert employer.visit(address).path == "/sign-in/"
+    for told in (employer.visit(link).text, told_of(pdf), told_of(note.replace(b"\n", b"\r\n"))):
+        assert "the person below has voted" in told
+        assert "Name Anna Lemaire Number on the roll 1001" in told
+    for told in (told_of(forged), *(employer.visit(one).text for one in (link[:-9], changed(link, -20)))):
+        assert "not a valid proof" in told
+        assert "Perrin" not in told
+    for unread in (b"", b"%PDF-1.4 a scan", bytes(2 << 20)):
+        assert "could not be checked" in told_of(unread)
+
+
+def test_a_proof_of_attendance_is_mailed_with_its_signed_note(start_site: Callable[..., LocalSite]) -> None:
+    site = start_site("voted")
+    anna = signed_in(site, PEOPLE["anna"]).visit("/scrutins/")
+    assert "Your proof of attendance is on its way" in anna.press("Email me my proof of attendance").text
+    sent = site.mails_to("anna@example.org")[-1]
+    (_, pdf, _), (_, note, _) = sent.attachments
+    assert (sent.subject, pdf[:4]) == ("Your proof of attendance", b"%PDF")
+    found = AttendanceNote.from_note(note.encode(), RecordFolder(site.election / "record").election())
+    assert (found.voter, found.contest, found.minute) == ("1001", "cspm-1", NOW)
+    assert anna.post(f"/scrutins/{site.place}/csn/attendance/").status_code == 404

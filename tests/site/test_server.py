@@ -6,6 +6,7 @@ from __future__ import annotations
 import os
 import re
 import resource
+import shutil
 import signal
 import socket
 import subprocess
@@ -19,9 +20,12 @@ import httpx
 import pytest
 
 from evote.files import hold_lock
-from support.browsing import make_election
+from support.browsing import open_election
+from support.in_process import start_django
 from support.ports import reserved_port
-from support.postgres import wait_until
+from support.waiting import DEADLINE, wait_until
+
+pytestmark = pytest.mark.resilience
 
 SECONDS_TO_START = 6  # more than the five after which uvicorn gives up by itself
 
@@ -42,7 +46,7 @@ class Served:
     def answers(self) -> bool:
         """Ask on a new connection."""
         try:
-            return httpx.get(self.url, timeout=60).status_code == 200
+            return httpx.get(self.url, timeout=DEADLINE).status_code == 200
         except httpx.TransportError:
             return False
 
@@ -63,9 +67,10 @@ class Served:
 
 
 @contextmanager
-def served(folder: Path, **limits: int) -> Iterator[Served]:
+def served(folder: Path) -> Iterator[Served]:
     """Serve a new election."""
-    make_election(folder / "election", "toy-512")
+    shutil.copytree(open_election(), folder / "election")
+    (folder / "site.db").write_bytes(start_django())
     port = reserved_port()
     environment = os.environ | {
         "ELECTIONS": str(folder / "election"),
@@ -76,11 +81,6 @@ def served(folder: Path, **limits: int) -> Iterator[Served]:
         "DJANGO_SETTINGS_MODULE": "voting_site.settings",
         "WITHOUT_TLS": "1",
     }
-    subprocess.run(
-        [sys.executable, "-m", "django", "migrate", "--verbosity", "0"],
-        env=environment,
-        check=True,
-    )
     said = folder / "said.log"
     with said.open("wb") as log:
         server = subprocess.Popen(
@@ -93,7 +93,7 @@ def served(folder: Path, **limits: int) -> Iterator[Served]:
         yield site
     finally:
         server.send_signal(signal.SIGTERM)
-        server.wait(120)
+        server.wait(DEADLINE)
 
 
 @pytest.fixture(scope="module")
@@ -110,23 +110,24 @@ def test_a_process_that_is_killed_is_replaced_and_the_log_says_so(site) -> None:
     assert site.answers()
 
 
-def test_a_restart_waits_for_processes_that_start_slowly(site) -> None:
+@pytest.mark.parametrize("seconds", [0, pytest.param(SECONDS_TO_START, marks=pytest.mark.timing)])
+def test_a_restart_waits_for_processes_that_start_slowly(site, seconds: int) -> None:
     """Nobody finds the site closed meanwhile."""
     before, refused, ended = site.workers(), [], threading.Event()
 
-    def ask() -> None:
-        while not ended.wait(0.05):
-            if not site.answers():
-                refused.append("a voter")
+    def ask() -> bool:
+        if not site.answers():
+            refused.append("a voter")
+        return ended.is_set()
 
-    voter = threading.Thread(target=ask)
+    voter = threading.Thread(target=wait_until, args=(ask,))
     voter.start()
     try:
         with hold_lock(
             site.folder / "election" / "private" / "sequencer.lock"
         ):  # a box that opens waits for it
             site.server.send_signal(signal.SIGHUP)
-            ended.wait(SECONDS_TO_START)
+            ended.wait(seconds)
         site.settle(*before)
     finally:
         ended.set()

@@ -10,18 +10,20 @@ import shutil
 import signal
 import socket
 import threading
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, BrowserContext, Error, expect
+from playwright.sync_api import Browser, Error, expect
 
 from evote.box import BallotBox
 from support.browsing import LARGE, PATIENCE, PEOPLE, Person, VotingSite, voting_site
 from support.hardware import WallClock, fill
+from support.local_site import LocalSite
 from support.senders import providers
+from support.waiting import wait_until
 from support.weather import LOST, Proxy, weather
 
 ON_THE_WAY = "There is no answer yet. Keep this page open"
@@ -34,31 +36,17 @@ def rough_place(folder: Path) -> Iterator[tuple[VotingSite, Proxy]]:
         yield VotingSite(address, site.folder, site.said, site.process), proxy
 
 
-@pytest.fixture(scope="module")
-def place(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[VotingSite, Proxy]]:
-    """A site whose vote stays open."""
-    with rough_place(tmp_path_factory.mktemp("site") / "open") as found:
-        yield found
-
-
-def somebody(context: BrowserContext, site: VotingSite, name: str) -> Person:
-    """Return a person who waits long for a page."""
-    found = Person(context, site, name, "en")
-    found.page.set_default_timeout(5 * PATIENCE * 1000)
-    return found
+@pytest.fixture
+def place(served: LocalSite) -> Iterator[tuple[LocalSite, Proxy]]:
+    """The weather before a site in this process."""
+    with weather(served.url) as (proxy, address):
+        yield replace(served, url=address), proxy
 
 
 def status(site: VotingSite, person: Person) -> dict[str, str]:
     """Return what the register says of a person."""
     with BallotBox.open(site.folder / "election") as box:
         return dict(box.status(person.identity["voter"]))
-
-
-def wait_for(fact: Callable[[], object]) -> None:
-    end = time.monotonic() + PATIENCE
-    while not fact():
-        assert time.monotonic() < end
-        time.sleep(0.1)
 
 
 def confirm_without_an_answer(person: Person, contest: str, proxy: Proxy) -> None:
@@ -68,24 +56,24 @@ def confirm_without_an_answer(person: Person, contest: str, proxy: Proxy) -> Non
     person.choose("blank")
     person.click("Confirm my vote")
     person.heading("Your ballot is on its way")
-    wait_for(lambda: status(person.site, person)[contest] == "voted")
+    wait_until(lambda: status(person.site, person)[contest] == "voted")
 
 
 def acknowledged(person: Person) -> None:
     """Check that the acknowledgement holds."""
-    expect(person.page.locator("#receipt")).to_be_visible(timeout=5 * PATIENCE * 1000)
+    expect(person.page.locator("#receipt")).to_be_visible()
     reference = person.text("#receipt .reference")
     with BallotBox.open(person.site.folder / "election") as box:
         box.publish(forced=True)
         assert box.check_reference(reference).presence == "found"
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_an_answer_that_was_lost_comes_after_the_session_or_the_page(
-    place: tuple[VotingSite, Proxy], browser: Browser
+    place: tuple[LocalSite, Proxy], browser: Browser
 ) -> None:
     site, proxy = place
-    anna = somebody(browser.new_context(**LARGE), site, "anna")
+    anna = Person(browser.new_context(**LARGE), site, "anna", "en")
     anna.sign_in()
     confirm_without_an_answer(anna, "cspm-1", proxy)
     anna.reads(ON_THE_WAY)
@@ -108,18 +96,18 @@ def test_an_answer_that_was_lost_comes_after_the_session_or_the_page(
     assert anna.page.evaluate("Object.keys(localStorage).filter((name) => name.length === 64)") == []
 
 
-@pytest.mark.exhaustive  # always: one voter's page casts nothing for another, in tests/examples/test_django.py
+@pytest.mark.e2e
 def test_two_voters_at_one_computer_keep_their_votes_apart(
-    place: tuple[VotingSite, Proxy], browser: Browser
+    place: tuple[LocalSite, Proxy], browser: Browser
 ) -> None:
     site, _ = place
     computer = browser.new_context(**LARGE)
     computer.add_init_script("setInterval = () => 0")  # the timers of a page in the background sleep
-    paul = somebody(computer, site, "paul")
+    paul = Person(computer, site, "paul", "en")
     paul.sign_in()
     paul.click("Vote")
     paul.choose("blank")
-    hugo = somebody(computer, site, "hugo")
+    hugo = Person(computer, site, "hugo", "en")
     hugo.sign_in()
     paul.click("Confirm my vote")
     paul.reads("Someone else has signed in on this browser")
@@ -149,40 +137,39 @@ def spawned_by(parent: int) -> list[int]:
     return found
 
 
-@pytest.mark.exhaustive
-def test_who_votes_while_workers_die_has_an_acknowledgement(
-    place: tuple[VotingSite, Proxy], browser: Browser
-) -> None:
-    site, _ = place
-    lina = somebody(browser.new_context(**LARGE), site, "lina")
-    lina.sign_in()
-    lina.click("Vote")
-    lina.choose("blank")
-    both = workers(site)
-    lina.click("Confirm my vote")
-    for process in both:
-        os.kill(process, signal.SIGKILL)
-    assert len(both) == 2
-    acknowledged(lina)
-    assert status(site, lina)["cspm-3"] == "voted"
+@pytest.mark.resilience
+def test_who_votes_while_workers_die_has_an_acknowledgement(tmp_path: Path, browser: Browser) -> None:
+    with rough_place(tmp_path / "open") as (site, _):
+        lina = Person(browser.new_context(**LARGE), site, "lina", "en")
+        lina.sign_in()
+        lina.click("Vote")
+        lina.choose("blank")
+        both = workers(site)
+        lina.click("Confirm my vote")
+        for process in both:
+            os.kill(process, signal.SIGKILL)
+        assert len(both) == 2
+        acknowledged(lina)
+        assert status(site, lina)["cspm-3"] == "voted"
 
 
+@pytest.mark.e2e
 def test_whose_answer_comes_after_the_closing_reads_that_the_ballot_is_in_the_box(
-    tmp_path: Path, browser: Browser
+    place: tuple[LocalSite, Proxy], browser: Browser
 ) -> None:
-    with rough_place(tmp_path / "open") as (site, proxy):
-        hugo = somebody(browser.new_context(**LARGE), site, "hugo")
-        hugo.sign_in()
-        confirm_without_an_answer(hugo, "cd", proxy)
-        with BallotBox.open(site.folder / "election") as box:
-            box.close_vote()
-        proxy.late.clear()
-        hugo.reads("Your ballot is in the box: this device has found it there.")
+    site, proxy = place
+    hugo = Person(browser.new_context(**LARGE), site, "hugo", "en")
+    hugo.sign_in()
+    confirm_without_an_answer(hugo, "cd", proxy)
+    with BallotBox.open(site.folder / "election") as box:
+        box.close_vote()
+    proxy.late.clear()
+    hugo.reads("Your ballot is in the box: this device has found it there.")
 
 
 def at_the_recap(browser: Browser, site: VotingSite, name: str) -> Person:
     """Return somebody who has nothing left to do but confirm."""
-    person = somebody(browser.new_context(**LARGE), site, name)
+    person = Person(browser.new_context(**LARGE), site, name, "en")
     person.sign_in()
     person.click("Vote")
     person.choose("blank")
@@ -196,13 +183,13 @@ def holds(site: VotingSite, ballots: int) -> None:
         assert box.check_integrity().alerts == ()
 
 
-@pytest.mark.exhaustive
+@pytest.mark.timing
 def test_an_answer_that_is_over_a_minute_late_costs_no_receipt(tmp_path: Path, browser: Browser) -> None:
     with rough_place(tmp_path / "open") as (site, proxy):
         lina = at_the_recap(browser, site, "lina")
         proxy.late["/ballot"] = 70
         lina.click("Confirm my vote")
-        wait_for(lambda: any(path.endswith("/ballot") for path in proxy.brought))
+        wait_until(lambda: any(path.endswith("/ballot") for path in proxy.brought))
         proxy.late.clear()
         acknowledged(lina)
         assert sum(path.endswith("/ballot") for path in proxy.brought) == 2
@@ -220,9 +207,9 @@ def test_no_voter_notices_killed_helpers_or_a_restart(tmp_path: Path, browser: B
         site.wait_for("(A process that verifies ballots was killed)", 0)
         before = set(workers(site))
         os.kill(site.process, signal.SIGHUP)
-        wait_for(lambda: before - set(workers(site)))
+        wait_until(lambda: before - set(workers(site)))
         last.confirm()
-        wait_for(lambda: before.isdisjoint(workers(site)))
+        wait_until(lambda: before.isdisjoint(workers(site)))
         for person in (*first, last):
             acknowledged(person)
         holds(site, 4)
@@ -289,7 +276,7 @@ def test_who_is_refused_by_a_wrong_clock_votes_once_it_is_right(tmp_path: Path, 
         acknowledged(paul)
 
 
-@pytest.mark.exhaustive
+@pytest.mark.timing
 def test_a_voter_gets_past_an_identity_provider_and_a_sender_that_hang(
     tmp_path: Path, browser: Browser
 ) -> None:
@@ -301,7 +288,7 @@ def test_a_voter_gets_past_an_identity_provider_and_a_sender_that_hang(
         ) as site,
     ):
         texts.goes_on.clear()
-        lina = somebody(browser.new_context(**LARGE), site, "lina")
+        lina = Person(browser.new_context(**LARGE), site, "lina", "en")
         lina.visit("/sign-in/")
         lina.click("Use my professional identity")
         lina.reads("The service that confirms your identity is not answering.")
@@ -316,7 +303,7 @@ def test_a_voter_gets_past_an_identity_provider_and_a_sender_that_hang(
         site.wait_for("(A message could not be sent)", 0)
 
 
-@pytest.mark.exhaustive
+@pytest.mark.timing
 def test_a_long_day_of_rough_weather(tmp_path: Path, browser: Browser) -> None:
     """Answers are lost or come more than a minute late, and workers die one by one; four people vote at two computers."""
     rough = random.Random(5)
@@ -334,7 +321,7 @@ def test_a_long_day_of_rough_weather(tmp_path: Path, browser: Browser) -> None:
 
         thread = threading.Thread(target=storm)
         computers = [browser.new_context(**LARGE) for _ in range(2)]
-        people = [somebody(computers[n % 2], site, name) for n, name in enumerate(PEOPLE)]
+        people = [Person(computers[n % 2], site, name, "en") for n, name in enumerate(PEOPLE)]
         thread.start()
         try:
             references = [reference for person in people for reference in vote_in_all(person)]
@@ -350,7 +337,7 @@ def test_a_long_day_of_rough_weather(tmp_path: Path, browser: Browser) -> None:
 
 def vote_in_all(person: Person) -> Iterator[str]:
     """Vote until nothing is left, as somebody who goes on whatever happens; yield each reference."""
-    person.page.set_default_timeout(20 * PATIENCE * 1000)
+    person.page.set_default_timeout(4 * PATIENCE * 1000)
     for contest in person.identity["contests"].split(";"):
         for _ in range(10):
             try:
@@ -361,6 +348,6 @@ def vote_in_all(person: Person) -> Iterator[str]:
                 break
             except (AssertionError, Error):  # a worker died while a page was asked for
                 continue
-        expect(person.page.locator("#receipt")).to_be_visible(timeout=20 * PATIENCE * 1000)
+        expect(person.page.locator("#receipt")).to_be_visible(timeout=4 * PATIENCE * 1000)
         yield person.text("#receipt .reference")
         person.click("Copy the reference")

@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The voting site in a process of its own, and people who use it in a real browser.
+"""The voting site in a process of its own, and people who use it, or a `LocalSite`, in a real browser.
 
 Also for scripts/make/site_pictures.py.
 """
 
 from __future__ import annotations
 
+import atexit
 import csv
 import io
 import os
@@ -16,7 +17,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from email import message_from_bytes, policy
@@ -38,7 +39,11 @@ from playwright.sync_api import (
     sync_playwright,
 )
 
+from evote.manifest import Draft, Publication, Timetable
+from evote.manifest.template import demonstration
+from support.in_process import start_django
 from support.ports import reserved_port
+from support.waiting import DEADLINE, wait_until
 from voting_site.demo import VOTERS, make_election
 from voting_site.digests import PACKAGE
 
@@ -47,7 +52,8 @@ FLAGS = ("--disable-quic", "--disable-background-networking", "--disable-compone
 PEOPLE = {row["openid"]: row for row in csv.DictReader(io.StringIO(VOTERS))}
 PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True, "locale": "fr-FR"}
 LARGE = {"viewport": {"width": 1440, "height": 900}, "locale": "en-GB"}
-PATIENCE = 60.0
+PATIENCE = 300.0
+"""Seconds after which a browser is taken to hang."""
 STATES = {"Not voted yet": "not voted", "Started, not confirmed": "in progress", "Voted": "voted"}
 MENU = ("Sign out", "Start again", "My ballots")
 QUICKLY = """import gc, runpy
@@ -56,7 +62,6 @@ from django.contrib.auth.hashers import PBKDF2PasswordHasher
 PBKDF2PasswordHasher.iterations = 1000
 runpy.run_module("{}", run_name="__main__")"""
 """Runs a module as `python -m` does, without half a second for every password."""
-_MIGRATED: list[bytes] = []
 expect.set_options(timeout=PATIENCE * 1000)
 
 
@@ -82,12 +87,17 @@ class VotingSite:
 
     def wait_for(self, pattern: str, since: int) -> str:
         """Return the first group of what is printed after a place."""
-        end = time.monotonic() + PATIENCE
-        while time.monotonic() < end:
-            if found := re.search(pattern, self.said.read_text(encoding="utf-8")[since:], re.DOTALL):
-                return found[1]
-            time.sleep(0.05)
-        raise AssertionError(f"{pattern} is not in\n{self.said.read_text(encoding='utf-8')[since:]}")
+
+        def printed() -> str:
+            return self.said.read_text(encoding="utf-8")[since:]
+
+        return wait_until(
+            lambda: re.search(pattern, printed(), re.DOTALL), lambda: f"{pattern} in\n{printed()}"
+        )[1]
+
+    def manage(self, *words: str) -> str:
+        """Run a Django command, and return what it prints."""
+        return command(self.folder, *words)
 
     def count(self) -> None:
         """Let the bureau close the vote, count, and publish the results."""
@@ -95,41 +105,59 @@ class VotingSite:
         subprocess.run(command, check=True)
 
 
-def command(site: VotingSite, *words: str, **changed: str) -> subprocess.CompletedProcess[str]:
-    """Run a command of the site's administrator."""
+def command(folder: Path, *words: str, **changed: str) -> str:
+    """Run a Django command in a process of its own, and return what it prints."""
     settings = {
-        "ELECTIONS": str(site.folder / "election"),
+        "ELECTIONS": str(folder / "election"),
         "HOST": "localhost",
         "SECRET": "for this command alone",
-        "SITE_DATABASE": str(site.folder / "site.db"),
+        "SITE_DATABASE": str(folder / "site.db"),
         "SEND_TEXT": "voting_site.accounts.sending.to_console",
         "DJANGO_SETTINGS_MODULE": "voting_site.settings",
         **changed,
     }
-    return subprocess.run(
+    done = subprocess.run(
         [sys.executable, "-c", QUICKLY.format("django"), *words],
         env={**os.environ, **settings},
         capture_output=True,
         text=True,
         check=False,
     )
+    assert done.returncode == 0, done.stderr
+    return done.stdout
 
 
 @contextmanager
 def voting_site(
-    folder: Path, *, opens_in: int = -60, logs: Path | None = None, quick: bool = True, **settings: str
+    folder: Path,
+    *,
+    opens_in: int = -60,
+    logs: Path | None = None,
+    quick: bool = True,
+    clock: float | None = None,
+    **settings: str,
 ) -> Iterator[VotingSite]:
-    """Make an election with toy keys, and serve the site as an integrator who tries it does."""
+    """Make an election with toy keys, and serve the site as an integrator who tries it does.
+
+    A quick one hashes passwords cheaply, and its `time.time` can stand still at `clock`.
+    """
     if not folder.exists():
-        make_election(folder / "election", "toy-512", opens_in=opens_in)
+        if opens_in > 0:
+            make_election(folder / "election", "toy-512", opens_in=opens_in)
+        else:
+            shutil.copytree(open_election(), folder / "election")
         (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
     if quick and not (folder / "site.db").exists():
-        _copy_migrated_database(folder)
+        (folder / "site.db").touch(mode=0o600)
+        (folder / "site.db").write_bytes(start_django())
     port = reserved_port()
     environment = {**os.environ, "PORT": str(port), "PROVIDER_PORT": str(reserved_port()), **settings}
     said = (logs or folder) / f"said-{port}.log"
     with said.open("wb") as log:
-        program = ("-c", QUICKLY.format("voting_site.demo")) if quick else ("-m", "voting_site.demo")
+        stopped = f"import time; time.time = lambda: {clock}\n" if clock else ""
+        program = (
+            ("-c", stopped + QUICKLY.format("voting_site.demo")) if quick else ("-m", "voting_site.demo")
+        )
         command = [sys.executable, *program, str(folder)]
         server = subprocess.Popen(command, env=environment, stdout=log, stderr=subprocess.STDOUT)
     url = f"http://localhost:{port}"
@@ -138,37 +166,45 @@ def voting_site(
         yield VotingSite(url, folder, said, server.pid)
     finally:
         server.send_signal(signal.SIGINT)
-        server.wait(12 * PATIENCE)
+        server.wait(DEADLINE)
 
 
-def _copy_migrated_database(folder: Path) -> None:
-    """Give a site its empty tables, which are made once in this process."""
-    if not _MIGRATED:
-        with tempfile.TemporaryDirectory() as scratch:
-            made = Path(scratch) / "site.db"
-            done = command(VotingSite("", folder, folder), "migrate", SITE_DATABASE=str(made))
-            assert done.returncode == 0, done.stderr
-            _MIGRATED.append(made.read_bytes())
-    (folder / "site.db").touch(mode=0o600)
-    (folder / "site.db").write_bytes(_MIGRATED[0])
+def week_long_draft() -> Draft:
+    """Return the demonstration's draft, open from now on for longer than any run of tests."""
+    opens = (int(time.time()) // 60 - 1) * 60
+    closes = opens + 7 * 86_400
+    return demonstration(opens, "toy-512", 5).replace(
+        event="Élections des praticiens hospitaliers",
+        timetable=Timetable.make(opens=opens, closes=closes, grace_ends=closes + 1200),
+        publication=Publication.make(times=(opens + 86_400,), audience="bureau", delay=600),
+    )
+
+
+@cache
+def open_election() -> Path:
+    """Return an election that is open by the real clock, made once in this process. Copy it."""
+    folder = Path(tempfile.mkdtemp(prefix="evote-election-"))
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    make_election(folder / "election", "toy-512", draft=week_long_draft())
+    return folder / "election"
 
 
 def _wait_until_served(url: str, server: subprocess.Popen[bytes], said: Path) -> None:
-    end = time.monotonic() + 12 * PATIENCE  # other tests start theirs at the same time
-    while time.monotonic() < end:
+    def answers() -> bool:
         assert server.poll() is None, said.read_text()
         try:
-            httpx.get(url, timeout=PATIENCE).raise_for_status()
+            httpx.get(url, timeout=DEADLINE).raise_for_status()
         except httpx.TransportError:
-            time.sleep(0.1)
-        else:
-            return
-    raise AssertionError(said.read_text())
+            return False
+        return True
+
+    wait_until(answers, said.read_text)
 
 
 @contextmanager
 def chromium() -> Iterator[Browser]:
     """Start the browser of this machine, without a window."""
+    _headless_program()  # skip before Playwright starts
     with sync_playwright() as playwright:
         browser = launch(playwright.chromium)
         yield browser
@@ -176,8 +212,13 @@ def chromium() -> Iterator[Browser]:
 
 
 def launch(kind: BrowserType) -> Browser:
-    program = shutil.which("chromium-headless-shell")  # the same engine, and far quicker to open a page
-    return kind.launch(executable_path=program or _program(), args=FLAGS)
+    return kind.launch(executable_path=_headless_program(), args=FLAGS)
+
+
+def _headless_program() -> str:
+    return (
+        shutil.which("chromium-headless-shell") or _program()
+    )  # the same engine, and far quicker to open a page
 
 
 @pytest.fixture(
@@ -290,6 +331,25 @@ class Person:
     def run(self, script: str, *given: object) -> Any:
         """Run the body of a function in the page."""
         return self.page.evaluate(f"given => (function () {{ {script} }})(...given)", list(given))
+
+    def wait_for(self, condition: Callable[[], object]) -> None:
+        """Wait for something that a handler of Playwright's notes; those run only during a call to the browser."""
+
+        def holds() -> object:
+            self.page.context.cookies()
+            return condition()
+
+        wait_until(holds)
+
+    def stays_for(self, seconds: int) -> None:
+        """Let time pass on the page's installed clock, and check that the page does not begin to leave."""
+        self.run(
+            """window.stays = true;
+            navigation.addEventListener("navigate", () => (stays = false));
+            addEventListener("submit", () => (stays = false));"""
+        )
+        self.page.clock.fast_forward(1000 * seconds)
+        assert self.run("return window.stays")
 
     def picture(self) -> bytes:
         """Return a screenshot of the whole page."""

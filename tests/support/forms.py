@@ -14,6 +14,7 @@ from starlette.types import ASGIApp
 from support.asgi import AsgiTransport
 from support.completeness import recording
 from support.in_process import HOST, messages_sent
+from support.waiting import DEADLINE
 
 
 def text_of(element: Tag) -> str:
@@ -23,15 +24,21 @@ def text_of(element: Tag) -> str:
 class Tab:
     """One browser with its cookies and its current page. Any answer of status 500 fails the test.
 
+    Without an application, it asks the server at `origin`.
+
     Attributes:
         http: For requests that no page leads to.
         response: The last answer that was shown.
         page: That answer, parsed; what is typed is kept in it.
     """
 
-    def __init__(self, application: ASGIApp, origin: str = f"https://{HOST}", language: str = "en") -> None:
+    def __init__(
+        self, application: ASGIApp | None, origin: str = f"https://{HOST}", language: str = "en"
+    ) -> None:
+        unkept = httpx.Limits(max_keepalive_connections=0)
         self.http = httpx.Client(
-            transport=AsgiTransport(application),
+            transport=AsgiTransport(application) if application else httpx.HTTPTransport(limits=unkept),
+            timeout=DEADLINE,
             base_url=origin,
             headers={"Accept-Language": language},
             follow_redirects=True,

@@ -10,12 +10,15 @@ import os
 import runpy
 import sqlite3
 import sys
+import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from contextlib import ExitStack, closing, contextmanager
-from functools import cache
+from functools import cache, partial
+from importlib import import_module
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from threading import Thread
 from unittest.mock import patch
 
 import django
@@ -32,6 +35,7 @@ from voting_site.configuration import NAMES
 SITE, LAPTOP = "voting_site.settings", "voting_site.desk.laptop.settings"
 HOST = "vote.example.org"
 _FIXED = ("DATABASES", "INSTALLED_APPS", "LOGGING")  # Django reads them only while it is set up
+_BESIDE_A_BROWSER = {"DJANGO_ALLOW_ASYNC_UNSAFE": "1"}  # Playwright runs an event loop in the test's thread
 texts: list[tuple[str, str]] = []
 """The text messages of the current test: to which phone, and what. Its mails are in `django.core.mail.outbox`."""
 
@@ -60,7 +64,7 @@ def read_settings(module: str) -> dict[str, object]:
 @cache
 def start_django() -> bytes:
     """Set Django up, after which the site's modules can be imported; return a database with empty tables."""
-    with TemporaryDirectory() as scratch, patch.dict(os.environ, site_environment(Path(scratch))):
+    with TemporaryDirectory() as scratch, _environment(site_environment(Path(scratch))):
         values = read_settings(SITE)
         fixed = {
             name: values[name] for name in ("DATABASES", "INSTALLED_APPS", "DEFAULT_AUTO_FIELD", "SECRET_KEY")
@@ -82,8 +86,7 @@ def start_django() -> bytes:
 def configured(environment: dict[str, str], module: str = SITE) -> Iterator[None]:
     """Give Django the settings that a process would have that starts with this environment."""
     empty_database = start_django()
-    inherited = {name: value for name, value in os.environ.items() if name not in NAMES}
-    with patch.dict(os.environ, inherited | environment, clear=True), patch.object(sys, "path", [*sys.path]):
+    with _environment(environment), patch.object(sys, "path", [*sys.path]):
         values = read_settings(module)
         file = values["DATABASES"]["default"]["NAME"] if module == SITE else ":memory:"
         if module == SITE and not Path(file).stat().st_size:
@@ -104,6 +107,16 @@ def site_application() -> ASGIApp:
 def messages_sent() -> None:
     """Wait until every mail and text message that a page has ordered is delivered, or has failed."""
     _senders.wait()
+
+
+@contextmanager
+def _environment(settings: dict[str, str]) -> Iterator[None]:
+    inherited = {name: value for name, value in os.environ.items() if name not in NAMES}
+    try:
+        with patch.dict(os.environ, inherited | _BESIDE_A_BROWSER | settings, clear=True):
+            yield
+    finally:
+        time.tzset()  # Django sets the time zone of the whole process
 
 
 @contextmanager
@@ -135,22 +148,35 @@ class _Senders(Executor):
 _senders = _Senders()
 
 
+def _waited_for(start: Callable[..., Thread], *given: object) -> Thread:
+    """Start a thread that `messages_sent` waits for."""
+    _senders.submit((thread := start(*given)).join)
+    return thread
+
+
 @contextmanager
 def _own_state() -> Iterator[None]:
     """Start from what a new process would hold in memory, and close what the test leaves open."""
     from voting_site import box, context
-    from voting_site.accounts import sending
+    from voting_site.accounts import openid, sending
     from voting_site.accounts.outside import Outside
     from voting_site.desk import conversation, trial_site
     from voting_site.office import alerts
     from voting_site.pages import offline, papers
 
+    import_module("voting_site.urls")  # now, so that no module keeps what is replaced below
     caches = (box.places, box.proof_processes, context.subject, offline.programs, papers.lists_pdf)
     services = {name: Outside(at_once=40, seconds=600) for name in ("_texts", "_mails")}
     pools = {"_codes": dict.fromkeys(services.values(), _senders), "_others": _senders}
     with ExitStack() as stack:
         stack.enter_context(patch.object(box, "ProofProcesses", ThreadPoolExecutor))
         stack.enter_context(patch.multiple(sending, **services, **pools))
+        stack.enter_context(patch.object(alerts, "beside", partial(_waited_for, alerts.beside)))
+        if getattr(settings, "OPENID", ""):  # the module reads its settings when it is imported
+            fresh = runpy.run_path(openid.__file__)
+            stack.enter_context(
+                patch.multiple(openid, oauth=fresh["oauth"], service=Outside(at_once=6, seconds=600))
+            )
         stack.enter_context(patch.object(mail, "outbox", [], create=True))
         for memory in (alerts._raised, conversation.conversations, trial_site._sites):
             stack.enter_context(patch.dict(memory, clear=True))

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import json
 import os
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from email import message_from_bytes, policy
@@ -16,7 +15,7 @@ from threading import Event, Thread
 
 import requests
 
-PATIENCE = 60.0
+from support.waiting import DEADLINE, wait_until
 
 
 def send_text(phone: str, text: str) -> None:
@@ -38,14 +37,9 @@ class Provider:
         self.goes_on.set()
         self.delivered: list[tuple[str, str]] = []
 
-    def next_to(self, whom: str, since: int = 0) -> str:
-        """Return the first message to somebody after some others, once it is there."""
-        end = time.monotonic() + PATIENCE
-        while time.monotonic() < end:
-            if found := [text for to, text in self.delivered[since:] if to == whom]:
-                return found[0]
-            time.sleep(0.02)
-        raise AssertionError(f"nothing came to {whom}")
+    def next_to(self, whom: str) -> str:
+        """Return the first message to somebody, once it is there."""
+        return wait_until(lambda: [text for to, text in self.delivered if to == whom], whom)[0]
 
 
 class Texts(BaseHTTPRequestHandler):
@@ -55,7 +49,7 @@ class Texts(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         message = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        self.provider.goes_on.wait(PATIENCE)
+        self.provider.goes_on.wait(DEADLINE)
         if self.provider.works:
             self.provider.delivered.append((message["to"], message["text"]))
         self.send_response(200 if self.provider.works else 503)
@@ -74,7 +68,7 @@ class Mails(StreamRequestHandler):
         self.wfile.write(f"{line}\r\n".encode())
 
     def handle(self) -> None:
-        self.provider.goes_on.wait(PATIENCE)
+        self.provider.goes_on.wait(DEADLINE)
         self.say("220 ready" if self.provider.works else "554 no")
         for line in self.rfile:
             if line.upper().startswith(b"DATA"):

@@ -1,41 +1,45 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Somebody who speaks HTTP with the voting site, as a browser that runs no programs."""
+"""Voters, officers and others who use the voting site with a browser that runs no programs."""
 
 from __future__ import annotations
 
 import re
-import time
 from itertools import count
 
 import httpx
+from bs4 import BeautifulSoup
 
 from support.browsing import VotingSite
+from support.forms import Tab, text_of
+from support.in_process import messages_sent
+from support.local_site import LocalSite
+from support.site_stages import PASSWORD
 
 _addresses = count(1)
 
 
-class Stranger:
+class Stranger(Tab):
     """Somebody with a browser of their own, at an address of their own unless one is given."""
 
-    def __init__(self, site: VotingSite, address: str = "") -> None:
+    def __init__(self, site: LocalSite | VotingSite, address: str = "", language: str = "en") -> None:
+        super().__init__(site.application if isinstance(site, LocalSite) else None, site.url, language)
         self.site = site
-        headers = {"X-Forwarded-For": address or f"192.0.2.{next(_addresses)}", "Accept-Language": "en"}
-        headers["Accept-Encoding"] = (
-            "identity"  # compression pads answers at random, and tests compare lengths
-        )
-        self.http = httpx.Client(
-            base_url=site.url,
-            headers=headers,
-            follow_redirects=True,
-            limits=httpx.Limits(max_keepalive_connections=0),
-            timeout=60,
-        )
+        self.http.headers["X-Forwarded-For"] = address or f"2001:db8::{next(_addresses):x}"
+        self.http.headers["Accept-Encoding"] = "identity"  # compression pads at random; tests compare lengths
+
+    def cookie(self, name: str) -> str:
+        """Return a cookie, whose name has a prefix under TLS; nothing if there is none."""
+        return self.http.cookies.get(name) or self.http.cookies.get(f"__Host-{name}", "")
 
     def post(self, path: str, **fields: str) -> httpx.Response:
-        """Fill in the form of a page."""
-        if "csrftoken" not in self.http.cookies:
+        """Send a form without opening its page."""
+        if not self.cookie("csrftoken"):
             self.http.get("/sign-in/")
-        return self.http.post(path, data={**fields, "csrfmiddlewaretoken": self.http.cookies["csrftoken"]})
+        fields["csrfmiddlewaretoken"] = self.cookie("csrftoken")
+        answer = self.http.post(path, data=fields, headers={"Origin": self.site.url})
+        assert answer.status_code < 500, answer.text
+        messages_sent()
+        return answer
 
     def ask(self, identifier: str, number: str) -> httpx.Response:
         """Ask for a one-time code."""
@@ -53,7 +57,18 @@ class Stranger:
 
     def is_signed_in(self) -> bool:
         """Tell whether the site knows who it is."""
-        return self.http.get("/scrutins/").url.path == "/scrutins/"
+        return self.http.get("/scrutins/", follow_redirects=False).status_code == 200
+
+
+def signed_in(site: LocalSite | VotingSite, voter: dict[str, str]) -> Stranger:
+    stranger = Stranger(site)
+    assert stranger.enters(stranger.code_of(voter))
+    return stranger
+
+
+def officer(site: LocalSite, name: str) -> Stranger:
+    """Return one of `OFFICERS`, signed in and at their page."""
+    return Stranger(site).visit("/office/").fill(username=name, password=PASSWORD).press("Sign in")
 
 
 def other(code: str) -> str:
@@ -61,7 +76,13 @@ def other(code: str) -> str:
     return f"{(int(code) + 1) % 10 ** len(code):0{len(code)}}"
 
 
-def begin_an_hour() -> None:
-    """Wait if limits are about to begin anew."""
-    if (left := 3600 - time.time() % 3600) < 60:
-        time.sleep(left)
+def changed(text: str, place: int) -> str:
+    """Return a text with another letter at a place."""
+    letters = list(text)
+    letters[place] = "B" if letters[place] == "A" else "A"
+    return "".join(letters)
+
+
+def words(answer: httpx.Response) -> str:
+    """Return what a page says, without its markup."""
+    return text_of(BeautifulSoup(answer.text, "html.parser").main)

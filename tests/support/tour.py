@@ -6,9 +6,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from support.browsing import Person, command
-
-PASSWORD = "one that she chose herself"
+from support.browsing import Person
+from support.site_stages import PASSWORD
 
 
 def public_pages(person: Person) -> Iterator[str]:
@@ -142,12 +141,12 @@ def after_the_count(person: Person, reference: str) -> Iterator[str]:
 
 def entering_the_office(person: Person, name: str, role: str) -> Iterator[str]:
     """Become an officer, and sign in for the first time."""
-    made = command(person.site, "make_officer", name, "--role", role, "--password-alone")
+    made = person.site.manage("make_officer", name, "--role", role, "--password-alone")
     person.visit("/office/")
     person.heading("Election office")
     yield "office-sign-in"
     person.page.fill("[name=username]", name)
-    person.page.fill("[name=password]", re.search(r"first sign-in: (\S+)", made.stdout)[1])
+    person.page.fill("[name=password]", re.search(r"first sign-in: (\S+)", made)[1])
     person.click("Sign in")
     person.heading("Choose your password")
     yield "office-password"

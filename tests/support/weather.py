@@ -11,6 +11,8 @@ from http.client import HTTPConnection, HTTPException
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import urlsplit
 
+from support.waiting import DEADLINE
+
 LOST = math.inf
 
 
@@ -38,7 +40,7 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        behind = HTTPConnection(self.server.behind, timeout=60)
+        behind = HTTPConnection(self.server.behind, timeout=DEADLINE)
         self.close_connection = True
         try:
             headers = {**self.headers, "Connection": "close"}

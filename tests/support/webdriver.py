@@ -12,7 +12,6 @@ import os
 import shutil
 import signal
 import subprocess
-import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -24,6 +23,7 @@ import pytest
 
 from support.browsing import MENU, PATIENCE, PEOPLE, Person, VotingSite
 from support.ports import reserved_port
+from support.waiting import wait_until
 
 Tell = Callable[..., Any]
 MARIONETTE = {
@@ -50,14 +50,16 @@ class Refused(Exception):
 
 def patiently(act: Callable[[], Any]) -> Any:
     """Try until it can be done."""
-    end = time.monotonic() + PATIENCE
-    while True:
+    refusals: list[Exception] = []
+
+    def done() -> list[Any]:
         try:
-            return act()
-        except (Refused, OSError, ValueError, httpx.TransportError):
-            if time.monotonic() > end:
-                raise
-        time.sleep(0.05)
+            return [act()]
+        except (Refused, OSError, ValueError, httpx.TransportError) as refusal:
+            refusals.append(refusal)
+            return []
+
+    return wait_until(done, lambda: str(refusals[-1]))[0]
 
 
 def installed(package: str, *names: str) -> str:
@@ -151,20 +153,13 @@ class Driven(Person):
         self.tell, self.site, self.language = tell, site, language
         self.identity = PEOPLE[name]
         self.visit(f"/?lang={language}")
-        wanted = device["viewport"]
-        asked = wanted["width"]
+        self._fit(**device["viewport"])
 
-        def fit() -> None:
-            nonlocal asked
-            tell("window/rect", width=asked, height=wanted["height"])
-            time.sleep(0.3)
-            if (width := self.run("return innerWidth")) != wanted["width"]:
-                asked += (
-                    wanted["width"] - width
-                )  # windows have frames, and a least width: so pages are magnified
-                raise Refused(f"The page is {width} pixels wide.")
-
-        patiently(fit)
+    def _fit(self, width: int, height: int) -> None:
+        """Resize the window, whose frame is of unknown width, until the page has this width."""
+        while (inner := self.run("return innerWidth")) != width:
+            self.tell("window/rect", width=self.run("return outerWidth") + width - inner, height=height)
+            wait_until(lambda: self.run("return innerWidth") != inner, "another width")
 
     def run(self, script: str, *given: object) -> Any:
         return self.tell("execute/sync", script=script, args=given)

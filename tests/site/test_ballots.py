@@ -1,0 +1,193 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A voter's ballots and session, hour by hour, as the server shows them."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+
+import pytest
+
+from evote import Office
+from evote.ballot import Choice, encrypt_ballot
+from evote.board.record_folder import RecordFolder
+from evote.record.ballot import Slot
+from evote.record.reference import Receipt
+from support.browsing import PEOPLE
+from support.device import check_receipt
+from support.local_site import LocalSite
+from support.site_stages import (
+    CLOSES,
+    NOW,
+    OPENS,
+)
+from support.stranger import Stranger, officer, signed_in, words
+
+ANNA, HUGO, LINA = (PEOPLE[name] for name in ("anna", "hugo", "lina"))
+GRACE_ENDS = CLOSES + 1200
+
+
+def states(voter: Stranger) -> list[str]:
+    return [one.text for one in voter.visit("/scrutins/").page.select("main .state")]
+
+
+def vote(voter: Stranger, contest: str, choice: str = "blank") -> Receipt:
+    """Cast a ballot through the web API, as the page's program does."""
+    api = f"/vote/{voter.site.place}/v1"
+    slot = Slot(**voter.http.post(f"{api}/slot", json={"contest": contest}).raise_for_status().json())
+    ballot = encrypt_ballot(RecordFolder(voter.site.election / "record").election(), slot, Choice(choice))
+    sent = voter.http.post(
+        f"{api}/ballot", content=ballot.to_bytes(), headers={"Content-Type": "application/json"}
+    )
+    return check_receipt(ballot, sent)
+
+
+def test_a_voter_casts_each_ballot_once_and_the_site_keeps_nothing_of_them(
+    site: LocalSite, caplog: pytest.LogCaptureFixture
+) -> None:
+    anna = signed_in(site, ANNA)
+    assert states(anna) == ["Not voted yet"] * 2
+    assert "You have 2 ballots to cast" in anna.text
+    assert anna.follow("Vote – CSPM").page.select("#choice input")[-1]["value"] == "blank"
+    assert anna.page.select_one("#receipt a.onward")["href"] == f"/scrutins/{site.place}/csn/"
+    receipts = [vote(anna, "cspm-1", "jeunes-medecins")]
+    assert "Your vote is final." in anna.visit(anna.path).text
+    assert not anna.page.select("#choice")
+    assert states(anna) == ["Voted", "Not voted yet"]
+    assert "You have cast 1 ballot out of 2" in anna.text
+    receipts.append(vote(anna, "csn"))
+    assert "You have finished voting." in anna.visit("/scrutins/").text
+    kept = caplog.text.encode() + b"".join(file.read_bytes() for file in site.folder.glob("site.db*"))
+    assert not [one for one in receipts if one.code.encode() in kept or str(one.reference).encode() in kept]
+    assert anna.press(anna.page.select_one("main button.onward")).path == "/signed-out/"
+
+
+def test_a_ballot_page_is_for_its_own_voters(site: LocalSite) -> None:
+    address = f"/scrutins/{site.place}/csn/"
+    assert Stranger(site).visit(address).path == "/sign-in/"
+    lina = signed_in(site, LINA)
+    assert lina.http.get(address).status_code == 404
+    assert lina.http.get("/scrutins/0123456789ab/cspm-3/").status_code == 404
+    anna, hugo = (
+        json.loads(signed_in(site, one).visit(address).page.find(id="settings").string)
+        for one in (ANNA, HUGO)
+    )
+    assert (anna["voter"], anna["contest"], anna["election"]) == ("1001", "csn", site.election_id)
+    assert (
+        len({anna["place"], anna["key"], hugo["place"], hugo["key"]}) == 4
+    )  # of ballots that a browser keeps
+
+
+@pytest.mark.parametrize(
+    ("stage", "moment", "told", "state"),
+    [
+        ("sealed", OPENS - 1, "Voting opens on Tuesday 17 March 2026 at 10:00 (Paris time)", "Not open yet"),
+        ("sealed", OPENS, "The bureau will open it shortly.", "Not open yet"),
+        ("open", NOW, "Vote at any hour until Tuesday 17 March 2026 at 11:00 (Paris time)", "Not voted yet"),
+        (
+            "open",
+            GRACE_ENDS,
+            "you can finish until Tuesday 17 March 2026 at 11:20",
+            "Closed; you did not vote",
+        ),
+        ("open", GRACE_ENDS + 1, "Voting has ended.", "Closed; you did not vote"),
+        ("counted", CLOSES, "The votes have been counted.", "Closed; you did not vote"),
+    ],
+)
+def test_pages_follow_the_clock_of_the_server(
+    start_site: Callable[..., LocalSite], stage: str, moment: int, told: str, state: str
+) -> None:
+    site = start_site(stage)
+    site.clock.move_to(moment)
+    hugo = signed_in(site, HUGO)
+    assert told in hugo.visit("/").text
+    assert states(hugo) == [state] * 3
+    assert bool(hugo.visit(f"/scrutins/{site.place}/csn/").page.select("#choice")) == (
+        state == "Not voted yet"
+    )
+
+
+def test_who_is_signed_in_shortly_before_the_closing_is_connected(site: LocalSite) -> None:
+    """BOX-8."""
+    site.clock.move_to(CLOSES - 600)
+    hugo = signed_in(site, HUGO)
+    assert states(hugo) == ["Not voted yet"] * 3  # his session ends before the closing
+    site.clock.shift(1)
+    anna = signed_in(site, ANNA)
+    assert states(anna) == ["Started, not confirmed"] * 2
+    site.clock.move_to(CLOSES + 1)
+    anna, hugo = signed_in(site, ANNA), signed_in(site, HUGO)
+    vote(anna, "csn")
+    assert states(anna) == ["Started, not confirmed", "Voted"]
+    assert states(hugo) == ["Closed; you did not vote"] * 3
+    site.clock.move_to(GRACE_ENDS + 1)
+    assert states(signed_in(site, ANNA)) == ["Closed; you did not vote", "Voted"]
+
+
+def test_a_suspended_contest_takes_no_ballot_and_the_bureau_is_reminded(site: LocalSite) -> None:
+    office = Office(site.election)
+    office.suspend("csn", reason="A list was shown with the wrong name")
+    office.amend()
+    anna = signed_in(site, ANNA)
+    assert states(anna) == ["Not voted yet", "Suspended"]
+    assert "Voting in this contest is suspended." in anna.visit(f"/scrutins/{site.place}/csn/").text
+    assert not anna.page.select("#choice")
+    assert "Suspended: CSN, Médecine." in officer(site, "member").text
+
+
+def test_a_copied_ballot_is_logged_without_its_voter(
+    site: LocalSite, caplog: pytest.LogCaptureFixture
+) -> None:
+    assert Stranger(site).post("/copied/").url.path == "/sign-in/"
+    assert "was copied" not in caplog.text
+    assert signed_in(site, ANNA).post("/copied/").status_code == 204
+    assert "A ballot was copied on its way" in caplog.text
+    assert "Anna" not in caplog.text
+
+
+def test_a_session_ends_ten_minutes_after_the_last_request(site: LocalSite) -> None:
+    anna = signed_in(site, ANNA)
+    for seconds, lasts in ((599, True), (599, True), (600, False)):
+        site.clock.shift(seconds)
+        assert anna.is_signed_in() == lasts
+    assert anna.http.get(f"/vote/{site.place}/v1/voter").status_code == 401
+
+
+def test_a_session_cookie_ends_with_the_browser_and_is_hidden_from_programs(site: LocalSite) -> None:
+    cookie = signed_in(site, ANNA).http.get("/advice/").headers.get_list("Set-Cookie")[-1]
+    assert cookie.split("; ")[1:] == ["HttpOnly", "Path=/", "SameSite=Lax", "Secure"]
+
+
+@pytest.mark.parametrize(
+    ("fields", "told", "erased"),
+    [
+        ({}, "You are signed out Your confirmed votes", '"cache", "storage"'),
+        ({"idle": ""}, "without activity", '"cache"'),
+    ],
+)
+def test_signing_out_erases_kept_ballots_unless_the_page_did_it_by_itself(
+    site: LocalSite, fields: dict[str, str], told: str, erased: str
+) -> None:
+    anna = signed_in(site, ANNA)
+    assert anna.visit("/signed-out/").path == "/"
+    copied = {"Cookie": f"__Host-sessionid={anna.cookie('sessionid')}"}
+    answer = anna.post("/sign-out/", **fields)
+    assert told in words(answer)
+    assert answer.history[0].headers["Clear-Site-Data"] == erased
+    assert Stranger(site).http.get("/scrutins/", headers=copied).url.path == "/sign-in/"
+
+
+def test_a_session_that_has_ended_ends_no_others(site: LocalSite) -> None:
+    here = signed_in(site, ANNA).visit("/profile/")
+    site.clock.shift(600)
+    elsewhere = signed_in(site, ANNA)
+    assert "This session had already ended" in here.press("End all my sessions").text
+    assert elsewhere.is_signed_in()
+
+
+def test_the_profile_shows_the_end_of_the_phone_number_only(site: LocalSite) -> None:
+    told = signed_in(site, ANNA).visit("/scrutins/").follow("My profile").text
+    assert "+33 • •• •• •• 01" in told
+    assert all(ANNA[known] in told for known in ("name", "email", "number", "rpps"))
+    assert ANNA["identifier"] not in told
+    assert officer(site, "member").visit("/profile/").path == "/bureau/"

@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`evote-site demo`, without its servers."""
+
+from __future__ import annotations
+
+import re
+import shutil
+from collections.abc import Iterator
+from pathlib import Path
+from types import SimpleNamespace
+from unittest.mock import MagicMock, Mock
+
+import pytest
+import time_machine
+
+from evote.box import BallotBox
+from support.forms import Tab
+from support.in_process import site_application
+from support.site_commands import evote_site
+from support.site_stages import (
+    NOW,
+    stage,
+)
+from voting_site import demo
+
+
+@pytest.fixture
+def mocks(monkeypatch: pytest.MonkeyPatch) -> Iterator[SimpleNamespace]:
+    """What stands in for the site's server, for the provider's, and for the socket that finds their ports free."""
+    mocks = SimpleNamespace(site=Mock(), provider=Mock(), sockets=MagicMock())
+    monkeypatch.setattr("uvicorn.run", mocks.site)
+    monkeypatch.setattr("voting_site.accounts.provider.serve_beside", mocks.provider)
+    monkeypatch.setattr(demo, "socket", mocks.sockets)
+    with time_machine.travel(NOW, tick=False):
+        yield mocks
+
+
+def test_the_demonstration_makes_an_election_and_serves_it(mocks: SimpleNamespace, tmp_path: Path) -> None:
+    def visit(*_: object, host: str, port: int, **__: object) -> None:
+        assert host == "127.0.0.1"
+        pages.append(Tab(site_application(), f"http://localhost:{port}").visit("/sign-in/").text)
+
+    pages: list[str] = []
+    mocks.site.side_effect = visit
+    said = evote_site("demo", tmp_path / "demo", "--template", "referendum", PARAMETERS="toy-512")
+    assert "Staff number" in pages[0]
+    assert "Use my professional identity" in pages[0]
+    assert "Anna Lemaire: identifier ANNA7K2M, professional number 12345" in said
+    assert re.findall(r"Password of (\w+)", said) == ["president", "helper"]
+    mocks.provider.assert_called_once_with(demo.PROVIDER_PORT, tmp_path / "demo" / "voters.csv")
+    with BallotBox.open(tmp_path / "demo" / "election") as box:
+        assert box.status("1001") == {"referendum": "not voted"}
+        assert box.turnout()["referendum"] > 10  # so that the result does not tell how the four voted
+
+
+def test_the_demonstration_does_not_start_on_a_port_that_is_taken(
+    mocks: SimpleNamespace, tmp_path: Path
+) -> None:
+    mocks.sockets.socket().__enter__().connect_ex.return_value = 0
+    assert "is taken" in evote_site("demo", tmp_path / "demo", status=1)
+    assert not (tmp_path / "demo").exists()
+
+
+def test_the_demonstration_is_counted_and_published(
+    mocks: SimpleNamespace, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    folder = shutil.copytree(stage(tmp_path_factory, "voted"), tmp_path / "demo")
+    assert "--count needs the folder" in evote_site("demo", "--count", status=2)
+    assert "The vote is closed and counted." in evote_site("demo", folder, "--count")
+    assert (folder / "election" / "published" / "record.tar").is_file()
+    mocks.site.assert_not_called()

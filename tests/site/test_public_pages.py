@@ -1,0 +1,131 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What anybody can read on the voting site: in both languages, with which headers, and without being known."""
+
+from __future__ import annotations
+
+import logging
+from base64 import b64encode
+from collections.abc import Callable
+from hashlib import sha384
+
+import pypdfium2
+
+from support.browsing import PEOPLE
+from support.forms import text_of
+from support.local_site import LocalSite
+from support.stranger import Stranger, signed_in
+from voting_site.logs import BareFormatter
+
+PAGES = {  # address -> English and French title, and whether search engines may list it
+    "/": ("Élections des praticiens hospitaliers", "Élections des praticiens hospitaliers", True),
+    "/results/": ("Results", "Résultats", True),
+    "/advice/": ("Voting safely", "Voter en toute sécurité", True),
+    "/program/": ("Is this the published program?", "Est-ce bien le programme publié ?", True),
+    "/eligibility/": ("Who can vote", "Qui peut voter", True),
+    "/legal-notice/": ("Legal notice", "Mentions légales", True),
+    "/personal-data/": ("Personal data", "Données personnelles", True),
+    "/accessibility/": ("Accessibility", "Accessibilité", True),
+    "/lists/": ("Lists and candidates", "Listes et candidats", False),
+    "/proof/": ("Check a ballot", "Vérifier un bulletin", False),
+    "/attendance/": ("Check a proof of attendance", "Vérifier une attestation d’émargement", False),
+    "/sign-in/": ("Sign in", "Se connecter", False),
+    "/recover/": ("Recover your identifier", "Retrouver votre identifiant", False),
+    "/office/sign-in/": ("Election office", "Bureau des élections", False),
+}
+
+
+def test_every_page_has_both_languages_and_the_headers_that_protect_it(site: LocalSite) -> None:
+    readers, found = [Stranger(site, language=one) for one in ("en-GB", "fr-FR")], {}
+    for path in PAGES:
+        titles = [text_of(one.visit(path).page.h1) for one in readers]
+        headers = readers[0].response.headers
+        found[path] = (*titles, "noindex" not in headers.get("X-Robots-Tag", ""))
+        assert (headers["Cache-Control"], headers["X-Content-Type-Options"]) == ("no-store", "nosniff")
+        assert headers["Referrer-Policy"] == headers["Cross-Origin-Resource-Policy"] == "same-origin"
+        policy = headers["Content-Security-Policy"]
+        assert {
+            "default-src 'none'",
+            "script-src 'self'",
+            "form-action 'self'",
+            "frame-ancestors 'none'",
+        } <= set(policy.split("; "))
+        assert "unsafe" not in policy
+        digest = b64encode(sha384(readers[0].page.style.string.encode()).digest()).decode()
+        assert f"style-src 'self' 'sha384-{digest}'" in policy
+    assert found == PAGES
+
+
+def test_language_and_text_size_are_chosen_once_for_all_pages(site: LocalSite) -> None:
+    reader = Stranger(site, language="de").visit("/advice/")
+    assert reader.page.html["lang"] == "fr"
+    reader.follow("English")
+    for button, size in (("A large", "2"), ("A very large", "3"), ("A normal", "1")):
+        assert str(reader.press(button).response.url) == f"{site.url}/advice/"
+        assert reader.visit("/advice/").page.html.attrs == {"lang": "en", "data-text": size}
+    assert reader.visit("/advice/?text=9&lang=de").page.html.attrs == {"lang": "en", "data-text": "1"}
+
+
+def test_pages_that_check_a_ballot_or_a_proof_do_not_know_who_asks(site: LocalSite) -> None:
+    anna = signed_in(site, PEOPLE["anna"])
+    assert "Lemaire" in anna.http.get("/advice/").text
+    for path, status in {"/proof/": 200, "/proof/offline.html": 200, "/attendance/": 200, "/r": 404}.items():
+        answer = anna.http.get(path)
+        assert (answer.status_code, "Lemaire" in answer.text, "Set-Cookie" in answer.headers) == (
+            status,
+            False,
+            False,
+        )
+    assert (
+        text_of(anna.visit("/r").page.h1) == "Check a ballot"
+    )  # «not found» keeps it out of a browser's history
+    assert anna.is_signed_in()
+
+
+def test_lists_can_be_read_and_printed_before_the_opening(start_site: Callable[..., LocalSite]) -> None:
+    site = start_site("sealed")
+    reader = Stranger(site).visit("/lists/").follow("CSPM, collège 1")
+    names = [text_of(one) for one in reader.page.select(".candidates li")]
+    assert "Jeunes Médecins" in reader.text
+    assert len(names) >= 25
+    with pypdfium2.PdfDocument(reader.follow("All lists, to print").response.content) as document:
+        printed = document[1].get_textpage().get_text_range()
+    assert all(name in printed for name in names[:5])
+
+
+def test_what_does_not_exist_is_not_found(site: LocalSite) -> None:
+    reader = Stranger(site)
+    for path in (
+        "/nowhere/",
+        f"/lists/{site.place}/none/",
+        f"/lists/{site.place}/none.pdf",
+        "/lists/0123456789ab/csn/",
+    ):
+        assert reader.visit(path).response.status_code == 404
+        assert "This page does not exist" in reader.text
+
+
+def test_a_form_of_another_site_and_another_host_name_are_refused(site: LocalSite) -> None:
+    anna = Stranger(site).visit("/recover/")
+    form = {"number": PEOPLE["anna"]["number"], "csrfmiddlewaretoken": anna.cookie("csrftoken")}
+    for origin, data in (("https://elsewhere.example", form), (site.url, form | {"csrfmiddlewaretoken": ""})):
+        assert anna.http.post("/recover/", data=data, headers={"Origin": origin}).status_code == 403
+    assert site.mails_to(PEOPLE["anna"]["email"]) == []
+    assert anna.http.get("/", headers={"Host": "elsewhere.example"}).status_code == 400
+
+
+def test_browsers_keep_programs_for_two_minutes_and_the_font_for_a_day(site: LocalSite) -> None:
+    http = Stranger(site).http
+    for file, kept in {
+        "vote.js": "max-age=120",
+        "schibsted-grotesk.woff2": "max-age=86400",
+        "none.js": "no-store",
+    }.items():
+        headers = http.get(f"/static/site/{file}").headers
+        assert headers["Cache-Control"] == kept
+        assert "connect-src 'self'" in headers["Content-Security-Policy"]
+
+
+def test_the_log_has_the_class_of_an_error_and_not_its_text() -> None:
+    record = logging.makeLogRecord({"name": "django", "levelname": "ERROR", "msg": "/r#reference"})
+    record.exc_info = (KeyError, KeyError("what a voter sent"), None)
+    assert BareFormatter().format(record) == "ERROR django: KeyError"

@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A voter in a real Chromium. All other tests of the default tier use the site without a browser."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import pytest
+from playwright.sync_api import Browser, expect
+
+from evote.board.record_folder import RecordFolder
+from evote.box import BallotBox
+from evote.documents.reading import read_contest
+from support import tour
+from support.browsing import LARGE, Person
+from support.completeness import recording
+from support.local_site import LocalSite
+from support.site_stages import (
+    count,
+)
+
+pytestmark = pytest.mark.smoke
+REPORT = f"addEventListener('submit', (event) => pressed(event.submitter?.getAttribute('{recording.SOURCE}')), true)"
+
+
+def test_a_voter_casts_a_list_and_answers_and_checks_the_receipt(
+    serve_site: Callable[..., LocalSite], browser: Browser
+) -> None:
+    site, pressed = serve_site(beside=("questions",)), list[str]()
+    context = browser.new_context(**LARGE, reduced_motion="reduce")
+    context.expose_function("pressed", lambda source: pressed.append(source))  # noqa: PLW0108 - it takes no built-in
+    context.add_init_script(REPORT)
+    anna = Person(context, site, "anna", "en")
+    anna.sign_in()
+
+    anna.open_ballot("cspm-1")
+    anna.choose("jeunes-medecins")
+    expect(anna.page.locator(".chosen strong")).to_have_text("Jeunes Médecins")
+    reference = anna.confirm()
+
+    anna.visit("/scrutins/")
+    anna.open_ballot("delegues")
+    anna.tick("a")
+    anna.click("Continue")
+    anna.reads("Too few boxes are ticked.")
+    anna.choose("c")
+    anna.confirm()
+
+    count(site.folder)
+    record = RecordFolder(site.election / "record")
+    contest = record.election().manifest.contest("cspm-1")
+    (counted,) = read_contest(record, record.election(), contest).outcome.questions
+    assert list(counted.votes) == [int(one.id == "jeunes-medecins") for one in contest.lists]
+    with BallotBox.open(site.folder.with_name("questions") / "election") as box:
+        assert box.status("1001")["delegues"] == "voted"
+
+    anna.visit("/proof/")
+    tour.check(anna, reference, "The ballot was found in the box.")
+    anna.reads("The signature is valid: the ballot is unaltered.")
+    for source in filter(None, pressed):
+        recording.note_button(source)

@@ -1,0 +1,138 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Folders of the voting site, each with an election at one stage and the site's database. They are built once per run.
+
+All are made on a stopped clock: the vote lasts from `OPENS` for an hour.
+"""
+
+from __future__ import annotations
+
+import io
+import shutil
+from collections.abc import Callable
+from datetime import UTC, datetime
+from pathlib import Path
+
+import pytest
+import time_machine
+from django.core.management import call_command
+from django.utils import timezone
+
+from evote.box import BallotBox
+from evote.manifest.template import demonstration
+from evote.record.reference import Receipt, Reference
+from evote.trial.bureau import hold_tally
+from support import every_kind, honest_server
+from support.in_process import configured, site_environment
+from support.shared import built_once
+from voting_site.demo import VOTERS, make_election, make_from
+from voting_site.publishing import publish
+
+OPENS = int(datetime(2026, 3, 17, 9, tzinfo=UTC).timestamp())
+NOW, CLOSES, DAY_BEFORE = OPENS + 60, OPENS + 3600, OPENS - 86_400
+CROWD = [f"v{number}" for number in range(20)]
+WITHOUT_ACCOUNT = ["0012", "1005", "1006", "member", *CROWD]
+"""On the roll of the contest `cd`, beside the demonstration's four voters."""
+OFFICERS = {"member": "bureau", "cell": "supervision", "helper": "help-desk"}
+PASSWORD = "one that she chose herself"
+
+
+def stage(factory: pytest.TempPathFactory, name: str) -> Path:
+    """Return the folder of a stage. Copy it before changing anything."""
+    earlier, step = _STEPS[name]
+    start = stage(factory, earlier) if earlier else None
+
+    def build(folder: Path) -> None:
+        if start:
+            shutil.copytree(start, folder, dirs_exist_ok=True)
+        with time_machine.travel(moment_of(name), tick=False):
+            step(folder)
+
+    return built_once(factory, f"site-{name}", build)
+
+
+def moment_of(name: str) -> int:
+    return DAY_BEFORE if name == "sealed" else NOW
+
+
+def cast(election: Path, voter: str, contest: str = "cspm-1", choice: str = "blank") -> Receipt:
+    """Vote, and publish the ballot."""
+    with BallotBox.open(election) as box:
+        receipt = box.cast(voter, honest_server.encrypt(box, voter, contest, choice).to_bytes())
+        box.publish(forced=True)
+    return receipt
+
+
+def receipt_in(folder: Path, name: str) -> Receipt:
+    """Return a receipt of the stage `voted` or a later one: `kept` is in the log, `lost` was cast into a copy of the box."""
+    reference, code = (folder / f"{name}.receipt").read_text().split()
+    return Receipt(Reference.parse(reference), code)
+
+
+def close(folder: Path) -> None:
+    with BallotBox.open(folder / "election") as box:
+        box.close_vote()
+
+
+def count(folder: Path) -> None:
+    close(folder)
+    hold_tally(folder / "election", workers=1)
+
+
+def _seal(folder: Path) -> None:
+    others = "".join(f"{voter},,,A {voter},,,,cd,\n" for voter in WITHOUT_ACCOUNT)
+    make_election(folder / "election", "toy-512", VOTERS + others, opens_in=OPENS - DAY_BEFORE)
+    (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
+    _make_accounts(folder)
+
+
+def _make_accounts(folder: Path) -> None:
+    with configured(site_environment(folder)):
+        from django.contrib.auth.models import User
+
+        said = io.StringIO()
+        call_command("load_accounts", str(folder / "voters.csv"), stdout=said, stderr=said)
+        for name, role in OFFICERS.items():
+            call_command("make_officer", name, role=role, password_alone=True, stdout=said)
+            officer = User.objects.get(username=name)
+            officer.set_password(PASSWORD)
+            officer.last_login = timezone.now()
+            officer.save()
+
+
+def _open(folder: Path) -> None:
+    with BallotBox.open(folder / "election") as box:
+        box.open_vote()
+
+
+def _vote(folder: Path) -> None:
+    election = folder / "election"
+    kept = cast(election, "1001")
+    cast(election, "1003", "cspm-3", "cmh-inph-snam")
+    lost = cast(shutil.copytree(election, folder / "copy"), "1002", "csn")
+    shutil.rmtree(folder / "copy")
+    for name, receipt in {"kept": kept, "lost": lost}.items():
+        (folder / f"{name}.receipt").write_text(f"{receipt.reference} {receipt.code}")
+
+
+def _with_public_log(folder: Path) -> None:
+    draft = demonstration(OPENS, "toy-512", 5)
+    draft = draft.replace(publication=draft.publication.replace(audience="public"))
+    make_election(folder / "election", "toy-512", draft=draft)
+    (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
+    _make_accounts(folder)
+
+
+def _with_questions(folder: Path) -> None:
+    make_from(folder, every_kind.draft(OPENS), every_kind.CROWD)
+    _make_accounts(folder)
+
+
+_STEPS: dict[str, tuple[str, Callable[[Path], object]]] = {  # the stage before, and what leads on from it
+    "sealed": ("", _seal),
+    "open": ("sealed", _open),
+    "voted": ("open", _vote),
+    "counted": ("voted", count),
+    "published": ("counted", lambda folder: publish(folder / "election")),
+    "public-log": ("", _with_public_log),
+    "questions": ("", _with_questions),
+}
