@@ -95,9 +95,8 @@ def test_times_do_not_tell_who_exists(slow_site: VotingSite) -> None:
         for identifier in (HUGO["identifier"], "NOBODY22"):
             stranger = Stranger(slow_site)
             stranger.http.get("/sign-in/")
-            stranger.http.follow_redirects = False
             moments = [time.perf_counter()]
-            stranger.ask(identifier, HUGO["number"])
+            stranger.ask(identifier, HUGO["number"], follow=False)
             moments.append(time.perf_counter())
             stranger.post("/sign-in/code/", code="no code")
             moments.append(time.perf_counter())
@@ -205,7 +204,7 @@ def test_five_wrong_codes_end_one_and_no_stranger_ends_a_voters(site: LocalSite)
 def test_who_tries_numbers_sends_no_code_and_uses_up_none(site: LocalSite) -> None:
     colleague = Stranger(site)
     for trial in range(21):
-        colleague.ask(HUGO["identifier"], f"{30000 + trial}")
+        colleague.ask(HUGO["identifier"], f"{30000 + trial}", follow=False)
     assert site.texts_to(HUGO["phone"]) == []
     assert len(colleague.code_of(HUGO)) == 8
 
@@ -221,10 +220,8 @@ def test_limits_hold_over_processes_and_lock_nobody_else_out(tmp_path: Path) -> 
             return re.findall(rf"{re.escape(HUGO['phone'])}: \D*Your sign-in code\D*([\d ]+)\n", printed)
 
         colleagues = [Stranger(each, "198.51.100.7") for each in (one, another)]
-        for colleague in colleagues:
-            colleague.http.follow_redirects = False
         for trial in range(201):  # somebody tries numbers
-            colleagues[trial % 2].ask(HUGO["identifier"], f"{30000 + trial}")
+            colleagues[trial % 2].ask(HUGO["identifier"], f"{30000 + trial}", follow=False)
         assert len(colleagues[0].code_of(HUGO)) == 8  # from the same hospital
         thief = Stranger(one)
         for _ in range(

@@ -10,6 +10,7 @@ import sqlite3
 from collections.abc import Callable
 from contextlib import closing
 from functools import partial
+from itertools import islice
 from pathlib import Path
 from threading import Event
 
@@ -107,7 +108,8 @@ def test_nobody_is_added_with_what_another_account_holds(site: LocalSite, column
     assert f"Voter 1006 has the same {column} as the account of voter 1001. Nothing was loaded." in said
 
 
-def test_accounts_read_alike_however_they_were_saved(site: LocalSite, tmp_path: Path) -> None:
+@pytest.mark.parametrize("every", [29, pytest.param(1, marks=pytest.mark.e2e)])
+def test_accounts_read_alike_however_they_were_saved(site: LocalSite, tmp_path: Path, every: int) -> None:
     people = [
         ANNA | {"name": "Zoé Lefèvre", "phone": "0600000001"},
         HUGO | {"name": "=1+1 Noël", "email": ""},
@@ -119,7 +121,7 @@ def test_accounts_read_alike_however_they_were_saved(site: LocalSite, tmp_path: 
     first = site.manage("load_accounts", clean)
     assert ("4 accounts." in first, "changed" in first) == (True, True)
     assert "24 on the roll have no account and cannot sign in: 1004, 1005, 1006, member, v0," in first
-    for how, data in saved(rows):
+    for how, data in islice(saved(rows), 0, None, every):
         (tmp_path / "table").write_bytes(data)
         said = site.manage("load_accounts", tmp_path / "table")
         assert ("4 accounts." in said, "changed" in said) == (True, False), how

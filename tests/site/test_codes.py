@@ -174,7 +174,7 @@ def test_what_was_not_sent_is_said_and_counts_against_nobody(
         failing.setattr(in_process, "send_text", Mock(side_effect=ConnectionError(PAUL["phone"])))
         failing.setattr(EmailMessage, "send", Mock(side_effect=SMTPException(PAUL["email"])))
         for _ in range(25):
-            paul.ask(PAUL["identifier"], PAUL["number"])
+            paul.ask(PAUL["identifier"], PAUL["number"], follow=False)
             assert "Your sign-in code could not be sent." in paul.http.get("/sign-in/code/").text
     assert caplog.text.count("could not be sent: SMTP") == 25
     assert PAUL["phone"] not in caplog.text
@@ -188,7 +188,7 @@ def test_who_asks_in_a_voters_name_again_and_again_keeps_nobody_out(site: LocalS
     thief, lina, nobody = (Stranger(site, hospital) for _ in range(3))
     for _ in range(22):
         assert thief.ask(LINA["identifier"], LINA["number"]).status_code == 200
-        nobody.ask("NOBODY22", LINA["number"])
+        nobody.ask("NOBODY22", LINA["number"], follow=False)
     pages = [
         lina.ask(LINA["identifier"], LINA["number"]).text,
         Stranger(site).ask("NOBODY22", LINA["number"]).text,

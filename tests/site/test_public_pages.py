@@ -20,17 +20,17 @@ PAGES = {  # address -> English and French title, and whether search engines may
     "/": ("Élections des praticiens hospitaliers", "Élections des praticiens hospitaliers", True),
     "/results/": ("Results", "Résultats", True),
     "/advice/": ("Voting safely", "Voter en toute sécurité", True),
-    "/program/": ("Is this the published program?", "Est-ce bien le programme publié ?", True),
+    "/program/": ("Is this the published program?", "Est-ce bien le logiciel publié ?", True),
     "/eligibility/": ("Who can vote", "Qui peut voter", True),
     "/legal-notice/": ("Legal notice", "Mentions légales", True),
     "/personal-data/": ("Personal data", "Données personnelles", True),
     "/accessibility/": ("Accessibility", "Accessibilité", True),
     "/lists/": ("Lists and candidates", "Listes et candidats", False),
     "/proof/": ("Check a ballot", "Vérifier un bulletin", False),
-    "/attendance/": ("Check a proof of attendance", "Vérifier une attestation d’émargement", False),
+    "/attendance/": ("Check a proof of attendance", "Vérifier une preuve d’émargement", False),
     "/sign-in/": ("Sign in", "Se connecter", False),
     "/recover/": ("Recover your identifier", "Retrouver votre identifiant", False),
-    "/office/sign-in/": ("Election office", "Bureau des élections", False),
+    "/office/sign-in/": ("Election office", "Organisation du vote", False),
 }
 
 

@@ -35,6 +35,13 @@ from voting_site.configuration import NAMES
 SITE, LAPTOP = "voting_site.settings", "voting_site.desk.laptop.settings"
 HOST = "vote.example.org"
 _FIXED = ("DATABASES", "INSTALLED_APPS", "LOGGING")  # Django reads them only while it is set up
+_COSTLY = (
+    "TEMPLATES",
+    "FORM_RENDERER",
+    "LANGUAGES",
+    "LANGUAGE_CODE",
+    "LOCALE_PATHS",
+)  # setting one empties caches
 _BESIDE_A_BROWSER = {"DJANGO_ALLOW_ASYNC_UNSAFE": "1"}  # Playwright runs an event loop in the test's thread
 texts: list[tuple[str, str]] = []
 """The text messages of the current test: to which phone, and what. Its mails are in `django.core.mail.outbox`."""
@@ -67,7 +74,8 @@ def start_django() -> bytes:
     with TemporaryDirectory() as scratch, _environment(site_environment(Path(scratch))):
         values = read_settings(SITE)
         fixed = {
-            name: values[name] for name in ("DATABASES", "INSTALLED_APPS", "DEFAULT_AUTO_FIELD", "SECRET_KEY")
+            name: values[name]
+            for name in ("DATABASES", "INSTALLED_APPS", "DEFAULT_AUTO_FIELD", "SECRET_KEY", *_COSTLY)
         }
         settings.configure(
             **fixed,
@@ -91,8 +99,9 @@ def configured(environment: dict[str, str], module: str = SITE) -> Iterator[None
         file = values["DATABASES"]["default"]["NAME"] if module == SITE else ":memory:"
         if module == SITE and not Path(file).stat().st_size:
             Path(file).write_bytes(empty_database)
+        kept = {*_FIXED, *(name for name in _COSTLY if values.get(name) == getattr(settings, name))}
         with (
-            override_settings(**{name: value for name, value in values.items() if name not in _FIXED}),
+            override_settings(**{name: value for name, value in values.items() if name not in kept}),
             _database(file),
             _own_state(),
         ):

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import re
+import secrets
 from itertools import count
 
 import httpx
@@ -31,29 +32,33 @@ class Stranger(Tab):
         """Return a cookie, whose name has a prefix under TLS; nothing if there is none."""
         return self.http.cookies.get(name) or self.http.cookies.get(f"__Host-{name}", "")
 
-    def post(self, path: str, **fields: str) -> httpx.Response:
-        """Send a form without opening its page."""
+    def post(self, path: str, *, follow: bool = True, **fields: str) -> httpx.Response:
+        """Send a form without opening its page, with the cookie that the page would have set."""
         if not self.cookie("csrftoken"):
-            self.http.get("/sign-in/")
+            url = self.http.base_url
+            name = "__Host-csrftoken" if url.scheme == "https" else "csrftoken"
+            self.http.cookies.set(
+                name, secrets.token_hex(16), url.host.replace("localhost", "localhost.local")
+            )
         fields["csrfmiddlewaretoken"] = self.cookie("csrftoken")
-        answer = self.http.post(path, data=fields, headers={"Origin": self.site.url})
+        answer = self.http.post(path, data=fields, headers={"Origin": self.site.url}, follow_redirects=follow)
         assert answer.status_code < 500, answer.text
         messages_sent()
         return answer
 
-    def ask(self, identifier: str, number: str) -> httpx.Response:
+    def ask(self, identifier: str, number: str, *, follow: bool = True) -> httpx.Response:
         """Ask for a one-time code."""
-        return self.post("/sign-in/", identifier=identifier, number=number)
+        return self.post("/sign-in/", follow=follow, identifier=identifier, number=number)
 
     def code_of(self, voter: dict[str, str]) -> str:
         """Ask for a one-time code, with the voter's phone at hand."""
         before = self.site.now()
-        self.ask(voter["identifier"], voter["number"])
+        self.ask(voter["identifier"], voter["number"], follow=False)
         return self.site.wait_for(rf"{re.escape(voter['phone'])}: \D*([\d ]+)\n", before)
 
     def enters(self, code: str) -> bool:
         """Type a one-time code; tell whether this signs in."""
-        return self.post("/sign-in/code/", code=code).url.path == "/scrutins/"
+        return self.post("/sign-in/code/", follow=False, code=code).headers.get("Location") == "/scrutins/"
 
     def is_signed_in(self) -> bool:
         """Tell whether the site knows who it is."""
@@ -68,7 +73,9 @@ def signed_in(site: LocalSite | VotingSite, voter: dict[str, str]) -> Stranger:
 
 def officer(site: LocalSite, name: str) -> Stranger:
     """Return one of `OFFICERS`, signed in and at their page."""
-    return Stranger(site).visit("/office/").fill(username=name, password=PASSWORD).press("Sign in")
+    stranger = Stranger(site)
+    stranger.post("/office/sign-in/", follow=False, username=name, password=PASSWORD)
+    return stranger.visit("/office/")
 
 
 def other(code: str) -> str:
