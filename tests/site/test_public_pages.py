@@ -19,7 +19,7 @@ from voting_site.logs import BareFormatter
 PAGES = {  # address -> English and French title, and whether search engines may list it
     "/": ("Élections des praticiens hospitaliers", "Élections des praticiens hospitaliers", True),
     "/results/": ("Results", "Résultats", True),
-    "/advice/": ("Voting safely", "Voter en toute sécurité", True),
+    "/advice/": ("Voting safely", "Voter en sécurité", True),
     "/program/": ("Is this the published program?", "Est-ce bien le logiciel publié ?", True),
     "/eligibility/": ("Who can vote", "Qui peut voter", True),
     "/legal-notice/": ("Legal notice", "Mentions légales", True),

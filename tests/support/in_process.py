@@ -15,7 +15,6 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from contextlib import ExitStack, closing, contextmanager
 from functools import cache, partial
-from importlib import import_module
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from threading import Thread
@@ -35,13 +34,7 @@ from voting_site.configuration import NAMES
 SITE, LAPTOP = "voting_site.settings", "voting_site.desk.laptop.settings"
 HOST = "vote.example.org"
 _FIXED = ("DATABASES", "INSTALLED_APPS", "LOGGING")  # Django reads them only while it is set up
-_COSTLY = (
-    "TEMPLATES",
-    "FORM_RENDERER",
-    "LANGUAGES",
-    "LANGUAGE_CODE",
-    "LOCALE_PATHS",
-)  # setting one empties caches
+_COSTLY = ("TEMPLATES", "LANGUAGES", "LANGUAGE_CODE", "LOCALE_PATHS")  # setting one empties caches
 _BESIDE_A_BROWSER = {"DJANGO_ALLOW_ASYNC_UNSAFE": "1"}  # Playwright runs an event loop in the test's thread
 texts: list[tuple[str, str]] = []
 """The text messages of the current test: to which phone, and what. Its mails are in `django.core.mail.outbox`."""
@@ -167,13 +160,12 @@ def _waited_for(start: Callable[..., Thread], *given: object) -> Thread:
 def _own_state() -> Iterator[None]:
     """Start from what a new process would hold in memory, and close what the test leaves open."""
     from voting_site import box, context
-    from voting_site.accounts import openid, sending
+    from voting_site.accounts import sending
     from voting_site.accounts.outside import Outside
     from voting_site.desk import conversation, trial_site
     from voting_site.office import alerts
     from voting_site.pages import offline, papers
 
-    import_module("voting_site.urls")  # now, so that no module keeps what is replaced below
     caches = (box.places, box.proof_processes, context.subject, offline.programs, papers.lists_pdf)
     services = {name: Outside(at_once=40, seconds=600) for name in ("_texts", "_mails")}
     pools = {"_codes": dict.fromkeys(services.values(), _senders), "_others": _senders}
@@ -182,6 +174,8 @@ def _own_state() -> Iterator[None]:
         stack.enter_context(patch.multiple(sending, **services, **pools))
         stack.enter_context(patch.object(alerts, "beside", partial(_waited_for, alerts.beside)))
         if getattr(settings, "OPENID", ""):  # the module reads its settings when it is imported
+            from voting_site.accounts import openid
+
             fresh = runpy.run_path(openid.__file__)
             stack.enter_context(
                 patch.multiple(openid, oauth=fresh["oauth"], service=Outside(at_once=6, seconds=600))

@@ -107,7 +107,7 @@ def _record_commands() -> None:
     _after(
         BaseCommand,
         "execute",
-        lambda _, command, *__, **___: used.add(f"command django {command.__module__.rpartition('.')[2]}"),
+        lambda _, command, /, *__, **___: used.add(f"command django {command.__module__.rpartition('.')[2]}"),
     )
 
 
@@ -116,7 +116,8 @@ def _record_routes() -> None:
 
     def note_page(answer, _, request) -> None:
         is_sent_away = "sign-in/?next=" in answer.get("Location", "")
-        if request.resolver_match and answer.status_code < 400 and not is_sent_away:
+        is_answered = answer.status_code < 400 or request.path == "/r"  # its page is sent as «not found»
+        if request.resolver_match and is_answered and not is_sent_away:
             used.add(f"route {settings.ROOT_URLCONF} /{request.resolver_match.route}")
 
     handle = APIRoute.handle
