@@ -81,6 +81,15 @@ def test_a_trustee_who_posts_elsewhere_leaves_the_stick_as_it_is(at, tmp_path) -
     assert (len(found.brought), found.refused) == (3, [])  # the check, and two sums
 
 
+def test_nothing_is_posted_through_a_link(at, tmp_path) -> None:
+    folder, elsewhere = at("sealed"), tmp_path / "elsewhere"
+    elsewhere.mkdir()
+    (folder / "inbox").symlink_to(elsewhere)
+    refused = run("share", "check", folder, *share_options(folder, "moreau"))
+    assert (refused.exit_code, "[EXC-1]" in refused.stderr) == (1, True)
+    assert not list(elsewhere.iterdir())
+
+
 def test_a_key_dealt_on_another_machine_comes_back(at, tmp_path) -> None:
     office, stick = at("ready"), tmp_path / "stick"
     shutil.rmtree(office / "ceremony")

@@ -290,9 +290,8 @@ def test_a_tie_between_names_is_drawn_and_the_elected_do_not_stand_again(
     )
 
 
-@pytest.mark.parametrize(
-    "template", [pytest.param(one, marks=() if one == "order" else pytest.mark.e2e) for one in sorted(KINDS)]
-)
+@pytest.mark.e2e
+@pytest.mark.parametrize("template", sorted(KINDS))
 def test_a_template_is_held_from_beginning_to_end(tmp_path: Path, template: str) -> None:
     said = succeed("demo", tmp_path / "e", "--template", template, "--parameters", "toy-512", "--voters", 8)
     assert re.search(r"counts? match(es)? what the synthetic voters chose", said)

@@ -175,6 +175,7 @@ def test_the_replay_of_2024_scaled_down(tmp_path: Path) -> None:
     assert "\nVERIFIED\n" in said
 
 
+@pytest.mark.e2e
 def test_other_seats_than_the_proclaimed_ones_fail(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     first, *rest = COLLEGES
     monkeypatch.setattr("evote.cli.demo.COLLEGES", (replace(first, proclaimed=(2, 3, 0, 0, 0)), *rest))
@@ -206,6 +207,7 @@ def test_a_refusal_in_another_process_arrives(at, monkeypatch: pytest.MonkeyPatc
         electorate.cast_all(at("opened"), plan, engine, lambda *_: None)
 
 
+@pytest.mark.e2e
 def test_the_plain_demonstration(tmp_path: Path) -> None:
     said = succeed("demo", tmp_path / "election", "--voters", 7, "--lists", 3, "--parameters", "toy-512")
     assert "7 electors, 7 voters" in said
