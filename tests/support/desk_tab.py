@@ -33,7 +33,7 @@ ADDRESS, HOME = "127.0.0.1:4321", "/0123abcd"
 NOW = 4_070_941_200
 """The opening time of drafts whose hours do not matter: 1 January 2099."""
 SAVE = "Save and continue"
-_ENGINES: dict[str, dict] = {"laptop": {}, "server": {}}  # or every test would compile the templates again
+_ENGINES: dict[str, object] = {}  # or every test would compile the laptop's templates again
 
 
 class Desk(Tab):
@@ -170,7 +170,7 @@ def laptop(machine: Path) -> Iterator[Laptop]:
         from voting_site.desk import conversation, trial_site
 
         with (
-            patch.object(engines, "_engines", _ENGINES["laptop"]),
+            patch.object(engines, "_engines", _ENGINES),
             patch.object(conversation, "_PATIENCE", DEADLINE),
             patch.object(trial_site, "TrialSite", NoProcess),
             patch("os.sync"),  # it would wait for the writes of all other tests
@@ -194,7 +194,6 @@ def server(folder: Path, role: str = "organiser") -> Iterator[Desk]:
     }
     with (
         configured(site_environment(folder, **given)),
-        patch.object(engines, "_engines", _ENGINES["server"]),
         patch("voting_site.serve.restart", return_value=True),
         patch("os.sync"),
     ):
