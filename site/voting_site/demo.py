@@ -180,7 +180,7 @@ def serve(folder: Path, template: str | None = None) -> None:
                     f"Port {port} is taken: set PORT to another one; the one after it is needed, too."
                 )
     if not (folder / "election").exists():
-        print("Making the key and casting some ballots: this takes about a minute.", flush=True)
+        print("Making the key and casting some ballots: this takes less than a minute.", flush=True)
         make(folder, template)
     elif template:
         print(f"{folder} already holds an election, which is served instead of the template.")

@@ -26,9 +26,7 @@ _DIGIT: Final = 8  # bits of a table's digit: the exponent's own bytes
 _CHAIN_DIGIT: Final = 5  # bits of a chain's digit
 _BATCH_EXCESS: Final = 152  # bits that a batch's random factor and size add to a response
 _PLAIN_POWERS: Final = 32  # building a table costs this many plain powers
-_tables: WeakValueDictionary[PublicKey, FixedBase] = (
-    WeakValueDictionary()
-)  # those that `base_table` has built
+_tables: WeakValueDictionary[PublicKey, FixedBase] = WeakValueDictionary()  # built by `base_table`
 
 
 class FixedBase:

@@ -18,9 +18,7 @@ from evote.crypto.integers import release_interpreter
 Item = TypeVar("Item")
 Result = TypeVar("Result")
 
-_WORTH_THREADS: Final = (
-    1024  # bits of the modulus; a shorter power takes less time than handing it to a thread
-)
+_WORTH_THREADS: Final = 1024  # bits of the modulus; a shorter power is quicker than handing it to a thread
 _limit: ContextVar[int | None] = ContextVar("thread_limit", default=None)
 
 

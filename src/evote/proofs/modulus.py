@@ -123,9 +123,8 @@ def verify_modulus(key: PublicKey, certificate: ModulusCertificate) -> None:
     if not all(is_unit(value, n) for value in (*certificate.roots, *certificate.square_roots)):
         raise InvalidProof("The modulus certificate holds a value that is not a unit.", check="MOD-6")
     # MOD-7. n-th powers permute the units: gcd(n, phi(n)) = 1.
-    if parallel_map(lambda root: power(root, n, n), certificate.roots, n.bit_length()) != root_challenges(
-        key
-    ):
+    raised = parallel_map(lambda root: power(root, n, n), certificate.roots, n.bit_length())
+    if raised != root_challenges(key):
         raise InvalidProof("The modulus certificate has an invalid n-th root.", check="MOD-7")
     # MOD-8. Half of the classes of Jacobi symbol 1 are squares up to sign: two prime factors, 3 modulo 4.
     for root, y in zip(certificate.square_roots, square_challenges(key), strict=True):

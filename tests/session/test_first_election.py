@@ -15,7 +15,7 @@ import pytest
 PAGE = Path(__file__).parents[2] / "docs" / "tutorial" / "first-election.md"
 
 
-def readme_session() -> str:
+def tutorial_session() -> str:
     """Return the tutorial's session; the manifest is edited where its comment says so."""
     found = re.search(r"<!-- session -->\n```sh\n(.*?)```", PAGE.read_text(), re.DOTALL)
     assert found is not None
@@ -27,8 +27,9 @@ def readme_session() -> str:
     return script
 
 
+@pytest.mark.e2e
 @pytest.mark.skipif(shutil.which("bash") is None, reason="the session is typed into a POSIX shell")
-def test_the_readme_session_runs_as_printed(tmp_path) -> None:
+def test_the_tutorial_session_runs_as_printed(tmp_path) -> None:
     (tmp_path / "bin").mkdir()
     command = tmp_path / "bin" / "evote"
     command.write_text(f'#!/bin/sh\nexec "{sys.executable}" -m evote "$@"\n')
@@ -39,7 +40,7 @@ def test_the_readme_session_runs_as_printed(tmp_path) -> None:
         "EVOTE_STATE_HOME": str(tmp_path / "state"),
     }
     run = subprocess.run(
-        ["bash", "-euo", "pipefail", "-c", readme_session()],
+        ["bash", "-euo", "pipefail", "-c", tutorial_session()],
         cwd=tmp_path,
         env=environment,
         capture_output=True,
