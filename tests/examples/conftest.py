@@ -32,7 +32,7 @@ def election(open_election: Path, tmp_path: Path) -> Path:
 
 
 @pytest.fixture
-def environment(election: Path, tmp_path: Path) -> dict[str, str]:
+def environment(election: Path, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
     """Return what the examples read from the environment."""
     users = tmp_path / "users.json"
     users.write_text(json.dumps(CODES))
@@ -43,7 +43,9 @@ def environment(election: Path, tmp_path: Path) -> dict[str, str]:
         "SECRET": "for this test alone",
         "HOST": "vote.example.org",
         "WITHOUT_TLS": "1",
-        "PYTHONPYCACHEPREFIX": os.environ.get("PYTHONPYCACHEPREFIX", str(tmp_path / "compiled")),
+        "PYTHONPYCACHEPREFIX": os.environ.get(
+            "PYTHONPYCACHEPREFIX", str(tmp_path_factory.getbasetemp() / "compiled")
+        ),
     }
 
 
