@@ -5,8 +5,7 @@ from __future__ import annotations
 
 import gc
 import signal
-from collections.abc import Generator, Iterator
-from contextlib import nullcontext
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -14,9 +13,9 @@ from hypothesis import HealthCheck, settings
 
 from support import shortcuts
 from support.hardware import disk  # noqa: F401 - a fixture
+from support.local_web import local_web  # noqa: F401 - a fixture
 from support.network import machine  # noqa: F401 - a fixture
 from support.postgres import Cluster, Servers, private_servers
-from support.tiers import DEFAULT, marker_of
 
 settings.register_profile(
     "evote", max_examples=25, deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow]
@@ -35,13 +34,6 @@ def pytest_collection_finish() -> None:
     """Spare the collector of garbage thousands of tests and all that they import."""
     gc.freeze()
     gc.set_threshold(20_000)
-
-
-@pytest.hookimpl(wrapper=True)
-def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
-    """Take the product's pauses out of the default tier, and out of the fixtures that it builds."""
-    with shortcuts.without_pauses() if marker_of(item) == DEFAULT else nullcontext():
-        return (yield)
 
 
 @pytest.fixture(scope="session", autouse=True)

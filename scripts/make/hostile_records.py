@@ -3,7 +3,7 @@
 
     python scripts/make/hostile_records.py       write src/evote/testing/records.tar.xz
 
-Needs the extra `dev`. Run it whenever formats or checks change; a test says so. All keys and ballots are new each time.
+Needs the extra `dev`. Run it whenever formats or checks change; a test says so. Shares and ballots are new each time.
 """
 
 from __future__ import annotations

@@ -42,6 +42,8 @@ SERVICES = (
     "verify/test_engine", "board/test_monitor", "board/test_witness", "board/test_writer",
 )  # fmt: skip
 """Tests of whole services: slow, and none says much of a single check."""
+TIERS = ("default", "e2e", "resilience")
+"""Those that run on every merge."""
 UNTOUCHED = (
     "board.acts_folder",
     "board.bundles",
@@ -224,6 +226,7 @@ def hunt(chosen: Callable[[Mutant], bool], tests: Sequence[str]) -> dict[Mutant,
     sys.meta_path.remove(finder)  # what the verifier does not use is not changed
     plugin = Hunt(finder.mutants, chosen, question)
     options = ["-q", "-p", "no:cacheprovider", "--assert=plain", "--tb=native", "--rootdir", str(ROOT)]
+    options += [f"--tier={tier}" for tier in TIERS]
     options += [f"--ignore={ROOT}/tests/unit/{name}.py" for name in SERVICES]
     os.environ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
     with TemporaryDirectory(prefix="evote-mutants-") as folder:

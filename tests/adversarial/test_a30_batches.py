@@ -86,6 +86,7 @@ def spoil_share(item, others, source: random.Random):
 
 @pytest.mark.parametrize("count", [200, pytest.param(1000, marks=pytest.mark.exhaustive)])
 def test_a_thousand_shares_have_one_verdict(count: int) -> None:
+    """DEC-5"""
     source = random.Random(30)
     honest = list(shares(24))
     assert find_invalid_decryptions(honest) == {} == verdicts(verify_decryption, honest)
@@ -110,7 +111,7 @@ def test_culprits_are_named_wherever_they_are(culprits: tuple[int, ...]) -> None
 
 
 def test_errors_that_cancel_in_a_plain_product_do_not_cancel_under_random_powers() -> None:
-    """z + 1 in one ballot and z - 1 in another: the product of all equations still holds."""
+    """SEL-5: z + 1 in one ballot and z - 1 in another: the product of all equations still holds."""
     key = factored_key()[0]
     items = [prove(key, 0), prove(key, 1)]
     for index, step in ((0, 1), (1, -1)):

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import ast
 import inspect
+import re
 from pathlib import Path
 
 import pytest
@@ -40,8 +41,10 @@ def test_the_two_sources_are_the_operating_systems() -> None:
 def test_no_other_generator_is_imported_or_seeded() -> None:
     forbidden = {"random", "numpy", "uuid", "time.time_ns"}
     for path in Path(evote.__file__).parent.rglob("*.py"):
-        names = set()
-        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+        names, text = set(), path.read_text(encoding="utf-8")
+        if not re.search(r"\b(random|numpy|uuid|time_ns|random_state|mpz_u?randomb?)\b", text):
+            continue  # parsing every file would take a second
+        for node in ast.walk(ast.parse(text)):
             if isinstance(node, ast.Import):
                 names |= {alias.name.partition(".")[0] for alias in node.names}
             elif isinstance(node, ast.ImportFrom) and node.module:

@@ -76,7 +76,7 @@ def arrive(watched: Watched, folder: Path, voters: list[int], until: int) -> Non
 def watched(tmp_path_factory) -> Watched:
     times = Publication.make(times=TIMES[:-1], audience="bureau", delay=600)
     folder = polling_place(tmp_path_factory.mktemp("a48") / "e", VOTERS, contests=CONTESTS, publication=times)
-    voters = random.sample(range(VOTERS), VOTERS)
+    voters = random.Random(48).sample(range(VOTERS), VOTERS)
     found, seen = Watched(), 0
     for size, time in zip(SIZES, TIMES, strict=True):
         arrive(found, folder, [voters.pop() for _ in range(size)], time)
@@ -115,16 +115,17 @@ def test_k_is_the_voters_of_a_contest_and_publication(watched) -> None:
 
 def test_whoever_guesses_at_random_is_right_as_often_as_the_documentation_says(watched) -> None:
     """That is what «one in k» means, and what the attacks above are measured by."""
-    rounds, right = 300, 0
+    rounds, right, source = 300, 0, random.Random(48)
     for _ in range(rounds):
         for marks, batch in zip(watched.attendance, watched.batches, strict=True):
             guesses = {}
             for contest in CONTESTS:
-                own = [digest for digest in batch if watched.vote.contest_of(digest) == contest]
+                own = [watched.vote.digests[mark] for mark in marks if mark[1] == contest]
+                assert set(own) == {digest for digest in batch if watched.vote.contest_of(digest) == contest}
                 guesses |= dict(
                     zip(
                         (mark for mark in marks if mark[1] == contest),
-                        random.sample(own, len(own)),
+                        source.sample(own, len(own)),
                         strict=True,
                     )
                 )

@@ -20,6 +20,7 @@ from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from evote.record.signatures import SignedAct, TrusteeSignature, verify_signed_act
 from evote.verify import audit_record, verify_proposed_closing
 from evote.verify.acts import verify_closing_form, verify_opening_act, verify_seal
+from records.honest import small_bureau
 from support.forgery import refused
 from support.simulator import (
     CLOSES,
@@ -49,11 +50,14 @@ def made(folder, signers: Sequence[str] = LAWFUL, **options: object) -> World:
 
 # A real election, with keys that are no toys
 
+REAL = {"mode": "REAL", "parameters": "evote-2048", "policy": small_bureau()}
+QUORUM = ("garnier", "moreau")
+
 
 @pytest.fixture(scope="module")
 def real(tmp_path_factory) -> World:
     """A real election with its votes, everything signed so far."""
-    return made(tmp_path_factory.mktemp("a49") / "real", mode="REAL", parameters="evote-2048")
+    return made(tmp_path_factory.mktemp("a49") / "real", QUORUM, **REAL)
 
 
 def ended(world: World, signers: Sequence[str], tmp_path) -> World:
@@ -66,8 +70,8 @@ def ended(world: World, signers: Sequence[str], tmp_path) -> World:
 
 @pytest.mark.exhaustive  # always: the right record «real» in tests/records/test_hostile.py
 def test_a_real_election_that_the_bureau_signed_is_verified(real, tmp_path) -> None:
-    world = ended(real, LAWFUL, tmp_path)
-    assert world.tally().ended
+    world = ended(real, QUORUM, tmp_path)
+    assert world.tally(QUORUM).ended
     report = audit_record(world.record.path)
     assert report.verified, report.failures
     assert not any("sign" in str(note) for note in report.notes)
@@ -99,19 +103,19 @@ def test_the_server_alone_changes_no_ballot_once_the_bureau_has_signed_the_closi
 
 
 def test_the_server_alone_opens_no_real_election(tmp_path) -> None:
-    world = made(tmp_path / "w", mode="REAL", parameters="evote-2048", signers=())
+    world = made(tmp_path / "w", (), **REAL)
     assert findings(world, "open") == {("ACT-8", layout.SEAL), ("ACT-8", layout.OPEN)}
 
 
 def test_the_server_alone_writes_no_minutes(real, tmp_path) -> None:
-    world = ended(real, LAWFUL, tmp_path)
+    world = ended(real, QUORUM, tmp_path)
     world.signers = ()
-    outcome = world.tally()
+    outcome = world.tally(QUORUM)
     assert (outcome.ended, outcome.unsigned.check) == (False, "ACT-8")
     waiting = world.folder / "acts" / "minutes.json"
     world.write(layout.MINUTES, waiting.read_bytes())  # past the tool that would refuse
     with refused(VerificationError, "ACT-8"):
-        world.tally()
+        world.tally(QUORUM)
 
 
 # The same with toys, in a rehearsal that is signed: what the verifier refuses does not depend on the mode
@@ -314,7 +318,7 @@ def test_a_trustee_signs_nothing_that_is_in_force(open_vote, tmp_path) -> None:
 
 def test_a_share_of_another_key_signs_nothing(open_vote, tmp_path) -> None:
     world, act = proposed_closing(open_vote, tmp_path)
-    stranger = dealt("evote-2048")[1]["moreau"]
+    stranger = dealt(mode="REAL")[1]["moreau"]  # the same place in the same bureau, dealt anew
     with refused(StateError, "KEY-8", "moreau"):
         sign_act(world.election.keys, act, stranger)
 

@@ -3,8 +3,6 @@
 
 from __future__ import annotations
 
-import time
-
 import pytest
 
 from evote.box import BallotBox
@@ -12,6 +10,7 @@ from evote.errors import StateError
 from support.device import Device, check_receipt
 from support.honest_server import close_office, encrypt, enter, open_office
 from support.simulator import OPENS
+from support.waiting import wait_until
 from support.website import connect, current_plan, head, make_app, serve
 
 
@@ -54,6 +53,7 @@ def test_after_the_closing_the_record_says_it(tmp_path) -> None:
         assert box.check_reference(reference).presence == "found"
 
 
+@pytest.mark.e2e
 def test_over_http_a_lost_answer_is_asked_for_again_by_nobody_in_particular(tmp_path) -> None:
     folder = open_office(tmp_path / "e", current_plan())
     with BallotBox.open(folder) as box, serve(make_app(folder, box)) as url:
@@ -62,10 +62,7 @@ def test_over_http_a_lost_answer_is_asked_for_again_by_nobody_in_particular(tmp_
             with connect(url) as connection:  # sends the ballot, and reads no answer
                 connection.sendall(head("POST", "/v1/ballot", f"Content-Length: {len(ballot.to_bytes())}"))
                 connection.sendall(ballot.to_bytes())
-                for _ in range(600):
-                    if ada.get("/voter").json()["contests"]["one"] == "voted":
-                        break
-                    time.sleep(0.05)
+                wait_until(lambda: ada.get("/voter").json()["contests"]["one"] == "voted")
             receipt = box.receipt(ballot.to_bytes())
         with Device(url) as nobody:
             assert check_receipt(ballot, nobody.post("/receipt", ballot.to_bytes())) == receipt

@@ -75,6 +75,7 @@ def checks(world: World, until: str = "open") -> list[str]:
 
 @pytest.mark.parametrize(("cause", "dropped"), [("lost", "missing"), ("stolen", "unknown")])
 def test_references_before_and_after_are_told_apart(world, cause, dropped) -> None:
+    """REF-7"""
     old = dated(world, PUBLISH_BY + 60).reference_signer
     assert verdict(world, old, DROPPED) == (True, "missing", False)
     world.amend(world.amendment(cause))

@@ -11,6 +11,7 @@ import random
 from itertools import pairwise
 from pathlib import Path
 
+import pytest
 from sqlalchemy.engine import make_url
 
 from adversarial.attacker import (
@@ -45,7 +46,7 @@ CAST = VOTERS * len(CONTESTS)
 def arrivals() -> list[tuple[int, float]]:
     """Return voters in a random order, one every few seconds."""
     numbers = list(range(VOTERS))
-    random.shuffle(numbers)
+    random.Random(55).shuffle(numbers)
     return [(number, OPENS + 60 + 7 * place) for place, number in enumerate(numbers)]
 
 
@@ -154,6 +155,7 @@ class Databases:
         return files_under(self.server.base_backup(self.server.data.parent / name))
 
 
+@pytest.mark.resilience
 def test_postgresql_with_its_log_its_backups_and_its_standby(tmp_path, servers, monkeypatch) -> None:
     monkeypatch.setattr(urn, "_AT_ONCE", 4)
     databases = Databases(servers)

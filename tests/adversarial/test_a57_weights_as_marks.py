@@ -14,7 +14,7 @@ from support.simulator import contest
 
 
 def test_weights_that_nobody_has_do_not_enter_the_record(tmp_path) -> None:
-    """Seven voters weigh 1 and one 64; told 1, 2, 4, …, 32 and 1, their sum would be as many bits as votes."""
+    """WGT-2: Seven voters weigh 1 and one 64; told 1, 2, 4, …, 32 and 1, their sum would be as many bits as votes."""
     election = sealed(
         tmp_path / "w", {"one-all": Counter({1: 7, 64: 1})}, (contest("one", lists=3, seats=1),)
     )

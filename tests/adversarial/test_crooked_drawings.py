@@ -7,7 +7,6 @@ The server signs whatever it likes: the record is put together anew, with digest
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import lru_cache
 from pathlib import Path
 
 import pytest
@@ -21,16 +20,9 @@ from evote.record.minutes import Minutes
 from evote.record.tally import SeatsRecord
 from evote.tally.draw_files import called_tie
 from evote.tally.session import finish_tally
-from evote.verify import audit, audit_record
-from evote.verify.drill import verify_drill
+from evote.verify import audit_record
 from evote.verify.published import committed_files
 from support.simulator import World, contest, draft, draw_lots, sealed_manifest, small_world
-
-
-@pytest.fixture(autouse=True)
-def one_drill(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Verify the same drill once."""
-    monkeypatch.setattr(audit, "verify_drill", lru_cache(verify_drill))
 
 
 def by_lot(**options: int):

@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Every parser of bytes from outside refuses in a sentence, whatever it is given.
 
-Always on its seeds and some random changes of them; with `--run-slow` for a minute each, guided by coverage.
+Always on its seeds and some random changes of them; in the tier `exhaustive` for a minute each, guided by coverage.
 """
 
 from __future__ import annotations
 
 import subprocess
 import sys
+from math import ceil
 from pathlib import Path
 from random import Random
 
@@ -19,13 +20,14 @@ from fuzz.targets import TARGETS, Target, kinds, refused
 
 
 @pytest.mark.parametrize("name", TARGETS)
-def test_right_input_is_accepted_and_what_is_changed_breaks_nothing(name: str) -> None:
+@pytest.mark.parametrize("share", [0.15, pytest.param(1, marks=pytest.mark.e2e)])
+def test_right_input_is_accepted_and_what_is_changed_breaks_nothing(name: str, share: float) -> None:
     target, source = TARGETS[name], Random(name)
     seeds = list(target.seeds())
     assert seeds
     for seed in seeds:
         assert not refused(target, seed), seed[:100]
-    for _ in range(target.changes):
+    for _ in range(ceil(share * target.changes)):
         data = change(source.choice(seeds), seeds, source)
         try:
             refused(target, data)
@@ -48,6 +50,6 @@ def test_every_published_document_has_a_seed() -> None:
 @pytest.mark.parametrize("name", TARGETS)
 def test_a_minute_guided_by_coverage_breaks_nothing(name: str, tmp_path: Path) -> None:
     command = [sys.executable, Path(__file__).with_name("run.py"), name, "60"]
-    run = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False, timeout=600)
+    run = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert run.returncode == 0, run.stderr[-5000:]
     assert "stat::number_of_executed_units" in run.stderr

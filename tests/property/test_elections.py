@@ -7,7 +7,6 @@ The sums are decrypted by `phe` too, given the factors of the key, which this te
 from __future__ import annotations
 
 from collections import Counter
-from functools import lru_cache
 
 import pytest
 from hypothesis import HealthCheck, given, settings
@@ -19,9 +18,7 @@ from evote.crypto.primes import safe_prime_pair
 from evote.manifest import merge_small_units
 from evote.manifest.commitment import total_weight
 from evote.record.tally import Sum
-from evote.verify import audit, audit_record
-from evote.verify.drill import verify_drill
-from evote.verify.keys import verify_key_record
+from evote.verify import audit_record
 from support import simulator
 from support.simulator import World, contest, draft, sealed_manifest
 
@@ -40,10 +37,6 @@ def factors():
         made = simulator._dealt.__wrapped__("toy-512", simulator.bureau_policy(), "TEST")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(simulator, "_dealt", lambda *_: made)
-        patch.setattr(
-            audit, "verify_key_record", lru_cache(verify_key_record)
-        )  # the same key in every election:
-        patch.setattr(audit, "verify_drill", lru_cache(verify_drill))  # verified once
         yield caught[-1]
 
 
@@ -138,6 +131,14 @@ def elections_of(many: int):
     return lambda test: drawing(given(drawn=elections())(test))
 
 
+@elections_of(4)
+def test_the_counts_of_a_few_elections_are_those_of_a_plaintext_count(
+    tmp_path_factory, factors, drawn
+) -> None:
+    check_an_election(tmp_path_factory, factors, drawn)
+
+
+@pytest.mark.e2e
 @elections_of(12)
 def test_the_counts_are_those_of_a_plaintext_count(tmp_path_factory, factors, drawn) -> None:
     check_an_election(tmp_path_factory, factors, drawn)

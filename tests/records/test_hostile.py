@@ -1,26 +1,30 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whole records: every right one is verified, and every lie refused, first of all by the check that is there for it."""
+"""Whole records: every right one is verified, and every lie refused, first of all by the check that is there for it.
+
+The tests that make all records anew are in the tier `e2e`; `test_packed` judges the delivered ones in the default tier.
+"""
 
 from __future__ import annotations
 
 import dataclasses
 import json
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner, Result
 
+from evote.cli import main
 from evote.cli.verifying.selftest import Specimen as Packed
-from evote.cli.verifying.selftest import unpack
 from evote.cli.verifying.specimens import SENTENCES
 from evote.record import layout
 from evote.verify import audit_record
 from evote.verify.report import Report
 from records.honest import RIGHT, only_sealed
 from records.hostile import LIES, Specimen, elected, prime_beside, write_records
+from records.packed import unpacked
 from records.weights import three_weights
 from support.forgery import blum_prime
+from support.shared import built_once
 
 ROWS = Path(__file__).parents[2] / "docs" / "attacks.md"
 
@@ -28,21 +32,26 @@ ROWS = Path(__file__).parents[2] / "docs" / "attacks.md"
 @pytest.fixture(scope="module")
 def made(tmp_path_factory) -> tuple[Path, dict[str, Specimen]]:
     """All records, made anew."""
-    folder = tmp_path_factory.mktemp("hostile")
-    return folder / "out", {one.name: one for one in write_records(folder / "out", folder / "work")}
+
+    def build(folder: Path) -> None:
+        told = write_records(folder / "out", folder / "work")
+        (folder / "told.json").write_text(json.dumps([dataclasses.asdict(one) for one in told]))
+
+    folder = built_once(tmp_path_factory, "hostile-records", build)
+    told = json.loads((folder / "told.json").read_bytes())
+    return folder / "out", {one["name"]: Specimen(**one) for one in told}
 
 
-@pytest.fixture(scope="module")
-def packed(tmp_path_factory) -> tuple[Path, dict[str, Packed]]:
-    """All records as they are delivered."""
-    folder = tmp_path_factory.mktemp("packed")
-    return folder, {one.name: one for one in unpack(folder)}
+@pytest.fixture
+def packed() -> tuple[Path, dict[str, Packed]]:
+    return unpacked()
 
 
 def audit(folder: Path, one: Specimen) -> Report:
     return audit_record(folder / one.name, until=one.until, election=bytes.fromhex(one.election))
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("name", RIGHT)
 def test_a_right_record_is_verified(made, name: str) -> None:
     folder, told = made
@@ -50,6 +59,7 @@ def test_a_right_record_is_verified(made, name: str) -> None:
     assert report.verified, report.failures
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("lie", LIES, ids=lambda lie: lie.name)
 def test_a_lie_is_refused_first_of_all_by_its_own_check(made, lie) -> None:
     folder, told = made
@@ -81,6 +91,7 @@ def test_what_each_liar_started_from_is_right(tmp_path) -> None:
     assert audit_record(world.record.path).verified
 
 
+@pytest.mark.e2e
 def test_unusual_elections_are_as_unusual_as_they_say(made) -> None:
     folder, told = made
 
@@ -110,6 +121,7 @@ def test_every_record_has_its_sentence_and_its_attack() -> None:
         assert any(row.startswith(lie.attack) for row in rows), lie.attack
 
 
+@pytest.mark.e2e
 def test_the_archive_is_what_the_sources_give(made, packed) -> None:
     """If not, run scripts/make/hostile_records.py. Keys and ballots are others each time; what is said of them is not."""
 
@@ -137,16 +149,15 @@ def test_the_archive_is_what_the_sources_give(made, packed) -> None:
         assert files[0] == files[1], name
 
 
-def run(*arguments: object) -> subprocess.CompletedProcess[str]:
-    command = [sys.executable, "-m", "evote", "--lang", "en", *map(str, arguments)]
-    return subprocess.run(command, capture_output=True, text=True, check=False)
+def run(*arguments: object) -> Result:
+    return CliRunner().invoke(main, ["--lang", "en", *map(str, arguments)], catch_exceptions=False)
 
 
 @pytest.mark.parametrize("name", ["real", "stuffed", "link", "endless-minutes"])
 def test_the_command_gives_the_same_verdict(packed, name: str) -> None:
     folder, told = packed
     answer = run("verify", folder / name, "--json")
-    assert answer.returncode == (0 if told[name].right else 1), answer.stderr
+    assert answer.exit_code == (0 if told[name].right else 1), answer.stderr
     assert "Traceback" not in answer.stderr
     if not told[name].right:
         assert json.loads(answer.stdout)["failures"][0]["check"] in told[name].checks
@@ -155,26 +166,28 @@ def test_the_command_gives_the_same_verdict(packed, name: str) -> None:
 @pytest.mark.exhaustive
 def test_this_installation_passes_its_selftest() -> None:
     answer = run("selftest")
-    assert answer.returncode == 0, answer.stdout
+    assert answer.exit_code == 0, answer.stdout
     *lines, last = answer.stdout.splitlines()
     assert len(lines) == len(SENTENCES)
     assert all(line.startswith("ok ") for line in lines)
     assert last == f"PASSED: all {len(lines)} records were judged correctly."
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(("status", "wrong"), [(0, len(LIES)), (1, len(RIGHT)), (2, len(LIES) + len(RIGHT))])
 def test_a_verifier_that_does_not_look_fails(tmp_path, status: int, wrong: int) -> None:
     verifier = tmp_path / "verifier"
     verifier.write_text(f"#!/bin/sh\necho 'no such option' >&2\nexit {status}\n")
     verifier.chmod(0o700)
     answer = run("selftest", "--verifier", verifier)
-    assert answer.returncode == 1
+    assert answer.exit_code == 1
     *lines, last = answer.stdout.splitlines()
     assert sum(line.startswith("WRONG") for line in lines) == wrong
     assert ("No verdict: no such option" in lines[0]) == (status == 2)
     assert last.startswith(f"FAILED: {wrong} of {len(SENTENCES)} records")
 
 
+@pytest.mark.e2e
 def test_another_verifier_is_asked_as_the_index_says_and_the_records_are_kept(tmp_path) -> None:
     verifier, asked = tmp_path / "verifier", tmp_path / "asked"
     verifier.write_text(f'#!/bin/sh\necho "$@" >> {asked}\n')
@@ -190,10 +203,11 @@ def test_another_verifier_is_asked_as_the_index_says_and_the_records_are_kept(tm
     assert lines["another-election"].startswith("--election ")
     assert (kept / "index.json").is_file()
     again = run("selftest", "--out", kept)
-    assert (again.returncode, again.stderr) == (1, f"evote: {kept} already exists; choose a new folder.\n")
+    assert (again.exit_code, again.stderr) == (1, f"evote: {kept} already exists; choose a new folder.\n")
 
 
+@pytest.mark.e2e
 def test_a_verifier_that_is_not_there_is_named() -> None:
     answer = run("selftest", "--verifier", "/nowhere/verifier --strict")
-    assert answer.returncode == 1
+    assert answer.exit_code == 1
     assert answer.stderr.startswith("evote: /nowhere/verifier cannot be run: ")

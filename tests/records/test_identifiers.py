@@ -5,35 +5,34 @@ from __future__ import annotations
 
 import json
 import re
+from functools import cache
 from pathlib import Path
 
 import pytest
 
 from evote.board.inbox import post
-from evote.cli.verifying.selftest import ARCHIVE, INDEX
 from evote.crypto.primes import safe_prime
 from evote.errors import ParameterError, StateError, StorageError
 from evote.record.statements import ShareCheck
 from evote.verify import Means, audit_since
 from evote.verify.rules import rule_text
+from records.packed import unpacked
 
 TESTS = Path(__file__).parents[1]
 VECTORS = [json.loads(path.read_bytes()) for path in sorted((TESTS / "vectors").glob("*.json"))]
 RULE = re.compile(r"[A-Z]{3}-\d+")
 
 
+@cache
 def catalogue() -> set[str]:
     """Return every identifier that the code can name; the house's rules compare it with the specification's."""
     sources = (TESTS.parent / "src" / "evote").rglob("*.py")
     return {name for path in sources for name in re.findall(r'"([A-Z]{3}-\d+)"', path.read_text("utf-8"))}
 
 
+@cache
 def hostile_checks() -> set[str]:
-    import tarfile
-
-    with tarfile.open(ARCHIVE) as archive:
-        index = json.load(archive.extractfile(INDEX))
-    return {check for one in index for check in one["checks"]}
+    return {check for one in unpacked()[1].values() for check in one.checks}
 
 
 def test_vectors_and_hostile_records_name_rules_that_the_code_can_name() -> None:

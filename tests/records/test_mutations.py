@@ -13,23 +13,22 @@ import json
 import random
 import re
 import shutil
-import subprocess
-import sys
 from collections.abc import Callable, Iterator
-from functools import lru_cache
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
 
 from evote.board import Entry, Kind
 from evote.board.inbox import DESTROYED, post
+from evote.cli import main
 from evote.encoding import canonical_json
 from evote.keys.statements import state_destruction
 from evote.manifest import Contest, Partner, Software, drawn_by_hand
 from evote.record import layout
 from evote.record.acts import End
 from evote.record.changes import HoursChange, ResumeChange, SoftwareChange, SuspendChange
-from evote.verify import audit, audit_record
+from evote.verify import audit_record
 from evote.verify.outcome import tie_subject
 from evote.verify.published import committed_files
 from support.simulator import (
@@ -259,14 +258,6 @@ def expected(file: str, field: str) -> str:
     )
 
 
-@pytest.fixture(autouse=True, scope="module")
-def _one_drill() -> Iterator[None]:
-    """Verify a drill once, and not with every mutation of something else."""
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(audit, "verify_drill", lru_cache(audit.verify_drill))
-        yield
-
-
 def json_files(world: World) -> list[str]:
     return sorted(name for name in world.record.files() if name.endswith(".json"))
 
@@ -309,7 +300,7 @@ def changed_copy(
 
 
 PARTS = 25
-"""A quarter of one runs always, all of them with --run-slow."""
+"""The default tier runs a quarter of one, the tier `exhaustive` all of them."""
 
 
 def run(world: World, tmp_path: Path, part: int, parts: int) -> None:
@@ -399,15 +390,9 @@ def test_mutations_through_the_command(world, tmp_path, count) -> None:
     for number, (name, _, make) in enumerate(chosen):
         copy = world.copy(tmp_path / str(number))
         save_json(copy.record.path / name, make())
-        run_ = subprocess.run(
-            [sys.executable, "-m", "evote", "verify", str(copy.record.path), "--json"],
-            capture_output=True,
-            text=True,
-            check=False,
-        )
-        assert run_.returncode == 1, (name, run_.stderr)
-        assert "Traceback" not in run_.stderr
-        answer = json.loads(run_.stdout)
+        result = CliRunner().invoke(main, ["verify", str(copy.record.path), "--json"], catch_exceptions=False)
+        assert result.exit_code == 1, (name, result.stderr)
+        answer = json.loads(result.stdout)
         assert not answer["verified"]
         assert answer["failures"][0]["check"]
 

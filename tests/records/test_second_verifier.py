@@ -18,7 +18,6 @@ from types import ModuleType, SimpleNamespace
 
 import pytest
 
-from evote.cli.verifying.selftest import unpack
 from evote.crypto.notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.encoding import canonical_json
@@ -29,7 +28,9 @@ from evote.verify import audit_record
 from records.edits import edited_manifests
 from records.honest import Election, questions, sealed, witnessed
 from records.outcomes import ELECTION, Outcome, random_outcomes
+from records.packed import unpacked
 from support.counted import derive_seats
+from support.local_web import QuietFiles
 from support.second_verifier import SECOND, TOOL, Judge, answer, list_counts, seats_file
 from support.simulator import ORIGIN, PLAN, contest, sealed_manifest
 from vectors.answers import ELECTIONS, merges
@@ -53,6 +54,7 @@ def verdict(second: ModuleType, record: Path, until: str = "end", election: str 
     return verified
 
 
+@pytest.mark.smoke
 def test_it_uses_the_standard_library_alone() -> None:
     done = subprocess.run(
         [sys.executable, "-I", "-S", str(TOOL), "--help"], capture_output=True, text=True, check=False
@@ -63,14 +65,17 @@ def test_it_uses_the_standard_library_alone() -> None:
     }
 
 
-@pytest.mark.parametrize("step", [17, pytest.param(1, marks=pytest.mark.exhaustive)])
-def test_both_agree_on_right_and_hostile_records(second, tmp_path, step) -> None:
-    specimens = unpack(tmp_path)
+@pytest.mark.parametrize(
+    "step", [pytest.param(17, marks=pytest.mark.e2e), pytest.param(1, marks=pytest.mark.exhaustive)]
+)
+def test_both_agree_on_right_and_hostile_records(second, step) -> None:
+    folder, told = unpacked()
+    specimens = list(told.values())
     assert len(specimens) > 70
     if step > 1:  # one record with a key of real size takes longer than all of the sample
         specimens = [one for one in specimens if one.name not in OF_REAL_SIZE]
     for one in specimens[::step]:
-        found = verdict(second, tmp_path / one.name, one.until, one.election)
+        found = verdict(second, folder / one.name, one.until, one.election)
         assert found == one.right, one.sentence
 
 
@@ -95,7 +100,10 @@ def second_seats(second: ModuleType, one: Outcome) -> tuple[bytes, str]:
         return b"", str(refusal).split()[0]
 
 
-@pytest.mark.parametrize("number", [500, pytest.param(10_000, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize(
+    "number",
+    [200, pytest.param(500, marks=pytest.mark.e2e), pytest.param(10_000, marks=pytest.mark.exhaustive)],
+)
 def test_both_agree_on_random_outcomes_with_ties_and_lots(second, number) -> None:
     drawn = 0
     for one in random_outcomes(number, number):
@@ -113,7 +121,10 @@ def first_rule(manifest: object) -> str:
     return ""
 
 
-@pytest.mark.parametrize("number", [400, pytest.param(10_000, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize(
+    "number",
+    [150, pytest.param(400, marks=pytest.mark.e2e), pytest.param(10_000, marks=pytest.mark.exhaustive)],
+)
 def test_both_agree_on_manifests_with_random_edits(number) -> None:
     """Which of several broken rules is named does not matter."""
     refused = Counter()
@@ -145,6 +156,12 @@ def test_both_open_the_same_groups_of_units(number, monkeypatch) -> None:
             "units": units,
         }
         assert answer("merges", given) == merges(given), given
+
+
+@pytest.mark.parametrize("name", ["plain", "stuffed"])
+def test_it_verifies_a_right_record_and_refuses_a_false_one(second, name) -> None:
+    folder, told = unpacked()
+    assert verdict(second, folder / name) == told[name].right
 
 
 def test_both_verify_a_record_in_which_one_drawing_of_lots_decided_two_seats(second, tmp_path) -> None:
@@ -203,7 +220,9 @@ def with_questions(tmp_path_factory) -> Election:
     return made
 
 
-@pytest.mark.parametrize("number", [3, pytest.param(2000, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize(
+    "number", [pytest.param(3, marks=pytest.mark.e2e), pytest.param(2000, marks=pytest.mark.exhaustive)]
+)
 @pytest.mark.parametrize("kind", ["world", "with_questions"])
 def test_both_agree_on_records_with_one_field_changed(second, request, kind, tmp_path, number) -> None:
     world = request.getfixturevalue(kind)  # noqa: F811
@@ -220,6 +239,7 @@ def test_both_agree_on_records_with_one_field_changed(second, request, kind, tmp
     assert differ == []
 
 
+@pytest.mark.e2e
 def test_a_plain_web_server_is_enough(world, tmp_path) -> None:  # noqa: F811
     """What a stranger does with `python -m http.server` on a record's folder."""
     shutil.copytree(world.record.path, tmp_path / "record")
@@ -236,18 +256,14 @@ def test_a_plain_web_server_is_enough(world, tmp_path) -> None:  # noqa: F811
     assert (wrong.returncode, wrong.stdout.splitlines()[-1]) == (1, "NOT VERIFIED")
 
 
-def test_a_file_of_which_only_a_part_arrives_is_not_judged(second, world, tmp_path) -> None:  # noqa: F811
-    class Cutting(SimpleHTTPRequestHandler):
+def test_a_file_of_which_only_a_part_arrives_is_not_judged(second, world, local_web) -> None:  # noqa: F811
+    class Cutting(QuietFiles):
         def copyfile(self, source, outputfile) -> None:
             data = source.read()
             outputfile.write(data[:-1] if self.path.endswith("/keys.json") else data)
 
-    handler = partial(Cutting, directory=str(world.record.path))
-    with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        judge = second.Verifier(second.Record(f"http://127.0.0.1:{server.server_port}"), "end", b"")
-        assert not judge.verify()
-        server.shutdown()
+    judge = second.Verifier(second.Record(local_web.serve_folder(world.record.path, Cutting)), "end", b"")
+    assert not judge.verify()
     assert (judge.findings, judge.unchecked) == ([], "OSError: keys.json: 1 bytes did not arrive")
 
 
@@ -262,6 +278,7 @@ def test_the_example_record() -> None:
     assert done.returncode == 0, done.stdout
 
 
+@pytest.mark.e2e
 def test_the_example_record_is_the_one_of_the_readme() -> None:
     report = audit_record(ROOT / "examples" / "record")
     assert report.verified, report.failures

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Work that thousands of tests would repeat, and pauses that help only a busy service. No verdict depends on either."""
+"""Work that thousands of tests would repeat. No verdict depends on remembering it."""
 
 from __future__ import annotations
 
@@ -11,23 +11,21 @@ import httpx
 import pytest
 
 from evote import software
-from evote.board import record_folder
-from evote.box import locks
 from evote.keys import ceremony
 from evote.office import checklist, sealing
+from evote.record.keys import Drill, KeyRecord
 from evote.verify import audit
 from evote.verify.claims import proposed
 
 read_sources = software._sources
-let_pass = locks.let_pass
-"""The originals, for their own tests."""
+"""The original, for its own test."""
 
 
 @contextmanager
 def computing_once() -> Iterator[None]:
-    """Remember the digests of the sources, the root certificates, and which keys and drills were found right.
+    """Remember the digests of the sources, the root certificates, and the keys and drills that were read or verified.
 
-    What is refused raises, so it is verified each time.
+    What is refused raises, so it is examined each time.
     """
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(software, "_sources", cache(lambda: tuple(read_sources())))
@@ -36,13 +34,7 @@ def computing_once() -> Iterator[None]:
             remembering = lru_cache(64)(getattr(audit, name))
             for module in (audit, ceremony, checklist, proposed, sealing):
                 patch.setattr(module, name, remembering)
-        yield
-
-
-@contextmanager
-def without_pauses() -> Iterator[None]:
-    """Let publications go on at once after each batch, and readers of a log try again at once."""
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(locks, "let_pass", lambda private, _: let_pass(private, 0))
-        patch.setattr(record_folder, "_PAUSE", 0)
+        for kind in (KeyRecord, Drill):  # frozen, and by far the largest files of a small election
+            patch.setattr(kind, "from_bytes", staticmethod(lru_cache(16)(kind.from_bytes)))
+            patch.setattr(kind, "to_bytes", lru_cache(16)(kind.to_bytes))
         yield

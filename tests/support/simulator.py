@@ -15,6 +15,7 @@ import shutil
 import time
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from contextlib import ExitStack
 from functools import lru_cache
 from pathlib import Path
 from typing import Self, TypeVar
@@ -26,6 +27,7 @@ from evote.board import Entry, Kind, LogReader, LogWriter
 from evote.board.acts_folder import ActsFolder
 from evote.board.journal import Journal, publish_events
 from evote.board.record_folder import RecordFolder
+from evote.crypto.fixed_base import chain_power
 from evote.crypto.integers import mpz
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.notes import NoteSigner
@@ -57,6 +59,7 @@ from evote.manifest import (
 )
 from evote.manifest.commitment import total_weight
 from evote.manifest.template import bureau_policy
+from evote.proofs.selection import exponent_bits
 from evote.record import layout
 from evote.record.acts import Closing, Opening, Seal, UnitMarks
 from evote.record.amendments import Amendment
@@ -72,6 +75,7 @@ from evote.tally.memory import ServedElections
 from evote.tally.session import finish_tally, post_decryption_shares, start_tally
 from evote.verify import verify_closing
 from evote.verify.work.ballots import BallotAuditor, Squares
+from vectors.cases.source import PRIMES
 
 OPENS = 1_718_089_200
 CLOSES = OPENS + 86_400
@@ -79,6 +83,7 @@ ORIGIN = "vote.example.org/test"
 PROFESSION = b"Profession de foi.\n"
 LAWFUL = ("garnier", "moreau", "roux")
 Commitment = TypeVar("Commitment", bound=UnitCommitment)
+_chain_power = lru_cache(chain_power)  # a device would build it for each ballot
 
 
 def signed_by(
@@ -126,7 +131,11 @@ def dealt(
 
 @lru_cache
 def _dealt(parameters: str, policy: KeyPolicy, mode: Mode) -> tuple[Deal, dict[str, KeyShare], Drill]:
-    deal = deal_keys(draft((contest("one"),), parameters=parameters, policy=policy, mode=mode))
+    with ExitStack() as stack:
+        if parameters == "evote-2048":  # the search for primes would take seconds, or by bad luck a minute
+            primes = tuple(mpz(int(prime, 16)) for prime in PRIMES[parameters])
+            stack.enter_context(patch("evote.keys.dealer.safe_prime_pair", return_value=primes))
+        deal = deal_keys(draft((contest("one"),), parameters=parameters, policy=policy, mode=mode))
     shares = {}
     for trustee, secret in deal.secrets.items():
         position, public = deal.record.trustee(trustee)
@@ -409,8 +418,10 @@ class World:
         where = self.election.manifest.unit(unit)
         slot = Slot(where.contest, where.sections[0], unit, weight)
         choice = choice if isinstance(choice, Choice) else Choice(choice)
+        key = self.election.key
+        powers = _chain_power(key, exponent_bits(key, self.election.plan(where.contest).clauses) + 2)
         with patch.object(encrypting, "verify_place", lambda *_: None):
-            return encrypt_ballot(self.election, slot, choice).to_bytes()
+            return encrypt_ballot(self.election, slot, choice, powers=powers).to_bytes()
 
     def publish(self, ballots: Sequence[bytes]) -> None:
         """Publish ballots, sorted by leaf hash, as one batch."""

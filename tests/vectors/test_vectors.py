@@ -6,6 +6,7 @@ from __future__ import annotations
 import copy
 import json
 import re
+import runpy
 import subprocess
 import sys
 from pathlib import Path
@@ -58,6 +59,11 @@ def known_elections() -> dict[str, PublicElection]:
 
 @pytest.mark.parametrize(("name", "case"), cases("accepted"))
 def test_the_library_gives_what_the_vectors_say(name: str, case: dict[str, Any]) -> None:
+    """Also for the rules that define a value and refuse nothing.
+
+    ATT-1, ATT-2, BRD-1, KEY-1, KEY-2, KEY-4, RES-4, SEA-2, SEA-3, SEA-11, SEA-12, SEA-14, SEA-16, SEA-17, SHR-6, WGT-6
+    and WIT-1 each have accepted cases in a file that lists them.
+    """
     assert ANSWERS[name](case["given"]) == case["gives"]
 
 
@@ -83,11 +89,11 @@ def test_the_second_verifier_gives_the_same_verdicts(name: str) -> None:
 
 
 def test_a_second_program_gives_the_bytes_of_the_circles() -> None:
-    command = [sys.executable, ROOT / "tools" / "circle_attempt.py", FOLDER / "circles.json"]
-    run = subprocess.run(command, capture_output=True, text=True, check=False)
-    assert run.returncode == 0, run.stdout + run.stderr
+    main = runpy.run_path(str(ROOT / "tools" / "circle_attempt.py"))["main"]
+    assert main(str(FOLDER / "circles.json")) == 0
 
 
+@pytest.mark.e2e  # in a process of its own, because it replaces the sources of randomness
 def test_the_vectors_do_not_change_when_they_are_made_again() -> None:
     run = subprocess.run(
         [sys.executable, "tests/vectors/make.py", "--check"],

@@ -58,6 +58,8 @@ def rule_text(rule: str) -> str:
 
 def _parts(page: str, rule: str) -> Iterator[str]:
     """Yield the section, paragraph or table row that defines a rule."""
+    if rule.partition("-")[0] + "-" not in page:
+        return
     section = re.search(rf"^(##+) {rule} .*?(?=^##|\Z)", page, re.DOTALL | re.MULTILINE)
     paragraph = re.search(rf"^\*\*{rule} .*?(?=\n\n|\Z)", page, re.DOTALL | re.MULTILINE)
     for found in filter(None, (section, paragraph)):

@@ -15,6 +15,7 @@ import re
 import sys
 from collections.abc import Callable
 from functools import cache, wraps
+from itertools import count
 from pathlib import Path
 
 import click
@@ -30,6 +31,7 @@ from support.completeness import inventory
 SOURCE = "data-source"
 """The attribute by which a button tells which line of a template it comes from."""
 used: set[str] = set()
+_OFTEN = 20_000
 
 
 def note_button(source: str, status: int = 200) -> None:
@@ -154,7 +156,7 @@ def _record_names() -> None:
         if not inventory.is_executable(value):
             continue
         if inspect.isfunction(value):
-            _replace_everywhere(value, _noting(value, f"name {name}"))
+            _record_calls(value, f"name {name}")
             continue
         _record_instances(value, f"name {name}")
         for owner, method in set(inventory.methods(value)) - done:
@@ -198,8 +200,22 @@ def _noting(function: Callable, item: str) -> Callable:
     return noting
 
 
+def _record_calls(function: Callable, item: str) -> None:
+    """Note a function's calls, and get out of the way of one that is called very often."""
+    calls = count()
+
+    @wraps(function)
+    def noting(*args: object, **kwargs: object) -> object:
+        used.add(item)
+        if next(calls) == _OFTEN:
+            _replace_everywhere(noting, function)
+        return function(*args, **kwargs)
+
+    _replace_everywhere(function, noting)
+
+
 def _replace_everywhere(old: Callable, new: Callable) -> None:
     for name, module in list(sys.modules.items()):
         if name.partition(".")[0] in ("evote", "voting_site", "support"):
-            for attribute in [attribute for attribute, value in vars(module).items() if value is old]:
+            for attribute in [attribute for attribute, value in vars(module).copy().items() if value is old]:
                 setattr(module, attribute, new)

@@ -5,15 +5,15 @@ from __future__ import annotations
 
 import io
 import re
-import subprocess
 import sys
+from importlib.util import find_spec, module_from_spec
 
 import pytest
 import zxingcpp
 from PIL import Image
 
 from evote.ballot.qr import draw_qr, qr_png, qr_svg, reference_url, verify_drawable, verify_host
-from evote.errors import ParameterError
+from evote.errors import ParameterError, StateError
 from evote.record.reference import Reference
 
 REFERENCE = Reference(b"keyi", b"election", 1, bytes(range(32)), 1_718_180_400, bytes(range(100, 164)))
@@ -129,13 +129,10 @@ def test_a_file_says_what_is_drawn() -> None:
         assert caught.value.check == "REF-8"
 
 
-def test_without_the_extra_it_says_what_to_install() -> None:
-    script = (
-        "import sys; sys.modules['segno'] = None\n"
-        "from evote.ballot.qr import verify_drawable\n"
-        "from evote.errors import StateError\n"
-        "try: verify_drawable('code.svg', 'vote.example.org')\n"
-        "except StateError as error: print(error.check, 'pip install segno' in str(error))\n"
-    )
-    run = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True)
-    assert run.stdout == "REF-8 True\n"
+def test_without_the_extra_it_says_what_to_install(monkeypatch) -> None:
+    monkeypatch.setitem(sys.modules, "segno", None)
+    spec = find_spec("evote.ballot.qr")
+    spec.loader.exec_module(fresh := module_from_spec(spec))  # importing it must work, too
+    with pytest.raises(StateError, match="pip install segno") as caught:
+        fresh.verify_drawable("code.svg", HOST)
+    assert caught.value.check == "REF-8"

@@ -3,14 +3,15 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
+from itertools import chain, repeat
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
-from evote.board import Kind, LogWriter
+from evote.board import Kind, LogWriter, asking
 from evote.board.asking import ask_witnesses
 from evote.board.cosigned import count_cosignatures, import_cosignatures, verify_cosigned
 from evote.board.cosigning import CosignResult, cosign_published, cosign_record, verify_newest
@@ -31,8 +32,10 @@ from evote.files import write_durably
 from evote.manifest import Manifest
 from evote.record import layout
 from evote.verify import audit_record
+from support.local_web import LocalWeb
 from support.simulator import World, contest, draft, sealed_manifest
-from support.witnesses import answering, name_witnesses, reply
+from support.waiting import DEADLINE
+from support.witnesses import name_witnesses, reply
 
 CHECKPOINT = "checkpoint"
 NAMES = tuple(f"witness.example/w{n}" for n in range(3))
@@ -62,12 +65,14 @@ def make_world(folder: Path, urls: list[str], quorum: int) -> World:
 class Scene:
     """An election and its witnesses, each of which can be told what to answer."""
 
-    def __init__(self, folder: Path, stack: ExitStack, count: int = 3, quorum: int = 2) -> None:
-        self.folder = folder
+    def __init__(
+        self, folder: Path, web: LocalWeb, stack: ExitStack, count: int = 3, quorum: int = 2
+    ) -> None:
+        self.folder, self.web = folder, web
         self.answers: list[Callable | None] = [None] * count
         self.seen: list[list[Submission]] = [[] for _ in range(count)]
         urls = [
-            stack.enter_context(answering(lambda handler, n=n: self.answers[n](handler)))
+            stack.enter_context(web.answering(lambda handler, n=n: self.answers[n](handler)))
             for n in range(count)
         ]
         self.world = make_world(folder, urls, quorum)
@@ -95,12 +100,13 @@ class Scene:
 
 
 @pytest.fixture
-def scene(tmp_path) -> Iterator[Scene]:
+def scene(tmp_path, local_web) -> Iterator[Scene]:
     with ExitStack() as stack:
-        yield Scene(tmp_path, stack)
+        yield Scene(tmp_path, local_web, stack)
 
 
 def test_witnesses_follow_the_log(scene) -> None:
+    """WIT-7"""
     for count in (0, 2, 1):
         scene.publish(count)
         result = scene.ask()
@@ -132,16 +138,12 @@ def test_without_witnesses_nothing_is_done(tmp_path) -> None:
     verify_cosigned(world.record, world.election.manifest)
 
 
-def hang(handler) -> None:
-    time.sleep(30)
+def hang(scene: Scene, first: bytes = b"") -> Callable:
+    def answer(handler) -> None:
+        handler.wfile.write(first)
+        scene.web.ended.wait()
 
-
-def drip(handler) -> None:
-    handler.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n")
-    for _ in range(300):
-        handler.wfile.write(b"x")
-        handler.wfile.flush()
-        time.sleep(0.1)
+    return answer
 
 
 def signed_by_another(scene: Scene) -> Callable:
@@ -161,7 +163,9 @@ def of_another_text(scene: Scene) -> Callable:
 
 HOSTILE = {
     "redirected": lambda scene: lambda handler: reply(handler, 307, Location=scene.manifest.witnesses[0].url),
-    "to a file": lambda scene: lambda handler: reply(handler, 302, Location="file:///etc/passwd"),
+    "to a file": lambda scene: (
+        lambda handler: reply(handler, 302, Location=(scene.record.path / CHECKPOINT).as_uri())
+    ),
     "too long": lambda scene: lambda handler: reply(handler, 200, b"\xe2\x80\x94 " * 10_000),
     "nothing": lambda scene: lambda handler: reply(handler, 200),
     "binary": lambda scene: lambda handler: reply(handler, 200, bytes(range(256))),
@@ -174,17 +178,21 @@ HOSTILE = {
     "plain conflict": lambda scene: lambda handler: reply(handler, 409, b"1\n"),
     "error": lambda scene: lambda handler: reply(handler, 500),
     "unknown": lambda scene: lambda handler: reply(handler, 404),
-    "hangs": lambda scene: hang,
-    "drips": lambda scene: drip,
+    "hangs": hang,
+    "drips": lambda scene: hang(scene, b"HTTP/1.0 200 OK\r\n\r\nx"),
 }
 
 
 @pytest.mark.parametrize("hostile", HOSTILE)
-def test_one_hostile_witness_of_three_changes_nothing(scene, hostile) -> None:
+def test_one_hostile_witness_of_three_changes_nothing(scene, hostile, monkeypatch) -> None:
     good = scene.answers[2]
     scene.answers[2] = HOSTILE[hostile](scene)
     scene.world.close()
-    result = scene.ask(seconds=1.5)
+    with monkeypatch.context() as patch:
+        if hostile in ("hangs", "drips"):  # the time is up as soon as two have answered
+            clock = chain((0, 0, 0), repeat(DEADLINE))
+            patch.setattr(asking, "time", SimpleNamespace(monotonic=clock.__next__))
+        result = scene.ask()
     assert result.cosigned.present == scene.present() == NAMES[:2]
     assert result.cosigned.complete
     assert len(result.failures) == 1
@@ -202,10 +210,8 @@ def test_sizes_that_change_all_the_time(scene) -> None:
     assert next(sizes) == 4  # three requests at most
 
 
-def test_nobody_listens(tmp_path) -> None:
-    with answering(hang) as url:
-        pass
-    world = make_world(tmp_path, [url, "http://[::1]:9/", ""], 2)
+def test_nobody_listens(tmp_path, local_web) -> None:
+    world = make_world(tmp_path, [local_web.nobody(), "http://[2001:db8::1]:9/", ""], 2)
     result = cosign_published(world.record, world.election, world.private, seconds=1)
     assert result.cosigned.present == ()
     assert len(result.failures) == 2  # the third is asked by file

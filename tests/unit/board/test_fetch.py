@@ -3,13 +3,14 @@
 
 from __future__ import annotations
 
-import time
+from itertools import count
+from types import SimpleNamespace
 
 import pytest
 
+from evote.board import fetch
 from evote.board.fetch import ask_server
 from evote.errors import StorageError
-from support.witnesses import answering
 
 
 def _answer(body: bytes, announced: int, status: int = 200):
@@ -24,40 +25,45 @@ def _answer(body: bytes, announced: int, status: int = 200):
 
 
 @pytest.mark.parametrize("status", [200, 409])
-def test_an_answer_comes_back_whole(status: int) -> None:
-    with answering(_answer(b"twelve bytes", 12, status)) as url:
+def test_an_answer_comes_back_whole(local_web, status: int) -> None:
+    with local_web.answering(_answer(b"twelve bytes", 12, status)) as url:
         answer = ask_server(url, 12, 5, b"question")
     assert (answer.status, answer.content_type, answer.body) == (status, "text/plain", b"twelve bytes")
 
 
 @pytest.mark.parametrize("status", [200, 409])
-def test_an_answer_that_ends_early_is_none(status: int) -> None:
+def test_an_answer_that_ends_early_is_none(local_web, status: int) -> None:
     """The server was killed while it answered."""
-    with answering(_answer(b"twelve bytes", 13, status)) as url, pytest.raises(StorageError):
+    with local_web.answering(_answer(b"twelve bytes", 13, status)) as url, pytest.raises(StorageError):
         ask_server(url, 100, 5)
 
 
-def test_an_answer_that_is_too_long_is_none() -> None:
-    with answering(_answer(b"twelve bytes", 12)) as url, pytest.raises(StorageError):
+def test_an_answer_that_is_too_long_is_none(local_web) -> None:
+    with local_web.answering(_answer(b"twelve bytes", 12)) as url, pytest.raises(StorageError):
         ask_server(url, 11, 5)
 
 
-def test_an_answer_that_is_too_slow_is_none() -> None:
-    def drip(handler) -> None:
-        handler.send_response(200)
-        handler.end_headers()
-        for _ in range(20):
-            handler.wfile.write(b".")
-            handler.wfile.flush()
-            time.sleep(0.1)
+def test_an_answer_that_is_too_slow_is_none(local_web, monkeypatch) -> None:
+    """Each byte is read on its own, and a second passes with each."""
+    monkeypatch.setattr(fetch, "_CHUNK", 1)
+    monkeypatch.setattr(fetch, "time", SimpleNamespace(monotonic=count().__next__))
+    with local_web.answering(_answer(b"twelve bytes", 12)) as url:
+        assert ask_server(url, 100, 12).body == b"twelve bytes"
+        with pytest.raises(StorageError, match="too slow"):
+            ask_server(url, 100, 11)
 
-    with answering(drip) as url, pytest.raises(StorageError):
-        ask_server(url, 100, 0.4)
+
+def test_a_server_that_never_answers_is_given_up(local_web) -> None:
+    local_web.patient = False
+    silent = local_web.answering(lambda _: local_web.ended.wait())
+    with silent as url, pytest.raises(StorageError, match="timed out"):
+        ask_server(url, 100, 0.001)
 
 
 @pytest.mark.parametrize(
-    "url", ["file:///etc/passwd", "ftp://x/y", "x", "http://127.0.0.1:1/", "http://[", "https://\ud800/"]
+    "url", ["{file}", "ftp://x.invalid/y", "x", "{nobody}/", "http://[", "https://\ud800/"]
 )
-def test_what_cannot_be_asked_is_one_error(url: str) -> None:
+def test_what_cannot_be_asked_is_one_error(local_web, tmp_path, url: str) -> None:
+    (file := tmp_path / "readable").write_text("text")
     with pytest.raises(StorageError):
-        ask_server(url, 100, 1)
+        ask_server(url.format(file=file.as_uri(), nobody=local_web.nobody()), 100, 1)

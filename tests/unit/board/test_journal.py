@@ -114,6 +114,7 @@ def test_the_last_places_are_for_the_bureau(journal, monkeypatch) -> None:
         journal.record("closed", actor="a", now=60)
 
 
+@pytest.mark.resilience
 def test_an_event_is_there_as_a_whole_or_not_at_all(world, tmp_path) -> None:
     filled(Journal(world.private), 2)
     world.publish_events()
@@ -124,6 +125,7 @@ def test_an_event_is_there_as_a_whole_or_not_at_all(world, tmp_path) -> None:
         assert one["operations"] == ["sealed", "sealed", "opened"], one
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize("every", [5, SLOW])
 def test_publishing_is_killed_at_any_write_and_done_again(world, tmp_path, every) -> None:
     filled(Journal(world.private), 3)
@@ -134,6 +136,7 @@ def test_publishing_is_killed_at_any_write_and_done_again(world, tmp_path, every
 
 
 def test_a_half_written_event_never_counts(journal) -> None:
+    """EVT-3"""
     made = filled(journal, 2)
     (journal.folder / ".3.json.0123.tmp").write_bytes(made[1].to_bytes()[:50])
     assert list(journal.events()) == made

@@ -3,11 +3,8 @@
 
 from __future__ import annotations
 
-import functools
 import shutil
-import threading
-from collections.abc import Callable, Iterator
-from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
+from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -25,33 +22,13 @@ from evote.errors import (
     StorageError,
 )
 from support.simulator import small_world
-from support.witnesses import answering, reply
-
-
-class Quiet(SimpleHTTPRequestHandler):
-    def log_message(self, *_: object) -> None:
-        pass
+from support.witnesses import reply
 
 
 @pytest.fixture(params=["folder", "web"])
-def place_of(request) -> Iterator[Callable[[Path], str]]:
+def place_of(request, local_web) -> Callable[[Path], str]:
     """Serve a folder as it is, or by `http.server`."""
-    servers = []
-
-    def serve(folder: Path) -> str:
-        if request.param == "folder":
-            return str(folder)
-        server = ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(Quiet, directory=str(folder)))
-        thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02}, daemon=True)
-        thread.start()
-        servers.append((server, thread))
-        return f"http://127.0.0.1:{server.server_address[1]}/"
-
-    yield serve
-    for server, thread in servers:
-        server.shutdown()
-        server.server_close()
-        thread.join()
+    return str if request.param == "folder" else lambda folder: f"{local_web.serve_folder(folder)}/"
 
 
 def grow(place, count: int) -> bytes:
@@ -167,7 +144,7 @@ def test_the_key_of_the_seal(tmp_path, place_of) -> None:
 
 
 @pytest.mark.parametrize("hostile", ["long", "redirect", "cut", "garbage", "file"])
-def test_hostile_servers(place, tmp_path, hostile) -> None:
+def test_hostile_servers(place, local_web, tmp_path, hostile) -> None:
     place.fill(list(place.opening))
     note = (place.record / "checkpoint").read_bytes()
     (tmp_path / "checkpoint").write_bytes(note)
@@ -176,7 +153,7 @@ def test_hostile_servers(place, tmp_path, hostile) -> None:
         if hostile == "long":
             reply(handler, 200, note + bytes(1 << 17))
         elif hostile == "redirect":
-            reply(handler, 302, Location=f"http://127.0.0.1:{handler.server.server_address[1]}/other")
+            reply(handler, 302, Location=f"{local_web.serve_folder(tmp_path)}/checkpoint")
         elif hostile == "file":
             reply(handler, 302, Location=(tmp_path / "checkpoint").as_uri())
         elif hostile == "cut":
@@ -184,10 +161,10 @@ def test_hostile_servers(place, tmp_path, hostile) -> None:
         else:
             handler.wfile.write(b"\xff\0\r\n\r\n")
 
-    with answering(answer) as url, pytest.raises(EvoteError):
+    with local_web.answering(answer) as url, pytest.raises(EvoteError):
         watch_log(open_place(url), place.key, tmp_path / "saved")
     assert not (tmp_path / "saved").exists()
-    with answering(lambda handler: reply(handler, 200, note)) as url:
+    with local_web.answering(lambda handler: reply(handler, 200, note)) as url:
         watch_log(open_place(url), place.key, tmp_path / "saved")
     with pytest.raises(StorageError):
         watch_log(open_place(url), place.key, tmp_path / "saved")  # the server is gone

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import functools
 import threading
-from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
+from http.server import ThreadingHTTPServer
 
 import pytest
 
@@ -14,6 +14,7 @@ from evote.board.cosigning import cosign_record
 from evote.board.witness import Witness
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.notes import split_note
+from support.local_web import QuietFiles
 from support.simulator import World, contest, draft, sealed_manifest
 from support.witnesses import name_witnesses
 
@@ -33,11 +34,6 @@ def reader_of(place: str):
     from tlog_scales.reader import TilesReader
 
     return TilesReader(make_backend(place))
-
-
-class Quiet(SimpleHTTPRequestHandler):
-    def log_message(self, *_: object) -> None:
-        pass
 
 
 def test_tlog_scales_reads_the_checkpoint_and_every_entry(log, place) -> None:
@@ -73,8 +69,9 @@ def test_tlog_scales_agrees_on_proofs(log, place) -> None:
                 proof.check(log.root_at(old), log.root_at(new))
 
 
+@pytest.mark.e2e
 def test_tlog_scales_reads_a_record_from_a_plain_web_server(log, place) -> None:
-    server = ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(Quiet, directory=str(place.record)))
+    server = ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(QuietFiles, directory=str(place.record)))
     thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02}, daemon=True)
     thread.start()
     try:

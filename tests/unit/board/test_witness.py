@@ -24,6 +24,7 @@ from evote.crypto.merkle import EMPTY_ROOT
 from evote.crypto.notes import NoteSigner, sign_note
 from evote.crypto.signing import SigningKey, encode_base64
 from evote.errors import EncodingError, EvoteError, ParameterError, StateError, StorageError
+from support.waiting import DEADLINE
 from support.witnesses import Forest
 
 LOG = NoteSigner("vote.example/2024", SigningKey.from_seed(bytes(range(32))))
@@ -122,6 +123,7 @@ def test_the_first_submission_has_no_proof(folder) -> None:
 
 
 def test_logs_and_signatures(folder) -> None:
+    """WIT-5"""
     witness = enter(folder)
     text = FOREST.checkpoint(7).to_text()
     forged = sign_note(text, [NoteSigner(LOG.name, OTHER.key)])
@@ -207,14 +209,15 @@ def test_a_submission_with_one_changed_byte_changes_nothing(tmp_path_factory, da
     assert head(folder) == FOREST.checkpoint(7)
 
 
-def test_many_at_once_cosign_one_history(folder) -> None:
+@pytest.mark.parametrize("largest", [14, pytest.param(59, marks=pytest.mark.resilience)])
+def test_many_at_once_cosign_one_history(folder, largest) -> None:
     """Two clients push two histories through several threads and two objects: the cosigned ones are of one history."""
     witnesses = [enter(folder), enter(folder)]
     cosigns(witnesses[0], FOREST.submission(0, 5))
     cosigned: list[tuple[int, int]] = []
 
     def push(branch: int) -> None:
-        for size in range(6, 60):
+        for size in range(6, largest + 1):
             known = head(folder)
             if known is None or known.size > size:
                 continue
@@ -313,6 +316,7 @@ witness.add_checkpoint(Path(request).read_bytes())
 """
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize("half", [False, True])
 def test_a_crash_at_the_one_write(folder, half) -> None:
     """The process dies before, or just after, the state's bytes are written beside the old ones: nothing was cosigned."""
@@ -323,6 +327,24 @@ def test_a_crash_at_the_one_write(folder, half) -> None:
     died = subprocess.run([sys.executable, "-c", DYING, *map(str, arguments)], check=False)
     assert died.returncode == 77
     assert bool(list(folder.glob(".*.tmp"))) == half
+    cosigns(enter(folder), FOREST.submission(5, 9))
+    assert not list(folder.glob(".*.tmp"))
+
+
+@pytest.mark.parametrize("half", [False, True])
+def test_nothing_is_cosigned_unless_the_state_is_written(folder, monkeypatch, half) -> None:
+    cosigns(witness := enter(folder), FOREST.submission(0, 5))
+    create = files.create_file
+
+    def failing(path: Path, data: bytes, *, mode: int) -> None:
+        if half:
+            create(path, data, mode=mode)
+        raise KeyboardInterrupt
+
+    with monkeypatch.context() as patch:
+        patch.setattr(files, "create_file", failing)
+        with pytest.raises(KeyboardInterrupt):
+            ask(witness, FOREST.submission(5, 9, branch=1))
     cosigns(enter(folder), FOREST.submission(5, 9))
     assert not list(folder.glob(".*.tmp"))
 
@@ -370,19 +392,21 @@ def test_the_application(folder) -> None:
     assert post(app, data)[0] == 500
 
 
-def test_threads_do_not_wait_for_the_loop(folder) -> None:
+def test_threads_do_not_wait_for_the_loop(folder, monkeypatch) -> None:
     """The judgement runs beside the event loop, which goes on while a lock is held."""
     app = WitnessApp(enter(folder))
-    held, go = threading.Event(), threading.Event()
+    held, asked, go = threading.Event(), threading.Event(), threading.Event()
+    add = Witness.add_checkpoint
+    monkeypatch.setattr(Witness, "add_checkpoint", lambda *arguments: asked.set() or add(*arguments))
 
     def hold() -> None:
         with files.hold_lock(folder / "witness.lock"):
             held.set()
-            go.wait(30)
+            go.wait(DEADLINE)
 
     thread = threading.Thread(target=hold)
     thread.start()
-    held.wait(30)
+    held.wait()
 
     async def both() -> None:
         async def receive() -> dict:
@@ -395,7 +419,7 @@ def test_threads_do_not_wait_for_the_loop(folder) -> None:
         task = asyncio.create_task(
             app({"type": "http", "method": "POST", "path": "/add-checkpoint"}, receive, send)
         )
-        await asyncio.sleep(0.05)
+        assert await asyncio.to_thread(asked.wait, DEADLINE)
         assert not sent
         go.set()
         await task

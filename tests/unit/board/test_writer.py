@@ -12,6 +12,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from evote.board import Entry, Kind, LogReader, LogWriter, Phase, writer
+from evote.board.writer import LogLine
 from evote.crypto.notes import NoteSigner
 from evote.errors import EncodingError, EvoteError, InvalidSignature, ParameterError, StateError, StorageError
 
@@ -185,6 +186,7 @@ def test_a35_crash_at_every_step(place, monkeypatch: pytest.MonkeyPatch, *, done
     assert steps >= 15
 
 
+@pytest.mark.resilience
 def test_killed_process(place) -> None:
     """A real process that ends without any clean-up gives its lock back and leaves a usable log."""
     place.fill(list(place.opening))
@@ -198,9 +200,7 @@ def test_killed_process(place) -> None:
         "writer.LogWriter._publish = lambda self: os._exit(9)\n"
         "log.append([(Entry.of(Kind.BALLOT, b'x'), b'x')])\n"
     )
-    done = subprocess.run(
-        [sys.executable, "-c", program, str(place.record), str(place.private)], check=False, timeout=60
-    )
+    done = subprocess.run([sys.executable, "-c", program, str(place.record), str(place.private)], check=False)
     assert done.returncode == 9
     assert LogReader(place.record, place.key).checkpoint.size == 2
     with place.open() as log:
@@ -342,3 +342,9 @@ def test_unwritable_place(place) -> None:
     place.private.write_bytes(b"")
     with pytest.raises(StorageError):
         LogWriter(place.record, place.private, place.signer)
+
+
+def test_lines_that_were_appended_are_read_back(place) -> None:
+    lines: list[LogLine] = [*place.opening, *place.ballots(0, 2)]
+    place.fill(lines)
+    assert [(item.entry, item.ballot) for item in verified(place).items()] == lines

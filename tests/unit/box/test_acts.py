@@ -129,6 +129,7 @@ def test_another_roll_than_the_sealed_one_does_not_open(
 
 
 def test_closing_publishes_everything_and_commits_to_the_attendance(world: World) -> None:
+    """BOX-10"""
     box = world.enter()
     _vote(box)
     world.clock.now = CLOSES + 5
@@ -288,6 +289,7 @@ def test_proof_of_attendance_names_no_ballot(world: World) -> None:
 
 
 def test_turnout_is_counted(world: World) -> None:
+    """BOX-11"""
     box = world.enter()
     _vote(box)
     assert box.turnout() == {"council": 2, "board": 1}
@@ -310,3 +312,10 @@ def test_a_closing_tells_the_turnout_by_hour(world: World) -> None:
 
 def test_the_opening_is_read_back_as_it_was_written(world: World) -> None:
     assert world.premises().record.read(layout.OPEN, Opening).time == OPENS + 60
+
+
+def test_a_box_is_empty_until_somebody_connects(world: World) -> None:
+    box = world.enter()
+    box.assert_empty()
+    encrypt(box, "bea", "board")
+    _refused(box, "assert_empty", StateError, "ACT-2")

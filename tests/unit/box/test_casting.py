@@ -258,6 +258,7 @@ with BallotBox.open(directory, clock=lambda: float(start)) as box:
 """
 
 
+@pytest.mark.resilience
 def test_of_two_processes_one_ballot_wins(world: World, tmp_path: Path) -> None:
     box = world.enter()
     casters = []

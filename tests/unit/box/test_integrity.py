@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import hashlib
-import socket
 import sqlite3
 from collections.abc import Callable
 from pathlib import Path
@@ -13,6 +12,7 @@ import pytest
 from click.testing import CliRunner
 
 from evote.board.journal import Journal
+from evote.board.record_folder import RecordFolder, log_key
 from evote.board.witness import Witness
 from evote.box import BallotBox
 from evote.box.alerts import Alert, AlertKind
@@ -26,8 +26,9 @@ from evote.manifest import Witness as Named
 from evote.verify.work.ballots import square_digest
 from support.honest_server import copy, enter, open_office, two_contests
 from support.honest_server import encrypt as encrypt_vote
+from support.local_web import LocalWeb
 from support.small_election import CLOSES, FIRST, SECOND, World, encrypt
-from support.witnesses import serving
+from support.witnesses import reply
 
 
 def _vote(box: BallotBox) -> dict[str, bytes]:
@@ -160,20 +161,23 @@ def test_a_log_that_is_restored(world: World) -> None:
     assert set(_kinds(box)) == {AlertKind.RECORD_WRONG, AlertKind.CHECK_NOT_NOTED}
 
 
-def test_a_witness_of_another_history(tmp_path: Path) -> None:
-    """A real witness on a real socket has cosigned what a copy of the folder published."""
-    folder = tmp_path / "witness"
-    key = Witness.create(folder, "witness.example/1")
-    with socket.create_server(("127.0.0.1", 0)) as door:
-        port = door.getsockname()[1]
-    named = Named.make(key=key.to_text(), url=f"http://127.0.0.1:{port}")
+def test_a_witness_of_another_history(tmp_path: Path, local_web: LocalWeb) -> None:
+    """A real witness has cosigned what a copy of the folder published."""
+    folder, url = tmp_path / "witness", local_web.nobody()
+    named = Named.make(key=Witness.create(folder, "witness.example/1").to_text(), url=url)
     one = open_office(tmp_path / "one", two_contests(witnesses=(named,), witness_quorum=1))
     two = copy(one, tmp_path / "two")
     for other, choice in ((one, "a"), (two, "b")):  # nobody listens yet
         with enter(other) as box:
             box.cast("ada", encrypt_vote(box, "ada", "one", choice).to_bytes())
             box.publish(forced=True)
-    with serving(folder, one / "record", port=port):
+    witness = Witness(folder, [log_key(RecordFolder(one / "record").election())])
+
+    def answer(handler) -> None:
+        found = witness.add_checkpoint(handler.body)
+        reply(handler, found.status, found.body.encode(), found.content_type)
+
+    with local_web.answering(answer, url):
         with enter(one) as box:
             assert box.check_integrity().sound  # asks, and is cosigned
         with pytest.raises(StateError) as caught, enter(two):

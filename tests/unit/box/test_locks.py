@@ -6,14 +6,21 @@ import signal
 import subprocess
 import sys
 import threading
-import time
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
 
 from evote.box import locks
+from evote.files import hold_lock, lock_file
+from support.waiting import DEADLINE
 
 
 def test_casts_work_side_by_side(tmp_path: Path) -> None:
-    inside = threading.Barrier(4, timeout=30)
+    inside = threading.Barrier(4, timeout=DEADLINE)
 
     def cast() -> None:
         with locks.beside_others(tmp_path):
@@ -23,49 +30,72 @@ def test_casts_work_side_by_side(tmp_path: Path) -> None:
     for thread in threads:
         thread.start()
     for thread in threads:
-        thread.join(30)
+        thread.join(DEADLINE)
     assert not inside.broken
     assert not any(thread.is_alive() for thread in threads)
 
 
-def test_who_is_alone_keeps_everybody_out(tmp_path: Path) -> None:
+def is_free(path: Path, *, shared: bool = False) -> bool:
+    with lock_file(path) as take:
+        return take(shared=shared, wait=False)
+
+
+@pytest.fixture
+def at_gate(monkeypatch: pytest.MonkeyPatch) -> threading.Semaphore:
+    """Released whenever a thread other than the test's holds the gate, and so asks for the box next."""
+    passed = threading.Semaphore(0)
+
+    @contextmanager
+    def holding(path: Path) -> Iterator[None]:
+        with hold_lock(path):
+            if threading.current_thread() is not threading.main_thread():
+                passed.release()
+            yield
+
+    monkeypatch.setattr(locks, "hold_lock", holding)
+    return passed
+
+
+def note_inside(lock: AbstractContextManager[None], events: list[str], event: str) -> None:
+    with lock:
+        events.append(event)
+
+
+def test_who_is_alone_keeps_everybody_out(tmp_path: Path, at_gate: threading.Semaphore) -> None:
     events: list[str] = []
-
-    def cast() -> None:
-        with locks.beside_others(tmp_path):
-            events.append("cast")
-
-    with locks.alone(tmp_path):
-        thread = threading.Thread(target=cast)
-        thread.start()
-        time.sleep(0.2)
+    with ThreadPoolExecutor(1) as threads, locks.alone(tmp_path):
+        threads.submit(note_inside, locks.beside_others(tmp_path), events, "cast")
+        assert at_gate.acquire(timeout=DEADLINE)
+        assert not is_free(tmp_path / "box.lock", shared=True)
         events.append("alone")
-    thread.join(30)
     assert events == ["alone", "cast"]
 
 
-def test_a_stream_of_casts_does_not_keep_the_publication_out(tmp_path: Path) -> None:
-    over = threading.Event()
-    casts = [0, 0, 0]
+def test_a_stream_of_casts_does_not_keep_the_publication_out(
+    tmp_path: Path, at_gate: threading.Semaphore
+) -> None:
+    """A cast that comes while the publication waits does not join those that are inside."""
+    events: list[str] = []
+    with ThreadPoolExecutor(2) as threads, locks.beside_others(tmp_path):
+        threads.submit(note_inside, locks.alone(tmp_path), events, "publication")
+        assert at_gate.acquire(timeout=DEADLINE)
+        threads.submit(note_inside, locks.beside_others(tmp_path), events, "later cast")
+        assert not is_free(tmp_path / "gate.lock", shared=True)
+        events.append("earlier cast")
+    assert events == ["earlier cast", "publication", "later cast"]
 
-    def stream(number: int) -> None:
-        while not over.is_set():
-            with locks.beside_others(tmp_path):
-                casts[number] += 1
-                time.sleep(0.01)  # two others are nearly always inside
 
-    threads = [threading.Thread(target=stream, args=(number,)) for number in range(3)]
-    for thread in threads:
-        thread.start()
-    entered = 0
-    for _ in range(5):
-        with locks.alone(tmp_path):
-            entered += 1
-    over.set()
-    for thread in threads:
-        thread.join(30)
-    assert entered == 5
-    assert all(casts)
+def test_a_publication_pauses_and_then_waits_a_bounded_time_for_casts(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    pauses: list[float] = []
+    monkeypatch.setattr(locks, "time", SimpleNamespace(sleep=pauses.append, monotonic=lambda: sum(pauses)))
+    locks.let_pass(tmp_path, 0.1)
+    assert pauses == [0.1]
+    pauses.clear()
+    with locks.passing(tmp_path):
+        locks.let_pass(tmp_path, 0.1)
+    assert sum(pauses) == pytest.approx(0.5, abs=0.005)
 
 
 _HOLDER = """
@@ -79,7 +109,7 @@ with locks.alone(Path(sys.argv[1])):
 
 
 _FORKER = """
-import os, sys, time
+import os, signal, sys
 from pathlib import Path
 from evote.box import locks
 private = Path(sys.argv[1])
@@ -87,28 +117,31 @@ for lock in (locks.sequencing, locks.alone, locks.beside_others):
     with lock(private):
         child = os.fork()
         if child == 0:
-            time.sleep(60)
-            os._exit(0)
+            signal.alarm(600)  # if the test fails to kill it
+            signal.pause()
         print(child, flush=True)
 print("given back", flush=True)
 sys.stdin.readline()
 """
 
 
+@pytest.mark.resilience
 def test_a_child_that_was_forked_meanwhile_does_not_keep_the_lock(tmp_path: Path) -> None:
     command = [sys.executable, "-c", _FORKER, str(tmp_path)]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as forker:
         assert forker.stdout
         children = [int(forker.stdout.readline()) for _ in range(3)]
         assert forker.stdout.readline() == "given back\n"
-        with locks.sequencing(tmp_path), locks.alone(tmp_path):
-            alive = [child for child in children if Path(f"/proc/{child}").exists()]
+        free = [is_free(tmp_path / f"{name}.lock") for name in ("sequencer", "gate", "box")]
+        alive = [child for child in children if Path(f"/proc/{child}").exists()]
         for child in children:
             os.kill(child, signal.SIGKILL)
         forker.kill()
+    assert all(free)
     assert alive == children or not Path("/proc").exists()
 
 
+@pytest.mark.resilience
 def test_a_dead_process_gives_its_lock_back(tmp_path: Path) -> None:
     command = [sys.executable, "-c", _HOLDER, str(tmp_path)]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as holder:

@@ -19,15 +19,17 @@ from evote.box.proving import verify_proof
 from evote.box.stores import troubles
 from evote.errors import InvalidBallot, StorageError
 from support.small_election import World, encrypt
+from support.waiting import DEADLINE
 
 
-@pytest.fixture(scope="module")
-def pool() -> Iterator[ProcessPoolExecutor]:
-    with ProcessPoolExecutor(1, mp_context=get_context("spawn")) as found:
+@pytest.fixture(scope="module", params=["thread", pytest.param("process", marks=pytest.mark.resilience)])
+def pool(request: pytest.FixtureRequest) -> Iterator[Executor]:
+    """A thread is given the same call as a process, and reads the election for itself as well."""
+    with ThreadPoolExecutor(1) if request.param == "thread" else python_pool() as found:
         yield found
 
 
-def test_another_process_verifies_and_the_ballot_is_taken(world: World, pool: ProcessPoolExecutor) -> None:
+def test_another_process_verifies_and_the_ballot_is_taken(world: World, pool: Executor) -> None:
     with BallotBox.open(world.directory, clock=world.clock, proofs=pool) as box:
         for voter in ("ada-lovelace", "bea"):
             ballot = encrypt(box, voter, "board")
@@ -35,7 +37,7 @@ def test_another_process_verifies_and_the_ballot_is_taken(world: World, pool: Pr
         assert box.turnout()["board"] == 2
 
 
-def test_another_process_refuses_what_this_one_refuses(world: World, pool: ProcessPoolExecutor) -> None:
+def test_another_process_refuses_what_this_one_refuses(world: World, pool: Executor) -> None:
     checks = []
     for proofs in (None, pool):
         with BallotBox.open(world.directory, clock=world.clock, proofs=proofs) as box:
@@ -83,6 +85,7 @@ def kill_processes(others: list[BaseProcess], how: signal.Signals = signal.SIGKI
         os.kill(process.pid, how)
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize("make", [python_pool, lambda: ProofProcesses(1)])
 def test_no_voter_notices_that_a_process_was_killed(
     world: World, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch, make
@@ -111,6 +114,7 @@ def test_no_voter_notices_that_a_process_was_killed(
         box._premises.proofs.shutdown()  # the one that came in the place of Python's
 
 
+@pytest.mark.resilience
 def test_a_process_that_hangs_is_replaced() -> None:
     with ProofProcesses(1) as proofs:
         first = proofs.submit(os.getpid).result()
@@ -122,6 +126,7 @@ def test_a_process_that_hangs_is_replaced() -> None:
         assert answer.result() != first
 
 
+@pytest.mark.resilience
 def test_what_kills_every_process_is_given_up() -> None:
     with ProofProcesses(1) as proofs:
         assert proofs.submit(os._exit, 1).exception() is not None
@@ -129,9 +134,19 @@ def test_what_kills_every_process_is_given_up() -> None:
 
 
 def test_a_process_that_cannot_read_the_record_says_nothing_of_the_ballot(
-    world: World, pool: ProcessPoolExecutor, tmp_path: Path
+    world: World, pool: Executor, tmp_path: Path
 ) -> None:
     box = world.enter()
     ballot = encrypt(box, "bea", "board").to_bytes()
     with pytest.raises(StorageError, match="could not be verified"):
         verify_proof(RecordFolder(tmp_path), box.public, ballot, pool)
+
+
+@pytest.mark.smoke
+def test_a_killed_process_is_replaced() -> None:
+    with ProofProcesses(1) as proofs:
+        first = proofs.submit(os.getpid).result()
+        proofs.kill(older=10 * DEADLINE)
+        assert proofs.submit(os.getpid).result() == first
+        proofs.kill()
+        assert proofs.submit(os.getpid).result() not in (first, os.getpid())

@@ -234,3 +234,18 @@ def test_withdrawn_ballots_are_still_found(world: World) -> None:
     shutil.rmtree(world.record / "ballots")
     verdict = box.check_reference(text)
     assert (verdict.presence, verdict.section) == ("found", "")
+
+
+def test_after_following_the_log_a_reference_is_found_without_reading_it(world: World, monkeypatch) -> None:
+    box = world.enter()
+    reference = str(box.cast("bea", encrypt(box, "bea", "board").to_bytes()).reference)
+    box.publish(forced=True)
+    other, read = world.enter(), []
+    bundles = LogReader.bundles
+    monkeypatch.setattr(
+        LogReader, "bundles", lambda *given, **named: read.append(1) or bundles(*given, **named)
+    )
+    other.follow_log()
+    followed = len(read)
+    assert other.check_reference(reference).presence == "found"
+    assert len(read) == followed > 0

@@ -26,6 +26,7 @@ from evote.errors import ParameterError, StorageError
 from evote.office import setup
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
 from support.honest_server import ROLL, two_contests
+from support.ports import reserved_port
 
 
 class TestRegisterOnSqlite(RegisterStoreSuite):
@@ -136,9 +137,10 @@ def test_what_is_configured_is_found_and_kept_secret(tmp_path: Path) -> None:
         save_places(tmp_path, "mysql://x/y", "", "")
 
 
+@pytest.mark.smoke
 def test_a_server_that_is_not_there_is_one_sentence_without_the_password() -> None:
     with pytest.raises(StorageError) as caught:
-        SqlRegister(connect(read_url("postgresql://role:secret@127.0.0.1:1/d?connect_timeout=2")))
+        SqlRegister(connect(read_url(f"postgresql://role:secret@127.0.0.1:{reserved_port()}/d")))
     assert caught.value.check == "BOX-2"
     assert "secret" not in str(caught.value)
 
@@ -166,13 +168,15 @@ def test_an_engine_that_echoes_is_refused(tmp_path: Path) -> None:
     assert caught.value.check == "BOX-2"
 
 
+@pytest.mark.smoke
 def test_why_a_server_refuses_is_said() -> None:
     with pytest.raises(StorageError) as caught:
-        SqlRegister(connect(read_url("postgres://role:secret@127.0.0.1:1/d?connect_timeout=2")))
+        SqlRegister(connect(read_url(f"postgres://role:secret@127.0.0.1:{reserved_port()}/d")))
     assert "refused" in str(caught.value)
     assert "secret" not in str(caught.value)
 
 
+@pytest.mark.smoke
 def test_opening_a_store_again_drops_no_lock_of_this_process(tmp_path: Path) -> None:
     """Another process would take the journal of a running transaction for that of a crash."""
     path = tmp_path / "box.db"

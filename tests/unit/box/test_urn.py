@@ -23,7 +23,7 @@ BODIES = [b"ballot %d" % number for number in range(5)]
 @pytest.fixture
 def urn(tmp_path: Path) -> Iterator[Urn]:
     store = SqlBox(connect(sqlite_url(tmp_path / "box.db")))
-    found = Urn(store, SlotKeyFiles(tmp_path))
+    found = Urn(store, SlotKeyFiles(tmp_path), pause=lambda _: None)
     found.turn(frozenset(), -1, HEAD)
     yield found
     store.close()

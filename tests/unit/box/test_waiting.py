@@ -20,6 +20,7 @@ from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.urn import Urn
 from evote.errors import StateError
 from support.small_election import FIRST, World, encrypt
+from support.waiting import DEADLINE
 
 VOTES = (("ada-lovelace", "council"), ("ada-lovelace", "board"), ("bea", "council"), ("bea", "board"))
 
@@ -78,7 +79,7 @@ def test_a_worker_starts_and_takes_ballots_amid_a_long_check(
     monkeypatch.setattr(locks, "_SOON", 0.0, raising=False)
     ballot = encrypt(full, "eve", "council").to_bytes()
     with ThreadPoolExecutor(1) as worker, locks.sequencing(world.directory / "private"):
-        receipt = worker.submit(lambda: world.enter().cast("eve", ballot)).result(60)
+        receipt = worker.submit(lambda: world.enter().cast("eve", ballot)).result(DEADLINE)
     assert full.receipt(ballot) == receipt
 
 

@@ -89,6 +89,7 @@ class Page(HTMLParser):
 
 
 def test_minutes_tell_what_they_must(reading) -> None:
+    """DOC-5"""
     said = " | ".join(texts(plain(reading, "en")))
     for words in (
         "23,456", "7,812/23,456\u00a0≈\u00a033.30%", "7,289/5\u00a0=\u00a01,457.80", "3,608/3\u00a0≈\u00a01,202.67",
@@ -106,6 +107,7 @@ def test_minutes_tell_what_they_must(reading) -> None:
 
 @pytest.mark.parametrize("language", ["fr", "en"])
 def test_pdf_and_html_say_the_same_and_all_of_it(reading, language) -> None:
+    """DOC-1"""
     document = plain(reading, language)
     pdf, pages = words_of(render_pdf(document))
     page = squeezed("".join(Page(render_html(document)).parts))
@@ -135,7 +137,11 @@ def verify_margins(pdf: bytes) -> None:
                 assert top <= height - 0.4 * POINTS_OF_MARGIN
 
 
-@pytest.mark.parametrize("name", HOSTILE, ids=["markup", "html", "endless", "long", "scripts"])
+@pytest.mark.parametrize(
+    "name",
+    [*HOSTILE[:2], *(pytest.param(name, marks=pytest.mark.e2e) for name in HOSTILE[2:])],  # many more pages
+    ids=["markup", "html", "endless", "long", "scripts"],
+)
 def test_names_are_text_whatever_they_hold(reading, name) -> None:
     hostile = renamed(reading, name)
     document = plain(hostile)

@@ -24,6 +24,7 @@ def rows(data: bytes, delimiter: str = ",") -> list[dict[str, str]]:
 
 
 def test_one_line_for_each_list(reading) -> None:
+    """DOC-7"""
     found = rows(results_csv(reading))
     assert tuple(found[0]) == COLUMNS
     assert len(found) == sum(len(one.contest.lists) for one in reading.contests)

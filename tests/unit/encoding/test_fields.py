@@ -4,12 +4,28 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime
+from typing import Annotated
 from zoneinfo import ZoneInfo
 
 import pytest
+from pydantic import create_model
 
-from evote.encoding import Count, Digest, Identifier, Part, PublicKeyBytes, Remark, SignatureBytes, Text, Time
+from evote.encoding import (
+    Bytes,
+    Count,
+    Digest,
+    Field,
+    Identifier,
+    LongRemark,
+    Part,
+    PublicKeyBytes,
+    Remark,
+    SignatureBytes,
+    Text,
+    Time,
+)
 from evote.errors import EncodingError
+from evote.manifest import Mode
 from evote.office.purge import two_years_after
 
 
@@ -117,3 +133,24 @@ def test_the_last_time_can_be_told_in_every_zone_and_two_years_later() -> None:
     last = Fields.make(time=253_118_303_999).time
     assert datetime.fromtimestamp(last, ZoneInfo("Pacific/Kiritimati")).year == 9991
     assert datetime.fromtimestamp(two_years_after(last), UTC).year == 9992
+
+
+def test_every_kind_of_field_ends_at_its_bound() -> None:
+    for kind, last, beyond in (
+        (Count, (1 << 53) - 1, 1 << 53),
+        (Time, 253_118_303_999, 253_402_300_800),
+        (Digest, bytes(32), bytes(33)),
+        (PublicKeyBytes, bytes(32), bytes(33)),
+        (SignatureBytes, bytes(64), bytes(65)),
+        (Identifier, "x" * 64, "x" * 65),
+        (Text, "x" * 1000, "x" * 1001),
+        (Remark, "x" * 1000, "x" * 1001),
+        (LongRemark, "x\n" * 49_999 + "xx", "x" * 100_001),
+        (Annotated[Bytes, Field(max_length=2)], b"12", b"123"),
+        (Mode, "REAL", "real"),
+    ):
+        part = create_model("One", __base__=Part, value=(kind, ...))
+        assert part.from_edited_text(part.make(value=last).to_bytes()).value == last
+        with pytest.raises(EncodingError) as caught:
+            part.make(value=beyond)
+        assert caught.value.check == "ENC-5"

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import gettext
+import io
 import os
 import re
 import subprocess
@@ -24,6 +25,7 @@ from evote.cli.terminal.speech import speaking
 from evote.documents.blocks import Moment
 from evote.documents.wording import Wording
 from evote.languages import own_zone
+from support.waiting import DEADLINE
 
 ENGLISH = re.compile(
     r"\b(the|and|with|which|is|are|was|were|not|of|for|from|your|this|that|has|have|by|it|its|before|after|an)\b"
@@ -175,27 +177,26 @@ def test_the_process_keeps_its_own_language() -> None:
     before = (gettext.textdomain(), os.environ.get("LANGUAGE"))
     assert _run("--help", "--lang", "fr")[0] == 0
     assert (gettext.textdomain(), os.environ.get("LANGUAGE")) == before
+
+
+@pytest.mark.smoke
+def test_importing_the_commands_leaves_the_text_domain_alone() -> None:
     script = "import gettext, evote.cli; print(gettext.textdomain())"
     run = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True)
     assert run.stdout.strip() == "messages"
 
 
-def test_nothing_is_told_by_colour_or_movement_alone() -> None:
+@pytest.mark.parametrize("environment", [{"NO_COLOR": "1"}, {"TERM": "dumb"}, {"TERM": "xterm-256color"}])
+def test_nothing_is_told_by_colour_or_movement_alone(tmp_path: Path, environment: dict[str, str]) -> None:
     """LNG-7"""
-    for environment in ({"NO_COLOR": "1"}, {"TERM": "dumb"}, {"TERM": "xterm-256color"}):
-        found = subprocess.run(
-            [sys.executable, "-m", "evote", "verify", "/none", "--lang", "fr"],
-            capture_output=True,
-            text=True,
-            check=False,
-            env={**os.environ, "PYTHONIOENCODING": "utf-8", **environment},
-        )
-        assert found.returncode == 1
-        assert "\x1b" not in found.stdout + found.stderr  # no terminal: nothing to move or colour
-        assert "NON VÉRIFIÉ" in found.stdout
-        assert "ÉCHEC" in found.stdout
+    status, text = _run("verify", str(tmp_path / "none"), "--lang", "fr", **environment)
+    assert status == 1
+    assert "\x1b" not in text  # no terminal: nothing to move or colour
+    assert "NON VÉRIFIÉ" in text
+    assert "ÉCHEC" in text
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("environment", "moves", "coloured"),
     [
@@ -207,12 +208,11 @@ def test_nothing_is_told_by_colour_or_movement_alone() -> None:
 def test_progress_on_a_terminal_obeys_it(environment: dict[str, str], moves: bool, coloured: bool) -> None:
     """LNG-7: a dumb terminal is told in plain lines what goes on; colours are left out where they are not wanted."""
     script = (
-        "import time\n"
         "from evote.cli.terminal.console import progress_bar, waiting\n"
         "with progress_bar('Verifying') as done:\n"
-        "    done('x', 1, 2); time.sleep(0.3)\n"
+        "    done('x', 1, 2); input()\n"
         "with waiting('Decrypting'):\n"
-        "    time.sleep(0.3)\n"
+        "    input()\n"
     )
     clean = {name: value for name, value in os.environ.items() if name not in ("TERM", "NO_COLOR")}
     child = pexpect.spawn(
@@ -220,12 +220,15 @@ def test_progress_on_a_terminal_obeys_it(environment: dict[str, str], moves: boo
         ["-c", script],
         env={**clean, "LC_ALL": "C.UTF-8", "LANGUAGE": "fr", **environment},
         encoding="utf-8",
-        timeout=60,
+        timeout=DEADLINE,
     )
+    child.logfile_read = screen = io.StringIO()
+    for shown in ("Vérification en cours", "Déchiffrement"):
+        child.expect_exact(shown)
+        child.sendline()
     child.expect(pexpect.EOF)
-    text = child.before
-    assert "Vérification en cours" in text
-    assert "Déchiffrement" in text
+    child.close()
+    text = screen.getvalue()
     assert ("\x1b" in text) is moves
     assert bool(re.search(r"\x1b\[[\d;]*3\d(;\d+)*m", text)) is coloured
     if not moves:

@@ -238,3 +238,9 @@ def test_the_motion_of_the_guide_can_be_pasted(page: str) -> None:
     text = (Path(__file__).parents[3] / "docs" / page).read_text(encoding="utf-8")
     pasted = Question.from_edited_text(text.partition("```json")[2].partition("```")[0].encode())
     verify_election(draft([contest(pasted)]))
+
+
+def test_a_question_is_replaced_by_its_id() -> None:
+    first, second, third = KINDS["referendum"].questions
+    changed = second.replace(title="Another title")
+    assert KINDS["referendum"].with_question(changed).questions == (first, changed, third)

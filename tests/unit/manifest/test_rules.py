@@ -234,6 +234,7 @@ def test_toy_keys_are_for_tests() -> None:
     ("weight", "options", "fits"), [(2**63 - 1, 4, True), (2**63, 4, False), (1, 254, True), (2, 254, False)]
 )
 def test_a29_capacity_is_half_of_the_modulus(weight: int, options: int, fits: bool) -> None:
+    """PAR-4"""
     plan = draft((contest("big", lists=1),))
     wide = plan.contests[0].replace(
         lists=tuple(plan.contests[0].lists[0].replace(id=f"l{k}") for k in range(options - 1))

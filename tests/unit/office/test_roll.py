@@ -13,7 +13,8 @@ from evote.box.stores.roll import Roll
 from evote.errors import ParameterError
 from evote.office.roll_import import parse_roll
 from evote.record.ballot import Slot
-from evote.tables import faults
+from evote.tables import FIRST_NAME, faults
+from evote.tables.header import Header
 from support.small_election import ROLL, make_draft
 
 DRAFT = make_draft()
@@ -164,3 +165,10 @@ def test_commitments_follow_the_plan_and_not_the_order_of_the_file() -> None:
     assert all(a.root != b.root for a, b in zip(made, roll.commitments(DRAFT, b"\1" * 32), strict=True))
     other = parse_roll(ROLL.replace("bea,Bea,council:north:3", "bea,Bea,council:north:2").encode(), DRAFT)
     assert other.commitments(DRAFT, bytes(32))[0].root != made[0].root
+
+
+@pytest.mark.parametrize("heading", ["first_name", "Prénom", "PRENOMS"])
+def test_first_names_are_found_under_their_usual_headings(heading: str) -> None:
+    header = Header(1, ["name", heading], [FIRST_NAME])
+    assert (header.places, header.unread) == ({"first_name": 1}, ["name"])
+    assert Header(1, ["name"], [FIRST_NAME]).missing == []

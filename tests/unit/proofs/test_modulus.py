@@ -65,27 +65,25 @@ def attempt(key: PublicKey) -> ModulusCertificate:
     return ModulusCertificate((mpz(2),) * MOD_ROOTS, (mpz(3),) * MOD_SQUARES)
 
 
-def bad_moduli() -> list[tuple[str, PublicKey, str]]:
-    q = prime(256)
-    with_small = of_length(lambda: exact(mpz(65537), prime(496)))
-    return [
-        ("too short", PublicKey(TOY, prime(255) * prime(256)), "MOD-1"),
-        ("even", PublicKey(TOY, prime(255) * prime(256) * 2), "MOD-1"),
-        ("prime", PublicKey(TOY, prime(512)), "MOD-2"),
-        ("a square", PublicKey(TOY, q * q), "MOD-3"),
-        ("a small factor", with_small, "MOD-4"),
-        (
-            "sixteen small factors",
-            of_length(lambda: exact(*[prime(17) for _ in range(16)], prime(241))),
-            "MOD-4",
-        ),
-    ]
+BAD_MODULI = {
+    "too short": (lambda: PublicKey(TOY, prime(255) * prime(256)), "MOD-1"),
+    "even": (lambda: PublicKey(TOY, prime(255) * prime(256) * 2), "MOD-1"),
+    "prime": (lambda: PublicKey(TOY, prime(512)), "MOD-2"),
+    "a square": (lambda: PublicKey(TOY, prime(256) ** 2), "MOD-3"),
+    "a small factor": (lambda: of_length(lambda: exact(mpz(65537), prime(496))), "MOD-4"),
+    "sixteen small factors": (lambda: of_length(lambda: exact(*map(prime, [17] * 16), prime(241))), "MOD-4"),
+}
 
 
-@pytest.mark.parametrize(
-    ("name", "key", "check"), bad_moduli(), ids=lambda value: value if isinstance(value, str) else ""
-)
-def test_a22_a23_a_modulus_of_another_shape_is_refused(name: str, key: PublicKey, check: str) -> None:
+@pytest.fixture(autouse=True)
+def _same_primes_in_any_order() -> None:
+    SOURCE.seed(22)
+
+
+@pytest.mark.parametrize("name", BAD_MODULI)
+def test_a22_a23_a_modulus_of_another_shape_is_refused(name: str) -> None:
+    make, check = BAD_MODULI[name]
+    key = make()
     refused(key, attempt(key), check)
 
 

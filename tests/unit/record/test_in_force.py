@@ -159,6 +159,7 @@ def test_a_change_has_no_fields_of_another(world) -> None:
 
 
 def test_incidents_follow_from_amendments(world) -> None:
+    """AMD-5"""
     changes = (
         suspend("one"),
         hours(CLOSES + 600),

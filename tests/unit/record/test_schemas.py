@@ -4,14 +4,13 @@
 from __future__ import annotations
 
 import json
-import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 from jsonschema import Draft202012Validator, ValidationError
+from scripts.make.schemas import main as make_schemas
 
 from evote.record.changes import HoursChange
 from records.honest import questions
@@ -59,14 +58,7 @@ def world(tmp_path_factory) -> World:
 
 
 def test_the_schemas_do_not_change_when_they_are_made_again() -> None:
-    run = subprocess.run(
-        [sys.executable, "scripts/make/schemas.py", "--check"],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert run.returncode == 0, run.stdout + run.stderr
+    assert make_schemas("--check") == 0
 
 
 @pytest.mark.parametrize("name", sorted(SCHEMAS))

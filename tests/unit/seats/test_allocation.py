@@ -14,7 +14,15 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from evote.errors import ParameterError, StateError
-from evote.seats import LARGEST_REMAINDER, METHODS, Claim, ListTally, allocate_seats
+from evote.seats import (
+    INCOMPLETE_RULES,
+    LARGEST_REMAINDER,
+    METHODS,
+    TIE_RULES,
+    Claim,
+    ListTally,
+    allocate_seats,
+)
 
 LOCAL = ("most-votes", "most-candidates", "lot")
 HOSPITAL = ("most-votes", "most-candidates", "oldest-candidate")
@@ -289,3 +297,20 @@ def test_strike_outs_are_bounded_and_go_with_the_highest_average_only() -> None:
         with pytest.raises(ParameterError) as caught:
             allocate_seats(2, lists, ["lot"], method=method)
         assert caught.value.check == check
+
+
+def test_every_published_tie_rule_breaks_a_tie_its_own_way() -> None:
+    """Three lists have an average of 10 for the last seat; the rule alone says which of them gets it."""
+    lists = tallies((20, 10, 10), (2, 3, 2), ((5, 6), (2, 3, 4), (1, 7)))
+    winners = {}
+    for rule in TIE_RULES:
+        order = (rule,) if rule == "lot" else (rule, "lot")
+        found = allocate_seats(2, lists, order, lots=("b", "a", "c"))
+        winners[rule] = (found.steps[-1].winner, found.steps[-1].how)
+    assert winners == {rule: (name, rule) for rule, name in zip(TIE_RULES, "abcb", strict=True)}
+
+
+def test_seats_that_a_short_list_cannot_fill_stay_vacant_or_pass_on() -> None:
+    lists = tallies((90, 10), (1, 3))
+    filled = {rule: allocate_seats(3, lists, HOSPITAL, incomplete=rule).seats for rule in INCOMPLETE_RULES}
+    assert filled == {"vacant": (1, 0), "second": (1, 2)}

@@ -313,6 +313,7 @@ def test_a_salt_that_is_not_here(table: DrawingTable, tmp_path: Path) -> None:
 # Crashes
 
 
+@pytest.mark.resilience
 def test_a_kill_at_any_write_costs_nothing(tmp_path: Path) -> None:
     """Before, within and after every durable write of a whole drawing; done again, it ends as one drawing of both."""
     source = tmp_path / "source"

@@ -133,6 +133,7 @@ def damage_journal(world: World) -> None:
     [(lose_state, "BRD-18"), (damage_state, "ENC-5"), (restore_state, "BRD-18"), (damage_journal, "EVT-1")],
 )
 def test_a_log_that_cannot_be_written_keeps_no_box_shut(world, tmp_path, lose, check) -> None:
+    """RES-5"""
     copy = world.copy(tmp_path / "whole")
     lose(world)
     with pytest.raises(StateError) as caught:

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
+from itertools import count
+
 import pytest
 
 from evote.board import Kind
-from evote.errors import VerificationError
+from evote.errors import CouldNotCheck, VerificationError
 from evote.record import layout
 from evote.record.acts import Closing, Opening
 from evote.record.changes import HoursChange
@@ -170,3 +172,27 @@ def test_an_opening_signed_by_the_log_is_refused(tmp_path) -> None:
     world.register_signer = world.log_signer
     world.open()
     assert [one.check for one in audit_record(world.record.path, until="open").failures] == ["ACT-2"]
+
+
+def test_sums_that_cannot_be_computed_are_a_finding(tmp_path, monkeypatch) -> None:
+    def refuse(*_: object) -> None:
+        raise VerificationError("No sum can be formed.")
+
+    world = small_world(tmp_path / "w", votes={"one-all": "ab"})
+    world.close()
+    world.tally()
+    monkeypatch.setattr("evote.verify.audit.expected_sums", refuse)
+    first = audit_record(world.record.path).failures[0]
+    assert (first.check, first.subject) == ("SUM-1", "sums")
+
+
+def test_a_publication_under_way_gives_no_verdict_after_four_attempts(tmp_path) -> None:
+    record, attempts = small_world(tmp_path / "w", votes={}).record, count(1)
+
+    def read() -> None:
+        (record.path / "checkpoint").write_text(f"head {next(attempts)}")
+        raise VerificationError("A tile is missing.", check="BRD-10")
+
+    with pytest.raises(CouldNotCheck, match="under way") as caught:
+        record.while_still(read)
+    assert (caught.value.check, next(attempts)) == ("ANS-1", 5)

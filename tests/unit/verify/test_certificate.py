@@ -10,8 +10,9 @@ import signal
 import stat
 import subprocess
 import sys
-import time
+from itertools import count
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
@@ -74,6 +75,7 @@ def spoilt(world: World, folder: Path) -> World:
 
 
 def test_what_was_verified_is_not_verified_again(closed, own, tmp_path) -> None:
+    """REC-7"""
     first = verify_closing(closed.record.path, means=Means(certificates=own, trusting=True))
     again = verify_closing(
         spoilt(closed, tmp_path / "w").record.path, means=Means(certificates=own, trusting=True)
@@ -291,10 +293,35 @@ audit_record(sys.argv[1], until="open", means=means)
 """
 
 
-@pytest.mark.parametrize("parts", [1, 2])
-def test_a_killed_run_goes_on_from_where_it_was(long, own, tmp_path, parts: int) -> None:
-    run = [sys.executable, "-c", KILLED, str(long.record.path), str(tmp_path / "own"), str(parts)]
+def kill(world: World, own: Path, parts: int) -> None:
+    """Kill a verification in another process, once it has saved so many parts."""
+    run = [sys.executable, "-c", KILLED, str(world.record.path), str(own), str(parts)]
     assert subprocess.run(run, check=False).returncode == -signal.SIGKILL
+
+
+def interrupt(world: World, own: Path, parts: int) -> None:
+    """Leave the same files as `kill`, in this process: what the verification tidies up at its end is undone."""
+    save, saved, snapshot = PartsDone.save, count(1), own.with_name("snapshot")
+
+    def save_some(*arguments: object) -> None:
+        save(*arguments)
+        if next(saved) == parts:
+            shutil.copytree(own, snapshot)
+            raise KeyboardInterrupt
+
+    means = Means(Engine(workers=3), Certificates(own, SOFTWARE))
+    with patch.object(PartsDone, "save", save_some), pytest.raises(KeyboardInterrupt):
+        audit_record(world.record.path, until="open", means=means)
+    shutil.rmtree(own)
+    snapshot.rename(own)
+
+
+@pytest.mark.parametrize(
+    ("stop", "parts"),
+    [(interrupt, 2), *(pytest.param(kill, n, marks=pytest.mark.resilience) for n in (1, 2))],
+)
+def test_a_killed_run_goes_on_from_where_it_was(long, own, tmp_path, stop, parts: int) -> None:
+    stop(long, tmp_path / "own", parts)
     report = audit_record(long.record.path, until="open", means=Means(certificates=own))
     assert report.verified
     assert any(note.startswith(f"{parts} parts were verified by an interrupted run") for note in report.notes)
@@ -307,8 +334,7 @@ def test_a_killed_run_goes_on_from_where_it_was(long, own, tmp_path, parts: int)
 
 
 def test_ballots_altered_since_the_interruption_are_found(long, own, tmp_path) -> None:
-    run = [sys.executable, "-c", KILLED, str(long.record.path), str(tmp_path / "own"), "1"]
-    assert subprocess.run(run, check=False).returncode == -signal.SIGKILL
+    interrupt(long, tmp_path / "own", 1)
     changed = long.copy(tmp_path / "w")
     path = changed.record.path / "ballots" / "000"
     data = bytearray(path.read_bytes())
@@ -320,8 +346,7 @@ def test_ballots_altered_since_the_interruption_are_found(long, own, tmp_path) -
 
 def test_a_part_of_another_history_is_verified_again(long, own, tmp_path) -> None:
     """The same place in a fork of the log, with a ballot that does not verify."""
-    run = [sys.executable, "-c", KILLED, str(long.record.path), str(tmp_path / "own"), "2"]
-    assert subprocess.run(run, check=False).returncode == -signal.SIGKILL
+    interrupt(long, tmp_path / "own", 2)
     fork = long.copy(tmp_path / "fork")
     items = [(item.entry.kind, item.ballot) for item in long.reader().items()]
     spoilt = items[2][1].replace(b'"weight":1', b'"weight":2')
@@ -454,8 +479,7 @@ def test_weights_beyond_all_counting_are_kept_as_they_were_counted(tmp_path, own
 
 
 def test_an_altered_part_is_verified_again(long, own, tmp_path) -> None:
-    run = [sys.executable, "-c", KILLED, str(long.record.path), str(tmp_path / "own"), "1"]
-    subprocess.run(run, check=False)
+    interrupt(long, tmp_path / "own", 1)
     (part,) = (home(own, long) / "running").iterdir()
     part.write_bytes(part.read_bytes()[:-1] + b" ")
     report = audit_record(long.record.path, until="open", means=Means(certificates=own))
@@ -477,9 +501,9 @@ def test_a_certificate_covers_what_is_no_ballot_too(closed, certified) -> None:
     assert state_folder() == Path(os.environ["EVOTE_STATE_HOME"])
 
 
-def test_the_time_of_a_trusting_verification_does_not_follow_the_ballots(long, closed, own) -> None:
+def test_the_time_of_a_trusting_verification_does_not_follow_the_ballots(long, own, tmp_path) -> None:
     """It reads no ballot: the same calls, whatever the number of ballots."""
-    whole = long.copy(long.folder.parent / f"closed-{time.monotonic_ns()}")
+    whole = long.copy(tmp_path / "closed")
     whole.close()
     verify_closing(whole.record.path, means=Means(certificates=own))
     spoil_ballots(whole)

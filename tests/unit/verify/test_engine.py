@@ -7,7 +7,8 @@ import json
 import os
 import random
 import signal
-from concurrent.futures import Executor, Future, ProcessPoolExecutor
+from collections.abc import Iterator
+from concurrent.futures import Executor, Future, ProcessPoolExecutor, ThreadPoolExecutor
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from multiprocessing import get_context
 from pathlib import Path
@@ -24,6 +25,7 @@ from evote.record.ballot import Ballot
 from evote.verify import Engine, Means, audit_record
 from evote.verify.work.engine import PartQueue
 from evote.verify.work.parts import BundlePart, LogPart, read_election, verify_part
+from support.ports import reserved_port
 from support.simulator import World, contest, draft, sealed_manifest
 
 BALLOTS = 1000
@@ -59,17 +61,22 @@ def mutated(tmp_path_factory) -> World:
     return world_of(tmp_path_factory.mktemp("e") / "w", BALLOTS, 3)
 
 
-@pytest.fixture(scope="module")
-def culprits(mutated) -> list[tuple[str, str]]:
+def culprits_of(world: World) -> list[tuple[str, str]]:
     """What the reference says: every proof alone, by its own equations."""
     found = []
-    for item in mutated.reader().items():
+    for item in world.reader().items():
         if item.entry.kind != Kind.BALLOT:
             continue
         try:
-            verify_selection(*mutated.election.selection_item(Ballot.from_bytes(item.ballot)))
+            verify_selection(*world.election.selection_item(Ballot.from_bytes(item.ballot)))
         except InvalidProof as error:
             found.append((error.check, f"ballot {item.index}"))
+    return found
+
+
+@pytest.fixture(scope="module")
+def culprits(mutated) -> list[tuple[str, str]]:
+    found = culprits_of(mutated)
     assert len(found) == -(-BALLOTS // 3)
     return found
 
@@ -88,6 +95,12 @@ def named(few) -> list[tuple[str, str]]:
     return found
 
 
+@pytest.fixture(scope="module")
+def short(tmp_path_factory) -> World:
+    """Eight ballots, two of them altered."""
+    return world_of(tmp_path_factory.mktemp("s") / "w", 8, 4)
+
+
 def verdict(world: World, engine: Engine) -> tuple[list[tuple[str, str]], list[str]]:
     report = audit_record(world.record.path, until="open", means=Means(engine))
     return [(one.check, one.subject) for one in report.failures], report.notes
@@ -99,16 +112,40 @@ def pool():
         yield executor
 
 
+@pytest.fixture(params=["threads", pytest.param("processes", marks=pytest.mark.resilience)])
+def workers(request) -> Iterator[Executor]:
+    with ThreadPoolExecutor(1) as thread:
+        yield thread if request.param == "threads" else request.getfixturevalue("pool")
+
+
+def test_one_process_names_the_culprits_among_a_few_ballots(tmp_path) -> None:
+    world = world_of(tmp_path / "w", 60, 3)
+    culprits = culprits_of(world)
+    assert len(culprits) == 20
+    assert verdict(world, Engine())[0] == culprits
+
+
+def test_workers_name_what_one_process_names(few, named, local_web) -> None:
+    """They read the bundles from a web server, and none of their parts is verified again."""
+    with ThreadPoolExecutor(1) as thread:
+        found, notes = verdict(few, Engine(thread, 2, local_web.serve_folder(few.record.path)))
+    assert found == named
+    assert not any("lost" in note for note in notes)
+
+
+@pytest.mark.resilience
 def test_one_process_names_the_culprits_of_the_reference(mutated, culprits) -> None:
     assert verdict(mutated, Engine())[0] == culprits
 
 
+@pytest.mark.resilience
 def test_processes_name_the_culprits_of_the_reference(mutated, culprits, pool) -> None:
     found, notes = verdict(mutated, Engine(pool, 2))
     assert found == culprits
     assert not any("lost" in note for note in notes)
 
 
+@pytest.mark.resilience
 def test_workers_read_bundles_from_a_web_server(mutated, culprits, pool) -> None:
     folder = str(mutated.record.path)
 
@@ -129,16 +166,18 @@ def test_workers_read_bundles_from_a_web_server(mutated, culprits, pool) -> None
     assert sum(path.startswith("/ballots/") for path in Quiet.asked) == 4
 
 
-@pytest.mark.parametrize("place", ["http://127.0.0.1:9", "/nowhere"])
-def test_workers_that_cannot_read_the_record_settle_nothing(few, named, pool, place) -> None:
-    assert verdict(few, Engine(pool, 2, place))[0] == named
+@pytest.mark.parametrize("place", ["http://127.0.0.1:{port}", "{folder}/nowhere"])
+@pytest.mark.usefixtures("local_web")
+def test_workers_that_cannot_read_the_record_settle_nothing(few, named, workers, tmp_path, place) -> None:
+    assert verdict(few, Engine(workers, 2, place.format(port=reserved_port(), folder=tmp_path)))[0] == named
 
 
-def test_workers_that_see_another_election_settle_nothing(few, named, pool, tmp_path) -> None:
+def test_workers_that_see_another_election_settle_nothing(few, named, workers, tmp_path) -> None:
     other = World(tmp_path / "other", few.election.manifest)
-    assert verdict(few, Engine(pool, 2, str(other.record.path)))[0] == named
+    assert verdict(few, Engine(workers, 2, str(other.record.path)))[0] == named
 
 
+@pytest.mark.resilience
 def test_a_worker_that_is_killed_changes_no_verdict(few, named) -> None:
     with ProcessPoolExecutor(2, mp_context=get_context("spawn")) as executor:
         victim = executor.submit(os.getpid).result()
@@ -148,45 +187,45 @@ def test_a_worker_that_is_killed_changes_no_verdict(few, named) -> None:
     assert any("workers were lost" in note for note in notes)
 
 
-def test_a_missing_bundle_is_named_whoever_looks(few, pool, tmp_path) -> None:
+def test_a_missing_bundle_is_named_whoever_looks(few, workers, tmp_path) -> None:
     world = few.copy(tmp_path / "w")
     (world.record.path / "ballots" / "001").unlink()
-    for engine in (Engine(), Engine(pool, 2)):
+    for engine in (Engine(), Engine(workers, 2)):
         found, _ = verdict(world, engine)
         assert ("BRD-12", "ballots/001") in found
 
 
 @pytest.mark.parametrize("failure", [SystemExit(0), KeyboardInterrupt(), MemoryError(), ValueError()])
-def test_what_a_worker_raises_ends_nothing(few, named, failure) -> None:
+def test_what_a_worker_raises_ends_nothing(short, failure) -> None:
     class Failing(Executor):
         def submit(self, fn, /, *args, **kwargs) -> Future:
             future = Future()
             future.set_exception(failure)
             return future
 
-    found, notes = verdict(few, Engine(Failing(), 2))
-    assert found == named
+    found, notes = verdict(short, Engine(Failing(), 2))
+    assert found == culprits_of(short) != []
     assert any("workers were lost" in note for note in notes)
 
 
-def test_an_executor_that_takes_nothing_more_ends_nothing(few, named) -> None:
+def test_an_executor_that_takes_nothing_more_ends_nothing(short) -> None:
     class Gone(Executor):
         def submit(self, fn, /, *args, **kwargs) -> Future:
             raise Exception("closed")  # noqa: TRY002 - as some executors do
 
-    found, notes = verdict(few, Engine(Gone(), 2))
-    assert found == named
+    found, notes = verdict(short, Engine(Gone(), 2))
+    assert found == culprits_of(short) != []
     assert any("workers were lost" in note for note in notes)
 
 
-def test_what_is_no_result_settles_nothing(few, named) -> None:
+def test_what_is_no_result_settles_nothing(short) -> None:
     class Lying(Executor):
         def submit(self, fn, /, *args, **kwargs) -> Future:
             future = Future()
             future.set_result("verified")
             return future
 
-    assert verdict(few, Engine(Lying(), 2))[0] == named
+    assert verdict(short, Engine(Lying(), 2))[0] == culprits_of(short) != []
 
 
 class Counting(Executor):
@@ -229,16 +268,16 @@ def test_few_parts_wait(few, named) -> None:
     assert sum(len(result.findings) for _, _, result in parts) == 3 * len(named)
 
 
-def test_a_part_of_another_election_is_an_error_and_no_finding(mutated) -> None:
-    part = LogPart(str(mutated.record.path), b"x" * 32, (BundlePart(0, 256, 0, (b"",) * 256),))
+def test_a_part_of_another_election_is_an_error_and_no_finding(few) -> None:
+    part = LogPart(str(few.record.path), b"x" * 32, (BundlePart(0, 256, 0, (b"",) * 256),))
     result = verify_part(part)
     assert result.error[:2] == ("ACT-1", "seal.json")
     assert (result.findings, dict(result.tallies), result.squares) == ((), {}, b"")
 
 
-def test_an_election_is_read_once(mutated) -> None:
-    place = str(mutated.record.path)
-    assert read_election(place, mutated.election.id) is read_election(place, mutated.election.id)
+def test_an_election_is_read_once(few) -> None:
+    place = str(few.record.path)
+    assert read_election(place, few.election.id) is read_election(place, few.election.id)
 
 
 @pytest.mark.parametrize(
@@ -249,7 +288,7 @@ def test_parts_are_whole_bundles_with_work_for_everybody(workers: int, entries: 
     assert Engine(workers=workers).part_entries(entries) == expected
 
 
-def test_short_logs_are_verified_here(mutated) -> None:
+def test_short_logs_are_verified_here() -> None:
     engine = Engine(Counting(), 2, least=2000)
     assert engine.for_entries(1999).executor is None
     assert engine.for_entries(2000) is engine
