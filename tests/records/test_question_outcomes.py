@@ -316,7 +316,9 @@ def second_rules(manifest: Json) -> set[str]:
     return broken or {""}
 
 
-@pytest.mark.parametrize("number", [150, pytest.param(3000, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize(
+    "number", [pytest.param(150, marks=pytest.mark.e2e), pytest.param(3000, marks=pytest.mark.exhaustive)]
+)
 def test_both_judge_random_contests_alike_and_plan_the_same_ballot(number) -> None:
     """Of several broken rules, the library may name any."""
     alone = Counter()

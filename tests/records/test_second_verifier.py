@@ -177,6 +177,7 @@ def test_both_verify_a_record_in_which_one_drawing_of_lots_decided_two_seats(sec
     assert verdict(second, made.record.path)
 
 
+@pytest.mark.e2e
 def test_both_judge_alike_where_an_election_is_odd(second, tmp_path, monkeypatch) -> None:
     """Key ids that collide, an empty folder, and a wrong cosignature in a closing that was not asked for."""
     seeds = {"": 32_529, "/register": 129_204}  # under their names, the keys of these seeds have one id

@@ -58,7 +58,7 @@ def dated(folder: Path) -> Iterator[tuple[str, int]]:
             yield document.get("operation", document["type"]), document["time"]
 
 
-@pytest.mark.parametrize("start", [YEAR_2001, YEAR_2090])
+@pytest.mark.parametrize("start", [YEAR_2001, pytest.param(YEAR_2090, marks=pytest.mark.e2e)])
 def test_signed_election_is_dated_by_the_given_clock(tmp_path, start) -> None:
     clock = ManualClock(start)
     office = create_office(tmp_path / "election", clock)
