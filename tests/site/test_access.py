@@ -6,7 +6,7 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from itertools import cycle, product
 from pathlib import Path
 
@@ -19,6 +19,9 @@ from support.browsing import LARGE, PHONE, Person
 from support.desk_election import hold_election
 from support.local_site import LocalSite
 from support.shared import built_once
+from support.website import serve
+from voting_site.accounts.provider import Provider
+from voting_site.demo import VOTERS
 
 pytestmark = pytest.mark.e2e
 
@@ -49,6 +52,15 @@ def axe(tmp_path_factory: pytest.TempPathFactory) -> Path:
     ]
     folder = built_once(tmp_path_factory, "axe", lambda here: subprocess.run(install, cwd=here, check=True))
     return folder / "node_modules" / "axe-core" / "axe.min.js"
+
+
+@pytest.fixture
+def served(serve_site: Callable[..., LocalSite], tmp_path: Path) -> Iterator[LocalSite]:
+    """A site that also offers the demonstration's identity provider."""
+    (tmp_path / "people.csv").write_text(VOTERS, encoding="utf-8")
+    provider = Provider("", tmp_path / "people.csv")
+    with serve(provider.application()) as provider.issuer:
+        yield serve_site(OPENID=provider.issuer, OPENID_SECRET="of this test")
 
 
 def barriers(person: Person, axe: Path) -> list[tuple[str, object]]:
