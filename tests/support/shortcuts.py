@@ -3,9 +3,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from functools import cache, lru_cache
+from functools import cache, lru_cache, wraps
 
 import httpx
 import pytest
@@ -36,5 +36,11 @@ def computing_once() -> Iterator[None]:
                 patch.setattr(module, name, remembering)
         for kind in (KeyRecord, Drill):  # frozen, and by far the largest files of a small election
             patch.setattr(kind, "from_bytes", staticmethod(lru_cache(16)(kind.from_bytes)))
-            patch.setattr(kind, "to_bytes", lru_cache(16)(kind.to_bytes))
+            patch.setattr(kind, "to_bytes", _remembering_method(kind.to_bytes))
         yield
+
+
+def _remembering_method(method: Callable) -> Callable:
+    """Cache a method, and keep it a plain function for the tests that inspect the public names."""
+    remembering = lru_cache(16)(method)
+    return wraps(method)(lambda self: remembering(self))  # noqa: PLW0108

@@ -9,10 +9,6 @@ from __future__ import annotations
 
 import pytest
 
-from support.completeness import inventory, recording
-
-_missed = pytest.StashKey[list[str]]()
-
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption(
@@ -24,35 +20,39 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_configure(config: pytest.Config) -> None:
     if config.getoption("--complete"):
+        config.pluginmanager.register(Check())
+
+
+class Check:
+    """Imports the product only when it is wanted, and after pytest-cov has started to measure."""
+
+    def __init__(self) -> None:
+        from support.completeness import inventory, recording
+
+        self._inventory, self._recording = inventory, recording
+        self._missed: list[str] | None = None
         recording.start()
 
+    def pytest_runtest_call(self, item: pytest.Item) -> None:
+        self._recording.note_test(item)
 
-def pytest_runtest_call(item: pytest.Item) -> None:
-    if item.config.getoption("--complete"):
-        recording.note_test(item)
+    @pytest.hookimpl(optionalhook=True)
+    def pytest_testnodedown(self, node: object) -> None:
+        self._recording.used.update(getattr(node, "workeroutput", {}).get("used", ()))
 
+    def pytest_sessionfinish(self, session: pytest.Session) -> None:
+        if hasattr(session.config, "workeroutput"):
+            session.config.workeroutput["used"] = sorted(self._recording.used)
+        elif (
+            session.exitstatus == pytest.ExitCode.OK
+        ):  # after a failure, what it would have used is only noise
+            self._missed = sorted(self._inventory.everything() - self._recording.used)
+            if self._missed:
+                session.exitstatus = pytest.ExitCode.TESTS_FAILED
 
-@pytest.hookimpl(optionalhook=True)
-def pytest_testnodedown(node: object) -> None:
-    recording.used.update(getattr(node, "workeroutput", {}).get("used", ()))
-
-
-def pytest_sessionfinish(session: pytest.Session) -> None:
-    config = session.config
-    if hasattr(config, "workeroutput"):
-        config.workeroutput["used"] = sorted(recording.used)
-    elif config.getoption("--complete") and session.exitstatus in (
-        pytest.ExitCode.OK,
-        pytest.ExitCode.TESTS_FAILED,
-    ):
-        config.stash[_missed] = sorted(inventory.everything() - recording.used)
-        if config.stash[_missed]:
-            session.exitstatus = pytest.ExitCode.TESTS_FAILED
-
-
-def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
-    if missed := config.stash.get(_missed, None):
-        terminalreporter.section("FAILED: no test of this run uses", red=True)
-        terminalreporter.line("\n".join(missed))
-    elif missed is not None:
-        terminalreporter.line(f"The tests used all {inventory.summary()}.")
+    def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:
+        if self._missed:
+            terminalreporter.section("FAILED: no test of this run uses", red=True)
+            terminalreporter.line("\n".join(self._missed))
+        elif self._missed is not None:
+            terminalreporter.line(f"The tests used all {self._inventory.summary()}.")
