@@ -20,8 +20,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
+from unittest.mock import patch
 
 from evote.box import BallotBox
+from evote.crypto.sealing import STANDARD_COST, TOY_COST
 from evote.manifest.template import replay_2024
 from evote.office.sealing import seal_election
 from evote.office.setup import create_election_folder, import_roll
@@ -92,7 +94,10 @@ def cast(folder: Path, parameters: str, voters: int | None) -> None:
     draft = replay_2024(int(time.time()) - 60, parameters)
     plan = plan_2024(draft, voters, random.Random(2024).shuffle)
     create_election_folder(folder, draft)
-    hold_ceremony(folder)
+    with patch(
+        "evote.keys.ceremony.TOY_COST", TOY_COST if draft.sizes.toy else STANDARD_COST
+    ):  # as real holders pay
+        hold_ceremony(folder)
     import_roll(folder, plan.roll())
     seal_election(folder)
     with BallotBox.open(folder) as box:

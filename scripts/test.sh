@@ -1,30 +1,40 @@
 #!/bin/sh
 # Style, types, import rules and the default tier of the tests, on a fresh machine. tests/README.md describes the tiers.
 #   --tier NAME   run this tier instead, without the other checks; may be repeated
-#   --run-slow    run all tiers
+#   --run-slow    run the checks and all tiers
 #   --shuffle     run the tests in random order
 #   --coverage    also report the line coverage of library and site
 # Other arguments go to pytest.
-tiers=default checks=1 complete=--complete coverage=
+tiers= timing= checks=1 complete=--complete coverage= before=
 for argument; do
     shift
+    [ "$before" != --tier ] || argument=--tier=$argument
+    before=$argument
     case $argument in
-    --shuffle) set -- "$@" -p randomly && continue ;;
-    --coverage) coverage=1 && set -- "$@" --cov --cov-report= && continue ;;
-    --tier | --tier=*) tiers=all checks= complete= ;;
-    --run-slow) tiers=all ;;
-    -q | -v | -x | --durations=* | --randomly-seed=*) ;;
-    *) complete= ;; # it may select only some tests
+    -h | --help) sed -n '2,7s/^# //p' "$0" && exit ;;
+    --tier) ;;
+    --tier=timing) timing=1 checks= complete= ;;
+    --tier=*) tiers="$tiers $argument" checks= complete= ;;
+    --run-slow) tiers="--tier=default --tier=e2e --tier=resilience --tier=exhaustive" timing=1 ;;
+    --shuffle) set -- "$@" -p randomly ;;
+    --coverage) coverage=1 && set -- "$@" --cov --cov-report= ;;
+    -q | -v | -x | --durations=* | --randomly-seed=* | --cov-*) set -- "$@" "$argument" ;;
+    *) complete= && set -- "$@" "$argument" ;; # it may select only some tests
     esac
-    set -- "$@" "$argument"
 done
+[ "$before" != --tier ] || { echo "--tier needs a name: default, e2e, resilience, exhaustive or timing." >&2 && exit 2; }
+[ -n "$tiers$timing" ] || tiers=--tier=default
+[ "$(echo $tiers$timing)" = --tier=default ] && programs_for=default || programs_for=all
 
+types= scratch=
+trap '[ -z "$types" ] || kill $types 2>/dev/null || true; wait; [ -z "$scratch" ] || rm -rf "$scratch"' EXIT
+trap 'exit 130' INT TERM
 . "$(dirname "$0")/parts/programs.sh"
-install_programs $tiers & # while pip works
+install_programs $programs_for & # while pip works
 EXTRAS='.[dev]' SITE=1
 . "$(dirname "$0")/parts/environment.sh"
 wait
-require_programs $tiers
+require_programs $programs_for
 [ -z "$missing" ] || complete= # what skipped tests cover would be missed
 
 unset PYTHONDONTWRITEBYTECODE # compile once, for all workers and all the processes that they start
@@ -34,24 +44,29 @@ has_room_in_memory() {
     df -Pk /dev/shm 2>/dev/null | awk 'END { exit $4 < 8000000 }' && ! grep -q ' /dev/shm .*noexec' /proc/mounts
 }
 if [ -z "${TMPDIR:-}" ] && has_room_in_memory; then # the tests write and sync very many small files
-    TMPDIR=$(mktemp -d /dev/shm/evote.XXXX)
-    chmod 1777 "$TMPDIR" # PostgreSQL runs as another user
-    export TMPDIR
-    set -- --basetemp "$TMPDIR/t" "$@" # short: sockets lie below it
-    trap 'rm -rf "$TMPDIR"' EXIT
-    trap 'exit 130' INT TERM
+    scratch=$(mktemp -d /dev/shm/evote.XXXX)
+    chmod 1777 "$scratch" # PostgreSQL runs as another user
+    export TMPDIR="$scratch"
+    set -- --basetemp "$scratch/t" "$@" # short: sockets lie below it
 fi
 
 status=0
 if [ -n "$checks" ]; then
     "$VENV/bin/ruff" check .
     "$VENV/bin/ruff" format --check src site tests benchmarks examples
-    { "$VENV/bin/mypy" && "$VENV/bin/lint-imports"; } >"$VENV/types.log" 2>&1 & # beside the tests
+    "$VENV/bin/lint-imports" >"$VENV/checks.log" || { cat "$VENV/checks.log" && exit 1; }
+    "$VENV/bin/mypy" >"$VENV/checks.log" 2>&1 & # beside the tests
     types=$!
 fi
-"$VENV/bin/python" -m pytest -n auto --maxprocesses 8 --dist worksteal --benchmark-disable $complete "$@" || status=$?
-if [ -n "$checks" ]; then
-    if wait $types; then echo "Style, types and import rules are right."; else cat "$VENV/types.log" && status=1; fi
+if [ -n "$tiers" ]; then
+    "$VENV/bin/python" -m pytest -n auto --maxprocesses 8 --dist worksteal --benchmark-disable $tiers $complete "$@" || status=$?
+fi
+if [ -n "$types" ]; then
+    if wait $types; then echo "Style, types and import rules are right."; else cat "$VENV/checks.log" && status=1; fi
+    types=
+fi
+if [ -n "$timing" ]; then # alone, in one process; 5 means that the paths given have no such test
+    "$VENV/bin/python" -m pytest --tier=timing "$@" || { failed=$? && [ $failed = 5 ] && [ -n "$tiers" ]; } || status=$failed
 fi
 if [ -n "$coverage" ]; then
     for part in src/evote site/voting_site; do

@@ -6,16 +6,19 @@ from __future__ import annotations
 import gc
 import signal
 from collections.abc import Iterator
+from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, settings
 
+from evote.verify import drill
 from support import shortcuts
 from support.hardware import disk  # noqa: F401 - a fixture
 from support.local_web import local_web  # noqa: F401 - a fixture
 from support.network import machine  # noqa: F401 - a fixture
 from support.postgres import Cluster, Servers, private_servers
+from support.tiers import selected_tiers
 
 settings.register_profile(
     "evote", max_examples=25, deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow]
@@ -37,9 +40,16 @@ def pytest_collection_finish() -> None:
 
 
 @pytest.fixture(scope="session", autouse=True)
-def computing_once() -> Iterator[None]:
-    with shortcuts.computing_once():
+def computing_once(pytestconfig: pytest.Config) -> Iterator[None]:
+    """Spare repeated work, unless it is being measured."""
+    with nullcontext() if selected_tiers(pytestconfig) == {"timing"} else shortcuts.computing_once():
         yield
+
+
+@pytest.fixture(autouse=True)
+def no_drill_remembered() -> None:
+    """Start as a new process would, whatever other tests have verified."""
+    drill._valid.clear()
 
 
 @pytest.fixture(autouse=True)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Plant the faults of planted.toml one at a time, and tell which the default tier finds. Arguments choose some by number.
+"""Plant the faults of planted.toml one at a time, and tell which the default tier finds.
 
+Arguments choose some by number.
 First run `./scripts/test.sh --coverage --cov-context=test`: only the tests that reach a fault's lines are tried.
 The sources are edited in place, and restored after each fault.
 """

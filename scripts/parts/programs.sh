@@ -36,10 +36,9 @@ install_programs() { # only as root on Debian: nobody is asked for a password
     rm -f "$defaults"
 }
 
-require_programs() { # a test fails rather than skips if its program is here; in CI, all must be
+require_programs() { # sets $missing; a test fails rather than skips if its program is here, and always in CI
     missing=$(missing_packages "$1" | xargs)
-    if has_postgres; then export EVOTE_REQUIRE_POSTGRES=1; fi
-    if [ -z "$missing" ]; then export EVOTE_REQUIRE_BROWSER=1 && return; fi
-    echo "*** Some tests are skipped. On Debian, they need: apt-get install $missing ***" >&2
-    [ -z "${CI:-}" ]
+    if has_postgres || [ -n "${CI:-}" ]; then export EVOTE_REQUIRE_POSTGRES=1; fi
+    if [ -z "$missing" ] || [ -n "${CI:-}" ]; then export EVOTE_REQUIRE_BROWSER=1; fi
+    [ -z "$missing" ] || echo "*** Some tests cannot run. On Debian, they need: apt-get install $missing ***" >&2
 }

@@ -69,9 +69,9 @@ def ended(world: World, signers: Sequence[str], tmp_path) -> World:
 
 
 @pytest.mark.exhaustive  # always: the right record «real» in tests/records/test_hostile.py
-def test_a_real_election_that_the_bureau_signed_is_verified(real, tmp_path) -> None:
-    world = ended(real, QUORUM, tmp_path)
-    assert world.tally(QUORUM).ended
+def test_a_real_election_that_the_bureau_signed_is_verified(tmp_path) -> None:
+    world = ended(made(tmp_path / "full", mode="REAL", parameters="evote-2048"), LAWFUL, tmp_path)
+    assert world.tally().ended
     report = audit_record(world.record.path)
     assert report.verified, report.failures
     assert not any("sign" in str(note) for note in report.notes)

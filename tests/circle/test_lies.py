@@ -132,7 +132,11 @@ def fields(size: int, every: int) -> Iterator[tuple[str, int, int, int]]:
 
 @pytest.mark.parametrize(
     ("size", "every"),
-    [(3, 150), *(pytest.param(size, 1, marks=pytest.mark.exhaustive) for size in range(3, 8))],
+    [
+        (3, 150),
+        *(pytest.param(*one, marks=pytest.mark.e2e) for one in ((3, 40), (4, 80))),
+        *(pytest.param(size, 1, marks=pytest.mark.exhaustive) for size in range(3, 8)),
+    ],
 )
 def test_any_field_with_one_bit_changed_and_signed(size: int, every: int) -> None:
     """In the search, a wrong item only spoils a candidate; it is named if the attempt is opened."""

@@ -15,6 +15,13 @@ from support.desk_tab import Laptop, laptop
 from support.shared import built_once
 
 
+@pytest.fixture(autouse=True)
+def no_error_is_logged(caplog: pytest.LogCaptureFixture) -> Iterator[None]:
+    """A page can look right although a session crashed behind it. A test that provokes an error clears the log."""
+    yield
+    assert [one.getMessage() for one in caplog.get_records("call") if one.levelname == "ERROR"] == []
+
+
 @pytest.fixture
 def at(tmp_path: Path) -> Iterator[Laptop]:
     with laptop(tmp_path / "laptop") as desk:

@@ -258,4 +258,5 @@ def test_long_work_shows_its_progress_and_a_crash_tells_no_secret(at: Laptop, mo
     assert "stopped unexpectedly" in at.wait().alert
     assert "ValueError" in caplog.text
     assert HOLDERS[ABSENT] not in caplog.text + at.response.text
+    caplog.clear()
     assert at.press("Continue").step("session/progress").response.json() == {"busy": False}

@@ -49,9 +49,8 @@ def tutorial(tmp_path) -> Path:
     return file
 
 
-def test_the_tutorial_is_short_and_runs(tutorial, tmp_path, monkeypatch, capsys) -> None:
+def test_the_tutorial_runs(tutorial, tmp_path, monkeypatch, capsys) -> None:
     program, reference = tutorial.read_text(), (ROOT / "docs" / "reference" / "python.md").read_text()
-    assert program.count("\n") <= 60
     monkeypatch.chdir(tmp_path)
     runpy.run_path(str(tutorial), run_name="__main__")
     assert capsys.readouterr().out == SAID

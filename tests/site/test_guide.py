@@ -8,6 +8,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Iterator
+from datetime import datetime, timedelta
 from pathlib import Path
 from unittest.mock import Mock
 from urllib.parse import unquote_plus
@@ -177,7 +178,8 @@ def vote(person: Person, folder: Path, *, blank: bool) -> str:
     shown = person.page.locator("#receipt dl").inner_text()
     assert person.identity["name"] in shown
     assert re.fullmatch("[0-9A-Z]{4}-[0-9A-Z]{4}-[0-9A-Z]{4}", person.text("#receipt .code"))
-    assert re.search(r"\b20[0-9]{2}\b", shown)
+    years = {(datetime.now() + timedelta(days)).year for days in (-1, 1)}  # two, around the new year
+    assert any(str(year) in shown for year in years)
     with person.page.expect_download() as saved:
         person.click("Save my receipt")
     kept = saved.value.path().read_text()

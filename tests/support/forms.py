@@ -22,7 +22,7 @@ def text_of(element: Tag) -> str:
 
 
 class Tab:
-    """One browser with its cookies and its current page. Any answer of status 500 fails the test.
+    """One browser with its cookies and its current page. A server error fails the test.
 
     Without an application, it asks the server at `origin`.
 
@@ -145,7 +145,7 @@ class Tab:
         return urljoin(str(self.response.url), link)
 
     def _show(self, answer: httpx.Response) -> Self:
-        assert answer.status_code != 500, answer.text
+        assert answer.status_code < 500, answer.text
         messages_sent()
         is_page = answer.headers.get("content-type", "").startswith("text/html")
         self.response, self.page = answer, BeautifulSoup(answer.text if is_page else "", "html.parser")

@@ -61,7 +61,10 @@ def lifespan_of(app: FastAPI) -> AbstractAsyncContextManager:
 
 
 def presence(device, receipt) -> str:
-    return device.post("/reference", {"reference": str(receipt.reference)}).json()["presence"]
+    """Return the verdict, or nothing while the log is being written."""
+    answer = device.post("/reference", {"reference": str(receipt.reference)})
+    assert answer.status_code in (200, 503)
+    return answer.json().get("presence", "")
 
 
 def cast_until_due(site):
@@ -132,9 +135,5 @@ def test_it_publishes_in_a_server_and_ends_with_it(site_of) -> None:
     receipt = cast_until_due(site)
     before = threading.active_count()
     with serve(site.app) as url, Device(url) as device:
-        wait_until(
-            lambda: (
-                "found" in device.post("/reference", {"reference": str(receipt.reference)}).json().values()
-            )
-        )
+        wait_until(lambda: presence(device, receipt) == "found", "the publication")
     wait_until(lambda: threading.active_count() <= before + 1)

@@ -10,14 +10,14 @@ Spec: WIT-5, WIT-6
 from __future__ import annotations
 
 import hashlib
-import time
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Annotated, ClassVar, Final, Literal, Self
 
 from evote.board.checkpoint import Checkpoint
 from evote.board.witness_protocol import Submission, WitnessAnswer, judge_growth, own_signature
+from evote.clock import Clock, system_clock
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner
 from evote.crypto.notes import NoteKey, open_note, split_note
 from evote.disk import exists, paths_in, storing
@@ -82,9 +82,7 @@ class WitnessState(Document):
 class Witness:
     """A witness and its folder. Safe for several threads and processes on one machine."""
 
-    def __init__(
-        self, folder: Path, logs: Sequence[NoteKey] = (), clock: Callable[[], float] = time.time
-    ) -> None:
+    def __init__(self, folder: Path, logs: Sequence[NoteKey] = (), clock: Clock = system_clock) -> None:
         """Open a witness's folder.
 
         Args:

@@ -37,6 +37,7 @@ from evote.box.stores.ports import Entitlement, InFlight, RegisterStore
 from evote.box.stores.roll import RegisteredVoter, Roll
 from evote.box.stores.slot_key import SlotKeyFiles, mark_spare
 from evote.box.stores.urn import Urn
+from evote.clock import Clock, system_clock
 from evote.crypto.notes import NoteSigner
 from evote.errors import REFUSALS, BoardInconsistency, NotEligible, ParameterError, StateError, StorageError
 from evote.manifest import Election, Manifest
@@ -69,7 +70,7 @@ class Premises:
     directory: Path
     register: RegisterStore
     urn: Urn
-    clock: Callable[[], float] = time.time
+    clock: Clock = system_clock
     proofs: Executor | None = None
     alert: Callable[[Alert], object] = log_alert
     _opened: PublicElection | None = field(default=None, init=False, repr=False)
@@ -85,7 +86,7 @@ class Premises:
         cls,
         directory: Path,
         places: Places | None = None,
-        clock: Callable[[], float] = time.time,
+        clock: Clock = system_clock,
         proofs: Executor | None = None,
         alert: Callable[[Alert], object] = log_alert,
     ) -> Premises:

@@ -6,7 +6,6 @@ Spec: BOX
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable
 from concurrent.futures import Executor
 from contextlib import suppress
@@ -30,6 +29,7 @@ from evote.box.service_keys import REGISTER_KEY
 from evote.box.stores.places import Places
 from evote.box.stores.ports import Attendance, BoxStore, RegisterStore
 from evote.box.stores.urn import sharing_python
+from evote.clock import Clock, system_clock
 from evote.errors import EvoteError, NotEligible, StateError
 from evote.record.acts import Closing, Opening
 from evote.record.attendance import AttendanceProof
@@ -70,7 +70,7 @@ class BallotBox:
         spare: Path | str = "",
         proofs: Executor | None = None,
         on_alert: Callable[[Alert], object] = log_alert,
-        clock: Callable[[], float] = time.time,
+        clock: Clock = system_clock,
     ) -> Self:
         """Open an election folder; casts that a crash interrupted are finished or undone.
 

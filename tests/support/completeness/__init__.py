@@ -55,4 +55,4 @@ class Check:
             terminalreporter.section("FAILED: no test of this run uses", red=True)
             terminalreporter.line("\n".join(self._missed))
         elif self._missed is not None:
-            terminalreporter.line(f"The tests used all {self._inventory.summary()}.")
+            terminalreporter.line(self._inventory.summary())

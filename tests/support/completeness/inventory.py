@@ -34,10 +34,19 @@ def everything() -> set[str]:
     return {f"{kind} {name}" for kind, listed in kinds.items() for name in listed()}
 
 
+@cache
+def only_named() -> tuple[set[str], set[str]]:
+    """Return the public names and the rules that no test can execute."""
+    return {name for name, value in exported().items() if not is_executable(value)}, rules() - checks()
+
+
 def summary() -> str:
     counts = Counter(item.partition(" ")[0] for item in everything())
-    return "{command} commands, {route} routes, {button} form buttons, {name} public names and {rule} rules".format_map(
-        counts
+    constants, other_rules = map(len, only_named())
+    return (
+        f"The tests used all {counts['command']} commands, {counts['route']} routes, {counts['button']} form buttons, "
+        f"{counts['name'] - constants} public functions and classes and {counts['rule'] - other_rules} rules of errors,\n"
+        f"and named all {constants} public constants and types and {other_rules} other rules."
     )
 
 

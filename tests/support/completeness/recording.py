@@ -50,14 +50,8 @@ def _source_of(function: Callable) -> str:
     return inspect.getsource(function)
 
 
-@cache
-def _only_named() -> tuple[set[str], set[str]]:
-    names = {name for name, value in inventory.exported().items() if not inventory.is_executable(value)}
-    return names, inventory.rules() - inventory.checks()
-
-
 def _note_text(text: str) -> None:
-    names, rules = _only_named()
+    names, rules = inventory.only_named()
     used.update(f"name {name}" for name in names.intersection(re.findall(r"\w+", text)))
     used.update(f"rule {rule}" for rule in rules.intersection(inventory.RULE.findall(text)))
 
@@ -70,7 +64,7 @@ def start() -> None:
     for kind in (
         EvoteError,
         Finding,
-    ):  # before the names: each subclass then keeps the constructor that it inherits
+    ):  # before the names, which wrap the constructors that subclasses inherit
         _after(kind, "__init__", lambda _, made, *__, **___: used.add(f"rule {made.check}"))
     _record_names()
 

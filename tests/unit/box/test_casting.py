@@ -405,3 +405,17 @@ def test_neither_store_holds_what_links_voter_and_ballot(world: World) -> None:
         assert name not in store
     names = sorted(path.name for path in private.iterdir())
     assert not [name for name in names if name.endswith(("-wal", "-journal", "-shm"))]
+
+
+def test_no_ballot_is_stored_unless_its_receipt_can_be_signed(world: World) -> None:
+    box = world.enter()
+    ballot, key = encrypt(box, "bea", "council").to_bytes(), world.directory / "private" / "reference.key"
+    aside = key.rename(key.with_suffix(".aside"))
+    with pytest.raises(StateError) as refused:
+        box.cast("bea", ballot)
+    assert refused.value.check == "BOX-5"
+    aside.rename(key)
+    assert box.status("bea")["council"] == "in progress"
+    assert box.turnout() == {"council": 0, "board": 0}
+    box.cast("bea", ballot)
+    assert box.turnout() == {"council": 1, "board": 0}

@@ -10,10 +10,11 @@ from evote.errors import FaultyTrustee, InvalidProof, VerificationError
 from evote.keys.dealer import deal_keys
 from evote.keys.drill import finish_drill, make_drill_shares
 from evote.record.keys import Drill
+from evote.verify import audit
 from evote.verify import drill as drill_module
 from evote.verify.drill import verify_drill
 from evote.verify.keys import verify_key_record
-from support.simulator import PLAN, dealt
+from support.simulator import PLAN, dealt, small_world
 
 
 @pytest.fixture(params=[1, 3], ids=["serial", "parallel"])
@@ -75,3 +76,12 @@ def test_trusting_caller_refuses_another_transcript_or_key() -> None:
     with pytest.raises(VerificationError) as refused:
         verify_drill(deal.record.replace(mode="REAL"), drill, trusting=True)
     assert refused.value.check == "DRL-1"
+
+
+def test_every_public_audit_verifies_the_drill_again(tmp_path, monkeypatch) -> None:
+    record, verified = small_world(tmp_path / "election", votes={}).record.path, []
+    monkeypatch.setattr(audit, "verify_drill", verify_drill)  # without the tests' own cache
+    monkeypatch.setattr(drill_module, "verify_drill_shares", lambda *_: verified.append(1))
+    for times in (1, 2):
+        assert audit.audit_record(record, until="open").verified
+        assert len(verified) == times
