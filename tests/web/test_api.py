@@ -12,14 +12,18 @@ from urllib.parse import quote
 import httpx
 import pytest
 
-from evote.box import BallotBox
+from evote.ballot.qr import reference_url
+from evote.box import BallotBox, Phase
 from evote.crypto.notes import NoteKey, open_note
 from evote.encoding import encode_base64url
 from evote.errors import StorageError
+from evote.record import layout
 from evote.record.changes import HoursChange, ResumeChange, SuspendChange
 from evote.web import AnotherVoter, Hook, RequestRefused, verify_same_voter
 from support import honest_server as office
 from support.device import check_receipt
+from support.simulator import OPENS
+from support.website import HOST
 
 
 def refusal(answer: httpx.Response) -> tuple[int, str, str]:
@@ -107,6 +111,7 @@ def test_device_files_are_those_of_the_record(site) -> None:
         data = (site.folder / "record" / name).read_bytes()
         assert answer.content == data
         assert answer.headers["content-type"] == "application/json"
+        assert answer.headers["cache-control"] == "public, no-cache"
         tag = answer.headers["etag"]
         assert tag == f'"{encode_base64url(hashlib.sha256(data).digest())}"'
         for sent in (tag, f'"other", W/{tag}'):
@@ -119,7 +124,9 @@ def test_the_election_tells_phase_and_hours(site) -> None:
     answer = site.device().get("/election").json()
     hours = site.box.public.manifest.timetable
     assert answer["phase"] == "open"
-    assert answer["mode"] == "TEST"
+    assert (answer["mode"], answer["audience"], answer["amendments"]) == ("TEST", "bureau", 0)
+    assert answer["id"] == encode_base64url(site.box.public.id)
+    assert answer["event"] == site.box.public.manifest.event
     assert (answer["opens"], answer["closes"], answer["grace_ends"]) == (
         hours.opens,
         hours.closes,
@@ -140,7 +147,8 @@ def test_who_comes_learns_that_a_contest_is_suspended(site) -> None:
     amend(SuspendChange.make(contests=("one",)))
     answer = ada.get("/election").json()
     assert (answer["phase"], answer["suspended"], answer["closes"]) == ("open", ["one"], hours.closes + 600)
-    assert answer["amendments"] == 2
+    assert (answer["amendments"], answer["grace_ends"]) == (2, hours.grace_ends + 600)
+    assert site.device().get(f"/record/{layout.amendment_path(2)}").status_code == 200
     refused = ada.post("/ballot", ballot.to_bytes())
     assert refusal(refused) == (403, "NotOpen", "BOX-16")
     assert "a name is wrong" in refused.json()["message"]
@@ -158,7 +166,7 @@ def test_every_answer_has_its_headers(site) -> None:
         assert answer.headers["cache-control"] == "no-store"
         assert answer.headers["x-content-type-options"] == "nosniff"
         assert answer.headers["referrer-policy"] == "no-referrer"
-        assert "default-src 'none'" in answer.headers["content-security-policy"]
+        assert answer.headers["content-security-policy"] == "default-src 'none'; frame-ancestors 'none'"
 
 
 def test_who_is_not_signed_in_is_refused(site) -> None:
@@ -257,7 +265,8 @@ def test_a_request_that_is_not_understood_is_refused(site) -> None:
     assert refusal(ada.get("/code/AAAA-AAAA-AAAB")) == (400, "ParameterError", "REF-5")
     assert refusal(ada.get(f"/code/{'A' * 41}")) == (400, "RequestRefused", "WEB-1")
     assert refusal(ada.get("/voter/attendance/No Contest")) == (400, "RequestRefused", "WEB-1")
-    assert refusal(ada.get("/nothing")) == (404, "NotFound", "WEB-1")
+    for path in ("/nothing", "/election/"):
+        assert refusal(ada.get(path)) == (404, "NotFound", "WEB-1")
     assert refusal(ada.http.put("/ballot")) == (405, "MethodNotAllowed", "WEB-1")
 
 
@@ -367,3 +376,33 @@ def test_a_hook_that_returns_a_number_is_told_what_is_wanted(site_of) -> None:
     answer = site.device("ada").get("/voter")
     assert (answer.status_code, "str(user.id)" in answer.json()["message"]) == (500, True)
     assert refusal(site.bureau().get("/turnout")) == (403, "BureauOnly", "WEB-5")
+
+
+def test_slot_and_receipt_say_what_the_box_says(site) -> None:
+    dan = site.device("dan")
+    slot = dan.post("/slot", {"contest": "two"}).json()
+    assert (slot["contest"], slot["section"], slot["weight"]) == ("two", "y", 3)
+    ballot = dan.encrypt("two").to_bytes()
+    answer, receipt = dan.post("/ballot", ballot).json(), site.box.receipt(ballot)
+    assert answer == {
+        "reference": str(receipt.reference),
+        "code": receipt.code,
+        "publish_by": OPENS + 3600 + 600,
+        "url": reference_url(receipt.reference, HOST),
+    }
+
+
+def test_turnout_lists_the_hours_in_their_order(site, monkeypatch) -> None:
+    monkeypatch.setattr(BallotBox, "turnout_by_hour", lambda _: {"one": {OPENS + 3600: 2, OPENS: 5}})
+    one, two = site.bureau().get("/turnout").json()["contests"]
+    assert one["hours"] == [{"start": OPENS, "voted": 5}, {"start": OPENS + 3600, "voted": 2}]
+    assert (two["registered"], two["hours"]) == (4, [])
+
+
+def test_turnout_and_log_are_public_in_no_phase_before_closed(site, monkeypatch) -> None:
+    nobody = site.device()
+    for phase in Phase:
+        monkeypatch.setattr(BallotBox, "phase", phase)
+        expected = 200 if phase in (Phase.CLOSED, Phase.TALLIED) else 403
+        for path in ("/turnout", "/record/checkpoint"):
+            assert nobody.get(path).status_code == expected, (phase, path)

@@ -158,3 +158,11 @@ def test_who_runs_the_service_reads_once_why_nobody_can_vote(site, caplog) -> No
     said = [record.getMessage() for record in caplog.records if record.name == "evote.box"]
     assert len(said) == 1
     assert "register.db: file is not a database" in said[0]
+
+
+def test_a_refused_body_closes_the_connection(site_of) -> None:
+    app = site_of(body_seconds=0).app
+    for length, status in ((SMALL_BODY + 1, 413), (SMALL_BODY, 408)):
+        answer = RawRequest("POST", "/v1/slot", [b" "], end="stalls", length=length).send_to(app)
+        assert (answer.status_code, answer.headers["connection"]) == (status, "close")
+        assert answer.headers["cache-control"] == "no-store"

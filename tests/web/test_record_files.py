@@ -39,6 +39,8 @@ def test_the_bureaus_record_is_the_bureaus_until_the_vote_is_closed(site) -> Non
         data = (site.folder / "record" / name).read_bytes()
         bureau = site.bureau().get(f"/record/{name}")
         assert (bureau.status_code, bureau.content) == (200, data)
+        assert bureau.headers["content-length"] == str(len(data))
+        assert (bureau.headers["content-type"] == "application/json") == name.endswith(".json")
         for device in (site.device(), site.device("ada")):
             answer = device.get(f"/record/{name}")
             if of_the_sealing(name):
@@ -83,12 +85,10 @@ def test_only_what_never_changes_may_be_kept(site_of) -> None:
     for name, caching in expected.items():
         answer = site.device().get(f"/record/{name}")
         assert (answer.status_code, answer.headers["cache-control"]) == (200, caching)
-    full = site.folder / "record" / "tile" / "0" / "000"  # what a log of 256 entries has
-    full.write_bytes(bytes(8192))
-    assert (
-        site.device().get("/record/tile/0/000").headers["cache-control"]
-        == "public, max-age=31536000, immutable"
-    )
+    for name in ("tile/0/000", "ballots/000"):  # what a log of 256 entries has
+        (site.folder / "record" / name).write_bytes(bytes(8192))
+        caching = site.device().get(f"/record/{name}").headers["cache-control"]
+        assert caching == "public, max-age=31536000, immutable"
 
 
 HOSTILE = [

@@ -8,12 +8,15 @@ from collections.abc import Iterator
 from contextlib import AbstractAsyncContextManager, contextmanager
 from queue import Queue
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import anyio
 import pytest
 from anyio.from_thread import start_blocking_portal
 from fastapi import FastAPI
 
+from evote.box import BallotBox
+from evote.errors import StorageError
 from evote.files import write_durably
 from evote.web import SILENT, publishing, sequencer
 from support.asgi import AsgiTransport
@@ -137,3 +140,19 @@ def test_it_publishes_in_a_server_and_ends_with_it(site_of) -> None:
     with serve(site.app) as url, Device(url) as device:
         wait_until(lambda: presence(device, receipt) == "found", "the publication")
     wait_until(lambda: threading.active_count() <= before + 1)
+
+
+def test_an_unforeseen_failure_is_logged_by_its_class_and_a_full_disk_by_its_text(
+    site, rounds, caplog, monkeypatch
+) -> None:
+    failures = [RuntimeError("secret"), StorageError("The disk is full."), 0]
+    monkeypatch.setattr(BallotBox, "publish", Mock(side_effect=failures))
+    monkeypatch.setattr(BallotBox, "follow_log", follow := Mock())
+    with rounds.during(publishing(site.box)):
+        rounds.wait()
+        rounds.hold_another()
+        rounds.hold_another()
+    for said in ("published: RuntimeError", "published: StorageError", "The disk is full.", "working again"):
+        assert said in caplog.text
+    assert "secret" not in caplog.text
+    assert follow.call_count == 1

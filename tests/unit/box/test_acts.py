@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
+import hashlib
 import sqlite3
 from collections.abc import Callable
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 
 from evote.board import Entry, Kind
+from evote.board.journal import Journal
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase, acts
 from evote.box.attendance import sealed_trees
@@ -23,6 +26,7 @@ from evote.record import layout
 from evote.record.acts import Closing, Opening
 from evote.verify import audit_record
 from evote.verify.acts import verify_opening_act
+from support.forgery import refused
 from support.honest_server import put
 from support.simulator import LAWFUL
 from support.small_election import CLOSES, FIRST, GRACE_ENDS, OPENS, ROLL, World, encrypt
@@ -148,6 +152,7 @@ def test_closing_publishes_everything_and_commits_to_the_attendance(world: World
     with pytest.raises(NotOpen) as caught:
         box.cast("eve", encrypt(box, "eve", "council").to_bytes())
     assert caught.value.check == "BOX-8"
+    assert "is closed" in str(caught.value)
     assert box.status("eve")["council"] == "not voted"
     with pytest.raises(StateError) as late:
         box.receipt(next(world.premises().urn.store.bodies())[1])
@@ -319,3 +324,63 @@ def test_a_box_is_empty_until_somebody_connects(world: World) -> None:
     box.assert_empty()
     encrypt(box, "bea", "board")
     _refused(box, "assert_empty", StateError, "ACT-2")
+
+
+def test_opening_and_closing_are_journalled_once_with_their_actors(
+    world_of: Callable[[Path], World], sealed: Path
+) -> None:
+    world = world_of(sealed)
+    world.clock.now = CLOSES
+    box = world.enter()
+    _refused(box, "close_vote", NotOpen, "ACT-3")
+    _refused(box, "open_vote", StateError, "ACT-2")
+    world.clock.now = CLOSES - 1
+    box.open_vote(actor="anne")
+    world.clock.now = OPENS  # the clock went back
+    assert box.close_vote(actor="bob").time == CLOSES - 1
+    box.close_vote(actor="carl")
+    _refused(box, "propose_closing", StateError, "ACT-3")
+    events = list(Journal(world.directory / "private").events())
+    assert [(one.operation, one.actor) for one in events[-2:]] == [("opened", "anne"), ("closed", "bob")]
+
+
+def test_closing_erases_when_voters_connected_and_the_slots_of_ballots(world: World) -> None:
+    """BOX-10"""
+    box = world.enter()
+    _vote(box)
+    box.slot("eve", "council")
+
+    def kept() -> list[int]:
+        found = []
+        for file, query in (
+            ("register.db", "SELECT connected_at FROM entitlements"),
+            ("box.db", "SELECT slot FROM ballots UNION SELECT slot FROM sealed"),
+        ):
+            with closing(sqlite3.connect(world.directory / "private" / file)) as database:
+                found += [value for (value,) in database.execute(query) if value]
+        return found
+
+    assert kept() == [OPENS + 60, FIRST]
+    box.close_vote()
+    assert kept() == []
+
+
+def test_a_box_with_another_ballot_in_place_of_a_logged_one_does_not_close(world: World) -> None:
+    box = world.enter()
+    box.cast("bea", encrypt(box, "bea", "board").to_bytes())
+    box.publish(forced=True)
+    other = encrypt(box, "ada-lovelace", "board").to_bytes()
+    with closing(sqlite3.connect(world.directory / "private" / "box.db")) as database, database:
+        database.execute("UPDATE ballots SET digest = ?, body = ?", (hashlib.sha256(other).digest(), other))
+    assert "the log holds 1 ballots" in _refused(box, "close_vote", StateError, "BOX-4")
+    assert box.phase == Phase.OPEN
+
+
+def test_a_pending_closing_is_right_until_the_register_changes(world: World) -> None:
+    world.enter().propose_closing()
+    premises = world.premises()
+    assert acts.is_closing_right(premises)
+    with refused(StateError, "ATT-11"):
+        world.enter().export_attendance(actor="anne", reason="too early")
+    premises.register.reserve("dan", "council", b"t", OPENS)
+    assert not acts.is_closing_right(premises)

@@ -97,7 +97,10 @@ def test_the_list_is_the_whole_roll_and_opens_the_closing(world: World) -> None:
     box, act, premises = _close(world)
     lines = read_attendance_list(export_attendance(premises, **REASON))
     assert _exports(premises) == [(REASON["actor"], REASON["reason"])]
-    assert len(lines) == 7
+    assert [(line.contest, line.voter) for line in lines] == [
+        *(("council", voter) for voter in ("ada-lovelace", "bea", "cyd", "dan", "eve")),
+        *(("board", voter) for voter in ("ada-lovelace", "bea")),
+    ]
     assert {(line.voter, line.contest) for line in lines if line.voted} == VOTED
     assert {line.minute for line in lines} == {0, OPENS + 60}
     verify_attendance_list(box.public, act, lines)

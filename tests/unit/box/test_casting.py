@@ -7,14 +7,29 @@ import sys
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
-from evote.box import BallotBox, Phase
+from evote.board.journal import Journal
+from evote.box import BallotBox, Phase, casting
 from evote.box.casting import minute
-from evote.errors import AlreadyVoted, EvoteError, InvalidBallot, NotEligible, NotOpen, StateError
+from evote.box.stores.high_water import HighWater
+from evote.box.stores.urn import Urn
+from evote.errors import (
+    AlreadyVoted,
+    CouldNotCheck,
+    EvoteError,
+    InvalidBallot,
+    NotEligible,
+    NotOpen,
+    ParameterError,
+    StateError,
+    WrongFile,
+)
 from evote.record.ballot import Ballot
 from evote.verify.work.ballots import square_digest
+from support.forgery import refused
 from support.honest_server import put
 from support.small_election import CLOSES, FIRST, GRACE_ENDS, OPENS, SECOND, World, encrypt
 
@@ -198,6 +213,7 @@ def test_nothing_is_taken_before_opening(world_of: Callable[[Path], World], seal
     with pytest.raises(NotOpen) as caught:
         box.cast("ada-lovelace", ballot)
     assert caught.value.check == "BOX-8"
+    assert "not open yet" in str(caught.value)
 
 
 @pytest.mark.parametrize(
@@ -411,11 +427,93 @@ def test_no_ballot_is_stored_unless_its_receipt_can_be_signed(world: World) -> N
     box = world.enter()
     ballot, key = encrypt(box, "bea", "council").to_bytes(), world.directory / "private" / "reference.key"
     aside = key.rename(key.with_suffix(".aside"))
-    with pytest.raises(StateError) as refused:
+    with refused(WrongFile, "BRD-5"):
         box.cast("bea", ballot)
-    assert refused.value.check == "BOX-5"
     aside.rename(key)
     assert box.status("bea")["council"] == "in progress"
     assert box.turnout() == {"council": 0, "board": 0}
     box.cast("bea", ballot)
     assert box.turnout() == {"council": 1, "board": 0}
+
+
+def test_a_real_election_takes_nothing_before_its_hour_even_if_it_is_open(
+    world_of: Callable[[Path], World], sealed_for_real: Path
+) -> None:
+    world = world_of(sealed_for_real)
+    world.clock.now = OPENS
+    box = world.enter()
+    box.propose_opening()
+    world.sign("open")
+    box.open_vote()
+    ballot = encrypt(box, "bea", "board")
+    world.clock.now = OPENS - 1
+    with refused(NotOpen, "BOX-8"):
+        box.cast("bea", ballot.to_bytes())
+    world.clock.now = OPENS
+    ballot.check_receipt(box.cast("bea", ballot.to_bytes()))
+
+
+def test_nothing_is_taken_if_the_vote_ends_while_the_proof_is_verified(
+    world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    box, verify = world.enter(), casting.verify_proof
+    ballot = encrypt(box, "bea", "board").to_bytes()
+
+    def verify_slowly(*arguments: object) -> bytes:
+        world.clock.now = GRACE_ENDS + 1
+        return verify(*arguments)
+
+    monkeypatch.setattr(casting, "verify_proof", verify_slowly)
+    with refused(NotOpen, "BOX-8"):
+        box.cast("bea", ballot)
+    assert (box.turnout()["board"], world.premises().urn.store.count()) == (0, 0)
+
+
+def test_a_cast_that_the_box_does_not_store_is_tried_three_times_and_leaves_no_mark(
+    world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    box = world.enter()
+    monkeypatch.setattr(Urn, "put", stale := Mock(return_value="stale"))
+    with refused(CouldNotCheck, "BOX-6"):
+        box.cast("bea", encrypt(box, "bea", "board").to_bytes())
+    assert (stale.call_count, box.status("bea")["board"]) == (3, "in progress")
+
+
+def test_a_ballot_is_taken_even_if_it_cannot_be_added_to_the_counter(
+    world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    box = world.enter()
+    ballot = encrypt(box, "bea", "board")
+    with monkeypatch.context() as disk:
+        disk.setattr(HighWater, "add", Mock(side_effect=OSError))
+        ballot.check_receipt(box.cast("bea", ballot.to_bytes()))
+    counter = HighWater(world.directory / "private")
+    assert counter.read() == 0
+    world.enter()
+    assert counter.read() == 1
+
+
+def test_a_cast_under_way_has_no_attendance_note_and_its_settling_is_journalled(world: World) -> None:
+    box = world.enter()
+    _steps(world, encrypt(box, "ada-lovelace", "board").to_bytes(), 1)
+    with refused(StateError, "BOX-7", "board"):
+        box.attendance_note("ada-lovelace", "board")
+    world.enter()
+    assert list(Journal(world.directory / "private").events())[-1].operation == "settled"
+
+
+def test_the_register_keeps_the_minute_of_a_cast_and_not_its_second(world: World) -> None:
+    box = world.enter()
+    world.clock.now = OPENS + 179.9
+    box.cast("bea", encrypt(box, "bea", "board").to_bytes())
+    assert world.premises().entitlement("bea", "board").voted_at == OPENS + 120
+
+
+def test_a_voter_id_must_be_text(world: World) -> None:
+    box = world.enter()
+    for voter in (1001, b"bea", None):
+        with refused(ParameterError, "BOX-7"):
+            box.status(voter)
+    for voter in ("bea\0", "\udfff"):
+        with refused(NotEligible, "BOX-7"):
+            box.status(voter)

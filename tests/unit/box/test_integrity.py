@@ -7,6 +7,7 @@ import hashlib
 import sqlite3
 from collections.abc import Callable
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from click.testing import CliRunner
@@ -16,12 +17,12 @@ from evote.board.record_folder import RecordFolder, log_key
 from evote.board.witness import Witness
 from evote.box import BallotBox
 from evote.box.alerts import Alert, AlertKind
-from evote.box.integrity import check_integrity
+from evote.box.integrity import _look_at_machine, check_integrity
 from evote.box.premises import Premises
 from evote.box.stores.ports import PublishedBallot
 from evote.box.stores.slot_key import mark_spare
 from evote.cli import main
-from evote.errors import InvalidBallot, StateError
+from evote.errors import CouldNotCheck, InvalidBallot, StateError
 from evote.manifest import Witness as Named
 from evote.verify.work.ballots import square_digest
 from support.honest_server import copy, enter, open_office, two_contests
@@ -247,3 +248,78 @@ def test_the_command_says_what_is_wrong(world_of: Callable[[Path], World], seale
     run = CliRunner().invoke(main, ["integrity", str(world.directory), "--json"])
     assert run.exit_code == 1
     assert '"kind": "record-wrong"' in run.output
+
+
+def _found(box: BallotBox) -> list[tuple[AlertKind, str]]:
+    return [(alert.kind, alert.subject) for alert in box.check_integrity().alerts]
+
+
+def test_marks_of_another_weight_than_the_ballots(world: World) -> None:
+    box = world.enter()
+    _vote(box)
+    for weight in (2, 4):
+        _execute(world, "register.db", "UPDATE entitlements SET weight = ? WHERE voter = 'bea'", weight)
+        (alert,) = box.check_integrity().alerts
+        assert alert.detail == f"1 marks of weight {weight}, 1 ballots of weight 3."
+
+
+def test_missing_service_keys_are_named_and_their_kind_is_journalled_once(world: World) -> None:
+    box, private = world.enter(), world.directory / "private"
+    (private / "reference.key").replace(private / "register.key")
+    report = box.check_integrity(actor="anne", reason="routine")
+    assert report.time == world.clock.now
+    assert [(alert.kind, alert.subject) for alert in report.alerts] == [
+        (AlertKind.SERVICE_KEY_MISSING, "reference.key"),
+        (AlertKind.SERVICE_KEY_MISSING, "register.key"),
+    ]
+    checked, alerted = list(Journal(private).events())[-2:]
+    assert (checked.operation, checked.actor, checked.reason) == ("integrity-checked", "anne", "routine")
+    assert (alerted.operation, alerted.detail) == ("alert", "service-key-missing")
+
+
+def test_secrets_that_others_can_read_are_protected_or_reported(
+    world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    box, key = world.enter(), world.directory / "private" / "log.key"
+    key.chmod(0o644)
+    assert _found(box) == []
+    assert key.stat().st_mode & 0o777 == 0o600
+    monkeypatch.setattr("evote.box.integrity.is_exposed", lambda _: True)
+    assert _found(box) == [(AlertKind.SECRETS_EXPOSED, "private")]
+
+
+def test_one_role_for_both_stores(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    premises = world.premises()
+    monkeypatch.setattr(type(premises.register), "role", lambda _: "clerk")
+    for role, expected in (("teller", []), ("clerk", [AlertKind.STORES_SHARE_A_ROLE])):
+        monkeypatch.setattr(type(premises.urn.store), "role", lambda _, role=role: role)
+        assert [alert.kind for alert in _look_at_machine(premises)] == expected
+
+
+def test_a_witness_that_does_not_answer(tmp_path: Path, local_web: LocalWeb) -> None:
+    key = Witness.create(tmp_path / "witness", "witness.example/1").to_text()
+    plan = two_contests(witnesses=(Named.make(key=key, url=local_web.nobody()),), witness_quorum=1)
+    with enter(open_office(tmp_path / "election", plan)) as box:
+        assert _found(box) == [(AlertKind.WITNESSES_MISSING, "checkpoint")]
+
+
+def test_what_could_not_be_checked_is_never_sound_and_hides_no_alert(
+    world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    box, journal = world.enter(), Journal(world.directory / "private")
+    before = list(journal.events())
+    monkeypatch.setattr("evote.box.integrity.audit_record", Mock(side_effect=CouldNotCheck("Unreadable.")))
+    with pytest.raises(CouldNotCheck):
+        box.check_integrity()
+    assert list(journal.events()) == before
+    (world.directory / "private" / "register.key").unlink()
+    assert _kinds(box) == [AlertKind.SERVICE_KEY_MISSING]
+
+
+def test_an_opening_that_is_written_but_not_logged_is_not_judged(
+    world_of: Callable[[Path], World], sealed: Path, opened: Path
+) -> None:
+    world = world_of(sealed)
+    (world.record / "open.json").write_bytes((opened / "record" / "open.json").read_bytes())
+    with pytest.raises(CouldNotCheck, match="evote open "):
+        world.enter().check_integrity()

@@ -5,6 +5,8 @@ import itertools
 import shutil
 from collections.abc import Callable, Iterator
 from pathlib import Path
+from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 
@@ -14,9 +16,13 @@ from evote.board.known_log import KnownLog
 from evote.board.lookup import check_reference_in
 from evote.board.reader import Bundle, LogPrefix, LogReader
 from evote.board.record_folder import RecordFolder
+from evote.board.witness import Witness
 from evote.crypto.merkle import leaf_hash
 from evote.errors import BoardInconsistency, ParameterError, StateError
+from evote.manifest import Witness as Named
 from evote.verify import audit_record
+from support import honest_server as office
+from support.local_web import LocalWeb
 from support.small_election import CLOSES, FIRST, GRACE_ENDS, OPENS, SECOND, World, encrypt
 
 VOTES = [("ada-lovelace", "board"), ("bea", "board"), ("ada-lovelace", "council"), ("cyd", "council")]
@@ -249,3 +255,31 @@ def test_after_following_the_log_a_reference_is_found_without_reading_it(world: 
     followed = len(read)
     assert other.check_reference(reference).presence == "found"
     assert len(read) == followed > 0
+
+
+def test_a_late_publication_leaves_the_ballots_of_the_next_slot_sealed(world: World) -> None:
+    box = world.enter()
+    box.cast("bea", encrypt(box, "bea", "board").to_bytes())
+    world.clock.now = FIRST + 1
+    later = encrypt(box, "cyd", "council")
+    box.cast("cyd", later.to_bytes())
+    assert box.publish() == 1
+    assert [one.body for _, one in world.premises().urn.sealed()] == [later.to_bytes()]
+    assert _publications(world) == ["1 ballots, due 2027-01-15T10:00:00Z."]
+
+
+def test_missing_cosignatures_are_asked_for_again_once_a_minute(
+    tmp_path: Path, local_web: LocalWeb, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    key = Witness.create(tmp_path / "witness", "witness.example/1").to_text()
+    plan = office.two_contests(witnesses=(Named.make(key=key, url=local_web.nobody()),), witness_quorum=1)
+    with office.enter(office.open_office(tmp_path / "election", plan)) as box:
+        monkeypatch.setattr("evote.box.premises.time", SimpleNamespace(monotonic=(clock := office.Clock())))
+        monkeypatch.setattr("evote.box.premises.cosign_published", ask := Mock())
+        for clock.now, forced, asked in ((0, False, 1), (59, False, 1), (60, False, 2), (61, True, 3)):
+            box.publish(forced=forced)
+            assert ask.call_count == asked
+        box.close_vote()
+        clock.now = 1000
+        box.publish()
+        assert (ask.call_count, box.cosigned) == (4, ask.return_value)

@@ -6,12 +6,21 @@ from __future__ import annotations
 import json
 import secrets
 import shutil
+import sqlite3
+from contextlib import closing, suppress
+from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
+from evote.board import Entry, Kind
+from evote.box.alerts import AlertKind
+from evote.box.restored import RestoreWatch
+from evote.box.stores.high_water import HighWater, verify_not_fewer
 from evote.box.stores.sql_register import SqlRegister
-from evote.errors import NotEligible, StateError, StorageError
-from support.small_election import CLOSES, OPENS, encrypt
+from evote.errors import NotEligible, StateError, StorageError, WrongFile
+from support.forgery import refused
+from support.small_election import CLOSES, OPENS, Clock, encrypt
 
 
 def test_register_and_box_from_a_backup_are_refused(world_of, opened) -> None:
@@ -180,3 +189,95 @@ def test_a_cast_that_was_interrupted_is_not_undone_over_an_old_box(world_of, ope
     assert caught.value.check == "BOX-4"
     shutil.copyfile(world.directory / "new.db", path)
     ballot.check_receipt(box.cast("bea", ballot.to_bytes()))
+
+
+@pytest.mark.parametrize(
+    "change",
+    ["state = 2, voted_at = 60 WHERE voter = 'eve'", "state = 0, voted_at = 0 WHERE voter = 'bea'"],
+    ids=["more", "fewer"],
+)
+def test_a_service_does_not_start_with_more_or_fewer_marks_than_ballots(world, change: str) -> None:
+    with world.enter() as box:
+        box.cast("bea", encrypt(box, "bea", "council").to_bytes())
+    with closing(sqlite3.connect(world.directory / "private" / "register.db")) as database, database:
+        database.execute(f"UPDATE entitlements SET {change}")
+    with refused(StateError, "BOX-4"):
+        world.enter()
+
+
+def test_a_service_does_not_start_if_the_box_lacks_a_newly_logged_ballot(world) -> None:
+    body = encrypt(world.enter(), "bea", "council").to_bytes()
+    with world.premises().log() as log:
+        log.append([(Entry.of(Kind.BALLOT, body), body)])
+    with pytest.raises(StateError, match="the log holds 1 ballots that the box does not"):
+        world.enter()
+
+
+def test_a_log_that_does_not_extend_the_boxs_checkpoint_is_not_written(world) -> None:
+    premises = world.premises()
+    store = premises.urn.store
+    state = store.state()
+    for change in ({"log_root": bytes(32)}, {"log_size": state.log_size + 100}):
+        assert store.set_state(store.state(), replace(state, **change))
+        with refused(StateError, "BOX-4"):
+            premises.log()
+
+
+def test_the_counter_of_ballots_only_grows(tmp_path) -> None:
+    counter = HighWater(tmp_path)
+    assert counter.read() == 0
+    counter.note(5)
+    counter.note(3)
+    counter.add()
+    assert counter.read() == 6
+    counter.verify(lambda: 6)
+    with refused(StateError, "BOX-4"):
+        counter.verify(lambda: 5)
+    for damage in (b"six", b"-1", b"0" * 21):
+        (tmp_path / "ballots.most").write_bytes(damage)
+        with refused(WrongFile, "BOX-4"):
+            counter.read()
+
+
+@pytest.mark.parametrize(("marks", "ballots"), [(1, 2), (2, 1)])
+def test_a_shortfall_stops_every_cast_until_it_is_over_and_alerts_once(
+    world, monkeypatch, marks: int, ballots: int
+) -> None:
+    private, alerts, clock = world.directory / "private", [], Clock(0)
+    monkeypatch.setattr("evote.box.restored.time", SimpleNamespace(monotonic=clock))
+    HighWater(private).note(2)
+    register, box = SimpleNamespace(confirmed=lambda: marks), SimpleNamespace(count=lambda: ballots)
+    watch = RestoreWatch(private, register, box, alerts.append)
+    with suppress(StateError):  # the count runs in the background, and may or may not be over
+        watch.verify_periodically()
+    watch.join()
+    for clock.now in (0, 5):
+        with refused(StateError, "BOX-4"):
+            watch.verify_periodically()
+    assert [alert.kind for alert in alerts] == [AlertKind.BALLOT_LOST]
+    clock.now = 61
+    with refused(StateError, "BOX-4"):
+        watch.verify_now()
+    assert len(alerts) == 2
+    marks = ballots = 2
+    watch.verify_periodically()
+    watch.join()
+
+
+def test_a_cast_asks_whether_a_backup_was_restored(world, monkeypatch) -> None:
+    box = world.enter()
+    monkeypatch.setattr(RestoreWatch, "verify_periodically", lambda _: verify_not_fewer(1, 0))
+    with refused(StateError, "BOX-4"):
+        box.cast("bea", encrypt(box, "bea", "council").to_bytes())
+    assert box.turnout()["council"] == 0
+
+
+def test_the_mark_that_ties_the_stores_to_the_election_is_not_made_anew(world) -> None:
+    path = world.directory / "private" / "place"
+    path.write_bytes(b"no mark")
+    with pytest.raises(StateError, match="place"):
+        world.enter()
+    path.unlink()
+    with refused(StateError, "BOX-2", "place"):
+        world.enter()
+    assert not path.exists()

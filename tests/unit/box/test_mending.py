@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Damaged files of the log are rebuilt byte for byte, or named (ANS-4)."""
+
+from __future__ import annotations
+
+import sqlite3
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from evote.box import BallotBox
+from evote.box.alerts import AlertKind
+from evote.errors import StateError
+from support.small_election import World, encrypt
+
+
+@pytest.fixture
+def box(world: World) -> BallotBox:
+    """A box with one published ballot."""
+    box = world.enter()
+    box.cast("bea", encrypt(box, "bea", "board").to_bytes())
+    box.publish(forced=True)
+    return box
+
+
+def _file(world: World, pattern: str) -> Path:
+    (found,) = world.record.glob(pattern)
+    return found
+
+
+def test_truncated_files_of_the_log_are_rebuilt_before_it_is_written(world: World, box: BallotBox) -> None:
+    premises, before = world.premises(), world.files()
+    for pattern in ("ballots/000.p/*", "tile/entries/000.p/*", "tile/0/000.p/*", "checkpoint"):
+        _file(world, pattern).write_bytes(b"")
+        with premises.log():
+            assert world.files() == before, pattern
+
+
+def test_the_closing_rebuilds_a_logged_operation(world: World) -> None:
+    path = min((world.record / "events").iterdir())
+    whole = path.read_bytes()
+    path.write_bytes(b"")
+    world.enter().close_vote()
+    assert path.read_bytes() == whole
+
+
+def test_an_altered_file_is_rebuilt_and_kept_as_evidence(world: World, box: BallotBox) -> None:
+    path = _file(world, "ballots/000.p/*")
+    path.write_bytes(path.read_bytes().replace(b'"board"', b'"bored"'))
+    alerts = box.check_integrity().alerts
+    assert [(one.kind, one.subject) for one in alerts] == [(AlertKind.RECORD_WRONG, "private/evidence")]
+
+
+def test_a_bundle_is_not_rebuilt_from_an_altered_ballot(world: World, box: BallotBox) -> None:
+    with closing(sqlite3.connect(world.directory / "private" / "box.db")) as database, database:
+        database.execute("UPDATE ballots SET body = ?", (b"another ballot",))
+    path = _file(world, "ballots/000.p/*")
+    path.write_bytes(b"")
+    with pytest.raises(StateError, match=r"ballots/000\.p/"):
+        box.close_vote()
+    assert path.read_bytes() == b""
