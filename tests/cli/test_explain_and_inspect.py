@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 from itertools import pairwise
 from pathlib import Path
 
@@ -82,3 +83,16 @@ def test_what_is_damaged_is_one_sentence(world, tmp_path) -> None:
         if path.suffix == ".json" or path.name == "checkpoint":
             assert done.exit_code == 1
             assert len(done.stderr.splitlines()) == 1
+
+
+def test_an_explanation_names_its_own_findings_apart_from_others(world, tmp_path) -> None:
+    record = shutil.copytree(world.record.path, tmp_path / "record")
+    said = succeed("verify", record, "--explain", "sel-4")
+    assert "No violation of SEL-4 was found." in said
+    assert "fails other checks" not in said
+    (record / "drill.json").write_bytes(b"{}")
+    failed = json.loads(run("verify", record, "--json").stdout)["failures"][0]["check"]
+    own, other = (run("verify", record, "--explain", rule) for rule in (failed.partition("-")[0], "LOT-3"))
+    assert (own.exit_code, other.exit_code) == (1, 1)
+    assert (f"FAILED {failed}" in own.stdout, "No violation" in own.stdout) == (True, False)
+    assert failed in other.stdout.partition("The record fails other checks:")[2]

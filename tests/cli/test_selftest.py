@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import shutil
+import subprocess
 from dataclasses import replace
 from pathlib import Path
 
@@ -50,3 +51,25 @@ def test_another_verdict_or_reason_fails(use, told) -> None:
     use("prime-power", **told)
     result = run("selftest", "--json")
     assert (result.exit_code, json.loads(result.stdout)["passed"]) == (1, False)
+
+
+@pytest.mark.parametrize(("status", "verdict"), [(0, True), (1, False), (2, None), (3, None)])
+def test_another_verifier_is_judged_by_its_exit_status(use, monkeypatch, status, verdict) -> None:
+    use("prime-power", until="closed", election="ab")
+    commands = []
+
+    def ended(command: list[str], **_: object) -> subprocess.CompletedProcess:
+        commands.append(command[:-1])
+        return subprocess.CompletedProcess(command, status, b"", b"")
+
+    monkeypatch.setattr(subprocess, "run", ended)
+    result = run("selftest", "--verifier", "other -q", "--json")
+    assert commands == [["other", "-q", "--until", "closed", "--election", "ab"]]
+    assert json.loads(result.stdout)["records"][0]["verified"] is verdict
+    assert result.exit_code == (0 if verdict is False else 1)
+
+
+def test_records_are_unpacked_only_into_a_new_folder(use, tmp_path) -> None:
+    use("merged")
+    assert run("selftest", "--out", tmp_path).exit_code == 1
+    assert not (tmp_path / "merged").exists()

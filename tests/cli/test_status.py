@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 
 from evote.board.log_state import LogState
+from evote.board.record_folder import RecordFolder
 from evote.cli.terminal.console import moment
 from evote.crypto.merkle import EMPTY_ROOT
 from evote.record import layout
@@ -199,3 +200,24 @@ def test_after_an_early_closing_its_own_hour_is_told(at) -> None:
     assert state["closed"] < state["closes"]
     assert moment(state["closed"]) in said
     assert moment(state["closes"]) not in said
+
+
+def test_the_hours_the_turnout_and_the_next_publication_are_shown(at) -> None:
+    folder = at("voted")
+    manifest = RecordFolder(folder / "record").election().manifest
+    state, hours = state_of(folder), manifest.timetable
+    assert (state["opens"], state["closes"]) == (hours.opens, hours.closes)
+    assert state["next publication"] == manifest.publication.times[0]
+    assert state["turnout"] == {"one": 2, "two": 1}
+    assert not {"suspended", "sealed closing", "closed", "witnesses"} & set(state)
+    said = succeed("status", folder)
+    assert ("turnout one  2\n" in said, "no votes yet" in said) == (True, False)
+
+
+def test_the_set_up_and_a_vote_without_ballots_are_shown(at) -> None:
+    folder = at("undrilled")
+    state = state_of(folder)
+    facts = [state[name] for name in ("contests", "voters on the roll", "key", "drill")]
+    assert facts == ["2", "4", "dealt", "not held"]
+    shutil.rmtree(folder)
+    assert "no votes yet  2 contests\n" in succeed("status", at("opened"))

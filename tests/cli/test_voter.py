@@ -6,14 +6,21 @@ from __future__ import annotations
 import json
 import re
 import textwrap
+import time
 from pathlib import Path
 
 import pytest
+import time_machine
 from click.testing import CliRunner
 
+from evote.ballot import Choice
 from evote.cli import main
+from evote.cli import voter as voter_commands
+from evote.manifest.kinds import KINDS
+from support.simulator import OPENS
 
-from .conftest import contents, on_both_terminals, run, succeed
+from .answering import answering
+from .conftest import DAY, contents, on_both_terminals, run, succeed
 
 
 def cast(folder: Path, voter: str = "cyd", *more: object) -> tuple[str, str]:
@@ -148,3 +155,47 @@ def test_a_rare_weight_is_warned_of_and_no_file_gets_the_voters_name(at) -> None
         assert result.exit_code == 0
         assert ("Few voters have your number of votes" in result.stderr) == rare
         assert "You vote as" not in result.output
+
+
+def test_a_dispute_exits_with_0_only_if_the_ballot_is_found_or_not_yet_due(at, tmp_path) -> None:
+    """REF-9"""
+    folder, kept, dispute = at("opened"), tmp_path / "b.json", tmp_path / "dispute"
+    record = ("--record", folder / "record")
+
+    def settled(reference: str) -> tuple[str, int]:
+        succeed("check", reference, *record, "--ballot", kept, "--complain", dispute)
+        result = run("check", *record, "--dispute", dispute, "--json")
+        assert run("check", *record, "--dispute", dispute).exit_code == result.exit_code
+        return json.loads(result.stdout)["finding"], result.exit_code
+
+    own, foreign = cast(folder, "cyd", "--ballot", kept)[1], cast(folder, "ada")[1]
+    assert run("check", own, *record, "--complain", dispute).exit_code == 2
+    assert settled(own) == ("early", 0)
+    assert settled(foreign) == ("forged", 1)
+    succeed("publish", folder, "--now")
+    assert settled(own) == ("unfounded", 0)
+    assert [one.stat().st_mode & 0o777 for one in (kept, dispute)] == [0o600, 0o600]
+
+
+def test_an_unpublished_code_exits_with_1_and_an_overdue_reference_with_3(at) -> None:
+    folder = at("opened")
+    code, reference = cast(folder)
+    assert checked(folder, code)[0] == 1
+    said = succeed("check", reference, "--record", folder / "record")
+    assert "It will be published by" in said
+    assert f"Code: {code.split()[1]}" in said
+    with time_machine.travel(time.time() + 5 * DAY, tick=False):
+        status, answer = checked(folder, reference)
+    assert (status, answer["verified"]) == (3, None)
+
+
+def test_every_question_is_asked_until_its_answer_is_lawful(monkeypatch) -> None:
+    contest = KINDS["referendum"](OPENS).contests[0]
+    answers = [one.ids[-1] for one in contest.questions]
+    typed = iter(["no-such-option", *answers])
+    monkeypatch.setattr(voter_commands, "ask_unseen", lambda *_: next(typed))
+    with answering() as seen:
+        chosen = voter_commands._ask_answers(contest)
+    written = " ".join(f"{one.id}={answer}" for one, answer in zip(contest.questions, answers, strict=True))
+    assert chosen.answers_to(contest) == Choice.from_text(written, contest).answers_to(contest)
+    assert "no-such-option" not in seen.text

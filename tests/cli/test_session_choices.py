@@ -1,0 +1,388 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The questions of the guided sessions, one step at a time: what each answer does, and that "no" changes nothing."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Sequence
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+import time_machine
+
+from evote.board.inbox import inbox_folder
+from evote.circle.invitation import Invitation
+from evote.errors import ParameterError, StateError
+from evote.keys.ceremony import read_keys
+from evote.keys.handover import not_handed_over, note_common_folder
+from evote.manifest.draft import read_draft
+from evote.office.lists import lists_to_draw
+from evote.office.office import Office
+from evote.office.setup import create_election_folder
+from evote.phrases import Phrase
+from evote.record.statements import ShareDestruction
+from evote.sessions import circle, circling
+from evote.sessions.carrying import carry, export_to_stick
+from evote.sessions.ceremony import CeremonySession
+from evote.sessions.dealing import deal_guided, hand_over_guided
+from evote.sessions.describing import describe_draft
+from evote.sessions.drawing import corrections, hold_drawings
+from evote.sessions.front import Back
+from evote.sessions.guide import GuidedStep, Leave
+from evote.sessions.results import say_result
+from evote.sessions.tally import TallySession
+from evote.sessions.trustee import hold_trustee_session
+from evote.sessions.visitors import Overtaken, Visitors
+from evote.tally.draws import DrawingTable
+from support.simulator import contest, draft
+
+from .answering import answering
+from .conftest import code_of, contents, share_options, succeed
+
+COMMAND = Phrase("evote tally FOLDER")
+
+
+def titled(steps: Sequence[GuidedStep], words: str) -> GuidedStep:
+    return next(one for one in steps if words in str(one.title))
+
+
+def step(session: CeremonySession | TallySession, words: str) -> GuidedStep:
+    return titled(session.plan(session.office.agenda())[1], words)
+
+
+def ceremony_of(folder: Path) -> CeremonySession:
+    return CeremonySession(Office(folder, "bea", signed=True), Visitors(folder))
+
+
+def tally_of(folder: Path) -> TallySession:
+    office = Office(folder, "bea", signed=True, workers=1)
+    return TallySession(office, office.election, Visitors(folder))
+
+
+def share(folder: Path, trustee: str = "moreau") -> Path:
+    return folder / "shares" / f"{trustee}.share"
+
+
+@pytest.fixture
+def stick(tmp_path: Path) -> Path:
+    (tmp_path / "stick").mkdir()
+    return tmp_path / "stick"
+
+
+def test_a_stick_with_a_share_is_written_only_after_a_yes(at, stick) -> None:
+    folder = at("sealed")
+    shutil.copy(share(folder), stick)
+    with answering(stick, "no") as seen, pytest.raises(Back):
+        export_to_stick(folder, COMMAND)
+    assert "also holds the share of Philippe Moreau" in seen.text
+    assert list(contents(stick)) == ["moreau.share"]
+    with answering(stick, "yes") as seen:
+        export_to_stick(folder, COMMAND)
+    assert (stick / "record" / "seal.json").is_file()
+    assert "    evote tally FOLDER\n" in seen.text
+
+
+@pytest.mark.parametrize("way", ["Write the files", "Collect what they posted"])
+def test_work_on_a_stick_is_collected_only_on_request(at, stick, way: str) -> None:
+    folder = at("sealed")
+    posted = inbox_folder(folder, "moreau") / "checked.json"
+    with answering("Write the files", stick):
+        carry(folder, COMMAND)
+    succeed("share", "check", stick, *share_options(folder, "moreau"))
+    before = contents(stick)
+    with answering("Write the files", stick, "no"), pytest.raises(Back):
+        carry(folder, COMMAND)
+    assert (posted.exists(), contents(stick)) == (False, before)
+    with answering(way, stick, *["yes"] * way.startswith("Write")) as seen:
+        carry(folder, COMMAND)
+    assert posted.exists()
+    assert "from Philippe Moreau." in seen.text
+    assert "Nothing new" not in seen.text
+    assert ("None of them is secret" in seen.text) == way.startswith("Write")
+    with answering("Collect what they posted", stick) as seen:
+        carry(folder, COMMAND)
+    assert "Nothing new to collect." in seen.text
+
+
+def test_the_draft_is_read_out_with_its_hours_seats_and_quorum() -> None:
+    plan = draft((contest("one", seats=3),))
+    hours = plan.timetable.replace(opens=1_718_089_200, closes=1_718_089_200 + 86_400)
+    with answering() as seen:
+        describe_draft(plan.replace(timetable=hours))
+    lines = {line.partition(":")[0].strip(): line for line in seen.text.splitlines()}
+    assert ("11" in lines["Opens"], "12" in lines["Closes"]) == (True, True)
+    assert lines["Contest one, College 2"].endswith(": 3 seats")
+    assert "1 of 2 in" in lines["Opening the box requires"]
+    assert "2 of 4 in" in lines["Opening the box requires"]
+
+
+def test_a_result_is_read_out_list_by_list(at) -> None:
+    office = Office(at("ended"), workers=1)
+    one, seats = office.election.manifest.contest("one"), office.count().seats["one"]
+    with answering() as seen:
+        say_result(one, seats)
+    assert "Votes cast: 2. Blank: 0." in seen.text
+    assert "List c: 0 votes, 0 seats" in seen.text
+    assert "Vacant" not in seen.text
+    for name, found in zip("ab", seats.lists, strict=False):
+        elected = "".join(f"    {person}\n" for person in found.elected)
+        assert f"List {name}: 1 vote, {len(found.elected)} seats\n{elected}" in seen.text
+
+
+def test_a_draft_that_is_not_approved_ends_the_session(at) -> None:
+    folder = at("ready")
+    shutil.rmtree(folder / "ceremony")
+    session = ceremony_of(folder)
+    with answering("no"), pytest.raises(Leave):
+        step(session, "as it is set up").perform()
+    assert not step(session, "as it is set up").done
+    with answering("yes"):
+        step(session, "as it is set up").perform()
+    assert step(session, "as it is set up").done
+
+
+def test_the_check_list_is_done_only_if_it_is_right_and_approved(at) -> None:
+    folder = at("ready")
+    session, before = ceremony_of(folder), read_keys(folder)
+    checklist = step(session, "checklist")
+    with answering("no", "deal a new key", "no"):
+        checklist.perform()
+    assert (step(session, "checklist").done, read_keys(folder)) == (False, before)
+    with answering("yes"):
+        checklist.perform()
+    assert step(session, "checklist").done
+    session = ceremony_of(folder)
+    (folder / "professions" / "a.txt").write_text("another")
+    with answering("check again") as seen:
+        step(session, "checklist").perform()
+    assert "Some checks failed" in seen.text
+    assert not step(session, "checklist").done
+
+
+def test_the_vote_is_not_opened_after_a_no(at) -> None:
+    folder = at("sealed")
+    opening, before = step(ceremony_of(folder), "opening of the vote"), contents(folder)
+    with answering("no", "Back"):
+        opening.perform()
+    assert contents(folder) == before
+
+
+@pytest.mark.parametrize(
+    ("mode", "offset", "due"), [("REAL", -1, False), ("REAL", 0, True), ("TEST", -1, True)]
+)
+def test_a_real_vote_is_offered_for_opening_from_its_sealed_time(at, mode, offset, due) -> None:
+    session = ceremony_of(at("sealed"))
+    plan, agenda = session.office.draft.replace(mode=mode), session.office.agenda()
+    with time_machine.travel(plan.timetable.opens + offset, tick=False):
+        assert titled(session.sealing.steps(plan, agenda), "opening of the vote").done != due
+
+
+def test_a_key_from_another_window_is_not_replaced(at) -> None:
+    folder = at("ready")
+    before = read_keys(folder)
+    with answering() as seen:
+        deal_guided(folder, read_draft(folder), Visitors(folder), "bea", None)
+    assert "dealt in another window" in seen.text
+    assert read_keys(folder) == before
+
+
+def test_a_share_joins_that_of_another_holder_only_after_a_yes(at, stick, tmp_path) -> None:
+    folder, own = at("ready"), tmp_path / "own"
+    own.mkdir()
+    note_common_folder(folder, folder / "shares")
+    plan, visitors = read_draft(folder), Visitors(folder)
+    with answering("Not now"):
+        assert not hand_over_guided(folder, plan, visitors)
+    for answers in (
+        ("Philippe Moreau", "", stick),
+        ("Claire Petit", "", stick, "no", own),
+        ("Samir Roux", "", stick, "yes"),
+    ):
+        with answering(*answers) as seen:
+            assert hand_over_guided(folder, plan, visitors)
+        assert "Every holder has their share" not in seen.text
+    assert (sorted(contents(stick)), list(contents(own))) == (["moreau.share", "roux.share"], ["petit.share"])
+    left = {file.header.trustee for file in not_handed_over(folder).values()}
+    assert left == {"lefevre", "garnier", "fontaine"}
+
+
+def test_an_early_closing_is_not_made_after_a_no(at) -> None:
+    folder = at("voted")
+    closing, before = step(tally_of(folder), "closing of the vote"), contents(folder)
+    with answering("no"), pytest.raises(Leave):
+        closing.perform()
+    assert contents(folder) == before
+
+
+def test_nobody_decrypts_at_a_common_machine_after_a_no(at) -> None:
+    session = tally_of(at("closed"))
+    for answer in ("no", "yes"):
+        with answering("Trustees work at this machine", answer) as seen:
+            step(session, "trustees decrypt").perform()
+        assert "(delegate), at this machine" not in seen.text
+        assert session.common == (answer == "yes")
+
+
+def test_the_bureau_destroys_no_share_after_a_no(at) -> None:
+    folder = at("ended")
+    counted, before = tally_of(folder).counted, contents(folder)
+    with answering("Philippe Moreau", "no"):
+        titled(counted.steps(ended=True), "destroyed").perform()
+    assert contents(folder) == before
+
+
+@pytest.mark.parametrize(
+    ("words", "office"),
+    [
+        ("log is ended", SimpleNamespace(count=lambda **_: SimpleNamespace(ended=False, unsigned=None))),
+        ("verified once more", SimpleNamespace(verify=lambda **_: SimpleNamespace(verified=False))),
+    ],
+)
+def test_the_tally_does_not_end_with_an_open_log_or_a_wrong_record(at, monkeypatch, words, office) -> None:
+    counted = tally_of(at("ended")).counted
+    last = titled(counted.steps(ended=True), words)
+    counted.office = office
+    monkeypatch.setattr("evote.cli.terminal.findings.print_report", str)
+    with answering(), pytest.raises(StateError) as refused:
+        last.perform()
+    assert (refused.value.check, counted.verified) == ("END-1", False)
+
+
+def test_a_trustee_destroys_their_share_only_after_two_yeses(at, stick) -> None:
+    folder = at("ended")
+    succeed("export", folder, stick)
+    file, before = share(folder), contents(stick)
+    with answering(file, "no"), pytest.raises(Leave):
+        hold_trustee_session(stick)
+    with answering(file, "yes", code_of("moreau"), "no"):
+        hold_trustee_session(stick)
+    assert (file.exists(), contents(stick)) == (True, before)
+    with answering(file, "yes", code_of("moreau"), "yes"):
+        hold_trustee_session(stick)
+    statement = ShareDestruction.from_bytes((inbox_folder(stick, "moreau") / "destroyed.json").read_bytes())
+    assert (file.exists(), statement.method) == (False, "overwritten")
+
+
+def test_a_trustees_folder_must_hold_exactly_one_share(at, stick, tmp_path) -> None:
+    folder, own = at("opened"), tmp_path / "own"
+    succeed("export", folder, stick)
+    own.mkdir()
+    with answering(own, "Later") as seen, pytest.raises(Leave):
+        hold_trustee_session(stick)
+    assert "holds no share of this election" in seen.text
+    shutil.copy(share(folder), own)
+    with answering(own) as seen:
+        hold_trustee_session(stick)
+    assert "Nothing for Philippe Moreau (delegate) to do now." in seen.text
+    shutil.copy(share(folder, "petit"), own)
+    with answering(own, "Later") as seen, pytest.raises(Leave):
+        hold_trustee_session(stick)
+    assert "holds 2 share files" in seen.text
+
+
+def test_a_visitor_opens_only_their_own_share_for_an_unchanged_task(at) -> None:
+    folder = at("sealed")
+    keys, visitors = read_keys(folder), Visitors(folder)
+    moreau = keys.trustee("moreau")[1]
+    with answering(share(folder, "petit")), pytest.raises(ParameterError, match="of Claire Petit, not of"):
+        visitors.open_share(keys, moreau)
+    with answering(share(folder), ""), pytest.raises(Back):
+        visitors.open_share(keys, moreau)
+
+    def changed_meanwhile() -> None:
+        if not seen.left:
+            raise Overtaken
+
+    with answering(share(folder), code_of("moreau")) as seen, pytest.raises(Overtaken):
+        visitors.open_share(keys, moreau, changed_meanwhile)
+    with answering(folder / "shares", code_of("moreau")):
+        assert visitors.open_share(keys, moreau).person == moreau
+    with answering(""):
+        assert visitors.ask_share_file(keys, keys.trustee("petit")[1]) == share(folder, "petit")
+
+
+def test_a_key_without_a_dealer_is_opened_at_the_office_only_after_a_yes(stages, monkeypatch) -> None:
+    keys, visitors = read_keys(stages["sealed"]), Visitors(stages["sealed"])
+    monkeypatch.setattr(type(keys), "is_distributed", True)
+    for answers in (["no"], ["no"], ["yes", "0"], ["0"]):
+        with answering(*answers), pytest.raises(Back):
+            visitors.open_share(keys, keys.trustees[0])
+
+
+@pytest.fixture
+def table(tmp_path: Path) -> DrawingTable:
+    create_election_folder(tmp_path / "e", draft((contest("one"),)))
+    return DrawingTable(tmp_path / "e", *lists_to_draw(tmp_path / "e", ()))
+
+
+def test_an_attempt_needs_two_commitments_and_is_void_only_after_a_yes(table, tmp_path) -> None:
+    commit = ("Somebody commits", "Anne", "x", "x")
+    with answering(*commit, "Later") as seen, pytest.raises(Leave):
+        hold_drawings(tmp_path / "e", [table])
+    assert "Everyone has committed" not in seen.text
+    table.commit("Samir", "y")
+    table.announce()
+    for answer in ("no", "yes"):
+        with answering("Somebody will not reveal", answer, "Later"), pytest.raises(Leave):
+            hold_drawings(tmp_path / "e", [table])
+        assert bool(table.state().announced) == (answer == "no")
+
+
+def test_an_order_from_a_hat_is_asked_until_it_is_confirmed_and_can_be_corrected(table, tmp_path) -> None:
+    folder = tmp_path / "e"
+    assert corrections(folder, [table.subject], "bea") == []
+    twice, denied, confirmed = ("List a", "List a"), ("List a", "List b", "no"), ("List c", "List a", "yes")
+    with answering("Lots were drawn", "Anne; Samir, Anne", "A hat.", *twice, *denied, *confirmed) as seen:
+        hold_drawings(folder, [table])
+    assert [one.id for one in read_draft(folder).contest("one").lists] == ["c", "a", "b"]
+    assert "    1. c\n    2. a\n    3. b\n" in seen.text
+    assert "the seat goes to" not in seen.text
+    ((_, correct),) = corrections(folder, [table.subject], "bea")
+    with answering("Back"):
+        correct()
+    with answering("1", "Misread.", "List b", "List c", "yes"):
+        correct()
+    assert list(table.drawn().order) == ["b", "c", "a"]
+
+
+def test_a_circle_begins_only_after_a_yes_and_as_the_bureau_formed_it(stick, tmp_path, monkeypatch) -> None:
+    plan, hosted = draft((contest("one"),)), []
+    monkeypatch.setattr(circle, "host_by_stick", lambda _, invitation, *__: hosted.append(invitation))
+    monkeypatch.setattr(circle, "host_by_relay", lambda *_: pytest.fail("The bureau chose the stick."))
+    forming = (
+        "Invite an observer",
+        "Olga",
+        "Invite an observer",
+        "Otto",
+        "Choose who counts",
+        "Claire Petit",
+    )
+    with answering(*forming, "Begin, with one USB", "no", "Begin, with one USB", "yes", stick) as seen:
+        circling.hold_circle(tmp_path, plan, "bea")
+    (invitation,) = hosted
+    formed = Invitation.of(
+        plan, observers=["Olga", "Otto"], first="petit", by_stick=True, accepts_unreviewed=True
+    )
+    assert invitation.participants == formed.participants
+    assert "Olga (observer, without a share)" in seen.text
+    assert "Claire Petit (observer" not in seen.text
+
+
+def test_a_circle_stops_if_the_fingerprints_differ() -> None:
+    with answering("yes"):
+        circling.agree_on_attempt()
+    with answering("no"), pytest.raises(StateError, match="Begin a new attempt"):
+        circling.agree_on_attempt()
+
+
+def test_nobody_joins_a_circle_without_agreeing_or_for_another_election(stick, tmp_path, monkeypatch) -> None:
+    plan = draft((contest("one"),))
+    invitation = Invitation.of(plan, by_stick=True, accepts_unreviewed=True)
+    monkeypatch.setattr(circling, "await_invitation", lambda *_: invitation)
+    with answering(stick, "no"), pytest.raises(Back):
+        circling.circle_ways(tmp_path, plan)[1][1]()
+    other_bureau = plan.policy.replace(groups=plan.policy.groups[:1])
+    for change in ({"mode": "REAL"}, {"parameters": "other"}, {"policy": other_bureau}):
+        with answering(stick), pytest.raises(ParameterError, match="another bureau or election"):
+            circling.circle_ways(tmp_path, plan.model_copy(update=change))[1][1]()
