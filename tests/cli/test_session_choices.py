@@ -35,6 +35,7 @@ from evote.sessions.tally import TallySession
 from evote.sessions.trustee import hold_trustee_session
 from evote.sessions.visitors import Overtaken, Visitors
 from evote.tally.draws import DrawingTable
+from support.honest_server import ROLL
 from support.simulator import contest, draft
 
 from .answering import answering
@@ -386,3 +387,16 @@ def test_nobody_joins_a_circle_without_agreeing_or_for_another_election(stick, t
     for change in ({"mode": "REAL"}, {"parameters": "other"}, {"policy": other_bureau}):
         with answering(stick), pytest.raises(ParameterError, match="another bureau or election"):
             circling.circle_ways(tmp_path, plan.model_copy(update=change))[1][1]()
+
+
+def test_sealing_again_asks_for_a_reason_and_publishes_it(at, tmp_path) -> None:
+    folder, roll = at("sealed"), tmp_path / "roll.csv"
+    roll.write_text(ROLL + "eve,Eve,one\n")
+    succeed("roll", "import", folder, roll)
+    session = CeremonySession(Office(folder, "bea"), Visitors(folder))
+    before = Office(folder).election.id
+    with answering("Eve was forgotten.") as seen:
+        titled(session.plan(session.office.agenda())[1][-2:], "The sealing").perform()
+    assert before != Office(folder).election.id
+    assert Office(folder).election.id.hex() in "".join(seen.text.split())
+    assert "Eve was forgotten." in succeed("events", folder)
