@@ -1,5 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Fixtures for the voting site in this process, and for Chromium."""
 
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from django.utils import translation
+
 from support.browsing import browser  # noqa: F401 - a fixture
+from support.in_process import configured, site_environment
 from support.local_site import serve_site, served, site, start_site  # noqa: F401 - fixtures
+
+
+@pytest.fixture
+def django_alone(tmp_path: Path) -> Iterator[None]:
+    """The site's settings and empty tables, in English, without an election."""
+    with configured(site_environment(tmp_path)), translation.override("en"):
+        yield

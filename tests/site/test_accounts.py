@@ -348,3 +348,34 @@ def test_two_years_later_every_voter_is_forgotten(site: LocalSite) -> None:
     }
     assert not anna.is_signed_in()
     assert officer(site, "member").path == "/bureau/"
+
+
+def test_letters_are_in_the_order_of_last_names(site: LocalSite, tmp_path: Path) -> None:
+    site.manage("mail_merge", file := tmp_path / "letters.csv")
+    assert re.findall(r" (\w+),", file.read_text(encoding="utf-8")) == [
+        "Besson",
+        "Garcia",
+        "Lemaire",
+        "Perrin",
+    ]
+
+
+def test_an_identifier_goes_to_the_phone_only_of_who_has_no_email_address(site: LocalSite) -> None:
+    load(site, [ANNA | {"email": ""}, HUGO, LINA, PAUL])
+    from voting_site.accounts.models import Account
+
+    anna = Account.objects.get(identifier=ANNA["identifier"])
+    officer(site, "helper").post("/help-desk/identifiers/", account=str(anna.pk))
+    assert site.texts_to(ANNA["phone"]) == []  # the help desk sends by email alone
+    for one, by_text in ((ANNA, True), (HUGO, False)):
+        Stranger(site).post("/recover/", number=one["number"])
+        (text,) = site.texts_to(one["phone"])
+        assert (one["identifier"] in text) == by_text
+    (sent,) = site.mails_to(HUGO["email"])
+    assert all(one in sent.body for one in (HUGO["identifier"], "Saint-Éloi", site.url, "0 800 00 00 00"))
+
+
+def test_the_help_desk_writes_to_voters_in_the_sites_language(site: LocalSite) -> None:
+    helper = officer(site, "helper").follow("Voters’ accounts")
+    helper.fill(number=ANNA["number"]).press("Find the voter").press("Resend the identifier")
+    assert site.mails_to(ANNA["email"])[0].subject.startswith("Votre identifiant")

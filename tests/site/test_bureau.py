@@ -19,9 +19,10 @@ from django.core import mail
 
 from evote import BallotBox
 from evote.board.journal import Journal
-from evote.errors import InvalidBallot
+from evote.errors import InvalidBallot, ParameterError, StorageError
 from support import honest_server
 from support.browsing import PEOPLE, open_election, voting_site
+from support.forms import text_of
 from support.local_site import LocalSite
 from support.ports import reserved_port
 from support.senders import providers
@@ -37,6 +38,8 @@ from support.site_stages import (
 from support.stranger import Stranger, officer, signed_in, words
 from support.waiting import DEADLINE
 from voting_site.demo import VOTERS
+from voting_site.hours import moment as time_at
+from voting_site.office import examining
 
 LOOKS = "/bureau/attendance/"
 BUREAU = "bureau@example.org"
@@ -263,3 +266,156 @@ def test_a_check_runs_once_and_is_mailed_without_the_sites_database(
     assert "OperationalError" in caplog.text
     (alert,) = site.mails_to(BUREAU)
     assert "a key of the service is missing" in alert.body
+
+
+def report(site: LocalSite, ago: int, *kinds: str, **fields: object) -> None:
+    """Keep a report of some seconds ago, whose findings read as their kinds."""
+    from voting_site.models import Report
+
+    findings = [{"kind": kind, "en": kind, "fr": kind} for kind in kinds]
+    Report.objects.create(**{"election": site.place} | fields, time=time_at(NOW - ago), findings=findings)
+
+
+def points(member: Stranger) -> list[tuple[str, bool]]:
+    """Return what needs attention, and whether it is grave."""
+    return [(text_of(one), bool(one.strong)) for one in member.visit("/bureau/").page.select(".notice li")]
+
+
+def test_findings_of_the_last_day_and_the_last_check_need_attention_grave_ones_first(
+    site: LocalSite, member: Stranger
+) -> None:
+    report(site, 3 * 86_400, "of an earlier check", actor="member")
+    report(site, 2 * 86_400, "notice", actor="member")
+    report(site, 86_400, "of yesterday")
+    report(site, 86_340, "of today")
+    report(site, 120, "repeated")
+    report(site, 60, "repeated")
+    report(site, 0, "of another election", election="another")
+    assert [one for one in points(member) if one[0].startswith("Found")] == [
+        ("Found on Monday 16 March 2026 at 10:02: of today", True),
+        ("Found on Tuesday 17 March 2026 at 10:00: repeated", True),
+        ("Found on Sunday 15 March 2026 at 10:01: notice", False),
+    ]
+    assert "No integrity check has finished since Sunday 15 March" in member.text
+    assert "The last check has something to report" in member.text
+    report(site, 0, "unchecked", actor="member")
+    assert "The last check could not be completed" in page_of(member)
+
+
+def test_the_bureau_is_told_of_codes_that_were_not_sent_and_of_the_last_day_of_the_office(
+    site: LocalSite, member: Stranger
+) -> None:
+    from voting_site.accounts.models import Account, Code
+    from voting_site.models import Help, Look
+
+    for news in ("", "mailed", "not sent", "not sent"):
+        Code.objects.create(news=news)
+    account = Account.objects.first()
+    for ago in (86_400, 86_399):
+        site.clock.move_to(NOW - ago)
+        Help.objects.create(officer=account.user, account=account)
+        Look.objects.create(officer=account.user, voter="1001")
+    site.clock.move_to(NOW)
+    assert points(member) == [
+        ("2 sign-in codes could not be sent in the last 15 minutes.", False),
+        ("Help desk actions on accounts in the last 24 hours: 1. See the log", False),
+        ("Attendance look-ups in the last 24 hours: 1. See the log", False),
+    ]
+
+
+def test_the_timeline_and_the_chart_end_with_the_closing(site: LocalSite) -> None:
+    from voting_site.box import places
+    from voting_site.office.turnout import by_hour
+
+    def hours() -> list[int]:
+        return [start.hour for start, _ in by_hour(places()[0], "", "")["hours"]]
+
+    assert hours() == [10]
+    site.clock.move_to(CLOSES + 7200)
+    assert hours() == [10, 11]  # the grace ends at 11:20
+    site.clock.move_to(NOW + 600)
+    close(site.folder)
+    site.clock.move_to(CLOSES + 7200)
+    assert hours() == [10]
+    steps = officer(site, "member").page.select(".way li")
+    assert [" ".join(one["class"]) for one in steps] == [*["done"] * 4, "now", ""]
+    assert [text_of(one)[-5:] for one in steps[1:4]] == ["10:01", "11:00", "10:11"]
+
+
+def test_the_next_check_follows_the_last_and_leaves_room_before_the_closing(
+    start_site: Callable[..., LocalSite],
+) -> None:
+    site = start_site(CHECK_MINUTES="10")
+    from voting_site.office import watch
+
+    place = Mock(folder=site.election)
+    place.name, place.box.phase = site.place, watch.Phase.OPEN
+    place.box.public.publication_times, place.box.public.timetable.closes = (), CLOSES
+
+    def after(start: int) -> float | None:
+        os.utime(site.election / "private" / "checking.lock", (start, start))
+        return watch.next_check(place)
+
+    assert [after(NOW + one) for one in (-601, 0, 60, 61)] == [NOW, NOW + 600, NOW + 660, NOW]
+    for ago, (seconds, room) in enumerate(((0, 60), (50, 160), (1000, 300))):
+        report(site, -ago, actor="service", seconds=seconds)
+        place.box.public.timetable.closes = NOW + 600 + room
+        assert [after(NOW - 1), after(NOW)] == [NOW + 599, None]
+    place.box.phase = watch.Phase.GRACE
+    assert after(NOW - 1) is None
+
+
+def test_no_check_starts_by_itself_if_that_is_turned_off_nor_beside_another(
+    start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    site = start_site(CHECK_MINUTES="0")
+    from voting_site.box import places
+    from voting_site.office import watch
+
+    (place,) = places()
+    monkeypatch.setattr(watch, "time", Mock(wraps=time, sleep=Mock()))
+    site.clock.shift(1200)
+    watch.check(place)
+    assert not watch.is_checking(place)
+    with watch._turn(place):
+        assert watch.is_checking(place)
+        watch.check(place, "member")
+    assert watch.last_check(place) is None
+    assert "Nothing needs attention." in officer(site, "member").text
+
+
+def test_the_same_alert_is_raised_once_in_ten_minutes_and_dated_to_the_minute(
+    site: LocalSite, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    from voting_site.models import Report
+    from voting_site.office import alerts
+
+    monkeypatch.setattr(alerts, "time", clock := Mock())
+    site.clock.shift(59)
+    for clock.monotonic.return_value, text, mails in (
+        (0, "a", 1),
+        (599, "a", 1),
+        (599, "b", 2),
+        (600, "a", 3),
+    ):
+        alerts.raise_alert(site.place, {"kind": examining.REFUSED, "en": text, "fr": text})
+        assert len(site.mails_to(BUREAU)) == mails
+    assert site.mails_to(BUREAU)[0].subject.endswith("Alert on the voting site")
+    assert set(Report.objects.values_list("time", "mail_due")) == {(time_at(NOW), None)}
+
+
+def test_a_check_tells_a_refusal_from_trouble_of_the_machine(monkeypatch: pytest.MonkeyPatch) -> None:
+    for error, kind in (
+        (ParameterError("It is wrong."), "refused"),
+        (StorageError("It is away."), "unchecked"),
+        (OSError(), "unchecked"),
+    ):
+        monkeypatch.setattr(examining, "BallotBox", Mock(open=Mock(side_effect=error)))
+        assert [one["kind"] for one in examining.examine("folder", "member")] == [kind]
+
+
+def test_attendance_is_looked_up_until_the_vote_is_closed_and_only_of_voters(site: LocalSite) -> None:
+    site.clock.move_to(CLOSES + 1)
+    member = officer(site, "member")
+    assert "Nobody has been looked up" in words(member.post(LOOKS, voter="9999"))
+    assert "CSPM, collège 3 Not voted yet" in words(member.post(LOOKS, voter="1003"))

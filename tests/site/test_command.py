@@ -426,3 +426,28 @@ def test_the_two_wheels_run_without_a_clone(tmp_path: Path) -> None:
         (election_id,) = set(re.findall('"election": ?"([0-9a-f]{64})"', visitor.get("/proof/").text))
         said = run("compare", f"http://localhost:{port}", election_id)  # with the clone's files
         assert "are those of the published program" in said
+
+
+def test_setup_writes_its_options_into_the_settings(tmp_path: Path) -> None:
+    words = ("setup", tmp_path, "--host", " HTTPS://Vote.Example.org:8443/", "--organiser", "A")
+    assert "or add --desk" in evote_site(*words, status=2)
+    evote_site(*words, "--desk", "--support-phone", "0 800", "--alerts-to", "bureau@example.org")
+    written = tomllib.loads((tmp_path / "settings.toml").read_text(encoding="utf-8"))
+    expected = {
+        "HOST": "vote.example.org:8443",
+        "PORT": "",  # that is the proxy's
+        "DESK": "elections",
+        "SUPPORT_PHONE": "0 800",
+        "ALERTS_TO": ["bureau@example.org"],
+        "WITHOUT_TLS": False,
+    }
+    assert {name: written[name] for name in expected} == expected
+    assert stat.S_IMODE((tmp_path / "elections").stat().st_mode) == 0o700
+
+
+def test_the_version_has_the_digest_of_the_site() -> None:
+    assert evote_site("--version").endswith(f"  {in_groups(site_digest())}\n")
+
+
+def test_the_demonstration_is_counted_only_in_a_folder_that_is_named() -> None:
+    assert "--count needs the folder" in evote_site("demo", "--count", status=2)

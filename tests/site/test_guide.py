@@ -29,6 +29,7 @@ from support.browsing import LARGE, PEOPLE, PHONE, Person, VotingSite, voting_si
 from support.local_site import LocalSite
 from support.site_commands import evote_site, requests_answered_by
 from support.stranger import Stranger, signed_in
+from voting_site.served import Altered, Page
 
 
 @pytest.fixture
@@ -342,3 +343,39 @@ def test_the_two_codes_are_told_apart(served: LocalSite, browser: Browser) -> No
     lina.reads("This is a tracking code")
     lina.visit("/proof/")
     tour.check(lina, code, "This looks like a sign-in code")
+
+
+def test_every_way_of_a_page_to_load_a_program_is_noticed() -> None:
+    for markup in ("<p onclick='x'>", "<a href='javascript:x'>", "<script src='/a' src='/b'></script>"):
+        with pytest.raises(Altered):
+            Page(markup)
+    page = "<iframe src='/a'></iframe><embed src='/b'><link rel='stylesheet' href='/c'><link rel='icon' href='/d'>"
+    assert Page(page).loaded == {"/a", "/b", "/c"}
+    assert Page("<object data='/a'></object>").loaded == {"a program in the page itself"}
+
+
+def test_a_comparison_with_another_version_or_without_a_session_blames_nobody(
+    site: LocalSite, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("voting_site.served.program_names", tuple)
+    with requests_answered_by(Stranger(site).http.send):
+        for name, value, reason in (
+            ("getpass", "ended", "This session has ended"),
+            ("site_digest", bytes(32), "runs another evote-site"),
+            ("software_digest", bytes(32), "This installation is not the sealed one"),
+        ):
+            monkeypatch.setattr(f"voting_site.served.{name}", Mock(return_value=value))
+            assert reason in evote_site("compare", site.url, site.election_id, "--session", status=3)
+    for status, reason in ((503, "answers with status 503"), (200, "does not answer as a voting site")):
+        with requests_answered_by(Mock(return_value=httpx.Response(status))):
+            assert reason in evote_site("compare", site.url, site.election_id, status=3)
+
+
+def test_a_site_that_serves_another_seal_fails_the_comparison(site: LocalSite) -> None:
+    send = Stranger(site).http.send
+
+    def altered(request: httpx.Request) -> httpx.Response:
+        return httpx.Response(200, text="{}") if request.url.path.endswith("seal.json") else send(request)
+
+    with requests_answered_by(altered):
+        assert "The seal is not that of" in evote_site("compare", site.url, site.election_id, status=1)

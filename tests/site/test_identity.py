@@ -354,3 +354,18 @@ def test_the_site_is_set_up_for_pro_sante_connect(
         anna = show_identity(Stranger(site), at_provider)
         anna.post("/sign-in/openid/number/", number=ANNA["number"])
         assert anna.is_signed_in() == enters
+
+
+def test_five_seconds_are_allowed_for_the_providers_rounding(
+    site: LocalSite, provider: Crooked, at_provider: httpx.Client
+) -> None:
+    provider.changes = {"auth_time": NOW - 5, "aud": ["voting-site"]}
+    assert show_identity(Stranger(site), at_provider).path == "/sign-in/openid/number/"
+
+
+def test_a_link_to_the_provider_leads_to_the_button_and_signs_nobody_out(site: LocalSite) -> None:
+    anna = Stranger(site)
+    assert anna.enters(anna.code_of(ANNA))
+    assert (anna.visit("/sign-in/openid/").path, anna.is_signed_in()) == ("/sign-in/", True)
+    begin(anna)
+    assert not anna.is_signed_in()

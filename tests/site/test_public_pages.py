@@ -6,9 +6,12 @@ from __future__ import annotations
 import logging
 from base64 import b64encode
 from collections.abc import Callable
-from hashlib import sha384
+from hashlib import sha256, sha384
+from pathlib import Path
 
 import pypdfium2
+import pytest
+from django.test import override_settings
 
 from support.browsing import PEOPLE
 from support.forms import text_of
@@ -129,3 +132,39 @@ def test_the_log_has_the_class_of_an_error_and_not_its_text() -> None:
     record = logging.makeLogRecord({"name": "django", "levelname": "ERROR", "msg": "/r#reference"})
     record.exc_info = (KeyError, KeyError("what a voter sent"), None)
     assert BareFormatter().format(record) == "ERROR django: KeyError"
+
+
+def test_a_page_that_cannot_be_read_gives_way_to_the_other_language(
+    django_alone: None, tmp_path: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    from voting_site.pages import texts
+
+    (tmp_path / "eligibility.en.md").write_bytes(b"a" * (texts.MAX_BYTES + 1))
+    (tmp_path / "eligibility.fr.md").write_text("# Titre\n\nUn.\n\nDeux. ![a](/a.png)")
+    with override_settings(PAGES=tmp_path):
+        text = texts.text_of("eligibility", "en")
+    assert (text.language, text.opening, text.has_gaps) == ("fr", "Un.", False)
+    assert text.html.startswith("<h2>Titre</h2>")
+    assert "<img" not in text.html
+    assert "eligibility.en.md cannot be read" in caplog.text
+
+
+def test_the_emblem_is_in_the_organisers_colour_and_the_phone_can_be_dialled(
+    start_site: Callable[..., LocalSite],
+) -> None:
+    visitor = Stranger(start_site(ACCENT="#7a1f3d", SUPPORT_PHONE="+33 (0)1 23 45 67 89"))
+    emblem = visitor.http.get("/emblem")
+    assert "#7a1f3d" in emblem.text
+    assert {"sandbox", "script-src 'none'"} <= set(emblem.headers["Content-Security-Policy"].split("; "))
+    assert visitor.visit("/").page.select_one("a[href^='tel:']")["href"] == "tel:+33123456789"
+
+
+def test_checksums_and_integrity_attributes_are_those_of_the_files_served(site: LocalSite) -> None:
+    visitor = Stranger(site).visit("/proof/")
+    scripts = visitor.page.select("script[src]")
+    sums = visitor.http.get("/program/SHA256SUMS").text
+    assert scripts
+    for one in scripts:
+        served = visitor.http.get(one["src"]).content
+        assert one["integrity"] == f"sha384-{b64encode(sha384(served).digest()).decode()}"
+        assert sha256(served).hexdigest() in sums

@@ -283,7 +283,12 @@ def test_results_of_questions_name_winners_and_withhold_small_counts(
     )
     assert ", ".join(LIST_B[at] for at in (1, 3, 0, 2)) in text_of(council.select_one(".notice"))
     assert len(council.select(".chamber .seat")) == 4
+    assert [text_of(one) for one in council.select(".struck")[1].select("td")] == list("13041304")
+    assert "3.50" in text_of(council.select("caption")[1])
     assert "Quorum: 4, reached" in text_of(meeting)
+    assert "Majority required: 3" in text_of(meeting)
+    assert "The oldest candidate goes first." in text_of(page)
+    assert not page.find(id=f"suppleants-{site.place}").select(".chamber")  # it has no quorum
     assert [text_of(one) for one in meeting.select(".wins strong")] == WINNERS
     assert "Too few ballots were cast" in text_of(secret)
     assert not secret.select(".bar")

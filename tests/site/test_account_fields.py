@@ -1,0 +1,79 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a line of the table of accounts, or a field of a form, is read as."""
+
+from __future__ import annotations
+
+import pytest
+
+from evote.notices import gathered
+from evote.tables import BadLine
+from voting_site.accounts.contacts import phone_number
+from voting_site.accounts.numbers import plain_number
+
+pytestmark = pytest.mark.usefixtures("django_alone")
+LINE = {
+    **dict.fromkeys(("first_name", "rpps", "phone", "openid"), ""),
+    "identifier": "anna-7k2m",
+    "name": "Anna Marie Lemaire",
+    "number": "75/12345",
+    "email": "anna@example.org",
+}
+
+
+def read(**changed: str) -> dict[str, str]:
+    from voting_site.accounts.table import fields_of
+
+    return fields_of(LINE | changed)
+
+
+def test_cells_are_stored_in_their_one_form() -> None:
+    for changed, expected in (
+        ({}, {"first_name": "Anna Marie", "last_name": "Lemaire", "identifier": "ANNA7K2M", "rpps": ""}),
+        ({"first_name": "Anna", "name": "Le Maire"}, {"first_name": "Anna", "last_name": "Le Maire"}),
+        ({"name": "n" * 150, "identifier": "A" * 20}, {"last_name": "n" * 150, "identifier": "A" * 20}),
+        ({"number": "10000000001", "rpps": "12345"}, {"rpps": "10000000001", "professional_number": "12345"}),
+        ({"email": "Anna <anna@example.org>"}, {"email": "anna@example.org"}),
+        ({"email": "mailto:anna@example.org"}, {"email": "anna@example.org"}),
+        ({"email": "a" * 242 + "@example.org"}, {"email": "a" * 242 + "@example.org"}),
+        ({"phone": "01234567"}, {"phone": "01234567"}),
+        ({"phone": "+33 (0)6 00 00 00 01"}, {"phone": "+33 (0)6 00 00 00 01"}),
+        ({"phone": "0033 6 00 00 00 00 01"}, {"phone": "003360000000001"}),  # too long to keep its spaces
+    ):
+        found = read(**changed)
+        assert {name: found[name] for name in expected} == expected
+
+
+def test_cells_beyond_their_bounds_are_refused() -> None:
+    for changed, reason in (
+        ({"first_name": "A", "name": "n" * 150}, "more than 150"),
+        ({"identifier": "A" * 21}, "longer than 20"),
+        ({"identifier": ""}, "identifier is empty"),
+        ({"number": ""}, "needs a professional number"),
+        ({"rpps": "23456"}, "one of each"),
+        ({"email": "a" * 243 + "@example.org"}, "not a valid"),
+        ({"phone": "0123456"}, "not a valid"),
+        ({"phone": "+" + "1" * 18}, "not a valid"),
+    ):
+        with pytest.raises(BadLine, match=reason):
+            read(**changed)
+
+
+def test_a_phone_number_that_may_have_lost_its_plus_is_noted() -> None:
+    for cell, noted in {"3360000001": True, "0600000001": False, "+3360000001": False}.items():
+        with gathered() as noticed:
+            assert phone_number(cell) == cell
+        assert bool(noticed.sentences) == noted
+
+
+def test_a_staff_number_has_up_to_ten_signs_after_its_zeros() -> None:
+    assert [plain_number(one) for one in ("00 ab-12", "01234567890", "0")] == ["AB12", "1234567890", "0"]
+    for typed in ("", "12345678901", "é1"):
+        with pytest.raises(ValueError, match=f"^{typed}$"):
+            plain_number(typed)
+
+
+def test_a_tracking_code_is_told_from_a_sign_in_code() -> None:
+    from voting_site.accounts.forms import CodeForm
+
+    assert "This is a tracking code" in CodeForm({"code": "ab12-3456-7890"}).errors["code"][0]
+    assert CodeForm({"code": "1234-5678-9012"}).is_valid()

@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`evote-site check` names each thing that is missing, and only while it is."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from unittest.mock import Mock
+
+import pytest
+from django.test import override_settings
+
+from support.local_site import LocalSite
+
+
+def test_each_lack_is_named_from_its_bound_on(
+    site: LocalSite, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    from django.contrib.auth.models import User
+
+    from voting_site.command.readiness import report
+
+    def said(**settings: object) -> str:
+        with override_settings(**settings):
+            assert not report()
+        return capsys.readouterr().out
+
+    User.objects.filter(username="1001").update(email="")
+    (light := tmp_path / "light.png").write_bytes(bytes(15_000))
+    (heavy := tmp_path / "heavy.png").write_bytes(bytes(15_001))
+    usual = said(ORGANISER="n" * 60, EMBLEM=light)
+    assert "Voters without an account: 24 of 28." in usual
+    for name, value, sentence in (
+        ("TRIAL", True, "WITHOUT_TLS is on."),
+        ("SEND_TEXT", "", "cannot receive a code: 1."),
+        ("SEND_TEXT", "voting_site.missing", "Text messages cannot be sent"),
+        ("ALERTS_TO", [], "ALERTS_TO is empty"),
+        ("ORGANISER", "", "ORGANISER is empty."),
+        ("SUPPORT_PHONE", "", "SUPPORT_PHONE is empty."),
+        ("ORGANISER", "n" * 61, "ORGANISER is cut short"),
+        ("EMBLEM", heavy, "The emblem weighs 15 kB"),
+    ):
+        assert sentence not in usual
+        assert sentence in said(**{name: value})
+    User.objects.filter(username__in=("member", "cell")).delete()
+    assert "The bureau has no account" in said()
+
+
+def test_another_version_and_a_mail_server_that_refuses_are_named(
+    site: LocalSite, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    from voting_site.command import readiness
+
+    monkeypatch.setattr(readiness, "software", Mock())
+    monkeypatch.setattr(readiness, "send_mail", Mock(side_effect=ConnectionRefusedError))
+    assert not readiness.report("bureau@example.org")
+    said = capsys.readouterr().out
+    assert "was sealed with another version" in said
+    assert "Email cannot be sent through" in said
+    assert "An email was sent" not in said

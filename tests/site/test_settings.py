@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the organiser's settings become, and which are refused (docs/how-to/voting-site.md)."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable
+from pathlib import Path
+from unittest.mock import Mock, patch
+
+import pytest
+
+from support.in_process import SITE, read_settings, site_environment
+from support.site_commands import environment
+from voting_site import colours, serve
+from voting_site.configuration import FOLDER, ONLINE, WrongSetting
+
+Read = Callable[..., dict[str, object]]
+
+
+@pytest.fixture
+def read(tmp_path: Path) -> Read:
+    def settings(**given: str) -> dict[str, object]:
+        with patch.dict(os.environ, environment(**site_environment(tmp_path, **given)), clear=True):
+            return read_settings(SITE)
+
+    return settings
+
+
+@pytest.mark.parametrize(
+    ("given", "expected"),
+    [
+        ({}, {"CHECK_MINUTES": 60, "PROOFS_AT_ONCE": 2, "ACCESSIBILITY": "none", "KIOSK": False}),
+        ({}, {"DATA_UPLOAD_MAX_MEMORY_SIZE": 65_536, "DATA_UPLOAD_MAX_NUMBER_FIELDS": 1000}),
+        ({}, {"EMAIL_PORT": 25, "EMAIL_USE_SSL": False, "EMAIL_USE_TLS": False}),
+        ({"EMAIL_PORT": "465", "EMAIL_USER": "a"}, {"EMAIL_USE_SSL": True, "EMAIL_USE_TLS": False}),
+        ({"EMAIL_PORT": "587"}, {"EMAIL_USE_SSL": False, "EMAIL_USE_TLS": True}),
+        ({"EMAIL_USER": "a", "EMAIL_PASSWORD": "b"}, {"EMAIL_USE_TLS": True, "EMAIL_HOST_PASSWORD": "b"}),
+        (
+            {"HOST": "a.example:8443"},
+            {"ALLOWED_HOSTS": ["a.example"], "DEFAULT_FROM_EMAIL": "vote@a.example"},
+        ),
+        ({"CHECK_MINUTES": "0", "SESSION_SECONDS": " 1"}, {"CHECK_MINUTES": 0, "SESSION_COOKIE_AGE": 1}),
+        ({"ALERTS_TO": "a@x.example, b@x.example,"}, {"ALERTS_TO": ["a@x.example", "b@x.example"]}),
+        ({"ACCENT": " 00A"}, {"ACCENT": "#0000aa"}),
+        ({"TIME_ZONE": "Indian/Reunion"}, {"TIME_ZONE": "Indian/Reunion"}),
+        ({"WITHOUT_TLS": "1"}, {"SITE_ADDRESS": "http://vote.example.org", "SESSION_COOKIE_SECURE": False}),
+    ],
+    ids=str,
+)
+def test_settings_have_their_effect(read: Read, given: dict[str, str], expected: dict[str, object]) -> None:
+    found = read(**given)
+    assert {name: found[name] for name in expected} == expected
+
+
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [
+        *((name, "") for name in ("ELECTIONS", "HOST", "SECRET", "SITE_DATABASE")),
+        *(("SESSION_SECONDS", value) for value in ("0", "-1", "1.5", "1000000000")),
+        ("ACCESSIBILITY", "total"),
+        ("OPENID_PROFILE", "another"),
+        ("EMBLEM", "missing.svg"),
+        ("ACCENT", "#12345"),
+        ("ACCENT", "#777777"),
+        ("TIME_ZONE", "Europe/Nowhere"),
+    ],
+)
+def test_a_wrong_setting_is_named(read: Read, name: str, value: str) -> None:
+    with pytest.raises(WrongSetting, match=f"^The setting {name}"):
+        read(**{name: value})
+
+
+def test_files_of_the_wrong_kind_or_place_are_refused(read: Read, tmp_path: Path) -> None:
+    (tmp_path / "emblem.gif").touch()
+    with pytest.raises(WrongSetting, match="SVG, PNG or JPEG"):
+        read(EMBLEM=str(tmp_path / "emblem.gif"))
+    with pytest.raises(WrongSetting, match="cannot be written"):
+        read(SITE_DATABASE=str(tmp_path / "missing" / "site.db"))
+    (tmp_path / "settings.toml").write_text("ORGANISER = true")
+    with pytest.raises(WrongSetting, match="ORGANISER must be text"):
+        read(**{FOLDER: str(tmp_path)})
+
+
+def test_what_the_desk_put_online_comes_first(read: Read, tmp_path: Path) -> None:
+    (file := tmp_path / ONLINE).parent.mkdir()
+    file.write_text('{"folder": "board", "zone": "Indian/Reunion", "number_name": "Matricule"}')
+    found = read(DESK=str(tmp_path), TIME_ZONE="Europe/Paris")
+    assert found["ELECTIONS"] == [tmp_path / "board"]
+    assert (found["TIME_ZONE"], found["NUMBER_NAME"]) == ("Indian/Reunion", "Matricule")
+    file.write_text("{")
+    with pytest.raises(WrongSetting, match="put the election online again"):
+        read(DESK=str(tmp_path))
+
+
+def test_a_grey_is_accepted_while_its_contrast_on_the_darkest_ground_is_enough() -> None:
+    """By WCAG's formula, #6b6b6b has 4.58 on #fbeae8 and #6d6d6d has 4.44."""
+    assert colours.accent_of("#6b6b6b") == "#6b6b6b"
+    with pytest.raises(ValueError, match="too pale"):
+        colours.accent_of("#6d6d6d")
+
+
+def test_only_a_worker_of_the_supervisor_asks_for_a_restart(monkeypatch: pytest.MonkeyPatch) -> None:
+    system = Mock(environ={serve.SUPERVISOR: "7"})
+    monkeypatch.setattr(serve, "os", system)
+    system.getppid.return_value = 8
+    assert (serve.restart(), system.kill.called) == (False, False)
+    system.getppid.return_value = 7
+    assert serve.restart()
+    system.kill.assert_called_once_with(7, serve.signal.SIGHUP)

@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How pages write numbers, hours and questions."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from fractions import Fraction
+
+import pytest
+from django.utils.translation import override
+
+from evote.manifest import Option
+from support.every_kind import CONTESTS, NAMES, OWN
+from voting_site import asking, figures, hours
+
+pytestmark = pytest.mark.usefixtures("django_alone")
+
+
+def plain(text: str) -> str:
+    return " ".join(text.split())
+
+
+def test_shares_and_means_round_halves_up() -> None:
+    shares = {(0, 0): "0.0%", (1, 3): "33.3%", (2, 3): "66.7%", (1, 16): "6.3%", (1, 2001): "0.0%"}
+    assert {one: figures.percent_of(*one) for one in shares} == shares
+    means = {Fraction(1, 8): "0.13", Fraction(1, 3): "0.33", Fraction(24_681, 20): "1,234.05"}
+    assert {one: figures.hundredths(one) for one in means} == means
+    with override("fr"):
+        assert plain(figures.hundredths(Fraction(24_681, 20))) == "1 234,05"
+
+
+def test_bars_and_columns_are_as_large_as_their_share() -> None:
+    assert 'width="25.0%"' in figures.bar_of(1, 4)
+    assert 'width="0.0%"' in figures.bar_of(0, 0)
+    assert 'y="75.0%" width="100%" height="25.0%"' in figures.column_of(1, 4)
+    assert 'y="99.0%" width="100%" height="1.0%"' in figures.column_of(0, 0)
+
+
+@pytest.mark.parametrize(
+    ("utc", "english", "french"),
+    [
+        ("2026-02-28T23:00", "Sunday 1 March 2026 at 00:00", "dimanche 1er mars 2026 à 0 h"),
+        ("2026-07-02T07:05", "Thursday 2 July 2026 at 09:05", "jeudi 2 juillet 2026 à 9 h 05"),
+        (
+            "2026-10-25T00:30",
+            "Sunday 25 October 2026 at 02:30 CEST",
+            "dimanche 25 octobre 2026 à 2 h 30 CEST",
+        ),
+        ("2026-10-25T01:30", "Sunday 25 October 2026 at 02:30 CET", "dimanche 25 octobre 2026 à 2 h 30 CET"),
+    ],
+)
+def test_hours_are_those_of_the_election(utc: str, english: str, french: str) -> None:
+    time = datetime.fromisoformat(f"{utc}+00:00")
+    assert plain(hours.written(time)) == f"{english} (Paris time)"
+    assert f'datetime="{utc}:00Z"' in hours.hour(hours.localtime(time))
+    with override("fr"):
+        assert plain(hours.clock(time)) == french
+
+
+def test_the_offset_is_not_told_within_a_day_of_a_change_of_the_clocks() -> None:
+    change = int(datetime.fromisoformat("2026-03-29T01:00+00:00").timestamp())
+    offsets = [hours.steady_offset(change + seconds) for seconds in (-86_401, -86_400, 86_399, 86_400)]
+    assert offsets == ["3600", "", "", "7200"]
+
+
+def test_a_setting_is_shown_in_the_readers_language_or_as_it_is() -> None:
+    assert [hours.in_language(one) for one in ("Oui | Yes", "Oui", "")] == ["Yes", "Oui", ""]
+    with override("fr"):
+        assert hours.in_language("Oui | Yes") == "Oui"
+
+
+def test_a_question_says_how_many_boxes_to_tick_and_how_many_are() -> None:
+    for (least, most), told in {
+        (2, 2): "Tick exactly 2 names.",
+        (1, 2): "Tick up to 2 names.",
+        (2, 3): "Tick from 2 to 3 names.",
+        (1, 1): "Choose one name.",
+    }.items():
+        assert asking.Asked(OWN, NAMES.replace(least=least, most=most)).instruction == told
+    counts = asking.Asked(OWN, NAMES).counts
+    assert counts == [f"{some} ticked out of 3" for some in ("0 names", "1 name", "2 names", "3 names")]
+
+
+def test_a_contest_is_described_by_its_seats_or_questions() -> None:
+    assert [asking.at_stake(one) for one in (OWN, CONTESTS["referendum"])] == ["2 seats", "3 questions"]
+    assert asking.asked(OWN)[0].title == "Qui ira au congrès ?"
+    assert asking.asked(OWN.replace(title="Qui ira au congrès ?"))[0].title == ""
+    for contests, subject in {
+        "titulaires": "lists",
+        "titulaires conseil": "candidates",
+        "referendum": "questions",
+        "conseil referendum": "both",
+    }.items():
+        assert asking.subject_of(CONTESTS[one] for one in contests.split()) == subject
+
+
+def test_candidates_are_named_unless_their_option_names_them_all() -> None:
+    candidates = [one.candidates[0] for one in NAMES.options[:2]]
+    first, second = (one.name for one in candidates)
+    for name, told in {f"{first} et {second}": "", first: f"{first}, {second}"}.items():
+        assert asking.unnamed(Option.make(id="a", name=name, candidates=candidates)) == told
