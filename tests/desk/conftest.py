@@ -8,10 +8,12 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
+from django.utils import translation
 
 from desk import meeting
 from support.browsing import browser  # noqa: F401 - a fixture
 from support.desk_tab import Laptop, laptop
+from support.in_process import start_django
 from support.shared import built_once
 
 
@@ -20,6 +22,14 @@ def no_error_is_logged(caplog: pytest.LogCaptureFixture) -> Iterator[None]:
     """A page can look right although a session crashed behind it. A test that provokes an error clears the log."""
     yield
     assert [one.getMessage() for one in caplog.get_records("call") if one.levelname == "ERROR"] == []
+
+
+@pytest.fixture
+def english() -> Iterator[None]:
+    """For tests that call the desk's functions without a request."""
+    start_django()
+    with translation.override("en"):
+        yield
 
 
 @pytest.fixture

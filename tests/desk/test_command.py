@@ -52,8 +52,12 @@ def test_it_serves_the_home_folders_desk_on_loopback_and_opens_the_browser(
 ) -> None:
     opened, pages = SimpleQueue[str](), []
     monkeypatch.setattr(start.webbrowser, "open", opened.put)
-    (passing := at.folder / ".desk" / "passing").mkdir()
-    (passing / "left.share").touch()
+    leftovers = [
+        at.folder / ".desk" / one for one in ("passing", "rehearsing", "arriving", "discarded", "site")
+    ]
+    for folder in leftovers:
+        folder.mkdir()
+        (folder / "left.share").touch()
 
     def serve(config: uvicorn.Config, listening: socket.socket) -> None:
         host, port = listening.getsockname()
@@ -64,7 +68,7 @@ def test_it_serves_the_home_folders_desk_on_loopback_and_opens_the_browser(
     said = desk(serve=serve)
     assert pages == [(said.split()[-1], "My elections")]
     assert f"kept in {at.folder}." in said
-    assert not passing.exists()
+    assert not any(one.exists() for one in leftovers)
 
 
 def test_a_second_run_only_prints_a_new_address_of_the_first(desk, tmp_path: Path, monkeypatch) -> None:

@@ -184,3 +184,40 @@ def test_an_open_election_is_no_longer_edited(stage) -> None:
         for page in ("name/", "ballots/", "hours/", "electors/", "bureau/", "review/", "delete/"):
             assert at.post(page, title="Autre").path.endswith(meeting.PAGE)
         assert at.office.draft == draft
+
+
+@time_machine.travel(datetime(2098, 6, 1, tzinfo=UTC))
+def test_each_saved_page_leads_to_the_first_that_is_unfinished(at: Laptop) -> None:
+    assert at.begin("referendum").step("bureau/").name_the_bureau().path.endswith("/ballots/")
+    assert at.save({"b0-0-title": "Oui ?"}).path.endswith("/hours/")
+    assert [at.field(name).get("value", "") for name in ("opens_day", "opens_hour", "closes_hour")] == [
+        "",
+        "09:00",
+        "17:00",
+    ]
+    assert "20 minutes" in at.text
+    at.save({"opens_day": "2099-01-04", "closes_day": "2099-01-04", "zone": "Asia/Tokyo"})
+    assert at.read(b"Nom;Mail\nA;a@example.org\n").press("Continue").path.endswith("/review/")
+    assert "however few people vote" in at.text
+    assert "Ready for the bureau" in at.press("This is correct").text
+    assert at.step("hours/").field("zone").select_one("[selected]")["value"] == "Asia/Tokyo"
+
+
+def test_renaming_keeps_a_title_that_the_manifest_has_of_its_own(at: Laptop) -> None:
+    office = at.open("council", KINDS["works-council"](NOW))
+    at.step("name/").save({"title": "Autre", "organiser": "Club"})
+    assert (office.draft.event, office.draft.title) == ("Autre", "CSE")
+    assert at.step("name/").field("organiser")["value"] == "Club"
+
+
+def test_a_new_election_replaces_no_untouched_one_of_another_name(at: Laptop) -> None:
+    first = at.begin("board", "Un").office.draft.origin
+    assert at.begin("board", "Deux").begin("board", "Un").elections == ["deux", "un"]
+    assert at.office.draft.origin != first
+
+
+def test_a_draft_is_not_renamed_or_deleted_during_a_session(at: Laptop) -> None:
+    office = at.open("small", draft := small(NOW))
+    at.press("Start the session")
+    assert "Pause it before" in at.post("name/", title="Autre").alert
+    assert (at.post("delete/").elections, office.draft) == (["small"], draft)

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from evote.manifest.kinds import KINDS
@@ -11,6 +13,9 @@ from evote.office.setup import voter_ids
 from support.desk_data import TITLES, electors_table
 from support.desk_tab import NOW, Laptop
 from support.forms import text_of
+from voting_site.desk import electors
+from voting_site.desk.examples import LICENCES, STAFF, VOTERS
+from voting_site.desk.shelf import Dossier
 
 
 def colleges(at: Laptop, name: str, *ballots: tuple[str, str]) -> Laptop:
@@ -121,3 +126,100 @@ def test_the_roll_is_read_again_when_the_ballots_change(at: Laptop) -> None:
     assert "Second – 1" in at.step("electors/").text
     assert at.step("ballots/").save({"b1-college": "Cadres"}).path.endswith("/electors/")
     assert faults(at) == ["2-contests"]
+
+
+def table_of(*rows: str) -> electors.Electors:
+    return electors.read_table("table.csv", "\n".join(rows).encode())
+
+
+@pytest.mark.parametrize(
+    ("rows", "wrong"),
+    [
+        ([f"1;{'n' * 150};a@example.org", f"2;{'n' * 151};b@example.org"], {"3": "name"}),
+        (
+            ["7;A;a@example.org", "007;B;b@example.org", "7a;C;c@example.org", "7A;D;d@example.org"],
+            {"3": "voter_id", "5": "voter_id"},
+        ),
+        (["1;A;a@example.org", "2;A;a@example.org"], {}),
+        (["1234567890;A;a@example.org", "12345678901;B;b@example.org"], {"3": "voter_id"}),
+    ],
+    ids=["long name", "same number", "namesakes with numbers", "half are doctors"],
+)
+def test_lines_are_wrong_just_beyond_each_limit(english, rows: list[str], wrong: dict[str, str]) -> None:
+    found = electors.faults_of(table_of("Matricule;Nom;Mail", *rows), small(NOW))
+    assert {one.line: one.column for one in found} == wrong
+
+
+def test_corrections_touch_only_the_lines_on_the_page(english) -> None:
+    table = table_of("Matricule;Nom;Mail", *(f"{one};N{one};{one}@example.org;x" for one in (1, 2, 3)))
+    electors.mend(table, {"2-name": " Roy ", "3-name": "N3", "3-remove": "on"})
+    assert table.rows["2"] == {"voter_id": "1", "name": "Roy", "email": "1@example.org"}
+    assert (list(table.rows), [one.line for one in electors.faults_of(table, small(NOW))]) == (
+        ["2", "4"],
+        ["4"],
+    )
+
+
+@pytest.mark.parametrize(("number", "end"), [(10, "N9."), (12, "N9 (+2).")])
+def test_a_remark_names_ten_people_and_counts_the_rest(english, number: int, end: str) -> None:
+    table = table_of("Nom;Portable", *(f"N{one};061234567{one % 10}" for one in range(number)))
+    (remark,) = electors.remarks_on(table)
+    assert remark.endswith(end)
+    assert not list(electors.remarks_on(table_of("Nom;Mail", "A;a@example.org", "B;b@example.org")))
+
+
+def test_thirty_wrong_lines_are_shown_at_once_and_all_are_counted(at: Laptop) -> None:
+    rows = ["Matricule;Nom;Mail", "99;A;a@example.org", *(f"{one};N;x" for one in range(1, 32))]
+    colleges(at, "many", ("Conseil", "Tous")).read("\n".join(rows).encode())
+    assert faults(at) == [f"{line}-email" for line in range(3, 33)]
+    assert all(
+        one in at.text for one in ("31 lines to correct", "“table.csv”: 1.", "The first ones are shown.")
+    )
+
+
+def test_the_page_of_electors_is_not_finished_without_anybody(at: Laptop) -> None:
+    at.begin("board").step("electors/")
+    assert at.read(b"Nom;Mail\n").alert
+    assert "First choose a file." in at.post("electors/").alert
+    assert "electors" in Dossier(at.office.folder).notes.to_do
+
+
+def test_each_line_gives_its_ballots_and_an_account(at: Laptop, english) -> None:
+    dossier = Dossier(colleges(at, "accounts", ("Un", "Cadres"), ("Deux", "Autres")).office.folder)
+
+    def accounts(*rows: str) -> dict[str, dict[str, str]]:
+        assert electors.take(dossier, table_of("Matricule,Nom,Prénom,Mail,Portable,Collège", *rows))
+        return electors.accounts_of(dossier)
+
+    ada = "007,Roy,Ada,mailto:a@example.org,0612345678,Cadres;Autres"
+    first = accounts(ada, "8,Duc,Bo,b@example.org,,Deux")
+    assert electors.by_ballot(electors.imported(dossier), dossier.election) == [("Un", 1), ("Deux", 2)]
+    assert electors.waiting(dossier) is None
+    (account, bo), (again, moved) = first.values(), accounts(ada, "8,Duc,Bo,c@example.org,,un").values()
+    assert account == again
+    assert bo["identifier"] != moved["identifier"]  # the first went to the wrong address
+    assert re.fullmatch("[A-HJ-NP-Z2-9]{10}", account.pop("identifier"))
+    assert {name: value for name, value in account.items() if value} == {
+        "first_name": "Ada",
+        "last_name": "Roy",
+        "email": "a@example.org",
+        "phone": "0612345678",
+        "professional_number": "7",
+    }
+
+
+@pytest.mark.parametrize(
+    ("heading", "number", "name", "field"),
+    [
+        ("Matricule", "7", STAFF, "professional_number"),
+        ("N° de licence", "7", LICENCES, "professional_number"),
+        ("Number", "7", VOTERS, "professional_number"),
+        ("Matricule", "10000000001", "", "rpps"),
+    ],
+)
+def test_the_site_calls_the_number_what_the_table_does(
+    at: Laptop, heading: str, number: str, name: str, field: str
+) -> None:
+    colleges(at, "named", ("Conseil", "Tous")).read(f"{heading};Nom;Mail\n{number};A;a@example.org".encode())
+    dossier = Dossier(at.office.folder)
+    assert (electors.number_name(dossier), electors.accounts_of(dossier)[number][field]) == (name, number)

@@ -10,7 +10,8 @@ import pytest
 from desk import meeting
 from evote.manifest.template import small
 from evote.office.setup import voter_ids
-from support.desk_tab import NOW, laptop
+from support.desk_tab import NOW, Laptop, laptop
+from voting_site.desk.shelf import Dossier
 
 HAND_OVER = "Hand over to the voting site"
 
@@ -68,3 +69,12 @@ def test_a_parcel_with_a_forbidden_name_is_refused(tmp_path: Path, name: str) ->
         assert "incomplete or damaged" in other.go("receive/").receive(parcel, password).alert
         assert not other.elections
     assert not list(tmp_path.rglob(Path(name).name))
+
+
+def test_a_hand_over_is_taken_back_only_after_the_question_and_only_once(at: Laptop) -> None:
+    dossier = Dossier(at.open("small", small(NOW)).folder)
+    at.post("do/hand-over/").step("take-back/")
+    assert (dossier.notes.away, dossier.notes.journey) == (True, 1)
+    at.press("Take it back").post("take-back/")
+    assert (dossier.notes.away, dossier.notes.journey) == (False, 0)
+    assert at.step("send/").response.status_code == 404

@@ -6,12 +6,15 @@ from __future__ import annotations
 import json
 import re
 
+import time_machine
+
 from desk import meeting
 from evote.keys.ceremony import is_key_dealt
 from evote.manifest.kinds import KINDS
 from support.desk_tab import NOW, Laptop, laptop
 from support.forms import Tab
 from support.in_process import configured, site_application
+from voting_site.desk.rehearsal import _rehearsed
 
 
 def test_a_rehearsal_is_counted_in_a_copy_and_deleted_with_its_draft(at: Laptop) -> None:
@@ -68,3 +71,24 @@ def test_the_trial_site_sends_its_sign_in_code_to_the_desk_alone(stage, tmp_path
         assert recipient == "e1001@example.org"
         voter.fill({"Sign-in code": re.search(r"\d{8}", text)[0]}).press("Sign in")
         assert "Élise" in voter.page.h1.text
+
+
+def test_a_rehearsal_has_the_drafts_ballots_and_bureau_and_is_open_for_a_week(at: Laptop) -> None:
+    draft = KINDS["works-council"](NOW)
+    real = draft.replace(mode="REAL", contests=[one.replace(accept_small=False) for one in draft.contests])
+    with time_machine.travel(now := NOW - 10**6, tick=False):
+        made = _rehearsed(real)
+    assert (made.mode, made.parameters, made.contests, made.policy) == (
+        "TEST",
+        "toy-512",
+        draft.contests,
+        draft.policy,
+    )
+    assert made.timetable.opens <= now == made.timetable.closes - 7 * 86_400
+    assert made.origin != real.origin
+
+
+def test_an_election_that_is_only_named_like_a_rehearsal_is_not_deleted(at: Laptop) -> None:
+    for name in ("club-rehearsal", "club"):
+        at.open(name, KINDS["board"](NOW))
+    assert at.post("delete/").elections == ["club-rehearsal"]

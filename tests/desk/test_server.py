@@ -21,6 +21,8 @@ from support.desk_data import PDF
 from support.desk_tab import NOW, Desk, laptop, server
 from support.forms import Tab
 from voting_site.configuration import ONLINE
+from voting_site.desk import electors, shelf
+from voting_site.desk.examples import STAFF
 
 TO_THE_SITE = "Hand over to the voting site"
 
@@ -187,3 +189,39 @@ def test_a_counted_election_shows_its_results_online(stage, tmp_path: Path) -> N
         assert "record.tar" in office.visit("/results/").response.text
         assert "Di Val" in office.text
     assert not list(site.rglob("*.share"))
+
+
+def test_another_election_closes_the_accounts_of_the_last_one(office: Desk) -> None:
+    from django.contrib.auth.models import User
+
+    page = office.path
+    office.open("trial", small(NOW))
+    office.visit(page).press("Put it online")
+    shown = json.loads((office.folder / ONLINE).read_text())
+    assert (shown["folder"], shown["zone"], shown["number_name"]) == (office.name, "UTC", STAFF)
+    User.objects.filter(username="1001").update(is_active=False)
+    office.post("do/put-online/")
+    assert not User.objects.get(username="1001").is_active
+    (office.folder / ONLINE).write_text(json.dumps({"folder": "trial", "election": "another"}))
+    with patch.object(electors, "accounts_of", return_value={}):
+        office.post("do/put-online/")
+    assert (voters(), User.objects.get(username="1001").is_active) == ([], True)
+
+
+def test_an_election_that_was_handed_over_is_neither_put_online_nor_handed_over_again(office: Desk) -> None:
+    office.post("do/hand-over/").post("do/hand-over/").post("do/put-online/")
+    assert (shelf.Dossier(office.office.folder).notes.journey, voters()) == (2, [])
+    assert not (office.folder / ONLINE).exists()
+    assert "Receive it back" in office.begin("board").go().text
+    assert office.go("elections/essai/").post("do/hand-over/").page.find(id="password") is None
+
+
+def test_a_made_up_number_is_sent_with_the_identifier_and_letters_are_counted(office: Desk) -> None:
+    table = electors.imported(dossier := shelf.Dossier(office.office.folder))
+    ada, bo, *_ = table.rows.values()
+    rows = {"1": ada, "2": bo | {"email": "", "phone": "0612345678"}}
+    shelf.write_json(dossier.own(electors.IMPORTED), vars(table) | {"rows": rows, "numbered": True})
+    send_all(office.press("Put it online").follow("Send the identifiers"))
+    assert all(one in office.text for one in ("Sent: 1 of 1.", "who need a letter: 1."))
+    (sent,) = mail.outbox
+    assert all(one in sent.body for one in (": 1001\n", "https://vote.example.org", meeting.TITLE))

@@ -260,3 +260,26 @@ def test_long_work_shows_its_progress_and_a_crash_tells_no_secret(at: Laptop, mo
     assert HOLDERS[ABSENT] not in caplog.text + at.response.text
     caplog.clear()
     assert at.press("Continue").step("session/progress").response.json() == {"busy": False}
+
+
+def test_the_bureau_is_warned_of_shares_left_together_and_its_own_copy_is_not_listed(dealt: Laptop) -> None:
+    with pytest.raises(StateError, match="Signatures are missing"):
+        Office(dealt.office.folder, signed=True).seal()
+    dealt.plug_in("BUREAU")
+    dealt.office.export(dealt.sticks / "BUREAU")
+    warning = dealt.step().page.select_one(".notice.wait").text
+    assert all(one.name in warning for _, one in dealt.office.draft.policy.members)
+    assert len(dealt.go().page.select("article")) == 1
+    assert "For a holder of the key" not in dealt.text
+
+
+def test_only_a_download_serves_a_share_and_only_the_listed_documents_are_served(stage) -> None:
+    with laptop(stage("counted")) as at:
+        (at.go(meeting.PAGE).office.folder / "published" / "other.txt").touch()
+        assert "Di Val" in at.text
+        assert at.page.find("a", string="Download the minutes (PDF)")["href"].endswith("/minutes-en.pdf")
+        assert at.step("files/other.txt").response.status_code == 404
+        for file, shown in (("minutes-fr.html", "inline"), ("results.csv", "attachment")):
+            assert at.step(f"files/{file}").response.headers["Content-Disposition"].startswith(shown)
+        start_ceremony(at)
+        assert at.step("session/share").response.status_code == 404
