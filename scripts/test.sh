@@ -1,17 +1,18 @@
 #!/bin/sh
-# Style, types, import rules and the default tier of the tests, on a fresh machine. tests/README.md describes the tiers.
-#   --tier NAME   run this tier instead, without the other checks; may be repeated
+# Usage: test.sh [OPTIONS] [PATHS]
+# Installs what is missing, then checks style, types and imports and runs the default tier. See tests/README.md.
+#   --tier NAME   run only this tier: default, e2e, resilience, exhaustive or timing; may be repeated
 #   --run-slow    run the checks and all tiers
 #   --shuffle     run the tests in random order
 #   --coverage    also report the line coverage of library and site
-# Other arguments go to pytest.
+# Other arguments go to pytest; paths start at the clone, and do not narrow the other checks.
 tiers= timing= checks=1 complete=--complete coverage= before=
 for argument; do
     shift
     [ "$before" != --tier ] || argument=--tier=$argument
     before=$argument
     case $argument in
-    -h | --help) sed -n '2,7s/^# //p' "$0" && exit ;;
+    -h | --help) sed -n '2,8s/^# //p' "$0" && exit ;;
     --tier) ;;
     --tier=timing) timing=1 checks= complete= ;;
     --tier=*) tiers="$tiers $argument" checks= complete= ;;
@@ -38,7 +39,7 @@ require_programs $programs_for
 [ -z "$missing" ] || complete= # what skipped tests cover would be missed
 
 unset PYTHONDONTWRITEBYTECODE # compile once, for all workers and all the processes that they start
-PYTHONPYCACHEPREFIX=$(cd "$VENV" && pwd)/compiled
+PYTHONPYCACHEPREFIX=$VENV/compiled
 export PYTHONPYCACHEPREFIX PYDANTIC_DISABLE_PLUGINS=1 # no process searches all packages for a plugin
 has_room_in_memory() {
     df -Pk /dev/shm 2>/dev/null | awk 'END { exit $4 < 8000000 }' && ! grep -q ' /dev/shm .*noexec' /proc/mounts

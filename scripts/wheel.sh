@@ -10,6 +10,5 @@ SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
 export SOURCE_DATE_EPOCH
 rm -rf dist
 "$VENV/bin/python" -m hatchling build
-python=$(cd "$VENV" && pwd)/bin/python
-(cd site && "$python" -m hatchling build -t wheel -d ../dist)
+(cd site && "$VENV/bin/python" -m hatchling build -t wheel -d ../dist)
 (cd dist && sha256sum -- *.whl *.tar.gz)

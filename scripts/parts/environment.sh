@@ -1,6 +1,7 @@
 # Makes the virtual environment $VENV, and installs into it the library with $EXTRAS, and the site if $SITE is set.
-# Sourced by the other scripts.
+# Sourced by the other scripts. It leaves them in the clone; the caller's folder is $CALLER.
 set -eu
+CALLER=$PWD
 cd "$(dirname "$0")/.."
 PYTHON=${PYTHON:-python3}
 VENV=${VENV:-.venv}
@@ -11,4 +12,5 @@ if [ ! -x "$VENV/bin/python" ] || [ ! -x "$VENV/bin/pip" ]; then
     }
     "$PYTHON" -m venv "$VENV"
 fi
+VENV=$(cd "$VENV" && pwd)
 "$VENV/bin/python" scripts/parts/install.py "$EXTRAS" ${SITE:+./site}

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 import runpy
 import shutil
@@ -121,3 +122,15 @@ def test_a_failed_installation_is_not_remembered(clone: Clone) -> None:
     assert clone.installs(".")
     clone.status = 0
     assert clone.installs(".")
+
+
+@pytest.mark.smoke
+@pytest.mark.parametrize("script", ["demo.sh", "desk.sh", "voting_site.sh"])
+def test_a_script_runs_its_program_in_the_callers_folder(script: str, tmp_path: Path) -> None:
+    (programs := tmp_path / "venv" / "bin").mkdir(parents=True)
+    for name, text in {"python": "", "pip": "", "evote": "pwd", "evote-site": "pwd"}.items():
+        (programs / name).write_text(f"#!/bin/sh\n{text}\n")
+        (programs / name).chmod(0o755)
+    settings = {"PATH": os.environ["PATH"], "VENV": str(programs.parent)}
+    said = subprocess.check_output([ROOT / "scripts" / script], cwd=tmp_path, env=settings, text=True)
+    assert Path(said.strip()).samefile(tmp_path)

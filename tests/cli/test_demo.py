@@ -24,6 +24,7 @@ LISTS = [option.id for option in demonstration(0, "toy-512", 10).contests[0].lis
 def short_paths(tmp_path, monkeypatch) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("LANGUAGE", "en")
+    monkeypatch.delenv("UV", raising=False)
     monkeypatch.setattr(demo, "which", lambda name: name)
 
 
@@ -135,3 +136,21 @@ def test_counts_that_differ_from_the_choices_are_never_verified(monkeypatch) -> 
     assert result.exit_code == 1
     assert "do not match what the synthetic voters chose" in result.stderr
     assert "VERIFIED" not in result.stdout
+
+
+def test_interrupted_demo_names_its_folder_and_does_not_promise_to_resume(monkeypatch) -> None:
+    def interrupted(*_: object) -> None:
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(demo, "hold_ceremony", interrupted)
+    result = run_demo()
+    assert result.exit_code == 3
+    assert "cannot be resumed; what it wrote is in my vote." in result.stderr
+    assert "run the command again" not in result.output
+
+
+def test_command_to_verify_is_spelled_out_under_uvx(monkeypatch) -> None:
+    assert demo._own_command() == "evote"
+    monkeypatch.setenv("UV", "/usr/bin/uv")
+    monkeypatch.setattr(sys, "argv", ["/cache/bin/evote"])
+    assert demo._own_command() == "/cache/bin/evote"

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import os
 import random
 import shlex
 import sys
@@ -21,7 +22,7 @@ from evote.cli.demo_summary import winner_lines
 from evote.cli.terminal.console import console, moment, progress_bar, say, spoken, waiting
 from evote.cli.terminal.findings import print_steps
 from evote.cli.terminal.options import A_FOLDER
-from evote.cli.terminal.voice import language_in_use, spoken_text
+from evote.cli.terminal.voice import Unchecked, language_in_use, spoken_text
 from evote.disk import exists
 from evote.documents.reading import read_record
 from evote.documents.whole import render_minutes
@@ -123,9 +124,15 @@ def demo(
     else:
         draft = demonstration(opens, parameters, lists or 10)
         plan = plan_voters(draft, voters or 60, source)
+        say("Synthetic hospital doctors elect three French national bodies: CSPM, CSN and CD.")
     folder = directory or Path(tempfile.mkdtemp(prefix="evote-demo-"))
-    with local_engine(workers) as engine:
-        verified = _run(folder, draft, plan, engine, replay=bool(replay))
+    try:
+        with local_engine(workers) as engine:
+            verified = _run(folder, draft, plan, engine, replay=bool(replay))
+    except KeyboardInterrupt:
+        raise Unchecked(
+            "Interrupted. A demonstration cannot be resumed; what it wrote is in {folder}.", folder=folder
+        ) from None
     raise SystemExit(0 if verified else 1)
 
 
@@ -212,7 +219,7 @@ def _say_how_to_verify(record: Path) -> None:
 
 def _own_command() -> str:
     """Return `evote` if it is on the PATH, or else a full command that runs this program."""
-    if which("evote"):
+    if which("evote") and "UV" not in os.environ:  # uvx extends the PATH for this process only
         return "evote"
     program = Path(sys.argv[0]).absolute()
     return shlex.join([str(program)] if program.name == "evote" else [sys.executable, "-m", "evote"])
