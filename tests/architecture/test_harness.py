@@ -12,6 +12,8 @@ from pathlib import Path
 
 import pytest
 
+from evote.manifest.template import bureau_policy
+from support import simulator
 from support.ports import reserved_port
 
 TESTS = Path(__file__).parents[1]
@@ -91,3 +93,13 @@ def test_a_reserved_port_is_free_only_for_a_server_that_asks_for_it() -> None:
         other.bind(("127.0.0.1", port))
     with socket.create_server(("127.0.0.1", port)) as server:
         assert server.getsockname()[1] == port
+
+
+def test_every_worker_deals_the_same_toy_key() -> None:
+    """Elections that are built once are used with `dealt()` of whichever worker runs the test."""
+    here, elsewhere = (
+        simulator.dealt()[0],
+        simulator._dealt.__wrapped__("toy-512", bureau_policy(), "TEST")[0],
+    )
+    assert (here.record, here.secrets) == (elsewhere.record, elsewhere.secrets)
+    assert simulator.dealt(mode="REAL")[0].record.modulus != here.record.modulus

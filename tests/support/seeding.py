@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Seeded secrets, so that a circle's search for a modulus takes the same course in every run.
+"""Seeded secrets, so that a key is the same in every process and every run.
 
-With fresh secrets its length varies, and one search in four hundred fails (DKG-8).
+With fresh secrets, the length of a circle's search for a modulus varies, and one search in four hundred fails (DKG-8).
 """
 
 from __future__ import annotations
@@ -18,3 +18,11 @@ def seed_secrets(seed: str, assign: Callable[[object, str, object], None] = seta
     source = random.Random(seed)
     assign(secrets, "token_bytes", source.randbytes)
     assign(SigningKey, "generate", classmethod(lambda kind: kind.from_seed(source.randbytes(32))))
+
+
+def seed_dealer(seed: str, assign: Callable[[object, str, object], None]) -> None:
+    """Also draw secret integers from the seed, as the dealer's primes and polynomials are."""
+    seed_secrets(seed, assign)
+    source = random.Random(f"integers {seed}")
+    assign(secrets, "randbits", source.getrandbits)
+    assign(secrets, "randbelow", source.randrange)

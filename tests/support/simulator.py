@@ -15,11 +15,12 @@ import shutil
 import time
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from contextlib import ExitStack
 from functools import lru_cache
 from pathlib import Path
 from typing import Self, TypeVar
 from unittest.mock import patch
+
+import pytest
 
 from evote.ballot import Choice, encrypt_ballot
 from evote.ballot import encrypt as encrypting
@@ -75,6 +76,7 @@ from evote.tally.memory import ServedElections
 from evote.tally.session import finish_tally, post_decryption_shares, start_tally
 from evote.verify import verify_closing
 from evote.verify.work.ballots import BallotAuditor, Squares
+from support.seeding import seed_dealer
 from vectors.cases.source import PRIMES
 
 OPENS = 1_718_089_200
@@ -125,16 +127,20 @@ def post_signatures(
 def dealt(
     parameters: str = "toy-512", policy: KeyPolicy | None = None, mode: Mode = "TEST"
 ) -> tuple[Deal, dict[str, KeyShare], Drill]:
-    """Deal a key for a policy, by default the bureau's, once and drill it."""
+    """Deal a key for a policy, by default the bureau's, once and drill it.
+
+    It is seeded: an election that one worker has built with it must fit the shares that another worker holds.
+    """
     return _dealt(parameters, policy or bureau_policy(), mode)
 
 
 @lru_cache
 def _dealt(parameters: str, policy: KeyPolicy, mode: Mode) -> tuple[Deal, dict[str, KeyShare], Drill]:
-    with ExitStack() as stack:
+    with pytest.MonkeyPatch.context() as patches:
+        seed_dealer(f"{parameters} {mode} {policy.to_bytes().hex()}", patches.setattr)
         if parameters == "evote-2048":  # the search for primes would take seconds, or by bad luck a minute
             primes = tuple(mpz(int(prime, 16)) for prime in PRIMES[parameters])
-            stack.enter_context(patch("evote.keys.dealer.safe_prime_pair", return_value=primes))
+            patches.setattr("evote.keys.dealer.safe_prime_pair", lambda *_: primes)
         deal = deal_keys(draft((contest("one"),), parameters=parameters, policy=policy, mode=mode))
     shares = {}
     for trustee, secret in deal.secrets.items():
