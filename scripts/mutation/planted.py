@@ -42,7 +42,7 @@ def first_failure(tests: list[str]) -> str:
         done = subprocess.run(command, cwd=ROOT, env=settings, capture_output=True, text=True, check=False)
     if done.returncode == 0:
         return ""
-    if found := re.search(r"(?m)^(?:FAILED|ERROR) (\S+::\S+)", done.stdout):
+    if found := re.search(r"(?m)^(?:FAILED|ERROR) (\S+::.+?)(?: - .*)?$", done.stdout):
         return found[1]
     raise SystemExit(done.stdout + done.stderr)
 
@@ -57,9 +57,12 @@ def find(data: CoverageData, fault: dict[str, str]) -> str:
         return ""
     try:
         file.write_text(text.replace(fault["old"], fault["new"]), encoding="utf-8")
-        return first_failure(tests)
+        failed = first_failure(tests)
     finally:
         file.write_text(text, encoding="utf-8")
+    if failed and first_failure([failed]):
+        raise SystemExit(f"{failed} fails without the fault too.")
+    return failed
 
 
 def main(numbers: list[str]) -> int:

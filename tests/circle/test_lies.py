@@ -25,6 +25,7 @@ from evote.crypto.signing import SigningKey
 from evote.crypto.transcript import framed_digest, u32
 from evote.errors import EvoteError, FaultyTrustee, StateError
 from evote.proofs.modulus import root_challenges, square_challenges
+from evote.record.keys import Absence, CircleRecord
 from evote.verify.keys import verify_circle
 from support.circle import EARLY, Attempt, absentee, flipped, invited, seeded
 
@@ -251,6 +252,29 @@ def test_one_holder_cannot_vouch_alone_for_a_key_that_an_observer_has_opened() -
         with pytest.raises(EvoteError) as refusal:
             verify_circle(made.keys, forged.replace(participants=signed))
         assert refusal.value.check == "DKG-9"
+
+
+def test_an_absent_holders_key_cannot_vouch_as_an_observer() -> None:
+    attempt = honest(4)
+    made, own = attempt.seats[0].finished, attempt.keys[4]
+    *present, last = made.circle.participants
+    absent = [{"trustee": last.trustee, "signature": own.sign(Absence.statement(last.trustee))}]
+
+    def observed_by(key: SigningKey) -> CircleRecord:
+        people = [*present, last.replace(trustee="", key=key.public)]
+        circle = made.circle.replace(participants=people, absent=absent)
+        signers = (attempt.keys[1], attempt.keys[2], attempt.keys[3], key)
+        return circle.replace(
+            participants=[
+                one.replace(signature=by.sign(circle.statement()))
+                for one, by in zip(people, signers, strict=True)
+            ]
+        )
+
+    verify_circle(made.keys, observed_by(SigningKey.generate()))
+    with pytest.raises(EvoteError) as refusal:
+        verify_circle(made.keys, observed_by(own))
+    assert refusal.value.check == "DKG-9"
 
 
 class OwnModulus:

@@ -14,8 +14,9 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+import time_machine
 
-from evote.box import BallotBox
+from evote.box import BallotBox, Phase
 from support.honest_server import copy
 
 from .conftest import contents, run, succeed
@@ -377,3 +378,16 @@ def test_publication_waits_for_a_store_that_is_away(at, tmp_path, monkeypatch) -
         "Not published", "Ballots published: 0.", "Not published", "Publication is working again.",
     ]  # fmt: skip
     assert not pauses
+
+
+def test_publication_goes_on_during_the_grace_period(at, monkeypatch) -> None:
+    folder, phases = at("opened"), []
+    with BallotBox.open(folder) as box, time_machine.travel(box.public.timetable.closes + 1, tick=False):
+
+        def pause(_: float) -> None:
+            phases.append(box.phase)
+            box.close_vote()
+
+        monkeypatch.setattr("evote.cli.service.time", SimpleNamespace(sleep=pause))
+        succeed("publish", folder, "--watch")
+    assert phases == [Phase.GRACE]

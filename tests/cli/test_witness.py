@@ -287,7 +287,9 @@ def test_a_closing_without_quorum_is_refused_by_trustees_and_mended(serve, tmp_p
     told = succeed("board", "cosign", election, file)
     assert "evote tally start" in told
     assert "tally start" in succeed("status", election)
-    assert "already" in succeed("board", "cosign", election, file)
+    told = succeed("board", "cosign", election, file)
+    assert "already" in told
+    assert "evote tally start" in told  # the quorum decides, not whether anything was added
     assert "VERIFIED" in finish(election)
     report = run("verify", record.path)
     assert report.exit_code == 0

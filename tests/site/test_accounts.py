@@ -16,6 +16,7 @@ from threading import Event
 
 import pytest
 from anyio.from_thread import start_blocking_portal
+from django.contrib.auth import get_user_model
 from django.core.management import CommandError
 from django.db import connection
 from playwright.sync_api import Browser
@@ -341,7 +342,11 @@ def test_two_years_later_every_voter_is_forgotten(site: LocalSite) -> None:
     anna = signed_in(site, ANNA)
     officer(site, "member").post("/bureau/attendance/", voter=ANNA["voter"])
     assert ANNA["identifier"].encode() in files(site)
+    get_user_model().objects.filter(username=HUGO["voter"]).update(
+        is_active=False
+    )  # stopped by the help desk
     assert "No account of a voter is left." in site.manage("forget_voters")
+    assert not get_user_model().objects.filter(is_staff=False).exists()
     assert not [one for one in ("identifier", "email", "rpps") if ANNA[one].encode() in files(site)]
     assert not {"voting_site_look", "accounts_code", "accounts_trial", "django_session"} & {
         row[0] for row in rows(site)

@@ -57,6 +57,7 @@ def test_anything_else_is_refused() -> None:
     refused(statement, value + 1, root, "OPN-4")
     refused(statement, value + key.n, root, "OPN-3")
     refused(statement, mpz(-1), root, "OPN-3")
+    refused(statement, mpz(1) << BITS * statement.options, root, "OPN-3")  # every counter would read zero
     refused(dataclasses.replace(statement, weight=5), value, root, "OPN-4")
     refused(dataclasses.replace(statement, ciphertext=statement.ciphertext + 1), value, root, "OPN-2")
     with pytest.raises(InvalidProof) as caught:
