@@ -22,6 +22,9 @@ from support import simulator
 from support.honest_server import seal_past_the_rules
 from support.small_election import OPENS, ROLL, Clock, World, make_draft
 
+PREPARED = Clock(1_700_000_000)
+"""Before the election's hours and before today: the log's times never go back, so a later one would date the log."""
+
 
 @pytest.fixture(scope="session")
 def dealt() -> tuple[Deal, Drill]:
@@ -33,7 +36,7 @@ def dealt() -> tuple[Deal, Drill]:
 def drafted(tmp_path_factory: pytest.TempPathFactory, dealt: tuple[Deal, Drill]) -> Path:
     directory = tmp_path_factory.mktemp("drafted") / "election"
     setup.create_election_folder(directory, make_draft())
-    setup.import_roll(directory, ROLL.encode())
+    setup.import_roll(directory, ROLL.encode(), clock=PREPARED)
     write_durably(ceremony_folder(directory) / "keys.json", dealt[0].record.to_bytes())
     write_durably(ceremony_folder(directory) / "drill.json", dealt[1].to_bytes())
     return directory
@@ -43,7 +46,7 @@ def drafted(tmp_path_factory: pytest.TempPathFactory, dealt: tuple[Deal, Drill])
 def sealed(tmp_path_factory: pytest.TempPathFactory, drafted: Path) -> Path:
     directory = tmp_path_factory.mktemp("sealed") / "election"
     shutil.copytree(drafted, directory)
-    seal_election(directory)
+    seal_election(directory, clock=PREPARED)
     return directory
 
 
