@@ -171,6 +171,20 @@ _ABOUT_THE_FILE: Final = (
 )
 
 
+def verify_type(name: str, value: object, *kinds: type) -> None:
+    """Raise `ParameterError` for an argument of another type, which would otherwise pass for bad evidence.
+
+    Spec: ANS-1
+    """
+    if not isinstance(value, kinds):
+        raise ParameterError(
+            "Pass `{name}` as {wanted}, not as {given}.",
+            name=name,
+            wanted=kinds[0].__name__,
+            given=type(value).__name__,
+        )
+
+
 def is_about_the_file(error: OSError) -> bool:
     """Tell whether a system error concerns the file itself rather than the machine.
 

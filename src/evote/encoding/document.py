@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Final, Self
 
 from pydantic import VERSION, BaseModel, ConfigDict, Discriminator, Tag, ValidationError
 
-from evote.errors import EncodingError, EvoteError
+from evote.errors import EncodingError, EvoteError, ParameterError, verify_type
 from evote.phrases import Joined, Phrase
 
 _MEGABYTE: Final = 1 << 20
@@ -148,6 +148,25 @@ class Part(BaseModel):
         frozen=True, extra="forbid", strict=True, hide_input_in_errors=True, defer_build=_BUILDS_LATE
     )
 
+    def __init__(self, /, **fields: Any) -> None:
+        with suppress(ValidationError):
+            super().__init__(**fields)
+            return
+        try:
+            super().__init__(**_with_tuples(self.usual(fields) | fields))
+        except ValidationError as error:
+            raise EncodingError(_sentence("", error), check="ENC-5") from None
+
+    # Without this mark pydantic would parse JSON through `__init__`, and fill in what a file leaves out.
+    __init__.__pydantic_base_init__ = True  # type: ignore[attr-defined]
+
+    if not TYPE_CHECKING:  # a type checker would allow any attribute
+
+        def __setattr__(self, name: str, _value: object = None) -> None:
+            raise ParameterError("This object is frozen; derive another with replace({name}=…).", name=name)
+
+        __delattr__ = __setattr__
+
     @classmethod
     def make(cls, **fields: Any) -> Self:
         """Build the object from its fields. Lists are accepted for tuples; fields that `usual` covers are optional.
@@ -155,12 +174,7 @@ class Part(BaseModel):
         Raises:
             EncodingError: A field is missing, unknown or out of its range (ENC-5).
         """
-        with suppress(ValidationError):
-            return cls(**fields)
-        try:
-            return cls(**_with_tuples(cls.usual(fields) | fields))
-        except ValidationError as error:
-            raise EncodingError(_sentence("", error), check="ENC-5") from None
+        return cls(**fields)
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
@@ -247,7 +261,9 @@ class Document(Part):
 
         Raises:
             EncodingError: Too long (ENC-6), not this object (ENC-5), or not its canonical bytes (ENC-1).
+            ParameterError: `data` is not bytes.
         """
+        verify_type("data", data, bytes, bytearray)
         if not data:
             raise EncodingError("{kind}: it is empty; get a complete copy.", kind=cls.__name__, check="ENC-5")
         if len(data) > cls.max_bytes:

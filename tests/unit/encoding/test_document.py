@@ -22,7 +22,7 @@ from evote.encoding import (
     decode_base64url,
     encode_base64url,
 )
-from evote.errors import EncodingError
+from evote.errors import EncodingError, ParameterError
 from evote.manifest import Draft
 from evote.manifest.template import small
 
@@ -182,3 +182,29 @@ def test_an_interrupt_or_a_lack_of_memory_is_not_said_of_the_bytes(monkeypatch, 
     monkeypatch.setattr(binascii, "b2a_base64", troubled)
     with pytest.raises(trouble):
         Sample.from_bytes(data)
+
+
+def test_the_constructor_raises_the_error_of_make():
+    with pytest.raises(EncodingError, match="'titel': unknown key") as caught:
+        Draft(titel="Board")
+    assert caught.value.check == "ENC-5"
+    assert Sample(count=12, digests=[b"d" * 32], id="abc-1", name="Élise «1»", open=True) == GOOD
+
+
+def test_a_file_gets_none_of_the_constructors_defaults():
+    fields = json.loads(small(1_718_690_400).to_bytes())
+    del fields["witnesses"]
+    with pytest.raises(EncodingError, match="'witnesses': missing"):
+        Draft.from_bytes(canonical_json(fields))
+
+
+def test_changing_a_frozen_object_says_what_to_do():
+    with pytest.raises(ParameterError, match=r"replace\(count="):
+        GOOD.count = 1
+    with pytest.raises(ParameterError):
+        del GOOD.count
+
+
+def test_text_instead_of_bytes_is_the_callers_mistake():
+    with pytest.raises(ParameterError, match="as bytes, not as str"):
+        Sample.from_bytes(GOOD.to_bytes().decode())
