@@ -9,9 +9,12 @@ import json
 import re
 import shutil
 import sys
+from dataclasses import replace
+from functools import partial
 
 import pypdfium2
 import pytest
+import typst
 
 from evote.board.journal import Journal
 from evote.board.record_folder import RecordFolder
@@ -128,6 +131,35 @@ def test_a_record_that_is_wrong_gives_documents_that_say_so(record, tmp_path) ->
     html = (tmp_path / "out" / "minutes-en.html").read_text()
     assert "NOT VERIFIED" in html.split("</title>")[0]
     assert "MIN-1" in html
+
+
+def test_unverified_documents_replace_no_earlier_ones(record, tmp_path) -> None:
+    """DOC-4"""
+    out = tmp_path / "out"
+    commands = (
+        ("--lang", "en", "minutes", record, "--out", out, "--html"),
+        ("results", record, "--out", out / "results.json"),
+    )
+    for command in commands:
+        succeed(*command)
+    good = {name: (out / name).read_bytes() for name in made(out)}
+    (record / layout.README).write_bytes(b"")
+    assert [run(*command).exit_code for command in commands] == [1, 1]
+    assert {name: (out / name).read_bytes() for name in good} == good
+    assert made(out) - set(good) == {"minutes-en.unverified.html", "results.unverified.json"}
+    assert "NOT VERIFIED" in (out / "minutes-en.unverified.html").read_text()
+
+
+def test_printing_a_name_without_a_font_gives_a_warning(tmp_path, monkeypatch) -> None:
+    """DOC-3"""
+    reading = gazette.reading()
+    reading = replace(reading, events=(reading.events[0].replace(actor="முருகன்"),))
+    monkeypatch.setattr("evote.cli.documents._read", lambda *_: reading)
+    monkeypatch.setattr(typst, "compile", partial(typst.compile, ignore_system_fonts=True))
+    found = run("--lang", "en", "minutes", tmp_path, "--out", tmp_path / "out", "--operations", "--pdf")
+    assert found.exit_code == 0
+    assert "no font for முருகன்" in found.stderr
+    assert "apt install fonts-noto-core" in found.stderr
 
 
 def test_lists_to_put_up_before_the_vote(stages, tmp_path) -> None:

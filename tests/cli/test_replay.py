@@ -171,7 +171,7 @@ def test_the_replay_of_2024_scaled_down(tmp_path: Path) -> None:
     assert "All 24 counts match what the synthetic voters chose." in said
     for contest in ("cspm-1", "cspm-2"):
         assert f"{contest}: as proclaimed in 2024 (aph-amuf-cfdt 3, cmh-inph-snam 2)." in said
-    assert "csn-ph-medecine: votes cast" in said
+    assert "csn-ph-medecine: valid votes" in said
     assert "\nVERIFIED\n" in said
 
 

@@ -174,7 +174,7 @@ def test_finish_without_the_logs_key_opens_and_does_not_end(at, stages) -> None:
     before = contents(folder / "record")
     said = succeed("tally", "finish", folder)
     assert "Opened, log not ended" in said
-    assert "  Votes cast: 2. Blank: 0.\n" in said
+    assert "  Valid votes: 2. Blank: 0.\n" in said
     assert contents(folder / "record") == before
     counts = json.loads((folder / "opened" / "results" / "one-all.json").read_bytes())["counts"]
     assert counts == [0, 1, 1, 0]

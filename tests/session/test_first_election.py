@@ -59,6 +59,6 @@ def test_the_tutorial_session_runs_as_printed(tmp_path) -> None:
     assert "ballots 3, attendance marks 3" in said
     assert "Still needed: 2 more of the bureau" in said
     assert "A quorum is reached." in said
-    assert "  Votes cast: 2. Blank: 1.\n" in said
+    assert "  Valid votes: 2. Blank: 1.\n" in said
     assert said.rstrip().endswith("VERIFIED")
     assert "NOT VERIFIED" not in said

@@ -297,7 +297,7 @@ def _print_replay(draft: Draft, outcome: Outcome) -> None:
 def _in_a_line(seats: QuestionOutcome) -> Phrase:
     won = ", ".join(f"{one.list} {one.seats}" for one in seats.lists if one.seats)
     return Phrase(
-        "{contest}: votes cast {votes}, blank {blank}; seats: {seats}.",
+        "{contest}: valid votes {votes}, blank {blank}; seats: {seats}.",
         contest=seats.question,
         votes=seats.votes_cast,
         blank=seats.blank,

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
@@ -14,15 +14,17 @@ from evote.board.record_folder import RecordFolder
 from evote.cli.terminal.console import progress_bar, say
 from evote.cli.terminal.options import A_FILE, A_FOLDER, workers_option
 from evote.cli.terminal.voice import language_chosen, spoken_text
+from evote.disk import paths_in
 from evote.documents.blocks import Paper
 from evote.documents.cerfa import cerfa_csv
-from evote.documents.composition import compose
+from evote.documents.composition import Plain, compose
+from evote.documents.fonts import missing_fonts, printed_texts
 from evote.documents.lists import lists_paper
 from evote.documents.minutes import minutes_paper
 from evote.documents.reading import Reading
 from evote.documents.results import results_csv, results_json
 from evote.documents.whole import all_documents as all_documents  # noqa: PLC0414 - released here
-from evote.documents.whole import read_verified, record_in, render
+from evote.documents.whole import as_unverified, read_verified, record_in, render, would_replace
 from evote.documents.wording import Wording
 from evote.files import write_durably
 from evote.languages import DEFAULT_ZONE, Language, zone_of
@@ -88,7 +90,7 @@ def minutes(
 
     In all languages of the election, or the one set by --lang. Works on any copy of a record. Anything but the signed
     minutes of a real election says so on every page. Exit status 1 if the record is not verified: the documents are
-    still produced, and say so.
+    still produced and say so, but replace no earlier ones.
 
     Example: evote minutes election --out minutes
     """
@@ -98,22 +100,33 @@ def minutes(
     paper = minutes_paper(
         reading, () if only_operations else contests or None, operations=operations or not contests
     )
-    _write(paper, "minutes", reading.election.manifest.languages, hours, forms, out)
+    documents = _composed(paper, "minutes", reading.election.manifest.languages, hours)
+    if would_replace(reading.report, (file for name in documents for file in paths_in(out, f"{name}*"))):
+        documents = {as_unverified(Path(name)).name: one for name, one in documents.items()}
+        say("The earlier minutes in {folder} are kept.", folder=str(out))
+    _write(documents, forms, out)
     _leave(reading)
 
 
-def _write(
-    paper: Paper, name: str, languages: Sequence[Language], hours: ZoneInfo, forms: Sequence[str], out: Path
-) -> None:
-    """Write a document in all languages or the chosen one, as HTML and PDF unless other forms are asked for."""
-    out.mkdir(parents=True, exist_ok=True)
+def _composed(paper: Paper, name: str, languages: Sequence[Language], hours: ZoneInfo) -> dict[str, Plain]:
+    """Return a document in all languages or the chosen one, by file name without its extension."""
     chosen = language_chosen()
-    documents = {one: compose(paper, Wording(one, hours)) for one in ((chosen,) if chosen else languages)}
+    return {
+        f"{name}-{one}": compose(paper, Wording(one, hours)) for one in ((chosen,) if chosen else languages)
+    }
+
+
+def _write(documents: Mapping[str, Plain], forms: Sequence[str], out: Path) -> None:
+    """Write documents as HTML and PDF unless other forms are asked for."""
+    out.mkdir(parents=True, exist_ok=True)
     for form in sorted(forms or ("html", "pdf")):  # HTML first: it needs no optional dependency
-        for language, document in documents.items():
-            for file, data in render(document, form, f"{name}-{language}"):
+        for name, document in documents.items():
+            for file, data in render(document, form, name):
                 write_durably(out / file, data)
                 say("Wrote {path}", path=str(out / file))
+    if set(forms) != {"html"}:
+        for doubt in missing_fonts(printed_texts(list(documents.values()))):
+            click.echo(spoken_text("{doubt}.", doubt=doubt), err=True)
 
 
 @click.command(name="print", short_help="Produce the lists as HTML, PDF and PNG, for display.")
@@ -132,7 +145,8 @@ def print_lists(
     """
     hours = zone_of(zone)
     election = RecordFolder(record_in(folder)).election()
-    _write(lists_paper(election, contests or None), "lists", election.manifest.languages, hours, forms, out)
+    paper = lists_paper(election, contests or None)
+    _write(_composed(paper, "lists", election.manifest.languages, hours), forms, out)
 
 
 @click.command()
@@ -161,6 +175,9 @@ def results(folder: Path, form: str, out: Path | None, workers: int | None, *, e
         sys.stdout.buffer.write(data)
         sys.stdout.buffer.flush()
     else:
+        if would_replace(reading.report, [out]):
+            say("The earlier {path} is kept.", path=str(out))
+            out = as_unverified(out)
         write_durably(out, data)
         say("Wrote {path}", path=str(out))
     _leave(reading)

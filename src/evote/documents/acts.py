@@ -185,7 +185,7 @@ def _describe_closing(act: Closing) -> Lines:
 
 def _describe_seats(one: ContestReading, outcome: SeatsRecord) -> Lines:
     yield Phrase(
-        "  {contest}: {voters} of {registered} voted. Votes cast: {cast}. Blank: {blank}.",
+        "  {contest}: {voters} of {registered} voted. Valid votes: {cast}. Blank: {blank}.",
         contest=one.contest.id,
         voters=one.minutes.voters,
         registered=one.minutes.registered,

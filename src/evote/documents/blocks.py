@@ -67,7 +67,14 @@ class Fingerprint:
     digest: bytes
 
 
-Value: TypeAlias = "Phrase | str | int | Ratio | Fraction | Aid | Moment | Hours | Zone | Fingerprint"
+@dataclass(frozen=True, slots=True)
+class Lines:
+    """Texts, each on a line of its own."""
+
+    lines: tuple[Phrase | str, ...]
+
+
+Value: TypeAlias = "Phrase | str | int | Ratio | Fraction | Aid | Moment | Hours | Zone | Fingerprint | Lines"
 """A value in a table or text. A `str` is shown as it is; a `Phrase` is translated."""
 
 
@@ -109,10 +116,11 @@ class TurnoutByDay:
 
 @dataclass(frozen=True, slots=True)
 class Paragraph:
-    """A paragraph; `note` marks an aside."""
+    """A paragraph; `note` marks an aside, and `warning` what no reader may miss."""
 
     text: Value
     note: bool = False
+    warning: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,12 +140,13 @@ class Items:
 
 @dataclass(frozen=True, slots=True)
 class Bar:
-    """One list's bar in a chart."""
+    """One list's bar in a chart; `share` gives its length. Lists that have `seats` are shaded like these."""
 
     number: int
     name: str
     value: int
     share: Aid
+    seats: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -48,7 +48,7 @@ def incident_blocks(reading: Reading, contest: str = "") -> Iterator[Block]:
         )
     early = [act for act in (reading.opening, reading.closing) if act.early]
     if early:
-        yield prose("The vote was opened or closed before the sealed time, which a test allows.")
+        yield prose("The vote was opened or closed before the sealed time, which a test election allows.")
     alerts = sum(event.operation == "alert" for event in reading.events)
     if alerts:
         yield Paragraph(

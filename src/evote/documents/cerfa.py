@@ -16,7 +16,7 @@ from evote.documents.minutes import cautions
 from evote.documents.reading import ContestReading, QuestionReading, Reading
 from evote.documents.wording import Wording
 from evote.errors import StateError
-from evote.languages import own_zone, say_in
+from evote.languages import own_zone, say_in, zone_in_words
 from evote.manifest import Option, SeatsRule
 from evote.tables import write_table
 
@@ -37,6 +37,7 @@ def cerfa_csv(reading: Reading) -> bytes:
         )
     rows: list[_Row] = [(reading.election.manifest.event, reading.election.manifest.title)]
     rows += [(say_in("fr", one.stamp), say_in("fr", one.sentence)) for one in cautions(reading)]
+    rows.append(("Fuseau horaire", say_in("fr", zone_in_words(own_zone()))))
     for one, each in found:
         rows += [(), ("Scrutin", each.question.title), ("Collège", one.contest.college)]
         rows += [

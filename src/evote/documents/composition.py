@@ -6,7 +6,8 @@ Spec: DOC-1
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from itertools import cycle
 from typing import Any, Final
 
 from evote.documents.blocks import (
@@ -27,14 +28,16 @@ from evote.documents.blocks import (
     Strong,
     Table,
     TurnoutByDay,
-    Zone,
 )
-from evote.documents.shapes import MOST_SEATS, WIDTH, half_circle
+from evote.documents.shapes import MOST_SEATS, MOST_WEDGES, WIDTH, half_circle, wedges
 from evote.documents.wording import Wording
 from evote.phrases import Joined, Phrase
 
-STYLES: Final = 6
-"""Number of patterns and shades that charts repeat."""
+_ACCENT, _INK, _WHITE = "#0b4a63", "#1a1a1a", "#ffffff"
+_SHADES: Final = ((_ACCENT, _WHITE), ("#91aeb9", _INK), ("#d3dee3", _INK), ("#4b5a64", _WHITE))
+"""The voting site's colours for the lists that have seats, in turn: of the seat, and of the number on it."""
+_NO_SEAT: Final = (_WHITE, _INK)
+_VACANT: Final = ("#ecebe5", _INK)
 Plain = dict[str, Any]
 
 
@@ -44,6 +47,11 @@ def compose(paper: Paper, wording: Wording) -> Plain:
     Spec: DOC-1
     """
     return _Composition(wording).paper(paper)
+
+
+def _shades(numbers: Iterable[int]) -> dict[int, tuple[str, str]]:
+    """Return the colours of the lists that have seats, by their number."""
+    return dict(zip(dict.fromkeys(numbers), cycle(_SHADES), strict=False))
 
 
 class _Composition:
@@ -57,6 +65,7 @@ class _Composition:
             "language": self._wording.language,
             "title": self.write(paper.title),
             "event": paper.event,
+            "colours": {"accent": _ACCENT, "track": "#dbd8cf"},
             "election": paper.election,
             "stamp": self.write(Joined(" – ", (one.stamp for one in paper.cautions))),
             "cautions": [self.write(one.sentence) for one in paper.cautions],
@@ -69,16 +78,21 @@ class _Composition:
         }
 
     def chapter(self, chapter: Chapter) -> Plain:
+        title = self.write(chapter.title)
         return {
             "kind": self.write(chapter.kind),
-            "title": self.write(chapter.title),
-            "subtitle": list(chapter.subtitle),
+            "title": title,
+            "subtitle": [line for line in dict.fromkeys(chapter.subtitle) if line != title],
             "lead": self.blocks(chapter.lead),
             "sections": [self.section(number, one) for number, one in enumerate(chapter.sections, 1)],
         }
 
     def section(self, number: int, section: Section) -> Plain:
-        return {"number": number, "title": self.write(section.title), "blocks": self.blocks(section.blocks)}
+        title, blocks = self.write(section.title), self.blocks(section.blocks)
+        for one in blocks:
+            if one.get("caption") == title:  # only screen readers need it again
+                one["captioned"] = False
+        return {"number": number, "title": title, "blocks": blocks}
 
     def blocks(self, blocks: Sequence[Block]) -> list[Plain]:
         return [self.block(one) for one in blocks]
@@ -90,7 +104,8 @@ class _Composition:
             case TurnoutByDay():
                 return {"type": "panels", "tables": self.days(block)}
             case Paragraph():
-                return {"type": "note" if block.note else "paragraph", "text": self.write(block.text)}
+                kind = "warning" if block.warning else "note" if block.note else "paragraph"
+                return {"type": kind, "text": self.write(block.text)}
             case Items():
                 return {
                     "type": "items",
@@ -115,6 +130,7 @@ class _Composition:
         return {
             "type": "table",
             "caption": self.write(table.caption),
+            "captioned": True,
             "columns": [
                 {"title": self.write(one.title), "number": one.number, "width": one.width}
                 for one in table.columns
@@ -125,7 +141,7 @@ class _Composition:
 
     def days(self, turnout: TurnoutByDay) -> list[Plain]:
         columns = (
-            Column(Phrase("Hours ({zone})", zone=Zone()), width=1),
+            Column(Phrase("Hours"), width=1),
             Column(Phrase("Voters"), number=True),
             Column(Phrase("So far"), number=True),
         )
@@ -146,26 +162,29 @@ class _Composition:
         }
 
     def bars(self, chart: BarChart) -> Plain:
-        longest = max((one.value for one in chart.bars), default=0) or 1
+        shades = _shades(one.number for one in chart.bars if one.seats)
         return {
             "type": "bars",
-            "title": self.write(chart.title),
+            "caption": self.write(chart.title),
+            "captioned": True,
             "bars": [
                 {
                     "number": str(one.number),
                     "name": one.name,
                     "value": self.write(one.value),
                     "share": self.write(one.share),
-                    "length": 1000 * one.value // longest,
-                    "style": (one.number - 1) % STYLES,
+                    "length": min(1000, 1000 * one.value // (one.share.denominator or 1)),
+                    "colours": list(shades.get(one.number, _NO_SEAT)),
                 }
                 for one in chart.bars
             ],
         }
 
     def seats(self, chart: SeatChart) -> Plain:
-        drawn = half_circle(len(chart.seats)) if 0 < len(chart.seats) <= MOST_SEATS else None
-        places = zip(drawn.places, chart.seats, strict=True) if drawn else ()
+        number, shades = len(chart.seats), _shades(filter(None, chart.seats))
+        draw = wedges if number <= MOST_WEDGES else half_circle
+        drawn = draw(number) if 0 < number <= MOST_SEATS else None
+        places = zip(drawn.places, drawn.outlines or [()] * number, chart.seats, strict=True) if drawn else ()
         return {
             "type": "seats",
             "title": self.write(chart.title),
@@ -177,9 +196,10 @@ class _Composition:
                 {
                     "x": x,
                     "y": y,
-                    "number": str(number) if number else "–",
-                    "style": (number - 1) % STYLES if number else -1,
+                    "outline": [list(point) for point in outline],
+                    "number": str(party) if party else "–",
+                    "colours": list(shades.get(party, _VACANT)),
                 }
-                for (x, y), number in places
+                for (x, y), outline, party in places
             ],
         }

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The minutes of one contest: turnout, the result of each question, incidents, key holders and signatures.
+"""The minutes of one contest: turnout, the result of each question, incidents, trustees and signatures.
 
 Spec: DOC-5
 """
@@ -20,6 +20,7 @@ from evote.documents.blocks import (
     Strong,
     Table,
     TurnoutByDay,
+    Zone,
     fingerprint_table,
     prose,
 )
@@ -47,7 +48,7 @@ def contest_chapter(reading: Reading, one: ContestReading) -> Chapter:
     sections += [
         Section(Phrase("Turnout by hour"), tuple(_hours(one))),
         Section(Phrase("Incidents and changes"), tuple(incident_blocks(reading, one.contest.id))),
-        Section(Phrase("Key holders and fingerprints"), tuple(_proof(one))),
+        Section(Phrase("Trustees and fingerprints"), tuple(_proof(one))),
         Section(Phrase("Observations and complaints"), tuple(observations(reading))),
         Section(Phrase("Signatures of the bureau"), tuple(signature_places(reading))),
     ]
@@ -75,17 +76,17 @@ def _results(one: ContestReading) -> Iterator[Section]:
 
 def _what_was_done(one: ContestReading) -> Phrase:
     """Say what the bureau opened, in one paragraph."""
-    hours = {"opened": Moment(one.minutes.opened), "closed": Moment(one.minutes.closed)}
+    hours = {"opened": Moment(one.minutes.opened), "closed": Moment(one.minutes.closed), "zone": Zone()}
     if one.outcome.withheld:
         return Phrase(
-            "The electronic vote was open from {opened} to {closed}. Nothing in this contest was opened. The figures "
-            "below follow from the public record of the election, and anybody can recompute them.",
+            "The electronic vote was open from {opened} to {closed} ({zone}). Nothing in this contest was opened. The "
+            "figures below follow from the public record of the election, and anybody can recompute them.",
             **hours,
         )
     return Phrase(
-        "The electronic vote was open from {opened} to {closed}. After it was closed, the bureau opened the "
-        "sum of the encrypted ballots; no ballot was opened individually. The figures below follow from the "
-        "public record of the election, and anybody can recompute them.",
+        "The electronic vote was open from {opened} to {closed} ({zone}). After it was closed, the bureau "
+        "opened the sum of the encrypted ballots; no ballot was opened individually. The figures below follow from "
+        "the public record of the election, and anybody can recompute them.",
         **hours,
     )
 
@@ -103,7 +104,7 @@ def _figures(reading: Reading, one: ContestReading) -> Iterator[Block]:
     if isinstance(outcome, SeatsRecord) and not outcome.withheld:
         rows += [
             (Phrase("Blank votes"), outcome.blank),
-            (Phrase("Votes cast (blank votes not counted)"), Strong(outcome.votes_cast)),
+            (Phrase("Valid votes"), Strong(outcome.votes_cast)),
         ]
     yield Table(Phrase("Turnout and votes"), _FIGURES, rows)
     if one.outcome.withheld:
@@ -127,17 +128,17 @@ def _reconciliation(one: ContestReading, outcome: SeatsRecord) -> Paragraph:
     figures = {"cast": cast, "blank": blank, "weight": weight}
     if cast + blank != weight:
         return prose(
-            "Votes cast and blank votes do NOT add up to the weight of those who voted: {cast} + {blank}, "
+            "Valid votes and blank votes do NOT add up to the weight of those who voted: {cast} + {blank}, "
             "against {weight}.",
             **figures,
         )
     if weight != one.minutes.voters:
         return prose(
-            "Votes cast and blank votes add up to the weight of those who voted: {cast} + {blank} = {weight}.",
+            "Valid votes and blank votes add up to the weight of those who voted: {cast} + {blank} = {weight}.",
             **figures,
         )
     return prose(
-        "Votes cast and blank votes add up to the attendance marks: {cast} + {blank} = {weight}.", **figures
+        "Valid votes and blank votes add up to the attendance marks: {cast} + {blank} = {weight}.", **figures
     )
 
 
@@ -173,7 +174,7 @@ def _proof(one: ContestReading) -> Iterator[Block]:
     )
     if holders:
         yield Table(
-            Phrase("Members of the bureau whose key shares opened the result"),
+            Phrase("Trustees whose key shares opened the result"),
             (
                 Column(Phrase("Name"), width=2),
                 Column(Phrase("Role"), width=2),

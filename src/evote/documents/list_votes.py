@@ -104,8 +104,8 @@ def _votes(one: QuestionReading) -> Iterator[Block]:
         name = party.name if party.affiliation == party.name else f"{party.name} ({party.affiliation})"
         share = Aid(outcome.votes, total, percent=True)
         rows.append((str(number), name, outcome.votes, Fraction(outcome.votes, total), share))
-        bars.append(Bar(number, party.name, outcome.votes, share))
-    rows.append(("", Phrase("Votes cast"), total, Fraction(total, total), Aid(total, total, percent=True)))
+        bars.append(Bar(number, party.name, outcome.votes, share, seats=bool(outcome.seats)))
+    rows.append(("", Phrase("Valid votes"), total, Fraction(total, total), Aid(total, total, percent=True)))
     columns = (
         Column(Phrase("No.")),
         Column(Phrase("List"), width=1),

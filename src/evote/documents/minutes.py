@@ -58,7 +58,7 @@ def cautions(reading: Reading) -> Iterator[Caution]:
     Spec: DOC-4
     """
     if reading.election.manifest.mode == "TEST":
-        yield Caution(Phrase("TEST"), Phrase("This was a test. Nobody is elected by it."))
+        yield Caution(Phrase("TEST"), Phrase("This is a test election: it binds nobody."))
     if not reading.ended:
         yield Caution(Phrase("DRAFT"), Phrase("The election record is not final yet."))
     if reading.act is None or not reading.act.signatures:
@@ -114,7 +114,7 @@ def _contests(reading: Reading) -> Table:
             Column(Phrase("Voters"), number=True),
             Column(Phrase("Turnout"), number=True),
             Column(Phrase("Blank"), number=True),
-            Column(Phrase("Votes cast"), number=True),
+            Column(Phrase("Valid votes"), number=True),
             Column(Phrase("Seats filled"), number=True),
         ),
         tuple(_contest_row(one) for one in reading.contests),

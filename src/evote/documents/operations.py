@@ -17,6 +17,7 @@ from evote.documents.blocks import (
     Paragraph,
     Section,
     Table,
+    Zone,
     fingerprint_table,
     prose,
 )
@@ -38,7 +39,7 @@ def operations_chapter(reading: Reading) -> Chapter:
         Phrase("Minutes of the operations"),
         manifest.title,
         (manifest.event,),
-        (),
+        (Paragraph(Phrase("All times are in {zone}.", zone=Zone()), note=True),),
         (
             Section(Phrase("Bureau and key"), tuple(_bureau(reading))),
             Section(Phrase("Sealing, opening, closing"), tuple(_course(reading))),
@@ -58,7 +59,7 @@ def _bureau(reading: Reading) -> Iterator[Block]:
         for one in groups
     ]
     yield prose(
-        "The key that opens the ballot box is divided among the members of the bureau. Opening it requires: "
+        "The key that opens the ballot box is divided among the trustees. Opening it requires: "
         "{needs}. Nobody else holds a part of it.",
         needs=joined(needs),
     )
@@ -68,7 +69,7 @@ def _bureau(reading: Reading) -> Iterator[Block]:
         for member in group.members
     )
     yield Table(
-        Phrase("Holders of key shares; a substitute has the share of the delegate they replace"),
+        Phrase("Trustees and their key shares; a substitute has the share of the delegate they replace"),
         (
             Column(Phrase("Name"), width=3),
             Column(Phrase("Role"), width=2),
@@ -158,7 +159,7 @@ def _destroyed(reading: Reading) -> Iterator[Block]:
         _, member = reading.election.manifest.policy.find(one.trustee)
         rows.append((member.name, word(ROLES, member.role), Moment(one.time), word(DESTRUCTIONS, one.method)))
     yield Table(
-        Phrase("Key shares destroyed after the count, as attested by their holders"),
+        Phrase("Key shares destroyed after the count, as attested by their trustees"),
         (
             Column(Phrase("Name"), width=3),
             Column(Phrase("Role"), width=2),

@@ -11,7 +11,10 @@ from importlib.resources import as_file, files
 from typing import Literal
 
 from evote.documents.composition import Plain
+from evote.documents.fonts import missing_packages, printed_texts
 from evote.errors import StateError
+from evote.languages import say_in
+from evote.phrases import Phrase
 
 PIXELS_PER_INCH = 144
 _LAYOUT = "document.typ"
@@ -20,7 +23,7 @@ _LAYOUT = "document.typ"
 def render_pdf(document: Plain) -> bytes:
     """Render the output of `compose` as tagged PDF, treating all text as data and never as markup.
 
-    The result is PDF/UA-1 unless this machine lacks a font for one of its scripts.
+    The result is PDF/UA-1 unless this machine lacks a font for one of its scripts; its first page then says so.
 
     Spec: DOC-3
     """
@@ -35,6 +38,21 @@ def render_png(document: Plain, pixels_per_inch: int = PIXELS_PER_INCH) -> list[
     return _render(document, "png", pixels_per_inch)
 
 
+def _with_font_warning(document: Plain) -> Plain:
+    """Say in the document itself that names are missing from it, since its reader may not be who made it."""
+    packages = missing_packages(printed_texts(document))
+    if not packages:
+        return document
+    warning = Phrase(
+        "Some characters are printed as boxes, because the machine that made this file has no font for them. "
+        "Use the HTML version, or install the Noto fonts (on Debian or Ubuntu: apt install {package}) and make "
+        "this file again.",
+        package=" ".join(packages),
+    )
+    block = {"type": "warning", "text": say_in(document["language"], warning)}
+    return document | {"lead": [block, *document["lead"]]}
+
+
 def _render(
     document: Plain, form: Literal["pdf", "png"], pixels_per_inch: int = PIXELS_PER_INCH
 ) -> list[bytes]:
@@ -45,7 +63,7 @@ def _render(
             "PDF and images need typst, which is not installed; to install it: pip install typst",
             check="DOC-3",
         ) from None
-    inputs = {"data": json.dumps(document)}
+    inputs = {"data": json.dumps(_with_font_warning(document))}
     with as_file(files("evote.documents") / "templates") as folder:
 
         def compiled(standard: Literal["ua-1", "1.7"]) -> bytes | list[bytes]:

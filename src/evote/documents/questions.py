@@ -56,7 +56,7 @@ def _figures(one: QuestionReading) -> Iterator[tuple[Cell, Cell]]:
     rule, outcome = one.question.result, one.outcome
     if one.question.blank:
         yield Phrase("Blank votes"), outcome.blank
-    yield Phrase("Votes cast (blank votes not counted)"), Strong(outcome.votes_cast)
+    yield Phrase("Valid votes"), Strong(outcome.votes_cast)
     if isinstance(rule, SeatsRule | AnswerRule) and rule.quorum.numerator:
         yield Phrase("Registered votes"), one.registered
         yield Phrase("Needed for the quorum"), ceil(rule.quorum.fraction * one.registered)

@@ -39,7 +39,8 @@ def seat_blocks(one: QuestionReading, rule: SeatsRule) -> Iterator[Block]:
     """
     outcome = one.outcome
     yield prose(
-        "{seats} to be filled, {method}. The quotient is votes cast divided by seats: {quotient}. It is never rounded.",
+        "{seats} to be filled, {method}. The quotient is valid votes divided by seats: {quotient}. "
+        "It is never rounded.",
         seats=Phrase("{number} seat", "{number} seats", rule.seats),
         method=METHOD_NAMES[rule.method],
         quotient=Ratio(outcome.votes_cast, rule.seats),

@@ -13,17 +13,37 @@ from typing import Final
 MOST_SEATS: Final = 120
 """Above this many seats, only text and tables are shown."""
 WIDTH: Final = 1000
+MOST_WEDGES: Final = 12
+"""Up to this many seats are drawn as wedges, and more as dots."""
 _GREATEST_RADIUS: Final = 0.13
+_OUTER, _INNER, _LABEL, _SEGMENTS = 490, 285, 62, 48
 _SEATS_A_ROW: Final = 7
 
 
 @dataclass(frozen=True, slots=True)
 class HalfCircle:
-    """Seats in a box of `WIDTH` by `height`: their common radius, and their centres from left to right."""
+    """Seats in a box of `WIDTH` by `height`: their common radius, centres from left to right, and any outlines."""
 
     height: int
     radius: int
     places: tuple[tuple[int, int], ...]
+    outlines: tuple[tuple[tuple[int, int], ...], ...] = ()
+
+
+def wedges(seats: int) -> HalfCircle:
+    """Lay out 1 to `MOST_WEDGES` seats as parts of a ring; the radius is the size of their labels."""
+    centre, steps = WIDTH // 2, _SEGMENTS // seats
+
+    def point(radius: float, place: float) -> tuple[int, int]:
+        angle = pi * place / seats
+        return round(centre - radius * cos(angle)), round(centre - radius * sin(angle))
+
+    def outline(place: int) -> tuple[tuple[int, int], ...]:
+        along = [place + step / steps for step in range(steps + 1)]
+        return (*(point(_OUTER, one) for one in along), *(point(_INNER, one) for one in reversed(along)))
+
+    middles = tuple(point((_OUTER + _INNER) / 2, place + 0.5) for place in range(seats))
+    return HalfCircle(centre + 10, _LABEL, middles, tuple(map(outline, range(seats))))
 
 
 def half_circle(seats: int) -> HalfCircle:

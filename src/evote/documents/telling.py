@@ -57,14 +57,14 @@ def who_wins(question: Question) -> Iterator[Phrase]:
     if isinstance(rule, MostVotesRule):
         yield Phrase("Those with the most votes are elected.")
     if isinstance(rule, SeatsRule) and rule.quorum.numerator:
-        yield Phrase("Votes cast must reach {part} of the registered votes.", part=_written(rule.quorum))
+        yield Phrase("Valid votes must reach {part} of the registered votes.", part=_written(rule.quorum))
     if isinstance(rule, AnswerRule) and rule.quorum.numerator:
         yield Phrase(
             "Turnout, including blank votes, must reach {part} of the registered votes.",
             part=_written(rule.quorum),
         )
     if isinstance(rule, MostVotesRule | AnswerRule) and rule.majority.numerator:
-        base = Phrase("the votes cast") if rule.of == "valid" else Phrase("the registered votes")
+        base = Phrase("the valid votes") if rule.of == "valid" else Phrase("the registered votes")
         if rule.majority.fraction == HALF.fraction:
             yield Phrase("The majority required is more than half of {base}.", base=base)
         else:
@@ -72,7 +72,7 @@ def who_wins(question: Question) -> Iterator[Phrase]:
                 "The majority required is at least {part} of {base}.", part=_written(rule.majority), base=base
             )
     if not isinstance(rule, SeatsRule | MostVotesRule | AnswerRule) and rule.grades:
-        yield Phrase("The result is the median: the best grade that more than half of the votes cast reach.")
+        yield Phrase("The result is the median: the best grade that more than half of the valid votes reach.")
 
 
 def describe_question(question: Question) -> Iterator[Phrase]:
@@ -121,9 +121,9 @@ def in_sentences(sentences: Iterable[Phrase]) -> Phrase:
 def tell_outcome(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
     """Yield an opened question's votes and verdict, in lines to read aloud."""
     if question.blank:
-        yield Phrase("Votes cast: {cast}. Blank: {blank}.", cast=outcome.votes_cast, blank=outcome.blank)
+        yield Phrase("Valid votes: {cast}. Blank: {blank}.", cast=outcome.votes_cast, blank=outcome.blank)
     else:
-        yield Phrase("Votes cast: {cast}.", cast=outcome.votes_cast)
+        yield Phrase("Valid votes: {cast}.", cast=outcome.votes_cast)
     for index, (one, number) in enumerate(zip(question.options, outcome.votes, strict=True)):
         parts = [Phrase("{number} vote", "{number} votes", number)]
         if outcome.struck:

@@ -3,13 +3,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 
 from evote.board.record_folder import ElectionFolder
-from evote.disk import is_file, printable
+from evote.disk import exists, is_file, printable
 from evote.documents.cerfa import cerfa_csv
 from evote.documents.composition import Plain, compose
+from evote.documents.fonts import missing_fonts, printed_texts
 from evote.documents.html import render_html
 from evote.documents.minutes import minutes_paper
 from evote.documents.pdf import render_pdf, render_png
@@ -79,8 +81,25 @@ def write_minutes(
     if form not in ("html", "pdf"):
         raise ParameterError("The file name must end in .html or .pdf.")
     reading = read_verified(folder, workers, progress)
-    write_durably(file, render_minutes(reading, form, language))
-    return reading.report
+    data, report = render_minutes(reading, form, language), reading.report
+    if would_replace(report, [file]):
+        file = as_unverified(file)
+        report.note("The earlier minutes are kept; these are in {path}.", path=printable(file))
+    write_durably(file, data)
+    if form == "pdf":
+        for doubt in missing_fonts(printed_texts(reading.election.manifest)):
+            report.note("{doubt}.", doubt=doubt)
+    return report
+
+
+def would_replace(report: Report, files: Iterable[Path]) -> bool:
+    """Tell whether documents of a record that did not verify would replace earlier ones, which may be good (DOC-4)."""
+    return not report.verified and any(map(exists, files))
+
+
+def as_unverified(file: Path) -> Path:
+    """Return the name under which a document that is not verified is written beside an earlier one."""
+    return file.with_stem(f"{file.stem}.unverified")
 
 
 def render_minutes(reading: Reading, form: str, language: Language | None) -> bytes:

@@ -11,7 +11,7 @@ from datetime import datetime
 from typing import Final
 from zoneinfo import ZoneInfo
 
-from evote.documents.blocks import Aid, Fingerprint, Fraction, Hours, Moment, Ratio, Strong, Zone
+from evote.documents.blocks import Aid, Fingerprint, Fraction, Hours, Lines, Moment, Ratio, Strong, Zone
 from evote.languages import MONTHS, Language, say_in, zone_in_words
 from evote.phrases import Phrase
 
@@ -57,6 +57,8 @@ class Wording:
                 return say_in(self.language, self._filled(value))
             case Strong():
                 return self.write(value.value)
+            case Lines():
+                return "\n".join(map(self.write, value.lines))
             case int():
                 return f"{value:,}".replace(",", self._habits.group)
             case Ratio() if value.denominator == 0:
@@ -118,7 +120,9 @@ class Wording:
 
     def _moment(self, seconds: int) -> str:
         local = self.local(seconds)
-        hour = f"{self._hour(local.hour, local.minute)}\u00a0{local.tzname()}"
+        hour = self._hour(local.hour, local.minute)
+        if local.replace(fold=0).utcoffset() != local.replace(fold=1).utcoffset():  # the hour comes twice
+            hour = f"{hour}\u00a0{local.tzname()}"
         return self.write(
             Phrase("{day} {year} at {hour}", day=self.day(seconds), year=str(local.year), hour=hour)
         )

@@ -16,7 +16,7 @@ ROLES: Final = {
     "secretary": Phrase("Secretary"),
     "delegate": Phrase("List delegate"),
     "substitute": Phrase("Substitute delegate"),
-    "trustee": Phrase("Key holder"),
+    "trustee": Phrase("Trustee"),
     "technician": Phrase("Technician"),
 }
 MACHINES: Final = {

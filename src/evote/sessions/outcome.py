@@ -136,8 +136,8 @@ class Counted:
         return GuidedStep(
             title=Phrase("The minutes are signed"),
             does=Phrase(
-                "The minutes of every contest hold the figures, the seats with every average, incidents, and who held "
-                "a share. The bureau enters its observations and the complaints that it received, and signs."
+                "The minutes of every contest hold the figures, the seats with every average, incidents, and the "
+                "trustees. The bureau enters its observations and the complaints that it received, and signs."
             ),
             missing=missing or "",
             done=ended or (waits and not missing),
@@ -191,8 +191,8 @@ class Counted:
         return GuidedStep(
             title=Phrase("The key shares are destroyed"),
             does=Phrase(
-                "The result can be verified without the key. Each holder destroys their share in front of the bureau "
-                "and signs a statement for the record. Any share not destroyed is kept under seal by its holder."
+                "The result can be verified without the key. Each trustee destroys their share in front of the bureau "
+                "and signs a statement for the record. Any share not destroyed is kept under seal by its trustee."
             ),
             done=ended or self.destroyed,
             perform=destroy,

@@ -43,7 +43,7 @@ def say_result(contest: AnyContest, seats: AnyOutcome) -> None:
                 tell("  {line}", line=question.title)
             tell_each(tell_outcome(question, outcome))
         return
-    tell("  Votes cast: {cast}. Blank: {blank}.", cast=seats.votes_cast, blank=seats.blank)
+    tell("  Valid votes: {cast}. Blank: {blank}.", cast=seats.votes_cast, blank=seats.blank)
     for party, one in zip(contest.questions[0].options, seats.lists, strict=True):
         tell(
             "  {list}: {votes}, {seats}",

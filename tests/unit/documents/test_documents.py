@@ -7,10 +7,12 @@ import io
 import re
 import sys
 from dataclasses import replace
+from functools import partial
 from html.parser import HTMLParser
 
 import pypdfium2
 import pytest
+import typst
 from PIL import Image
 
 from evote.documents.composition import compose
@@ -51,7 +53,12 @@ def texts(value) -> list[str]:
     if isinstance(value, str):
         return [value]
     if isinstance(value, dict):
-        return [text for key, one in value.items() if key not in ("type", "language") for text in texts(one)]
+        return [
+            text
+            for key, one in value.items()
+            if key not in ("type", "language", "colours")
+            for text in texts(one)
+        ]
     return [text for one in value for text in texts(one)] if isinstance(value, list) else []
 
 
@@ -182,6 +189,40 @@ def renamed(reading: Reading, name: str) -> Reading:
     return replace(reading, election=election, contests=contests, events=events)
 
 
+def test_pdf_without_a_font_for_a_name_says_which_package_to_install(reading, monkeypatch) -> None:
+    monkeypatch.setattr(typst, "compile", partial(typst.compile, ignore_system_fonts=True))
+    document = plain(reading, "en") | {"chapters": []}
+    assert "fontsnoto" not in words_of(render_pdf(document))[0]
+    assert "aptinstallfontsnotocjk)" in words_of(render_pdf(document | {"election": "王芳"}))[0]
+
+
+def test_bars_show_shares_of_the_valid_votes_in_the_colours_of_the_site(reading) -> None:
+    html = render_html(plain(reading, contests=["ph"], operations=False)).decode()
+    bars = re.findall(r'<rect width="(\d+)" height="24" fill="([^"]+)"/></svg>', html)
+    assert bars == [(str(1000 * votes // 7289), "#0b4a63") for votes in gazette.COUNTS["ph"][1:]]
+    seats = re.findall(r'<polygon points="[^"]+" fill="([^"]+)"', html)
+    assert seats == ["#0b4a63"] * 3 + ["#91aeb9"] * 2
+
+
+def test_no_title_is_printed_twice(reading) -> None:
+    first = reading.contests[0]
+    title = first.contest.title
+    alike = replace(first, minutes=first.minutes.replace(body=title, college=title))
+    document = plain(replace(reading, contests=(alike,)), "en")
+    assert document["chapters"][0]["subtitle"] == []
+    html = render_html(document | {"event": document["election"]}).decode()
+    assert html.partition("<main>")[2].partition("</header>")[0].count(document["election"]) == 1
+    for heading in ("Turnout and votes", "Log of operations"):
+        assert f"{heading}</h3>" in html
+        assert f"<caption>{heading}" not in html
+
+
+def test_minutes_have_one_term_for_each_thing(reading) -> None:
+    said = " | ".join(texts(plain(reading, "en")))
+    assert not re.findall(r"(?i)votes cast|holder|was a test|CES?T\b", said)
+    assert "Paris time" in said
+
+
 def test_a_page_is_a_picture(reading) -> None:
     pages = render_png(plain(reading, contests=["ph"], operations=False), 50)
     sizes = {Image.open(io.BytesIO(page)).size for page in pages}
@@ -223,7 +264,7 @@ def test_parts_of_a_document(reading) -> None:
 def test_html_is_fit_for_screen_readers(reading) -> None:
     html = render_html(plain(reading)).decode()
     assert '<html lang="fr">' in html
-    assert html.count("<caption>") == html.count("<table>") > 20
+    assert html.count("<caption") == html.count("<table>") > 20
     assert html.count('scope="col"') > html.count("<table>")
     assert html.count("<th scope=row") > html.count("<table>")
     assert html.count('role="img" aria-label=') == 3
@@ -253,7 +294,9 @@ def test_minutes_tell_voters_from_votes(reading) -> None:
     first = reading.contests[0]
     one = replace(first, minutes=first.minutes.replace(voters=first.minutes.voters - 1))
     (_, sentence) = contest_chapter(reading, one).sections[0].blocks
-    assert str(sentence.text).startswith("Votes cast and blank votes add up to the weight of those who voted")
+    assert str(sentence.text).startswith(
+        "Valid votes and blank votes add up to the weight of those who voted"
+    )
 
 
 def test_without_typst_there_is_a_sentence(reading, monkeypatch) -> None:

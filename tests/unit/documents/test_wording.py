@@ -55,10 +55,10 @@ def test_values(value, english, french) -> None:
 
 
 def test_hours_are_those_of_the_zone() -> None:
-    assert ENGLISH.write(Moment(NINE)) == "11 June 2024 at 9:00\u00a0CEST"
-    assert ENGLISH.write(Moment(NINE + 61)) == "11 June 2024 at 9:01\u00a0CEST"
-    assert Wording("en", zone_of("UTC")).write(Moment(NINE)) == "11 June 2024 at 7:00\u00a0UTC"
-    assert ENGLISH.write(Moment(NINE - 10 * 24 * HOUR)) == "1 June 2024 at 9:00\u00a0CEST"
+    assert ENGLISH.write(Moment(NINE)) == "11 June 2024 at 9:00"
+    assert ENGLISH.write(Moment(NINE + 61)) == "11 June 2024 at 9:01"
+    assert Wording("en", zone_of("UTC")).write(Moment(NINE)) == "11 June 2024 at 7:00"
+    assert ENGLISH.write(Moment(NINE - 10 * 24 * HOUR)) == "1 June 2024 at 9:00"
 
 
 @pytest.mark.parametrize(
@@ -78,7 +78,7 @@ def test_hours_over_midnight_say_so(start, end, text) -> None:
 def test_numbers_within_phrases_are_written_for_the_reader() -> None:
     inner = Phrase("{number} seat", "{number} seats", 1200)
     text = Phrase("{seats} of {name} at {when}", seats=inner, name="A{b}", when=Moment(NINE))
-    assert ENGLISH.write(text) == "1,200 seats of A{b} at 11 June 2024 at 9:00\u00a0CEST"
+    assert ENGLISH.write(text) == "1,200 seats of A{b} at 11 June 2024 at 9:00"
 
 
 @given(st.integers(0, 10**9), st.integers(1, 10**9), st.booleans())
@@ -121,4 +121,10 @@ def test_the_hour_that_comes_twice_is_told_apart() -> None:
         ["CEST", "CET"],
         ["CET", "CET"],
         [],
+    ]
+    assert [ENGLISH.write(Moment(two + one * HOUR)).partition(" at ")[2] for one in (-1, 0, 1, 2)] == [
+        "1:00",
+        "2:00\u00a0CEST",
+        "2:00\u00a0CET",
+        "3:00",
     ]

@@ -166,7 +166,7 @@ def test_the_terminal_tells_the_hours_of_the_minutes_on_a_machine_in_any_zone(mo
             monkeypatch.setenv("TZ", machine)
             time.tzset()
             assert moment(closes) == "18 June 2024 17:00 CEST"
-            assert Wording("en", own_zone()).write(Moment(closes)) == "18 June 2024 at 17:00\u00a0CEST"
+            assert Wording("en", own_zone()).write(Moment(closes)) == "18 June 2024 at 17:00"
     finally:
         monkeypatch.undo()
         time.tzset()

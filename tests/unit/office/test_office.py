@@ -143,6 +143,10 @@ def test_minutes_say_whether_the_record_verifies(tmp_path: Path) -> None:
     assert office.write_minutes(tmp_path / "right.html", language="en").verified
     (world.record.path / layout.README).write_text("changed")
     assert not office.write_minutes(tmp_path / "wrong.html", language="en").verified
+    kept = office.write_minutes(tmp_path / "right.html", language="en")
+    assert "NOT VERIFIED" not in (tmp_path / "right.html").read_text()
+    assert "NOT VERIFIED" in (tmp_path / "right.unverified.html").read_text()
+    assert "right.unverified.html" in kept.notes[-1]
     right, wrong = ((tmp_path / f"{name}.html").read_text() for name in ("right", "wrong"))
     assert "List a" in right
     assert ("NOT VERIFIED" in right, "NOT VERIFIED" in wrong) == (False, True)

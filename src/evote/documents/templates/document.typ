@@ -7,19 +7,7 @@
 #let fine = 0.3pt + luma(80%)
 #let rule = 0.8pt + black
 #let warn = rgb("#8a1212")
-#let shades = ("#1f4e79", "#8a3b12", "#2f6b3c", "#6b2d73", "#4f4f4f", "#0b6e75").map(rgb)
-#let strokes = (
-  (),
-  (((0pt, 5pt), (5pt, 0pt)),),
-  (((0pt, 2.5pt), (5pt, 2.5pt)),),
-  (((2.5pt, 0pt), (2.5pt, 5pt)),),
-  (((0pt, 0pt), (5pt, 5pt)),),
-  (((2.5pt, 0pt), (2.5pt, 5pt)), ((0pt, 2.5pt), (5pt, 2.5pt))),
-)
-#let fill-of(style) = tiling(size: (5pt, 5pt), {
-  place(rect(width: 5pt, height: 5pt, fill: shades.at(style)))
-  for (start, end) in strokes.at(style) { place(line(start: start, end: end, stroke: 0.8pt + white)) }
-})
+#let accent = rgb(data.colours.accent)
 
 // Words of data may be longer than a line: they break anywhere.
 #let breaking(body) = {
@@ -113,7 +101,7 @@
   set par(justify: false, leading: 0.5em)
   let last = one.rows.len()
   block(breakable: not is-short(one), width: 100%, above: 1em, below: 1.4em, {
-  block(below: 0.5em, sticky: true, text(style: "italic", fill: soft, one.caption))
+  if one.captioned { block(below: 0.5em, sticky: true, text(style: "italic", fill: soft, one.caption)) }
   table(
     columns: one.columns.map(width-of),
     align: (x, _) => if one.columns.at(x).number { right } else { left },
@@ -137,24 +125,25 @@
   })
 }
 
-#let badge(number, style) = box(
-  baseline: 22%, width: 1.5em, height: 1.5em, radius: 0.75em, stroke: 0.6pt,
-  align(center + horizon, text(size: 0.85em, number)),
+#let badge(number, (ground, ink)) = box(
+  baseline: 22%, width: 1.5em, height: 1.5em, radius: 0.75em, stroke: 0.8pt + accent, fill: rgb(ground),
+  align(center + horizon, text(size: 0.85em, weight: "bold", fill: rgb(ink), number)),
 )
 
 #let bar-chart(one) = block(breakable: one.bars.len() > 12 or one.bars.any(bar => bar.name.len() >= longest-whole), width: 100%, above: 1em, below: 1.2em, {
   set text(size: 9.5pt, number-width: "tabular", number-type: "lining", hyphenate: false)
   set par(justify: false, leading: 0.45em)
-  block(below: 0.7em, sticky: true, text(style: "italic", fill: soft, one.title))
+  if one.captioned { block(below: 0.7em, sticky: true, text(style: "italic", fill: soft, one.caption)) }
   grid(
     columns: (auto, 5.2cm, 1fr, auto),
     column-gutter: 2.5mm,
     row-gutter: 2.2mm,
     align: (x, _) => horizon + if x == 3 { right } else { left },
     ..one.bars.map(bar => (
-      badge(bar.number, bar.style),
+      badge(bar.number, bar.colours),
       bar.name,
-      pdf.artifact(rect(width: bar.length / 1000 * 100%, height: 4.2mm, fill: fill-of(bar.style))),
+      pdf.artifact(rect(width: 100%, height: 2.8mm, inset: 0pt, fill: rgb(data.colours.track),
+        rect(width: bar.length / 1000 * 100%, height: 100%, fill: accent))),
       bar.value + " (" + bar.share + ")",
     )).flatten(),
   )
@@ -164,16 +153,18 @@
   set par(justify: false)
   block(below: 0.7em, text(size: 9.5pt, style: "italic", fill: soft, one.title))
   if one.places.len() > 0 {
-    let wide = if one.places.len() <= 12 { 6.4cm } else { 11cm }
+    let wide = if one.places.len() <= 12 { 5.6cm } else { 11cm }
     let unit = wide / one.width
     let r = one.radius * unit
     align(center, figure(alt: one.summary, box(width: wide, height: one.height * unit, {
       for seat in one.places {
+        let (ground, ink) = seat.colours.map(rgb)
+        if seat.outline.len() > 0 {
+          place(polygon(fill: ground, stroke: 12 * unit + white, ..seat.outline.map(((x, y)) => (x * unit, y * unit))))
+        }
         place(dx: seat.x * unit - r, dy: seat.y * unit - r, circle(
-          radius: r, inset: 0pt,
-          fill: if seat.style < 0 { white } else { shades.at(seat.style) },
-          stroke: if seat.style < 0 { (paint: soft, thickness: 0.7pt, dash: "dashed") } else { none },
-          align(center + horizon, text(size: r * 0.95, fill: if seat.style < 0 { black } else { white }, seat.number)),
+          radius: r, inset: 0pt, stroke: none, fill: if seat.outline.len() == 0 { ground },
+          align(center + horizon, text(size: r * 0.95, weight: "bold", fill: ink, seat.number)),
         ))
       }
     })))
@@ -222,6 +213,7 @@
   }
   else if one.type == "paragraph" { block(width: 100%, below: 1.1em, sticky: one.leads, par(one.text)) }
   else if one.type == "note" { block(width: 100%, sticky: true, text(size: 9.5pt, fill: soft, one.text)) }
+  else if one.type == "warning" { block(width: 100%, stroke: 1pt + warn, inset: 3mm, above: 1.2em, below: 1.2em, text(fill: warn, par(justify: false, one.text))) }
   else if one.type == "bars" { bar-chart(one) }
   else if one.type == "seats" { seat-chart(one) }
   else if one.type == "space" {
@@ -240,7 +232,7 @@
 
 #show heading: breaking
 #show title: breaking
-#small-caps-line(data.event)
+#if data.event != data.election { small-caps-line(data.event) }
 #align(center, block(below: 0.7em, title(text(size: 21pt, hyphenate: false, data.title))))
 #align(center, breaking(data.election))
 #v(0.3em)
