@@ -38,7 +38,14 @@ from evote.verify.report import Stage
 
 _KINDS: Final = {"BOX-15": AlertKind.CASTS_UNSETTLED, "BOX-4": AlertKind.BALLOT_ALTERED}
 _LOOKS: Final = 3
-_STAGES: Final[dict[Phase, Stage]] = {Phase.SEALED: "sealed", Phase.OPEN: "open", Phase.GRACE: "open"}
+_STAGES: Final[dict[Phase, Stage]] = {
+    Phase.SEALED: "sealed",
+    Phase.OPEN: "open",
+    Phase.GRACE: "open",
+    Phase.CLOSING: "open",
+    Phase.CLOSED: "closed",
+    Phase.TALLIED: "end",
+}
 
 
 def check_integrity(premises: Premises, *, actor: str, reason: str) -> IntegrityReport:
@@ -243,7 +250,7 @@ def _look_at_record(premises: Premises) -> Iterator[Alert]:
         )
     with suppress(*REFUSALS):  # a malformed act is reported below
         _verify_no_act_is_half_done(premises)
-    report = audit_record(premises.record.path, until=_STAGES.get(premises.phase, "closed"))
+    report = audit_record(premises.record.path, until=_STAGES[premises.phase])
     for finding in report.failures:
         yield make_alert(
             AlertKind.RECORD_WRONG,
