@@ -510,6 +510,18 @@ def sharing(item: Object, about: str) -> dict[int, int]:
     return found
 
 
+def can_weigh(voters: int, weight: int) -> bool:
+    """MAN-12, ACT-3: whether so many voters, each of weight 1 or more, can have this weight together."""
+    return weight >= voters if voters > 0 else voters == weight == 0
+
+
+def on_roll(roll: Object, voters: int, weight: int, each: dict[int, int]) -> bool:
+    """ACT-3, ACT-4: whether these can be some of a roll's voters. `each` has their number for each weight."""
+    sealed = sharing(roll, f"MAN-12 {roll.unit}")
+    return (can_weigh(voters, weight) and can_weigh(roll.voters - voters, roll.weight - weight)
+            and ("weights" not in roll or all(number <= sealed.get(x, 0) for x, number in each.items())))
+
+
 def merge(c: Object, ballots: dict[str, Counter], minimum: int, version: int) -> list[list[Object]]:
     """SUM-2, WGT-6: the groups of units that are opened together; none if the contest is withheld.
 
@@ -767,7 +779,7 @@ class Verifier:
         times = [hours.opens, *m.publication.times, hours.closes]
         check(all(a < b for a, b in pairwise(times)), "MAN-3 publication")
         check([roll.unit for roll in m.roll] == [*self.units], "MAN-12 roll")
-        check(all(roll.weight >= roll.voters for roll in m.roll), "MAN-12 roll")
+        check(all(can_weigh(roll.voters, roll.weight) for roll in m.roll), "MAN-12 roll")
         reserved = "drill-contribution|drill-shares|checked|destroyed|sign-.*"
         for unit, roll in zip(units, m.roll):
             check(unit.contest in self.contests and not re.fullmatch(reserved, unit.id), f"MAN-4 {unit.id}")
@@ -1201,20 +1213,19 @@ class Verifier:
     def closing(self) -> None:
         """7. What was closed is what the log has, and the turnout fits it."""
         if "close" not in self.place:
+            for roll, box in zip(self.manifest.roll, self.boxes.values()):
+                check(on_roll(roll, box.ballots, box.weight, box.sharing), f"ACT-4 {roll.unit} (more than the roll)")
             return
         close, size, at = self.close, self.place.get("ballot", -1) + 1, "checkpoints/close"
         same(close.ballots, {"size": size, "root": merkle(self.leaves[:size])}, "ACT-10 close.json")
         check([mark.unit for mark in close.marks] == [*self.units], "ACT-3 marks")
         check(close.version == self.manifest.version, "ACT-3 close.json (version)")
         for mark, roll, box in zip(close.marks, self.manifest.roll, self.boxes.values()):
-            check(mark.voters <= roll.voters and mark.weight <= roll.weight, f"ACT-3 marks of {mark.unit}")
+            marked = sharing(mark, f"ACT-3 marks of {mark.unit}")
+            check(on_roll(roll, mark.voters, mark.weight, marked), f"ACT-3 marks of {mark.unit}")
             marks, ballots = (mark.voters, mark.weight), (box.ballots, box.weight)
             check(marks == ballots, f"ACT-4 {mark.unit} (number, weight: marks {marks}, ballots {ballots})")
-            marked, sealed = sharing(mark, f"ACT-3 marks of {mark.unit}"), self.units[mark.unit].sharing
-            if close.version == 2:
-                within = all(voters <= sealed.get(weight, 0) for weight, voters in marked.items())
-                check(within, f"ACT-3 marks of {mark.unit}")
-                check(marked == box.sharing, f"WGT-3 {mark.unit}")
+            check(close.version == 1 or marked == box.sharing, f"WGT-3 {mark.unit}")
         check([turnout.contest for turnout in close.turnout] == [*self.contests], "ACT-9 turnout")
         for c, cells in zip(self.manifest.contests, [turnout.cells for turnout in close.turnout]):
             c.cells, c.marks = cells, [mark for mark in close.marks if self.units[mark.unit] in c.units]
@@ -1325,6 +1336,10 @@ class Verifier:
                 check(q.least * weight <= marks <= q.most * weight
                       and all(found[q.id, x.id, i] <= found[q.id, x.id]
                               for x in q.options for i in range(len(x.candidates))), f"OPN-4 {group} ({q.name})")
+                names = {x.id: len(x.candidates) for x in q.options}
+                stray = sum(n for x, n in found.items() if x[0] == q.id and x[2:] and x[2] >= names.get(x[1], 0))
+                told = f"{q.name}: ballots struck out names that do not exist ({stray} in all), perhaps as a signature"
+                self.notes += [told] * (stray > 0)  # QST-9
             counts[c.id] += found + Counter(weight=weight)  # RES-4
         check({*self.below("results/")} == {f"results/{name}.json" for name in self.totals}, "RES-1 results")
         self.counts = counts
@@ -1430,9 +1445,13 @@ def main() -> int:
     if not re.fullmatch("([0-9a-fA-F]{64})?", election):
         parser.error("an election id has 64 hexadecimal digits")
     try:
-        record.online or os.scandir(record.root).close()
-    except (FileNotFoundError, NotADirectoryError) as error:
-        parser.error(f"RECORD must be a folder, or the http(s) address of one: {error}")
+        found = record.online or {"seal.json", "manifest.json", "keys.json", "checkpoint"} & {*os.listdir(record.root)}
+    except (FileNotFoundError, NotADirectoryError):
+        found = None
+    if not found:  # a mistyped path says nothing of any record
+        mistake = f"{options.record} is no record: give the folder that holds seal.json, or its http(s) address"
+        print(json.dumps({"verified": None, "error": mistake})) if options.json else None
+        parser.error(mistake)
     sys.stdout.reconfigure(errors="backslashreplace")
 
     def tell(line: str) -> None:

@@ -65,6 +65,16 @@ def test_it_uses_the_standard_library_alone() -> None:
     }
 
 
+@pytest.mark.parametrize("path", ["missing", "notes.txt", "."])
+def test_a_path_that_is_no_record_gets_no_verdict(second, tmp_path, monkeypatch, capsys, path: str) -> None:
+    (tmp_path / "notes.txt").touch()
+    monkeypatch.setattr(sys, "argv", ["verify_record.py", str(tmp_path / path), "--json"])
+    with pytest.raises(SystemExit) as left:
+        second.main()
+    assert left.value.code == 2
+    assert json.loads(capsys.readouterr().out)["verified"] is None
+
+
 @pytest.mark.parametrize(
     "step", [pytest.param(17, marks=pytest.mark.e2e), pytest.param(1, marks=pytest.mark.exhaustive)]
 )

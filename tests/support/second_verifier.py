@@ -58,6 +58,14 @@ class Judge(SECOND.Verifier):
         return ""
 
 
+def second_report(record: Path, until: str = "end") -> Any:
+    """Return the second verifier after it has verified a folder: see its `findings` and `notes`."""
+    verifier = SECOND.Verifier(SECOND.Record(str(record)), until, b"")
+    verifier.verify()
+    assert verifier.unchecked == ""
+    return verifier
+
+
 def of_files(seal: Any, manifest: Any, keys: Any, **files: Any) -> Judge:
     """Return the judge of an election, with its manifest and keys checked. `refusal` then judges single ballots."""
     judge = Judge(seal=seal, manifest=manifest, keys=keys, **files)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Notes in a report: things the reader should know that are not failures.
 
-Spec: REC-6, LOT-8
+Spec: REC-6, LOT-8, QST-9
 """
 
 from __future__ import annotations
@@ -14,8 +14,10 @@ from evote.manifest import Manifest
 from evote.manifest.company import FEW, name_few
 from evote.params import LEGACY_PARAMETERS
 from evote.phrases import Phrase, utc
+from evote.record import layout
 from evote.record.incidents import Incident, incidents
 from evote.record.keys import CircleRecord
+from evote.record.tally import Result
 from evote.verify.lots import tell_drawings
 from evote.verify.report import Report
 from evote.verify.state import AuditState
@@ -58,6 +60,8 @@ def add_notes(report: Report, state: AuditState) -> None:
     _note_clocks(report, state)
     if state.point is not None:
         _note_small_contests(report, state)
+    if report.stage == "end" and not report.failures:
+        _note_stray_strike_outs(report, state)
     _note_company(report, manifest)
     for drawings in (manifest.drawings, state.ties):
         report.remarks += tell_drawings(drawings)
@@ -91,6 +95,28 @@ def _note_company(report: Report, manifest: Manifest) -> None:
             "Some or all voters have a weight above 1, and the seal does not say how many have which "
             "weight: whoever ran the service could tell votes apart by assigning unique weights."
         )
+
+
+def _note_stray_strike_outs(report: Report, state: AuditState) -> None:
+    """Note counters that count nothing and are not zero; the results must be verified.
+
+    Spec: QST-9
+    """
+    election = state.election
+    for contest in election.manifest.contests:
+        stray = 0
+        for unit in election.manifest.units_of(contest.id):
+            for name, planned in election.plan(contest.id).sums_of(unit.id).items():
+                if () in planned.labels and state.folder.has(path := layout.result_path(name)):
+                    counters = zip(planned.labels, state.folder.read(path, Result).counts, strict=True)
+                    stray += sum(count for label, count in counters if not label)
+        if stray:
+            report.note(
+                "{contest}: ballots struck out names that do not exist ({number} in all). This changes no "
+                "result, but only a modified client does it, and it can prove to somebody how one voted.",
+                contest=contest.id,
+                number=stray,
+            )
 
 
 def _note_clocks(report: Report, state: AuditState) -> None:

@@ -76,11 +76,11 @@ def test_a_seal_that_breaks_its_own_rules_stops_the_audit(world) -> None:
         ((1, 2), {"ACT-4"}),  # a voter less, of the same weight together
         ((2, 3), {"ACT-4"}),
         ((4, 2), {"ACT-3"}),  # more than the roll has voters
-        ((2, 4), {"ACT-3"}),  # more than the roll weighs
+        ((2, 5), {"ACT-3"}),  # more than the roll weighs
     ],
 )
 def test_marks_are_counted_and_weighed(tmp_path, marks, expected) -> None:
-    world = World(tmp_path / "world", sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
+    world = World(tmp_path / "world", sealed_manifest(draft((contest("one"),)), {"one-all": (3, 4)}))
     world.open()
     world.publish([world.encrypt("one-all", choice) for choice in "ab"])
     world.close({"one-all": marks})
