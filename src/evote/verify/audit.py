@@ -59,6 +59,7 @@ from evote.verify.published import (
 from evote.verify.report import STAGES, Report, Stage, Step, raise_first, silent
 from evote.verify.state import AuditState, Means
 from evote.verify.sums import ClosingPoint, expected_sums
+from evote.verify.totals import verify_ballots_so_far
 from evote.verify.work.ballots import empty_tallies
 from evote.verify.work.certificate import Certificate
 
@@ -325,6 +326,9 @@ def _audit_acts(report: Report, state: AuditState) -> None:
                 )
             audit_closing_checkpoint(state.folder, state.election, state.point, report, step)
             report.stage = "closed"
+        elif state.ballots is not None:
+            with step.finding("ballots"):
+                verify_ballots_so_far(state.election.manifest, state.tallies)
         acts = {layout.SEAL: state.election.seal, layout.OPEN: state.opening, layout.CLOSE: state.closing}
         audit_bureau(state.election, acts, step)
 
