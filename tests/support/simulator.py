@@ -458,7 +458,7 @@ class World:
             signatures=(),
             register_signature=b"",
             ballots=self.record.log(self.election).ballots_head(),
-            version=manifest.version,
+            version=manifest.closing_version,
             marks=(
                 found := tuple(committed(UnitMarks, unit.id, marks[unit.id], b"a" * 32) for unit in units)
             ),

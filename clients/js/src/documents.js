@@ -56,24 +56,24 @@ export class Kind {
    * @param {string} type
    * @param {Record<string, Shape>} fields Without `type` and `version`.
    * @param {number} limit In bytes.
-   * @param {Record<string, Shape>} [second] The fields of version 2, if there is one.
+   * @param {Record<number, Record<string, Shape>>} [later] The fields of each later version.
    */
-  constructor(type, fields, limit = 1 << 20, second) {
+  constructor(type, fields, limit = 1 << 20, later = {}) {
     this.type = type;
     this.limit = limit;
-    const first = object({ type: oneOf(type), version: integer(1, 1), ...fields });
-    this.shape = second ? either(first, object({ type: oneOf(type), version: integer(2, 2), ...second })) : first;
+    const versions = Object.entries({ 1: fields, ...later });
+    this.shape = either(...versions.map(([one, own]) => object({ type: oneOf(type), version: integer(+one, +one), ...own })));
   }
 }
 
-/** @param {Record<string, Shape>} fields @returns {Shape} */
-export const object = (fields) => (value) =>
+/** @param {Record<string, Shape>} fields @param {Record<string, Shape>} [optional] @returns {Shape} */
+export const object = (fields, optional = {}) => (value) =>
   typeof value === "object" &&
   value !== null &&
   !Array.isArray(value) &&
-  Object.keys(value).length === Object.keys(fields).length &&
-  Object.entries(fields).every(
-    ([name, shape]) => Object.hasOwn(value, name) && shape(/** @type {Record<string, unknown>} */ (value)[name]),
+  Object.keys(fields).every((name) => Object.hasOwn(value, name)) &&
+  Object.entries(value).every(([name, item]) =>
+    Object.hasOwn(fields, name) ? fields[name](item) : Object.hasOwn(optional, name) && optional[name](item),
   );
 
 /** @param {Shape} shape @param {number} least @param {number} most @returns {Shape} */

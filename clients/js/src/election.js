@@ -133,6 +133,7 @@ export class Election {
   counting(contestId) {
     const contest = this.manifest.contests.find((one) => one.id === contestId);
     require(contest, "MAN-1", "The election has no such contest.");
+    require(questionsOf(contest).every((one) => one.options.length > 0), "BAL-3", "A contest without candidates takes no ballot.");
     const units = this.manifest.counting.units.filter((unit) => unit.contest === contestId).map((unit) => unit.id);
     const rolls = this.manifest.roll.filter((entry) => units.includes(entry.unit));
     const weight = rolls.reduce((total, entry) => total + BigInt(entry.weight), 0n);

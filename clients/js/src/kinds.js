@@ -26,14 +26,17 @@ const ROLE = oneOf("president", "secretary", "delegate", "substitute", "trustee"
  * @property {string} register_key
  * @property {string[]} supersedes
  * @property {string} reason
+ * @property {string} [circle] In version 3, the digest of `circle.json`.
  * @property {ActSignature[]} signatures
  */
 
-/** @type {Kind<Seal>} */
-export const SEAL = new Kind("evote/seal", {
+const SEALED = {
   manifest: digest, keys: digest, drill: digest, log_key: words, reference_key: words, register_key: words,
   supersedes: list(digest, 0, 1), reason: either(words, empty), signatures: SIGNATURES,
-}); // prettier-ignore
+}; // prettier-ignore
+
+/** @type {Kind<Seal>} */
+export const SEAL = new Kind("evote/seal", SEALED, 1 << 20, { 3: { ...SEALED, circle: digest } });
 
 const SECRET = object({ salt: digest, phrase: either(words, empty) });
 const PARTICIPANT = object({ name: words, commitment: digest, revealed: list(SECRET, 0, 1) });
@@ -53,10 +56,11 @@ const drawing = (version, contest) => object({
 const DRAWN = list(either(drawing(1, identifier), drawing(2, QUESTION_NAME)), 0, 1);
 
 const CANDIDATE = object({ name: words, age_rank: positive });
+const FILE = object({ file: matching(/^[a-z0-9][a-z0-9._-]{0,99}$/), digest });
 const OPTION = {
   id: identifier, name: words, affiliation: words, candidates: list(CANDIDATE, 0, 1000),
   unions: list(object({ name: words, parts: integer(1, 1_000_000) }), 0, 20),
-  professions: list(object({ file: matching(/^[a-z0-9][a-z0-9._-]{0,99}$/), digest }), 0, 1),
+  professions: list(FILE, 0, 1),
 }; // prettier-ignore
 const LIST = object({ ...OPTION, candidates: list(CANDIDATE, 1, 1000) });
 
@@ -66,25 +70,34 @@ const SEATS = {
   incomplete: oneOf("vacant", "second"),
 }; // prettier-ignore
 const THRESHOLD = object({ numerator: integer(0, 1000), denominator: integer(1, 1000) });
-const MAJORITY = { majority: THRESHOLD, of: oneOf("valid", "registered") };
 
-const QUESTION = object({
-  id: identifier, title: words, options: list(object(OPTION), 1, 255), drawing: DRAWN,
-  least: integer(0, 255), most: integer(1, 255), blank: flag, strike: flag,
-  result: either(
-    object({ rule: oneOf("seats"), ...SEATS, quorum: THRESHOLD, struck: oneOf("behind", "by-votes", "") }),
-    object({ rule: oneOf("most-votes"), seats: SEATS.seats, ...MAJORITY, tie_rule: list(oneOf("oldest-candidate", "lot"), 1, 1) }),
-    object({ rule: oneOf("answer"), ...MAJORITY, quorum: THRESHOLD }),
-    object({ rule: oneOf("counts"), grades: flag }),
-  ),
-}); // prettier-ignore
+/** @param {boolean} third Whether the manifest has version 3. */
+function question(third) {
+  const majority = { majority: THRESHOLD, of: oneOf("valid", "registered", ...(third ? ["voters"] : [])) };
+  return object({
+    id: identifier, title: words, options: list(object(OPTION), third ? 0 : 1, 255), drawing: DRAWN,
+    least: integer(0, 255), most: integer(1, 255), blank: flag, strike: flag,
+    result: either(
+      object({ rule: oneOf("seats"), ...SEATS, quorum: THRESHOLD, struck: oneOf("behind", "by-votes", "") }),
+      object({ rule: oneOf("most-votes"), seats: SEATS.seats, ...majority, tie_rule: list(oneOf("oldest-candidate", "lot"), 1, 1) }),
+      object({ rule: oneOf("answer"), ...majority, quorum: THRESHOLD }, third ? { abstention: identifier } : {}),
+      object({ rule: oneOf("counts"), grades: flag }),
+    ),
+  }, third ? { details: list(words, 1, 100), attachment: FILE } : {}); // prettier-ignore
+}
 
 const CONTEST = {
   id: identifier, title: words, body: words, college: words, accept_small: flag,
   sections: list(object({ id: identifier, name: words }), 1, 1000),
 }; // prettier-ignore
-const OF_LISTS = object({ ...CONTEST, ballot: oneOf("list"), lists: list(LIST, 1, 255), drawing: DRAWN, ...SEATS });
-const OF_QUESTIONS = object({ ...CONTEST, ballot: oneOf("questions"), questions: list(QUESTION, 1, 50) });
+const OF_LISTS = { ...CONTEST, ballot: oneOf("list"), lists: list(LIST, 1, 255), drawing: DRAWN, ...SEATS };
+
+/** @param {boolean} third Whether the manifest has version 3. */
+function contests(third) {
+  const paired = third ? { substitutes_of: identifier } : undefined;
+  const ofQuestions = { ...CONTEST, ballot: oneOf("questions"), questions: list(question(third), 1, 50) };
+  return list(either(object(OF_LISTS, paired), object(ofQuestions, paired)), 1, 1000);
+}
 
 const GROUP = object({
   id: identifier, name: words, threshold: integer(1, 20),
@@ -111,12 +124,14 @@ const UNIT = object({
 
 /** @typedef {{ numerator: number, denominator: number }} Threshold */
 
+/** @typedef {"valid" | "voters" | "registered"} Base What a majority is a fraction of. */
+
 /**
  * How a question is decided.
  *
  * @typedef {{ rule: "seats", seats: number, quorum: Threshold, struck: "behind" | "by-votes" | "" }
- *   | { rule: "most-votes", seats: number, majority: Threshold, of: "valid" | "registered" }
- *   | { rule: "answer", majority: Threshold, of: "valid" | "registered", quorum: Threshold }
+ *   | { rule: "most-votes", seats: number, majority: Threshold, of: Base }
+ *   | { rule: "answer", majority: Threshold, of: Base, quorum: Threshold, abstention?: string }
  *   | { rule: "counts", grades: boolean }} Result
  */
 
@@ -124,7 +139,9 @@ const UNIT = object({
  * @typedef {object} Question
  * @property {string} id
  * @property {string} title
- * @property {BallotList[]} options In the order to show them.
+ * @property {string[]} [details] The paragraphs of the text that is voted on.
+ * @property {{ file: string, digest: string }} [attachment] A file with that text, beside the professions de foi.
+ * @property {BallotList[]} options In the order to show them. Without any, nobody stands and nobody votes.
  * @property {number} least A voter marks from `least` to `most` options.
  * @property {number} most
  * @property {boolean} blank Marking none is an answer of its own.
@@ -145,13 +162,14 @@ const UNIT = object({
  * @property {number} seats In a contest of lists only.
  * @property {Question[]} [questions] In a contest of questions only.
  * @property {{ id: string, name: string }[]} sections
+ * @property {string} [substitutes_of] In a contest of substitutes, the id of the full members' contest.
  */
 
 /** @typedef {{ name: string, release: string, digest: string }} Software */
 
 /**
  * @typedef {object} Manifest
- * @property {1 | 2} version
+ * @property {1 | 2 | 3} version
  * @property {"REAL" | "TEST"} mode
  * @property {string} parameters
  * @property {string} origin
@@ -168,6 +186,7 @@ const UNIT = object({
 
 const ROLL = { unit: identifier, voters: count, weight: count, root: digest };
 const WEIGHTS = list(object({ weight: positive, voters: positive }), 0, 100_000);
+const WEIGHED_ROLL = list(object({ ...ROLL, weights: WEIGHTS }), 0, 1000);
 
 const ELECTION = {
   mode: MODE, parameters: SET, origin: ORIGIN, event: words, title: words, languages: list(oneOf("fr", "en"), 1, 2),
@@ -186,9 +205,12 @@ const ELECTION = {
 /** @type {Kind<Manifest>} */
 export const MANIFEST = new Kind(
   "evote/manifest",
-  { ...ELECTION, contests: list(OF_LISTS, 1, 1000), roll: list(object(ROLL), 0, 1000) },
+  { ...ELECTION, contests: list(object(OF_LISTS), 1, 1000), roll: list(object(ROLL), 0, 1000) },
   4 << 20,
-  { ...ELECTION, contests: list(either(OF_LISTS, OF_QUESTIONS), 1, 1000), roll: list(object({ ...ROLL, weights: WEIGHTS }), 0, 1000) },
+  {
+    2: { ...ELECTION, contests: contests(false), roll: WEIGHED_ROLL },
+    3: { ...ELECTION, contests: contests(true), roll: WEIGHED_ROLL },
+  },
 );
 
 /** @typedef {{ index: number, id: string, name: string, role: string, key: string }} Trustee */
@@ -269,5 +291,5 @@ export const BALLOT = new Kind(
   "evote/ballot",
   { ...PLACE, ciphertext: bytes(), proof: proof(256) },
   1 << 20,
-  { ...PLACE, ciphertexts: list(bytes(), 1, MOST.ciphertexts), proof: proof(MOST.forms) },
+  { 2: { ...PLACE, ciphertexts: list(bytes(), 1, MOST.ciphertexts), proof: proof(MOST.forms) } },
 );

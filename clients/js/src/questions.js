@@ -130,11 +130,13 @@ export function verifyQuestions(questions) {
   require(new Set(questions.map((one) => one.id)).size === questions.length, "QST-1", "Two questions have the same id.");
   for (const { id, options, least, most, blank, strike, result } of questions) {
     const wrong = `Question ${id} cannot be asked as it is written.`;
-    require(least <= most && most <= options.length, "QST-1", wrong);
+    require(least <= most && most <= Math.max(options.length, 1), "QST-1", wrong);
     require(!blank || least > 0, "QST-2", wrong);
     require(blank || least < options.length, "QST-3", wrong);
     require(!strike || (blank && result?.rule === "seats"), "QST-4", wrong);
     require(!strike || most === 1, "QST-7", wrong);
+    const fillsSeats = result?.rule === "seats" || result?.rule === "most-votes";
+    require(options.length > 0 || (questions.length === 1 && fillsSeats && blank), "QST-9", wrong);
   }
 }
 

@@ -19,14 +19,14 @@ export class Kind<T> {
      * @param {string} type
      * @param {Record<string, Shape>} fields Without `type` and `version`.
      * @param {number} limit In bytes.
-     * @param {Record<string, Shape>} [second] The fields of version 2, if there is one.
+     * @param {Record<number, Record<string, Shape>>} [later] The fields of each later version.
      */
-    constructor(type: string, fields: Record<string, Shape>, limit?: number, second?: Record<string, Shape>);
+    constructor(type: string, fields: Record<string, Shape>, limit?: number, later?: Record<number, Record<string, Shape>>);
     type: string;
     limit: number;
     shape: Shape;
 }
-export function object(fields: Record<string, Shape>): Shape;
+export function object(fields: Record<string, Shape>, optional?: Record<string, Shape>): Shape;
 export function list(shape: Shape, least: number, most: number): Shape;
 export function integer(least: number, most: number): Shape;
 export function matching(pattern: RegExp): Shape;

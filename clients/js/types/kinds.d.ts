@@ -1,16 +1,3 @@
-/** @typedef {{ trustee: string, signature: string }} ActSignature */
-/**
- * @typedef {object} Seal
- * @property {string} manifest
- * @property {string} keys
- * @property {string} drill
- * @property {string} log_key
- * @property {string} reference_key
- * @property {string} register_key
- * @property {string[]} supersedes
- * @property {string} reason
- * @property {ActSignature[]} signatures
- */
 /** @type {Kind<Seal>} */
 export const SEAL: Kind<Seal>;
 /** @type {Kind<Manifest>} */
@@ -60,6 +47,10 @@ export type Seal = {
     register_key: string;
     supersedes: string[];
     reason: string;
+    /**
+     * In version 3, the digest of `circle.json`.
+     */
+    circle?: string | undefined;
     signatures: ActSignature[];
 };
 export type Candidate = {
@@ -88,6 +79,10 @@ export type Threshold = {
     denominator: number;
 };
 /**
+ * What a majority is a fraction of.
+ */
+export type Base = "valid" | "voters" | "registered";
+/**
  * How a question is decided.
  */
 export type Result = {
@@ -99,12 +94,13 @@ export type Result = {
     rule: "most-votes";
     seats: number;
     majority: Threshold;
-    of: "valid" | "registered";
+    of: Base;
 } | {
     rule: "answer";
     majority: Threshold;
-    of: "valid" | "registered";
+    of: Base;
     quorum: Threshold;
+    abstention?: string;
 } | {
     rule: "counts";
     grades: boolean;
@@ -113,7 +109,18 @@ export type Question = {
     id: string;
     title: string;
     /**
-     * In the order to show them.
+     * The paragraphs of the text that is voted on.
+     */
+    details?: string[] | undefined;
+    /**
+     * A file with that text, beside the professions de foi.
+     */
+    attachment?: {
+        file: string;
+        digest: string;
+    } | undefined;
+    /**
+     * In the order to show them. Without any, nobody stands and nobody votes.
      */
     options: BallotList[];
     /**
@@ -159,6 +166,10 @@ export type Contest = {
         id: string;
         name: string;
     }[];
+    /**
+     * In a contest of substitutes, the id of the full members' contest.
+     */
+    substitutes_of?: string | undefined;
 };
 export type Software = {
     name: string;
@@ -166,7 +177,7 @@ export type Software = {
     digest: string;
 };
 export type Manifest = {
-    version: 1 | 2;
+    version: 1 | 2 | 3;
     mode: "REAL" | "TEST";
     parameters: string;
     origin: string;

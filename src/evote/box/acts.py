@@ -293,7 +293,7 @@ def _make_closing(premises: Premises, trees: Mapping[str, UnitTrees], moment: in
         signatures=(),
         register_signature=b"",
         ballots=premises.record.log(election).ballots_head(),
-        version=manifest.version,
+        version=manifest.closing_version,
         marks=tuple(
             UnitMarks.of(unit, one.marked, one.attendance_root(election.id), sealed=manifest.seals_weights)
             for unit, one in trees.items()  # in the order of the plan

@@ -147,6 +147,8 @@ class Part(BaseModel):
     model_config = ConfigDict(
         frozen=True, extra="forbid", strict=True, hide_input_in_errors=True, defer_build=_BUILDS_LATE
     )
+    optional: ClassVar[frozenset[str]] = frozenset()
+    """The fields of version 3. Each is None, and is left out of the encoding, unless it is used."""
 
     def __init__(self, /, **fields: Any) -> None:
         with suppress(ValidationError):
@@ -293,7 +295,7 @@ def _later_fields(part: Part) -> Iterator[tuple[str, bool]]:
     """
     for name, field in type(part).model_fields.items():
         value = getattr(part, name)
-        if field.default is None:
+        if field.default is None and name not in part.optional:
             yield name, value is not None
         for one in value if isinstance(value, tuple) else (value,):
             if not isinstance(one, Part):

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from itertools import count
-from typing import Annotated, Any, Literal, Self
+from typing import Annotated, Any, ClassVar, Literal, Self
 
 from evote.encoding import Field, Identifier, Part, Text
 from evote.encoding.text import plain_words
@@ -36,7 +36,12 @@ def _usual(fields: Mapping[str, Any]) -> dict[str, Any]:
 
 
 class Contest(Part):
-    """A contest, in which each voter chooses a list or blank (option 0). Lists are in the order of `drawing`."""
+    """A contest, in which each voter chooses a list or blank (option 0). Lists are in the order of `drawing`.
+
+    `substitutes_of` says that it elects substitutes, and names the contest of the same college's full members.
+    """
+
+    optional: ClassVar[frozenset[str]] = frozenset({"substitutes_of"})
 
     id: Identifier
     title: Text
@@ -51,6 +56,7 @@ class Contest(Part):
     incomplete: Literal["vacant", "second"]
     sections: Annotated[tuple[Section, ...], Field(min_length=1, max_length=1000)]
     accept_small: bool
+    substitutes_of: Identifier | None = None
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
@@ -77,6 +83,11 @@ class Contest(Part):
         ]
         rules = {"method": "highest-average", "tie_rule": ("most-votes", "lot"), "incomplete": "vacant"}
         return cls.make(id=_id_from(title) or "contest", title=title, lists=made, seats=seats, **rules)
+
+    @property
+    def has_candidates(self) -> bool:
+        """Always true: only a contest of questions can record that nobody stands."""
+        return True
 
     @property
     def options(self) -> int:
@@ -135,7 +146,12 @@ class Contest(Part):
 
 
 class QuestionContest(Part):
-    """A contest whose ballot asks one or more questions."""
+    """A contest whose ballot asks one or more questions.
+
+    `substitutes_of` says that it elects substitutes, and names the contest of the same college's full members.
+    """
+
+    optional: ClassVar[frozenset[str]] = frozenset({"substitutes_of"})
 
     id: Identifier
     title: Text
@@ -145,11 +161,17 @@ class QuestionContest(Part):
     questions: Annotated[tuple[Question, ...], Field(min_length=1, max_length=50)]
     sections: Annotated[tuple[Section, ...], Field(min_length=1, max_length=1000)]
     accept_small: bool
+    substitutes_of: Identifier | None = None
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
         """Default to a single section."""
         return _usual(fields) | {"ballot": "questions"}
+
+    @property
+    def has_candidates(self) -> bool:
+        """False if nobody stands. The contest then takes no ballot, and its seats stay vacant (QST-9)."""
+        return all(one.options for one in self.questions)
 
     @property
     def by_name(self) -> dict[str, Question]:

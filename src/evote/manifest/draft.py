@@ -51,7 +51,7 @@ def write_draft(directory: Path | str, draft: Draft) -> None:
     """
     directory = Path(directory)
     _verify_size(draft)
-    fields: dict[str, Any] = draft.model_dump(mode="json")
+    fields: dict[str, Any] = draft.model_dump(mode="json", exclude_none=True)
     written = {int(one.timestamp()): one for one in _written_hours(directory)}  # keeps an odd offset visible
 
     def iso(moment: int) -> str:

@@ -19,7 +19,8 @@ from evote.manifest.ballot_plan import BallotPlan, plan_ballot
 from evote.manifest.commitment import RollCommitment
 from evote.manifest.contests import AnyContest, Contest, QuestionContest
 from evote.manifest.drawing import Drawing, Origin
-from evote.manifest.lists import Option, Positive
+from evote.manifest.lists import Option, Positive, Profession
+from evote.manifest.pairs import find_pairs
 from evote.manifest.policy import KeyPolicy
 from evote.manifest.questions import Question
 from evote.params import ParameterSet, parameter_set
@@ -144,6 +145,26 @@ class Election(Document):
         return tuple(one for question in self.questions.values() for one in question.options)
 
     @property
+    def attachments(self) -> tuple[Profession, ...]:
+        """The files that are sealed by their digests: professions de foi, and the texts of questions."""
+        texts = (one.attachment for one in self.questions.values() if one.attachment)
+        return (*(file for one in self.options for file in one.professions), *texts)
+
+    @property
+    def pairs(self) -> dict[str, str]:
+        """The id of each contest of substitutes -> that of its full members, as declared or as their titles say.
+
+        Only a declared pair changes the count (SEA-19).
+        """
+        return find_pairs(self.contests)
+
+    @property
+    def needs_version_3(self) -> bool:
+        """Whether it has a field or a value that earlier versions do not know."""
+        paired = any(one.substitutes_of for one in self.contests)
+        return paired or any(one.needs_version_3 for one in self.questions.values())
+
+    @property
     def witness_keys(self) -> tuple[WitnessKey, ...]:
         """The witnesses' keys, in order."""
         return tuple(witness.witness_key for witness in self.witnesses)
@@ -257,18 +278,25 @@ class Manifest(Election):
     later: ClassVar[bool] = True
 
     type: Literal["evote/manifest"] = "evote/manifest"
-    version: Literal[1, 2] = 1
+    version: Literal[1, 2, 3] = 1
     roll: Annotated[tuple[RollCommitment, ...], Field(max_length=1000)]
     software: Software
 
     def fits_version(self) -> bool:
         """Tell whether its version can express it: version 1 has no questions."""
+        if self.version < 3 and self.needs_version_3:
+            return False
         return self.version > 1 or all(isinstance(one, Contest) for one in self.contests)
 
     @property
     def seals_weights(self) -> bool:
         """Whether the manifest fixes the number of voters of each weight; version 1 does not."""
         return self.version > 1
+
+    @property
+    def closing_version(self) -> int:
+        """The version of its `close.json`, to which version 3 adds nothing."""
+        return min(self.version, 2)
 
     def weight_of(self, contest_id: str) -> int:
         """Return the total weight of a contest's roll."""

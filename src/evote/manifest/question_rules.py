@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Consistency checks of a contest of questions; each refusal gives its reason.
 
-Spec: QST-1 to QST-7
+Spec: QST-1 to QST-7, QST-9, QST-10
 """
 
 from __future__ import annotations
@@ -13,8 +13,8 @@ from typing import Final
 from evote.errors import ParameterError
 from evote.manifest.ballot_plan import plan_ballot, too_large
 from evote.manifest.contests import QuestionContest
-from evote.manifest.model import Election
-from evote.manifest.questions import HALF, AnswerRule, CountsRule, Question, SeatsRule, Threshold
+from evote.manifest.model import Election, Manifest
+from evote.manifest.questions import AnswerRule, CountsRule, Question, SeatsRule, Threshold
 from evote.phrases import Phrase
 
 _MOST_BYTES: Final = 750_000  # of numbers, which base64url keeps below 2^20
@@ -28,11 +28,12 @@ def _refuse(name: str, faults: _Faults) -> None:
 
 
 def verify_questions(election: Election, contest: QuestionContest) -> None:
-    """Check the rules that do not depend on the roll; raise `ParameterError` (QST-1 to QST-5, QST-7)."""
+    """Check the rules that do not depend on the roll; raise `ParameterError` (QST-1 to QST-5, QST-7, QST-9, QST-10)."""
     _refuse(contest.id, _of_contest(election, contest))
     for name, question in contest.by_name.items():
         _refuse(name, _of_marks(question))
-        _refuse(name, _of_result(question))
+        _refuse(name, _of_result(election, question))
+        _refuse(name, _of_version_3(contest, question))
 
 
 def verify_size(election: Election, contest: QuestionContest, weight: int) -> None:
@@ -70,7 +71,7 @@ def _of_contest(election: Election, contest: QuestionContest) -> _Faults:
 
 def _of_marks(question: Question) -> _Faults:
     options, rule = len(question.options), question.result
-    if not question.least <= question.most <= options:
+    if not question.least <= question.most <= max(options, 1):
         yield (
             "QST-1",
             Phrase(
@@ -88,7 +89,7 @@ def _of_marks(question: Question) -> _Faults:
         yield "QST-4", Phrase("'struck' must be 'behind' or 'by-votes' with 'strike', and empty without")
 
 
-def _of_result(question: Question) -> _Faults:
+def _of_result(election: Election, question: Question) -> _Faults:
     rule = question.result
     if any(isinstance(one, Threshold) and one.fraction > 1 for _, one in rule):
         yield "QST-7", Phrase("a majority or quorum cannot exceed 1")
@@ -98,5 +99,17 @@ def _of_result(question: Question) -> _Faults:
     of_people = isinstance(rule, SeatsRule) or "oldest-candidate" in question.tie_rule
     if of_people and not all(one.candidates for one in question.options):
         yield "QST-7", Phrase("for seats by list, or ties by age, every option needs candidates")
-    if isinstance(rule, AnswerRule) and rule.majority.fraction < HALF.fraction:
+    if question.minority_wins and isinstance(election, Manifest) and election.version < 3:
         yield "QST-7", Phrase("an answer needs a majority of at least one half")
+
+
+def _of_version_3(contest: QuestionContest, question: Question) -> _Faults:
+    rule = question.result
+    if not question.options and not (len(contest.questions) == 1 and question.seats and question.blank):
+        yield (
+            "QST-9",
+            Phrase("a question without candidates must fill seats, allow 'blank', and stand alone"),
+        )
+    abstention = rule.abstention if isinstance(rule, AnswerRule) else None
+    if abstention and (abstention not in question.ids or len(question.ids) == 1):
+        yield "QST-10", Phrase("'abstention' must be the id of one of several options")

@@ -6,22 +6,24 @@ Spec: QST
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from fractions import Fraction
-from typing import Annotated, Any, Final, Literal
+from typing import Annotated, Any, ClassVar, Final, Literal
 
 from evote.encoding import Count, Field, Identifier, Part, Text
 from evote.encoding.document import tagged, told_apart_by
 from evote.errors import ParameterError
 from evote.manifest.drawing import Drawing, DrawingSubject
-from evote.manifest.lists import Option
+from evote.manifest.lists import Option, Profession
 from evote.params import MAX_OPTIONS
 
 Method = Literal["highest-average", "largest-remainder"]
 TieRule = Literal["most-votes", "most-candidates", "oldest-candidate", "lot"]
 Seats = Annotated[Count, Field(ge=1, le=1000)]
-Base = Literal["valid", "registered"]
+Base = Literal["valid", "voters", "registered"]
+"""What a majority is a fraction of: the valid votes, all who voted, or the whole roll."""
 
 
 class Threshold(Part):
@@ -73,12 +75,18 @@ class MostVotesRule(Part):
 
 
 class AnswerRule(Part):
-    """The option that has the majority wins, if enough people have voted."""
+    """The option that has the majority wins, if enough people have voted.
+
+    `abstention` is the id of an option that never wins, and whose votes are not valid votes.
+    """
+
+    optional: ClassVar[frozenset[str]] = frozenset({"abstention"})
 
     rule: Literal["answer"]
     majority: Threshold
     of: Base
     quorum: Threshold
+    abstention: Identifier | None = None
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
@@ -121,11 +129,19 @@ class Answer:
 
 
 class Question(Part):
-    """A question, of whose options a voter marks from `least` to `most`, or none if `blank` is allowed."""
+    """A question, of whose options a voter marks from `least` to `most`, or none if `blank` is allowed.
+
+    `details` are the paragraphs of the text that is voted on, and `attachment` is a file that holds it. A question
+    without options records that nobody stands for its seats.
+    """
+
+    optional: ClassVar[frozenset[str]] = frozenset({"details", "attachment"})
 
     id: Identifier
     title: Text
-    options: Annotated[tuple[Option, ...], Field(min_length=1, max_length=MAX_OPTIONS - 1)]
+    details: Annotated[tuple[Text, ...], Field(min_length=1, max_length=100)] | None = None
+    attachment: Profession | None = None
+    options: Annotated[tuple[Option, ...], Field(max_length=MAX_OPTIONS - 1)]
     drawing: Annotated[tuple[Drawing, ...], Field(max_length=1)]
     least: Annotated[Count, Field(lt=MAX_OPTIONS)]
     most: Annotated[Count, Field(ge=1, lt=MAX_OPTIONS)]
@@ -157,6 +173,33 @@ class Question(Part):
     def tie_rule(self) -> tuple[TieRule, ...]:
         """How ties are broken; nothing where nobody is elected."""
         return self.result.tie_rule if isinstance(self.result, SeatsRule | MostVotesRule) else ()
+
+    @property
+    def empty_ballots_raise_majority(self) -> bool:
+        """Whether ballots without a mark count among the valid votes of which a majority is needed."""
+        rule = self.result
+        of_valid = isinstance(rule, MostVotesRule) and rule.of == "valid" and rule.majority.numerator > 0
+        return of_valid and self.least == 0
+
+    @property
+    def minority_wins(self) -> bool:
+        """Whether an answer needs less than one half, so that several can reach it (SEA-16)."""
+        return isinstance(self.result, AnswerRule) and self.result.majority.fraction < HALF.fraction
+
+    @property
+    def shared_affiliations(self) -> tuple[str, ...]:
+        """The affiliations of more than one list that is not a joint list (SEA-11)."""
+        lists = self.options if isinstance(self.result, SeatsRule) else ()
+        times = Counter(one.affiliation for one in lists if not one.unions)
+        return tuple(affiliation for affiliation, number in times.items() if number > 1)
+
+    @property
+    def needs_version_3(self) -> bool:
+        """Whether it has a field or a value that earlier versions do not know."""
+        rule = self.result
+        of_voters = isinstance(rule, AnswerRule | MostVotesRule) and rule.of == "voters"
+        abstention = isinstance(rule, AnswerRule) and rule.abstention
+        return bool(self.details or self.attachment or not self.options or of_voters or abstention)
 
     @property
     def needs_drawing(self) -> bool:

@@ -17,6 +17,7 @@ from evote.manifest.company import verify_company
 from evote.manifest.contests import AnyContest, QuestionContest
 from evote.manifest.drawing import verify_drawing
 from evote.manifest.model import Election, Manifest, Unit
+from evote.manifest.pairs import verify_pairs
 from evote.manifest.policy_rules import refuse, verify_policy
 from evote.manifest.question_rules import verify_questions, verify_size, verify_unweighted
 from evote.manifest.questions import Question
@@ -60,8 +61,8 @@ def verify_election(election: Election) -> None:
     """Check the rules that apply to both a draft and a manifest.
 
     Raises:
-        ParameterError: `check` is the rule, MAN-1 to MAN-11, MAN-13 to MAN-15 or QST; `subject` the contest, question,
-            unit or group.
+        ParameterError: `check` is the rule, MAN-1 to MAN-11, MAN-13 to MAN-15, MAN-17 or QST; `subject` the
+            contest, question, unit or group.
         VerificationError: The drawing of the lists' order was not made as it says (LOT).
 
     Spec: MAN-1 to MAN-11, MAN-13 to MAN-15
@@ -78,6 +79,7 @@ def verify_election(election: Election) -> None:
         if isinstance(contest, QuestionContest):
             verify_questions(election, contest)
         check_capacity(election, contest, 1)
+    verify_pairs(election.contests)
     known = {contest.id for contest in election.contests}
     for unit in election.counting.units:
         if unit.id in _POSTED or unit.id.startswith("sign-"):
@@ -209,7 +211,8 @@ def _verify_options(name: str, question: Question, files: dict[str, bytes]) -> N
     _unique(
         "age rank", name, (candidate.age_rank for one in question.options for candidate in one.candidates)
     )
-    for profession in (profession for one in question.options for profession in one.professions):
+    professions = [profession for one in question.options for profession in one.professions]
+    for profession in filter(None, [*professions, question.attachment]):
         if files.setdefault(profession.file, profession.digest) != profession.digest:
             raise refuse("MAN-1", name, "The file {file!r} has two digests.", file=profession.file)
 

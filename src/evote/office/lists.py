@@ -121,7 +121,7 @@ def bind_profession(directory: Path | str, contest_id: str, list_id: str, file: 
 def profession_files(directory: Path, draft: Draft) -> dict[str, bytes]:
     """Return the professions de foi that a draft names, from an election folder, by file name."""
     folder = ElectionFolder(directory).professions
-    names = (file.file for one in draft.options for file in one.professions)
+    names = (file.file for file in draft.attachments)
     return {name: read_bounded(folder / name, MAX_PROFESSION_BYTES) for name in names}
 
 

@@ -20,6 +20,7 @@ from evote.files import AnyDocument, read_document
 from evote.keys.ceremony import ceremony_folder
 from evote.manifest import Draft, Election, Manifest, RollCommitment, verify_manifest
 from evote.manifest.candidates import verify_candidates
+from evote.manifest.completion import complete_draft, format_version
 from evote.manifest.draft import read_draft
 from evote.manifest.plan import join_small_rolls
 from evote.office.lists import MAX_PROFESSION_BYTES
@@ -28,13 +29,14 @@ from evote.software import software
 
 
 def build_manifest(premises: Premises) -> Manifest:
-    """Add the roll's commitments and the software's digest to the draft, and check the whole."""
-    draft, roll = plan_with_roll(premises)
+    """Complete the draft, add the roll's commitments and the software's digest, and check the whole."""
+    planned, roll = plan_with_roll(premises)
+    draft = complete_draft(planned)
     verify_candidates(draft.questions)
     fields = {
         name: getattr(draft, name) for name in type(draft).model_fields if name not in ("type", "version")
     }
-    made = Manifest.make(**fields, version=2, roll=roll, software=software())
+    made = Manifest.make(**fields, version=format_version(draft), roll=roll, software=software())
     manifest = Manifest.from_bytes(made.to_bytes())
     verify_manifest(manifest)
     return manifest
@@ -71,9 +73,9 @@ def read_ceremony(directory: Path, name: str, kind: type[AnyDocument]) -> AnyDoc
 
 
 def read_professions(directory: Path, manifest: Election) -> dict[str, bytes]:
-    """Return the professions de foi by their path in the record, compared with the manifest's digests."""
+    """Return the professions de foi and attached texts by their path in the record, checked by their digests."""
     found: dict[str, bytes] = {}
-    for profession in (file for one in manifest.options for file in one.professions):
+    for profession in manifest.attachments:
         data = read_bounded(ElectionFolder(directory).professions / profession.file, MAX_PROFESSION_BYTES)
         digest = hashlib.sha256(data).digest()
         if digest != profession.digest:

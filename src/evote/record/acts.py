@@ -28,10 +28,15 @@ from evote.record.turnout import ContestTurnout
 
 
 class Seal(SignedAct):
-    """`seal.json`: the election id is the SHA-256 of its bytes, including signatures."""
+    """`seal.json`: the election id is the SHA-256 of its bytes, including signatures.
+
+    Version 3 has `circle`, the digest of `circle.json`.
+    """
+
+    optional: ClassVar[frozenset[str]] = frozenset({"circle"})
 
     type: Literal["evote/seal"] = "evote/seal"
-    version: Literal[1] = 1
+    version: Literal[1, 3] = 1
     manifest: Digest
     keys: Digest
     drill: Digest
@@ -40,6 +45,11 @@ class Seal(SignedAct):
     register_key: Text
     supersedes: Annotated[tuple[Digest, ...], Field(max_length=1)]
     reason: Remark
+    circle: Digest | None = None
+
+    def fits_version(self) -> bool:
+        """Tell whether it binds a circle exactly if it has version 3."""
+        return (self.version == 3) == (self.circle is not None)
 
 
 class RegisterAct(SignedAct):

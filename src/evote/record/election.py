@@ -175,8 +175,12 @@ class PublicElection:
 
         Spec: BAL-3
         """
-        clauses = self._plan_at(contest, unit, weight).clauses
-        return SelectionStatement(self.key, self.id, contest, unit, weight, clauses, (ciphertext, *further))
+        plan = self._plan_at(contest, unit, weight)
+        if not plan.contest.has_candidates:
+            raise VerificationError("A contest without candidates takes no ballot.", check="BAL-3")
+        return SelectionStatement(
+            self.key, self.id, contest, unit, weight, plan.clauses, (ciphertext, *further)
+        )
 
     def selection_item(self, ballot: Ballot) -> SelectionItem:
         """Return the statement and proof to verify for a ballot.

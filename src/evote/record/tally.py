@@ -130,6 +130,7 @@ class QuestionOutcome(Part):
     """The votes of a question, and what follows from them under its rule.
 
     `lists`, `steps` and `unions` belong to the rule `seats`; `winners` to `most-votes` and `answer`.
+    `votes_cast` are the valid votes: neither blank nor a declared abstention.
     """
 
     question: Identifier

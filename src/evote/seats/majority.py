@@ -10,8 +10,59 @@ from collections.abc import Mapping, Sequence
 from fractions import Fraction
 from itertools import accumulate
 from math import ceil
+from typing import NamedTuple
 
 from evote.errors import StateError
+from evote.manifest import AnswerRule, MostVotesRule, Question
+from evote.record.tally import QuestionOutcome
+
+
+class Majority(NamedTuple):
+    """The number of votes that a majority is a fraction of, and the fewest votes that reach it."""
+
+    base: int
+    needed: int
+
+
+def majority_under(rule: AnswerRule | MostVotesRule, valid: int, voters: int, registered: int) -> Majority:
+    """Return the majority that a rule requires; all numbers are weights.
+
+    Spec: SEA-16
+    """
+    base = {"valid": valid, "voters": voters, "registered": registered}[rule.of]
+    return Majority(base, votes_needed(rule.majority.fraction, base))
+
+
+def majority_of(question: Question, outcome: QuestionOutcome, registered: int) -> Majority:
+    """Return the majority with which a question was counted; nothing is needed under a rule without one.
+
+    Args:
+        registered: The total weight of the contest's roll.
+
+    Spec: SEA-16
+    """
+    if not isinstance(question.result, AnswerRule | MostVotesRule):
+        return Majority(outcome.votes_cast, 0)
+    voters = outcome.blank + outcome.votes_cast + counted_apart(question, outcome.votes)
+    return majority_under(question.result, outcome.votes_cast, voters, registered)
+
+
+def counted_apart(question: Question, votes: Sequence[int]) -> int:
+    """Return the votes for the declared abstention, which are neither blank nor valid; `votes` has each option's."""
+    rule = question.result
+    return (
+        votes[question.ids.index(rule.abstention)] if isinstance(rule, AnswerRule) and rule.abstention else 0
+    )
+
+
+def winning_answer(votes: Mapping[str, int], needed: int) -> tuple[str, ...]:
+    """Return the answer that has the votes needed and more than any other, or nothing.
+
+    Spec: SEA-16
+    """
+    most = max(votes.values())
+    leaders = tuple(one for one in votes if votes[one] == most)
+    return leaders if len(leaders) == 1 and most >= needed else ()
 
 
 def votes_needed(majority: Fraction, base: int) -> int:

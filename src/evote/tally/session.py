@@ -41,12 +41,11 @@ from evote.tally.memory import ServedElections
 from evote.tally.opening import open_sum
 from evote.tally.posted_shares import logged_shares, read_posted_shares
 from evote.tally.shares import decrypt_sums, machine_in_use
-from evote.tally.ties import drawings_of_ties
+from evote.tally.ties import decide_contests
 from evote.verify.audit import VerifiedClosing, verify_closing
 from evote.verify.counts import count_contests, opened_in_full, verify_counters
 from evote.verify.log import Progress
 from evote.verify.minutes import Course, derive_minutes, key_holders
-from evote.verify.outcome import derive_outcome
 from evote.verify.published import committed_files
 from evote.verify.state import Means
 from evote.verify.sums import needs_opening
@@ -343,11 +342,10 @@ def _derive(
     for group in opened_in_full(election, closing.sums, outcome.results):
         verify_counters(election, group, outcome.results)
     counts = count_contests(election, closing.sums, outcome.results)
-    drawings = drawings_of_ties(directory, election, counts)
+    outcome.seats, drawings = decide_contests(directory, election, counts)
     documents: dict[str, Document] = {layout.lots_path(name): one for name, one in drawings.items()}
-    for counted in counts:
-        contest, seats = counted.contest, derive_outcome(election, counted, drawings)
-        outcome.seats[contest.id] = seats
+    for contest in election.manifest.contests:
+        seats = outcome.seats[contest.id]
         documents[layout.seats_path(contest.id)] = seats
         documents[layout.minutes_path(contest.id)] = derive_minutes(election, contest, course, seats)
     return documents

@@ -13,16 +13,19 @@ from evote.errors import StateError
 from evote.manifest import Drawing, DrawingSubject
 from evote.phrases import Joined, Phrase
 from evote.record.election import PublicElection
+from evote.record.tally import AnyOutcome
 from evote.tally.draw_files import call_for_tie, called_tie
 from evote.tally.draws import DrawingTable, next_step
 from evote.verify.counts import ContestCount
-from evote.verify.outcome import find_ties
+from evote.verify.outcome import counting_order, derive_outcome, find_ties
 
 
-def drawings_of_ties(
+def decide_contests(
     directory: Path, election: PublicElection, counts: Sequence[ContestCount]
-) -> dict[str, Drawing]:
-    """Return the drawing of every tied question, by name, and record which ties still need one.
+) -> tuple[dict[str, AnyOutcome], dict[str, Drawing]]:
+    """Return each contest's outcome and each tied question's drawing, and record which ties still need one.
+
+    A tie among substitutes is only known once their full members are.
 
     Raises:
         StateError: A drawing is missing (SEA-6); `subject` names the lists in the first such tie.
@@ -32,17 +35,22 @@ def drawings_of_ties(
     """
     found: dict[str, Drawing] = {}
     waiting: list[DrawingTable] = []
-    for subject in (one for counted in counts for one in find_ties(election, counted).values()):
-        table = DrawingTable(directory, subject)
-        drawing = table.drawn()
-        if drawing is None:
-            call_for_tie(directory, subject)
-            waiting.append(table)
-        else:
-            found[subject.contest] = drawing
+    outcomes: dict[str, AnyOutcome] = {}
+    for counted in counting_order(counts, outcomes):
+        ties = find_ties(election, counted, outcomes)
+        for name, subject in ties.items():
+            table = DrawingTable(directory, subject)
+            drawing = table.drawn()
+            if drawing is None:
+                call_for_tie(directory, subject)
+                waiting.append(table)
+            else:
+                found[name] = drawing
+        if ties.keys() <= found.keys():
+            outcomes[counted.contest.id] = derive_outcome(election, counted, found, outcomes)
     if waiting:
         raise _waiting(directory, waiting)
-    return found
+    return {one.contest.id: outcomes[one.contest.id] for one in counts}, found
 
 
 def open_ties(directory: Path, election: PublicElection) -> tuple[DrawingTable, ...]:

@@ -88,7 +88,7 @@ def verify_closing_form(election: PublicElection, act: Closing, *, signed: bool 
     Spec: ACT-3, ACT-8, ACT-9
     """
     manifest = election.manifest
-    if act.version != manifest.version:
+    if act.version != manifest.closing_version:
         raise VerificationError("The closing and the manifest have different versions.", check="ACT-3")
     _verify_register_act(election, act, election.timetable.closes, "ACT-3", signed=signed)
     if [entry.unit for entry in act.marks] != [unit.id for unit in manifest.counting.units]:

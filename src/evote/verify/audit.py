@@ -363,7 +363,7 @@ def audit_count(report: Report, state: AuditState) -> None:
         counts = audit_results(folder, election, sums, step)
     with report.step("Seats and minutes follow from the counts", "SEA MIN") as step:
         course = Course(state.opening, state.closing, state.point, holders)
-        state.ties = audit_outcomes(folder, election, counts, course, step)
+        state.outcomes, state.ties = audit_outcomes(folder, election, counts, course, step)
 
 
 def _audit_end(report: Report, state: AuditState) -> None:

@@ -70,7 +70,7 @@ def _possible_files(election: PublicElection) -> Iterator[str]:
         yield layout.seats_path(contest.id)
         yield layout.minutes_path(contest.id)
     yield from map(layout.lots_path, manifest.questions)
-    yield from (layout.profession_path(file.file) for one in manifest.options for file in one.professions)
+    yield from (layout.profession_path(file.file) for file in manifest.attachments)
     for name in election.sum_names:
         yield layout.sum_path(name)
         yield layout.result_path(name)
@@ -116,8 +116,7 @@ def verify_professions(folder: RecordFolder, election: PublicElection, step: Ste
     """
     professions = {
         layout.profession_path(profession.file): profession.digest
-        for one in election.manifest.options
-        for profession in one.professions
+        for profession in election.manifest.attachments
     }
     for name, digest in professions.items():
         with step.finding(name):

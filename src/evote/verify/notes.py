@@ -20,6 +20,7 @@ from evote.record.keys import CircleRecord
 from evote.record.tally import Result
 from evote.verify.lots import tell_drawings
 from evote.verify.report import Report
+from evote.verify.rule_notes import rule_notes
 from evote.verify.state import AuditState
 
 _INCIDENTS: Final = {
@@ -63,6 +64,7 @@ def add_notes(report: Report, state: AuditState) -> None:
     if report.stage == "end" and not report.failures:
         _note_stray_strike_outs(report, state)
     _note_company(report, manifest)
+    report.remarks += rule_notes(manifest, state.outcomes)
     for drawings in (manifest.drawings, state.ties):
         report.remarks += tell_drawings(drawings)
 

@@ -6,10 +6,10 @@ Spec: SEA
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
 
-from evote.errors import StateError, TallyMismatch
+from evote.errors import ParameterError, StateError, TallyMismatch
 from evote.manifest import (
     AnswerRule,
     Contest,
@@ -36,20 +36,57 @@ from evote.record.tally import (
     UnionVotes,
 )
 from evote.seats import Allocation, ListTally, allocate_seats, votes_of_unions
-from evote.seats.majority import median_grade, most_votes, votes_needed
+from evote.seats.majority import counted_apart, majority_under, median_grade, most_votes, winning_answer
+from evote.seats.mandates import elected_names
 from evote.seats.strike_outs import order_names
+from evote.seats.unions import union_parts
 from evote.verify.counts import ContestCount
 
 
-def find_ties(election: PublicElection, counted: ContestCount) -> dict[str, DrawingSubject]:
+class _Setting(NamedTuple):
+    """What a question's outcome depends on besides its own votes."""
+
+    version: int
+    registered: int
+    full_members: frozenset[str]
+
+
+def _setting(
+    election: PublicElection, counted: ContestCount, earlier: Mapping[str, AnyOutcome] | None
+) -> _Setting:
+    names: list[str] = []
+    if full := counted.contest.substitutes_of:
+        if not earlier or full not in earlier:
+            raise ParameterError("Count the full members before their substitutes.", check="SEA-19")
+        names = elected_names(earlier[full])
+    return _Setting(election.manifest.version, counted.registered, frozenset(names))
+
+
+def counting_order(
+    counts: Iterable[ContestCount], outcomes: Mapping[str, AnyOutcome]
+) -> Iterator[ContestCount]:
+    """Yield substitutes last, and only if the caller has meanwhile put their full members into `outcomes`.
+
+    Spec: SEA-19
+    """
+    for one in sorted(counts, key=lambda one: bool(one.contest.substitutes_of)):
+        if not one.contest.substitutes_of or one.contest.substitutes_of in outcomes:
+            yield one
+
+
+def find_ties(
+    election: PublicElection, counted: ContestCount, earlier: Mapping[str, AnyOutcome] | None = None
+) -> dict[str, DrawingSubject]:
     """Return the subjects of the drawings that a contest's ties need, by the name of their question.
+
+    `earlier` is as in `derive_outcome`.
 
     Spec: SEA-6, SEA-12
     """
-    found = {}
+    found, setting = {}, _setting(election, counted, earlier)
     for (name, question), count in zip(counted.contest.by_name.items(), counted.questions, strict=True):
         try:
-            _decide(question, count, counted.registered, ())
+            _decide(question, count, setting, ())
         except StateError as error:
             found[name] = tie_subject(election, name, sorted(error.subject.split(",")))
     return found
@@ -83,31 +120,35 @@ def _verify_tie_drawing(name: str, tie: DrawingSubject | None, drawing: Drawing 
 
 
 def derive_outcome(
-    election: PublicElection, counted: ContestCount, drawings: Mapping[str, Drawing]
+    election: PublicElection,
+    counted: ContestCount,
+    drawings: Mapping[str, Drawing],
+    earlier: Mapping[str, AnyOutcome] | None = None,
 ) -> AnyOutcome:
     """Apply the rule of each question of a contest to its votes.
 
     Args:
         drawings: The untrusted drawings of lots that ties needed, by the name of their question.
+        earlier: The outcomes so far, by contest id. Substitutes need that of their full members.
 
     Raises:
         StateError: A tie needs a drawing of lots (SEA-6); `subject` names the lists.
         TallyMismatch: Lots were drawn without a tie (SEA-8).
         VerificationError: A drawing is invalid or has another subject (LOT).
 
-    Spec: SEA-1 to SEA-18
+    Spec: SEA-1 to SEA-19
     """
-    ties, outcomes = find_ties(election, counted), []
+    ties, setting, outcomes = find_ties(election, counted, earlier), _setting(election, counted, earlier), []
     for (name, question), count in zip(counted.contest.by_name.items(), counted.questions, strict=True):
         drawing = drawings.get(name)
         _verify_tie_drawing(name, ties.get(name), drawing)
         lots = drawing.order if drawing else ()
-        decided = _decide(question, count, counted.registered, lots)
+        decided = _decide(question, count, setting, lots)
         outcomes.append(
             QuestionOutcome.make(
                 question=question.id,
                 blank=count.blank,
-                votes_cast=count.valid,
+                votes_cast=_valid(question, count),
                 votes=count.votes,
                 struck=count.struck,
                 lots=lots,
@@ -128,21 +169,29 @@ def _record(
     return QuestionsRecord.make(**head, questions=outcomes)
 
 
-def _decide(question: Question, count: QuestionCount, registered: int, lots: Sequence[str]) -> dict[str, Any]:
+def _decide(
+    question: Question, count: QuestionCount, setting: _Setting, lots: Sequence[str]
+) -> dict[str, Any]:
     """Return the fields of an outcome that depend on the question's rule."""
     rule, votes = question.result, dict(zip(question.ids, count.votes, strict=True))
     if isinstance(rule, SeatsRule):
-        return _share_seats(question.options, rule, count, registered, lots)
+        return _share_seats(question, rule, count, setting, lots)
     if not isinstance(rule, AnswerRule | MostVotesRule):
         return {"median": median_grade(votes) if rule.grades else ()}
-    needed = votes_needed(rule.majority.fraction, count.valid if rule.of == "valid" else registered)
+    voters = count.valid + count.blank
+    needed = majority_under(rule, _valid(question, count), voters, setting.registered).needed
     if isinstance(rule, AnswerRule):
-        quorum = count.valid + count.blank >= rule.quorum.fraction * registered
-        return {"quorum": quorum, "winners": [one for one in votes if quorum and votes[one] >= needed]}
+        quorum = voters >= rule.quorum.fraction * setting.registered
+        answers = {one: number for one, number in votes.items() if one != rule.abstention}
+        return {"quorum": quorum, "winners": winning_answer(answers, needed) if quorum else ()}
     winners, tied = most_votes(
         rule.seats, votes, needed, lots if "lot" in rule.tie_rule else _by_age(question)
     )
     return {"winners": winners, "tied": tied, "vacant": rule.seats - len(winners)}
+
+
+def _valid(question: Question, count: QuestionCount) -> int:
+    return count.valid - counted_apart(question, count.votes)
 
 
 def _by_age(question: Question) -> list[str]:
@@ -151,32 +200,36 @@ def _by_age(question: Question) -> list[str]:
 
 
 def _share_seats(
-    lists: Sequence[Option], rule: SeatsRule, count: QuestionCount, registered: int, lots: Sequence[str]
+    question: Question, rule: SeatsRule, count: QuestionCount, setting: _Setting, lots: Sequence[str]
 ) -> dict[str, Any]:
-    """Order each list's names, then allocate; without the quorum, no vote wins a seat (SEA-13 to SEA-15)."""
-    quorum = count.valid >= rule.quorum.fraction * registered
+    """Order each list's names, then allocate; without the quorum, no vote wins a seat (SEA-13 to SEA-15, SEA-19)."""
+    lists, quorum = question.options, count.valid >= rule.quorum.fraction * setting.registered
+    youngest = max((candidate.age_rank for one in lists for candidate in one.candidates), default=0)
     tallies, names = [], []
     for index, (one, votes) in enumerate(zip(lists, count.votes, strict=True)):
         struck = count.struck[index] if count.struck else [0] * len(one.candidates)
         people = [one.candidates[place] for place in order_names(struck, votes, rule.struck)]
-        ranks = tuple(candidate.age_rank for candidate in people)
+        free = [candidate for candidate in people if candidate.name not in setting.full_members]
+        # Full members still count in the list's mean and length, but their age must not win it a seat.
+        last = [youngest + each.age_rank for each in people if each.name in setting.full_members]
+        ranks = (*(candidate.age_rank for candidate in free), *last)
         tallies.append(ListTally(one.id, votes * quorum, len(people), ranks, sum(struck) * quorum))
-        names.append([candidate.name for candidate in people])
+        names.append([candidate.name for candidate in free])
     allocation = allocate_seats(
         rule.seats, tallies, rule.tie_rule, method=rule.method, incomplete=rule.incomplete, lots=lots
     )
+    outcomes = tuple(_outcomes(lists, count.votes, names, allocation))
     return {
         "quorum": quorum,
-        "lists": tuple(_outcomes(lists, count.votes, names, allocation)),
+        "lists": outcomes,
         "steps": tuple(_steps(allocation)),
-        "unions": tuple(_unions(lists, count.votes)),
-        "vacant": allocation.vacant,
+        "unions": tuple(_unions(union_parts(question, add_up=setting.version < 3), count.votes)),
+        "vacant": rule.seats - sum(one.seats for one in outcomes),
     }
 
 
-def _unions(lists: Sequence[Option], votes: Sequence[int]) -> Iterable[UnionVotes]:
-    keys = [{union.name: union.parts for union in one.unions} or {one.affiliation: 1} for one in lists]
-    for union, share in votes_of_unions(list(zip(votes, keys, strict=True))).items():
+def _unions(parts: Sequence[Mapping[str, int]], votes: Sequence[int]) -> Iterable[UnionVotes]:
+    for union, share in votes_of_unions(list(zip(votes, parts, strict=True))).items():
         yield UnionVotes.make(union=union, numerator=share.numerator, denominator=share.denominator)
 
 
@@ -184,14 +237,14 @@ def _outcomes(
     lists: Sequence[Option], votes: Sequence[int], names: Sequence[Sequence[str]], allocation: Allocation
 ) -> Iterable[ListOutcome]:
     for index, one in enumerate(lists):
-        filled = allocation.seats[index]
+        elected = tuple(names[index][: allocation.won[index]])
         yield ListOutcome.make(
             list=one.id,
             votes=votes[index],
             by_quotient=allocation.by_quotient[index],
             won=allocation.won[index],
-            seats=filled,
-            elected=tuple(names[index][:filled]),
+            seats=len(elected),
+            elected=elected,
         )
 
 

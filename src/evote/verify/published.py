@@ -17,12 +17,12 @@ from evote.record import layout
 from evote.record.acts import Closing, ContestMinutes, End, FileDigest, MinutesAct
 from evote.record.election import PublicElection
 from evote.record.minutes import KeyHolder, minutes_kind
-from evote.record.tally import DecryptionShare, Result, Sum
+from evote.record.tally import AnyOutcome, DecryptionShare, Result, Sum
 from evote.verify.acts import verify_bureau
 from evote.verify.counts import ContestCount, count_contests, opened_in_full, verify_counters
 from evote.verify.files import file_digest
 from evote.verify.minutes import Course, derive_minutes, key_holders
-from evote.verify.outcome import derive_outcome
+from evote.verify.outcome import counting_order, derive_outcome
 from evote.verify.report import Step
 from evote.verify.sums import find_invalid_shares, needs_opening, verify_result
 
@@ -102,17 +102,18 @@ def audit_outcomes(
     counts: Sequence[ContestCount],
     course: Course,
     step: Step,
-) -> tuple[Drawing, ...]:
-    """Derive seats and minutes again and compare; return the drawings of lots that decided ties.
+) -> tuple[dict[str, AnyOutcome], tuple[Drawing, ...]]:
+    """Derive seats and minutes again and compare; return the outcomes, and the drawings of lots that decided ties.
 
     Spec: SEA-9, SEA-12, MIN-1
     """
     ties: list[Drawing] = []
-    for counted in counts:
+    outcomes: dict[str, AnyOutcome] = {}
+    for counted in counting_order(counts, outcomes):
         contest, seats = counted.contest, None
         with step.finding(layout.seats_path(contest.id)):
             drawings = read_ties(folder, contest)
-            seats = derive_outcome(election, counted, drawings)
+            seats = outcomes[contest.id] = derive_outcome(election, counted, drawings, outcomes)
             ties += drawings.values()
             if folder.read(layout.seats_path(contest.id), type(seats)) != seats:
                 raise TallyMismatch("The seats do not match the counts.", check="SEA-9")
@@ -120,7 +121,7 @@ def audit_outcomes(
             minutes = folder.read(layout.minutes_path(contest.id), minutes_kind(contest))
             if seats is not None and minutes != derive_minutes(election, contest, course, seats):
                 raise TallyMismatch("The minutes do not match the record.", check="MIN-1")
-    return tuple(ties)
+    return outcomes, tuple(ties)
 
 
 def expected_minutes(folder: RecordFolder, election: PublicElection) -> tuple[ContestMinutes, ...]:

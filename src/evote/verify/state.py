@@ -14,6 +14,7 @@ from evote.board.record_folder import RecordFolder
 from evote.manifest import Drawing
 from evote.record.acts import BallotsHead, Closing, MinutesAct, Opening
 from evote.record.election import PublicElection
+from evote.record.tally import AnyOutcome
 from evote.verify.sums import ClosingPoint
 from evote.verify.work.ballots import Tallies
 from evote.verify.work.certificate import Certificate, Certificates
@@ -56,6 +57,7 @@ class AuditState:
     opening: Opening | None = None
     closing: Closing | None = None
     point: ClosingPoint | None = None
+    outcomes: dict[str, AnyOutcome] = field(default_factory=dict)
     ties: tuple[Drawing, ...] = ()
     minutes: MinutesAct | None = None
     destroyed: tuple[str, ...] = ()

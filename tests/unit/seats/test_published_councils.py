@@ -20,7 +20,7 @@ from evote.verify.counts import ContestCount
 from evote.verify.outcome import derive_outcome
 from support.questions import contest, question
 
-ELECTION = SimpleNamespace(id=bytes(32), manifest=SimpleNamespace(origin="example.org/council"))
+ELECTION = SimpleNamespace(id=bytes(32), manifest=SimpleNamespace(origin="example.org/council", version=2))
 
 
 def council(seats: int, lists: Sequence[tuple[int, Sequence[int]]], *, registered: int = 0, blank: int = 0):

@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Recognising the answers to a motion by their names, in French and English.
+
+Spec: QST-10, SEA-20
+"""
+
+from __future__ import annotations
+
+from typing import Final, NamedTuple
+
+from evote.encoding.text import plain_words
+from evote.manifest.questions import AnswerRule, Question
+
+_FOR: Final = frozenset(
+    {"oui", "pour", "favorable", "j approuve", "yes", "for", "in favour", "in favor", "approve"}
+)
+_AGAINST: Final = frozenset({"non", "contre", "defavorable", "je rejette", "no", "against", "reject"})
+_ABSTAINING: Final = frozenset({
+    "abstention", "abstentions", "je m abstiens", "ne se prononce pas", "sans opinion", "vote blanc",
+    "ne prend pas part au vote", "abstain", "i abstain", "no opinion", "blank vote",
+})  # fmt: skip
+
+
+class MotionAnswers(NamedTuple):
+    """The ids of a motion's answers; `abstention` is empty if none is offered."""
+
+    yes: str
+    no: str
+    abstention: str
+
+
+def _named(question: Question, names: frozenset[str]) -> list[str]:
+    """Return the options with one of these names. Voters read the name, so the id plays no part."""
+    return [one.id for one in question.options if " ".join(plain_words(one.name)) in names]
+
+
+def abstentions(question: Question) -> list[str]:
+    """Return the options that a question under the rule `answer` declares or names as an abstention."""
+    rule = question.result
+    if not isinstance(rule, AnswerRule):
+        return []
+    return [rule.abstention] if rule.abstention else _named(question, _ABSTAINING)
+
+
+def motion_answers(question: Question) -> MotionAnswers | None:
+    """Return the answers of a motion: a question that offers yes, no, and at most an abstention besides."""
+    yes, no, abstaining = _named(question, _FOR), _named(question, _AGAINST), abstentions(question)[:1]
+    if not isinstance(question.result, AnswerRule) or len(yes) != 1 or len(no) != 1:
+        return None
+    if sorted([*yes, *no, *abstaining]) != sorted(question.ids):
+        return None
+    return MotionAnswers(yes[0], no[0], "".join(abstaining))

@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One mandate for each person: somebody who is elected as a full member takes no substitute's seat.
+
+Spec: SEA-19
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
+
+from evote.manifest import Election, Question, SeatsRule
+from evote.manifest.pairs import shares_seats
+from evote.record.tally import AnyOutcome, QuestionOutcome
+from evote.seats.strike_outs import order_names
+
+
+class DoubleMandate(NamedTuple):
+    """Somebody whom a record elects in two contests of one college; the full members' comes first if it is known."""
+
+    name: str
+    contests: tuple[str, str]
+
+
+def elected_names(outcome: AnyOutcome) -> list[str]:
+    """Return the names of those who fill the seats of a contest's lists."""
+    return [name for question in outcome.questions for one in question.lists for name in one.elected]
+
+
+def elected_places(question: Question, outcome: QuestionOutcome, index: int) -> tuple[int, ...]:
+    """Return the places, from 0, of those who fill the seats of list number `index`, in the order of their seats."""
+    return tuple(place for place, elected in _offered(question, outcome, index) if elected)
+
+
+def passed_over_places(question: Question, outcome: QuestionOutcome, index: int) -> tuple[int, ...]:
+    """Return the places of those whose turn came for a substitute's seat, but who were elected as full members."""
+    return tuple(place for place, elected in _offered(question, outcome, index) if not elected)
+
+
+def _offered(question: Question, outcome: QuestionOutcome, index: int) -> Iterator[tuple[int, bool]]:
+    """Yield each place whose turn came for one of the list's seats, and whether that candidate took it."""
+    if not isinstance(question.result, SeatsRule):
+        return
+    people, won, filled = question.options[index].candidates, outcome.lists[index], 0
+    struck = outcome.struck[index] if outcome.struck else [0] * len(people)
+    for place in order_names(struck, won.votes, question.result.struck):
+        if filled == won.won:
+            return
+        elected = filled < won.seats and won.elected[filled] == people[place].name
+        filled += elected
+        yield place, elected
+
+
+def double_mandates(election: Election, outcomes: Mapping[str, AnyOutcome]) -> list[DoubleMandate]:
+    """Return who is elected twice in one college, which only contests that are not paired allow (SEA-22).
+
+    Args:
+        outcomes: By contest id.
+    """
+    pairs = {frozenset(pair): (pair[1], pair[0]) for pair in election.pairs.items()}
+    college = {one.id: (one.body, one.college) for one in election.contests if shares_seats(one)}
+    college |= {substitutes: college[full] for full, substitutes in pairs.values()}
+    seats = defaultdict(list)
+    for contest in filter(outcomes.__contains__, college):
+        for name in dict.fromkeys(elected_names(outcomes[contest])):
+            seats[college[contest], name].append(contest)
+    return [
+        DoubleMandate(name, pairs.get(frozenset(contests[:2]), (contests[0], contests[1])))
+        for (_, name), contests in seats.items()
+        if len(contests) > 1
+    ]
