@@ -318,7 +318,7 @@ def table(tmp_path: Path) -> DrawingTable:
 
 
 def test_an_attempt_needs_two_commitments_and_is_void_only_after_a_yes(table, tmp_path) -> None:
-    commit = ("Somebody commits", "Anne", "x", "x")
+    commit = ("Each participant", "Anne", "x", "x")
     with answering(*commit, "Later") as seen, pytest.raises(Leave):
         hold_drawings(tmp_path / "e", [table])
     assert "Everyone has committed" not in seen.text
@@ -337,7 +337,7 @@ def test_an_order_from_a_hat_is_asked_until_it_is_confirmed_and_can_be_corrected
     with answering("Lots were drawn", "Anne; Samir, Anne", "A hat.", *twice, *denied, *confirmed) as seen:
         hold_drawings(folder, [table])
     assert [one.id for one in read_draft(folder).contest("one").lists] == ["c", "a", "b"]
-    assert "    1. c\n    2. a\n    3. b\n" in seen.text
+    assert "    1. List c\n    2. List a\n    3. List b\n" in seen.text
     assert "the seat goes to" not in seen.text
     ((_, correct),) = corrections(folder, [table.subject], "bea")
     with answering("Back"):

@@ -103,12 +103,13 @@ def say_secret(person: BaseTerminal, words: str) -> None:
 @on_both_terminals(pytest.mark.resilience)
 def test_a_tie_is_drawn_by_several_people_in_the_session(terminal, tied: Path) -> None:
     person = terminal(tied.parent, "tally", tied.name)
-    person.see("Lots decide between: a, b, in one.")
-    for name in ("Anne Lefèvre", "Samir Roux"):
-        person.choose("Somebody commits")
-        person.answer("Participant's name:", name)
-        say_secret(person, f"words of {name}")
-        person.see("has committed")
+    person.see("Lots decide between: List a, List b, in ")
+    person.choose("Each participant types")
+    person.answer("separated by commas):", "Anne Lefèvre")
+    say_secret(person, "words of Anne Lefèvre")
+    person.choose("Somebody commits")
+    person.answer("Participant's name:", "Samir Roux")
+    say_secret(person, "words of Samir Roux")
     person.choose("Everyone has committed")
     person.see("All commitments together, to be read aloud:")
     person.choose("Samir Roux reveals")
@@ -123,7 +124,7 @@ def test_a_tie_is_drawn_by_several_people_in_the_session(terminal, tied: Path) -
     person.choose("Try again")
     person.choose("Anne Lefèvre reveals")
     person.answer_hidden("(hidden):", "words of Anne Lefèvre")
-    person.see("The order drawn by lot for one:")
+    person.see("The order drawn by lot for ")
     person.answer("enter in the minutes? (yes/no)", "no")
     for trustee, name in (
         ("garnier", "Paul Garnier"),
@@ -147,16 +148,14 @@ def test_the_lists_of_all_contests_are_drawn_together(terminal, tmp_path, monkey
         "evote.cli.guided.hold_ceremony", lambda *_: hold_drawings(folder, tables)
     )  # that step alone
     person = terminal(tmp_path, "ceremony", folder)
+    person.choose("Each participant types")
+    person.answer("separated by commas):", "Anne Lefèvre, Samir Roux")
     for name in ("Anne Lefèvre", "Samir Roux"):
-        person.choose("Somebody commits")
-        person.answer("Participant's name:", name)
         say_secret(person, f"words of {name}")
-    person.choose("Everyone has committed")
+    person.see("All commitments together, to be read aloud:")
     for name in ("Anne Lefèvre", "Samir Roux"):
-        person.choose(f"{name} reveals")
         person.answer_hidden("(hidden):", f"words of {name}")
-    person.see("The order drawn by lot for one:")
-    person.see("The order drawn by lot for two:")
+    person.see("The order drawn by lot for ")
     assert person.end() == 0
     assert all(one.drawing for one in read_draft(folder).contests)
 
@@ -168,8 +167,8 @@ def test_a_tie_that_was_drawn_from_a_hat_is_entered(terminal, tied: Path) -> Non
     person.answer("How it was done (published):", "From the president's hat.")
     person.choose("(b)")
     person.answer("came out of the hat? (yes/no)", "yes")
-    person.see("The order drawn by lot for one:")
-    person.see("1. b")
+    person.see("The order drawn by lot for ")
+    person.see("1. List b")
     person.see("This is the result:")
     person.see("enter in the minutes? (yes/no)")
     person.end_input()

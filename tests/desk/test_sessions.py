@@ -154,14 +154,12 @@ def test_a_weak_or_mistyped_code_is_asked_again_and_never_shown(at: Laptop) -> N
 
 def test_lots_for_the_order_of_lists_are_committed_and_revealed(at: Laptop) -> None:
     office = start_ceremony(at, mode="REAL")
-    at.press("Yes")
+    at.press("Yes").press("Each participant types").reply(".button", text="Ada, Bo")
     for name in ("Ada", "Bo"):
-        at.press("Somebody commits").reply(".button", text=name)
         assert "do not match" in at.reply(".button", secret=name, again="x").alert
         at.reply(".button", secret=name, again=name)
-    at.press("Everyone has committed")
-    for name in ("Ada", "Bo"):
-        at.press(f"{name} reveals").reply(".button", secret=name)
+    assert at.page.select(".fingerprint")
+    at.reply(".button", secret="Ada").reply(".button", secret="Bo")
     at.press("Pause the session")
     (drawing,) = office.draft.drawings
     assert at.step("ballots/").save({"b0-0-seats": 2}).office.draft.drawings == (drawing,)

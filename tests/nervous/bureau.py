@@ -43,6 +43,7 @@ TEXTS = {
     "Text file:": "objection.txt",
     "Reason for sealing again (published):": "A delegate was replaced.",
     "Who drew and who watched (names, separated by commas):": "Paul Garnier; Claire Petit,",
+    "Who takes part (two names or more, separated by commas):": "Paul Garnier, Claire Petit",
     "How it was done (published):": "Two papers in a hat.",
     "Reason for the correction (published, with the previous order):": "A slip of the finger",
 }

@@ -40,6 +40,7 @@ USUAL = [
     "Trustees work at this machine: a common machine, which the minutes will record",
     "Everyone has committed: read the commitments aloud",
     "Somebody commits to secret words",
+    "Each participant types secret words, in turn",
     "{name} reveals",
     "They are complete and correct",
     "Deal a new key",

@@ -77,6 +77,7 @@ class Room:
             "To each holder's USB stick or folder in turn (recommended)",
             "Lots were drawn by hand, from a hat: enter what was drawn",
             "Trustees work at this machine: a common machine, which the minutes will record",
+            "Each trustee keeps their share under seal (recommended)",
         )
         if asked.startswith(self.says("Drawn in place {place}:")):
             chosen = 0

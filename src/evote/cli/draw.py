@@ -19,7 +19,8 @@ from evote.manifest import Drawing
 from evote.manifest.drawing import announcements_digest, tidy_name
 from evote.office.corrections import correct_drawing
 from evote.office.lists import apply_drawing, drawing_tables
-from evote.sessions.drawing import confirm_order
+from evote.office.same_order import share_order
+from evote.sessions.hat import confirm_order
 from evote.tally.draw_files import Announcement, Revelation, parse_step
 from evote.tally.draws import DrawingTable, next_step
 
@@ -28,6 +29,9 @@ _MAX_STEP = 1 << 20
 contest_option = click.option(
     "--contest", "contests", multiple=True, metavar="ID", help="Contest; repeat for each. By default all to be drawn."
 )  # fmt: skip
+same_order_option = click.option(
+    "--same-order", is_flag=True, help="Give this order to every undrawn contest whose lists are among these."
+)
 participant_option = click.option("--participant", required=True, metavar="NAME", help="Participant's name.")
 secret_option = click.option(
     "--secret",
@@ -222,14 +226,15 @@ def accept(directory: Path, files: tuple[Path, ...]) -> None:
 @draw.command(short_help="Compute and record the order.")
 @folder_argument
 @contest_option
-def finish(directory: Path, contests: tuple[str, ...]) -> None:
+@same_order_option
+def finish(directory: Path, contests: tuple[str, ...], *, same_order: bool) -> None:
     """Compute the order from all secrets, and record the drawing.
 
     Example: evote draw finish election
     """
     tables = _begun(directory, contests)
     drawings = [table.finish() for table in tables]  # finish all before applying any
-    for drawing in drawings:
+    for drawing in (*drawings, *(share_order(directory, drawings) if same_order else ())):
         _record(directory, drawing)
     _say_what_follows(directory, drawings[0])
 
@@ -264,6 +269,7 @@ def void(directory: Path, contests: tuple[str, ...]) -> None:
     help="Correct the order entered earlier; the reason is published.",
 )
 @click.option("--yes", "sure", is_flag=True, help="Do not ask for confirmation of the order.")
+@same_order_option
 @actor_option
 def by_hand(
     directory: Path,
@@ -275,6 +281,7 @@ def by_hand(
     actor: str,
     *,
     sure: bool,
+    same_order: bool,
 ) -> None:
     """Record a drawing that the bureau made by hand. It records what was declared but proves nothing.
 
@@ -292,7 +299,8 @@ def by_hand(
         )
     else:
         drawing = table.draw_by_hand(names, witnesses, remark)
-    _record(directory, drawing)
+    for one in (drawing, *(share_order(directory, [drawing]) if same_order else ())):
+        _record(directory, one)
     _say_what_follows(directory, drawing)
 
 

@@ -105,7 +105,7 @@ def _describe_seal(act: Seal, election: PublicElection) -> Lines:
             yield from (Phrase("  {line}", line=line) for line in describe_questions(asked))
     yield from describe_doubts(namesakes(manifest.questions))
     yield from describe_minimum(manifest)
-    yield from tell_drawings(manifest.drawings)
+    yield from tell_drawings(manifest.drawings, manifest)
     if election.keys.is_distributed:
         yield Phrase("The key was made by a circle, with a protocol not yet reviewed from outside.")
     yield Phrase("Fingerprint of the public key, to compare aloud:")
@@ -230,7 +230,9 @@ def _describe_minutes(act: MinutesAct, election: PublicElection, record: RecordF
         yield from (
             _describe_seats(one, outcome) if isinstance(outcome, SeatsRecord) else _describe_answers(one)
         )
-    yield from tell_drawings([drawing for one in contests for drawing in one.drawings.values()])
+    yield from tell_drawings(
+        [drawing for one in contests for drawing in one.drawings.values()], election.manifest
+    )
     if act.remarks:
         yield Phrase("The bureau's observations:")
         for line in act.remarks.split("\n"):

@@ -19,6 +19,7 @@ from evote.office.proposals import withdraw_act
 from evote.phrases import Phrase
 from evote.tally.draw_files import DrawingFiles
 from evote.tally.remarks import Remarks
+from evote.verify.lots import is_copy
 
 _LONGEST: Final = 1000
 
@@ -43,7 +44,7 @@ def correct_drawing(
     files = DrawingFiles(directory, subject)
     with files.alone():
         before = files.drawing()
-        if before is None or before.method != "by-hand":
+        if before is None or before.method != "by-hand" or is_copy(before):
             raise StateError("Only lots that were drawn by hand can be corrected.", check="LOT-6")
         made = before
         if before.order != tuple(order):

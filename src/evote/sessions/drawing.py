@@ -3,78 +3,122 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from evote.board.record_folder import ElectionFolder
-from evote.disk import printable
-from evote.manifest import DrawingSubject
-from evote.manifest.draft import read_draft
+from evote.manifest import Drawing, Election
 from evote.manifest.drawing import announcements_digest, tidy_name
-from evote.office.corrections import correct_drawing
 from evote.office.lists import apply_drawing
+from evote.office.same_order import leading, share_order
 from evote.phrases import Phrase
-from evote.sessions.dialogue import (
-    BACK,
-    Way,
-    ask,
-    choose,
-    confirm,
-    offer,
-    read_aloud,
-    tell,
-    tell_each,
-)
+from evote.sessions.dialogue import Way, ask, confirm, offer, read_aloud, tell, tell_each
 from evote.sessions.front import front
 from evote.sessions.guide import LATER, leave
+from evote.sessions.hat import ask_names, election_of, enter_by_hand, titles_of
+from evote.sessions.hat import corrections as corrections  # noqa: PLC0414 - exported
 from evote.tally.draws import DrawingTable
+from evote.verify.lots import list_names, title_of
 
 
 def hold_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
-    """Run or resume drawings until all are finished; those in the same state advance together."""
+    """Run or resume drawings until all are finished. Contests with the same lists get one order (LOT-9)."""
+    if not tables:
+        return
+    election, ordering = election_of(directory, tables[0].subject), tables[0].subject.purpose == "lists"
     for table in tables:
         if table.drawn():
             tell(
                 "Lots were already drawn between these same lists of {contest}; that order stands.",
-                contest=table.subject.contest,
+                contest=title_of(election, table.subject),
             )
-    while left := [table for table in tables if table.drawn() is None]:
-        state = left[0].state()
-        _go_on(directory, [table for table in left if table.state() == state])
-    for drawing in filter(None, (table.drawn() for table in tables)):
+    session = _Drawings(directory, election, together=ordering)
+    while True:
+        if session.together:
+            share_order(directory, [*election.drawings, *_finished(tables)])
+        if not (left := [table for table in tables if table.drawn() is None]):
+            break
+        session.go_on(left)
+    by_order: dict[tuple[str, ...], list[Drawing]] = {}
+    for drawing in _finished(tables):
         apply_drawing(directory, drawing)
-        tell("The order drawn by lot for {contest}:", contest=drawing.subject.contest)
-        tell_each(f"{place}. {name}" for place, name in enumerate(drawing.order, 1))
+        names = list_names(election, drawing.subject)
+        by_order.setdefault(tuple(names[one] for one in drawing.order), []).append(drawing)
+    for order, drawings in by_order.items():
+        titles = titles_of(election, (one.subject for one in drawings))
+        tell("The order drawn by lot for {contest}:", contest=titles)
+        tell_each(f"{place}. {name}" for place, name in enumerate(order, 1))
 
 
-def _say_subject(table: DrawingTable) -> None:
-    tell("Lots decide between: {items}, in {contest}.", items=", ".join(table.subject.items),
-         contest=table.subject.contest)  # fmt: skip
+def _finished(tables: Sequence[DrawingTable]) -> list[Drawing]:
+    return [drawing for table in tables if (drawing := table.drawn())]
 
 
-def _go_on(directory: Path, tables: Sequence[DrawingTable]) -> None:
-    """Take the next step of drawings that are in the same state."""
-    for table in tables:
-        _say_subject(table)
-    state = tables[0].state()
-    if state.announced:
-        _reveal(tables, state.missing)
-        return
-    if state.committed:
-        tell("Committed so far: {names}.", names=", ".join(state.committed))
-    another = Phrase("Somebody commits to secret words")
-    announce = Phrase("Everyone has committed: read the commitments aloud")
-    by_hand = Phrase("Lots were drawn by hand, from a hat: enter what was drawn")
-    ways: list[Way] = [(another, partial(_commit, tables))]
-    if len(state.committed) > 1:
-        ways.append((announce, partial(_announce, tables)))
-    offer("How are lots drawn?", [*ways, (by_hand, partial(_enter, directory, tables)), (LATER, leave)])
+@dataclass(slots=True)
+class _Drawings:
+    """The drawings of a session; `together` says whether the same lists get one order."""
+
+    directory: Path
+    election: Election
+    together: bool
+
+    def go_on(self, left: Sequence[DrawingTable]) -> None:
+        """Take the next step of the first drawing, and of all that are in the same state."""
+        held = leading(self.election, left) if self.together else left
+        state = held[0].state()
+        tables = [table for table in held if table.state() == state]
+        self._say_subjects(left if self.together else tables)
+        if state.announced:
+            _reveal(tables, state.missing)
+            return
+        ways: list[Way] = [
+            (Phrase("Each participant types secret words, in turn"), partial(_in_turn, tables))
+        ]
+        if state.committed:
+            tell("Committed so far: {names}.", names=", ".join(state.committed))
+            ways = [(Phrase("Somebody commits to secret words"), partial(_commit_another, tables))]
+        if len(state.committed) > 1:
+            announce = Phrase("Everyone has committed: read the commitments aloud")
+            ways.append((announce, partial(_announce, tables)))
+        in_the_hat = [one for one in left if one in tables or one not in held]
+        by_hand = partial(enter_by_hand, self.directory, in_the_hat, together=self.together)
+        ways.append((Phrase("Lots were drawn by hand, from a hat: enter what was drawn"), by_hand))
+        if self.together and len(left) > 1 and not state.committed:
+            tell("One draw serves all ballots that have the same lists.")
+            ways.append((Phrase("Draw a separate order for each ballot instead"), self._separate))
+        offer("How are lots drawn?", [*ways, (LATER, leave)])
+
+    def _separate(self) -> None:
+        self.together = False
+
+    def _say_subjects(self, tables: Sequence[DrawingTable]) -> None:
+        by_lists: dict[str, list[DrawingTable]] = {}
+        for table in tables:
+            names = list_names(self.election, table.subject)
+            by_lists.setdefault(", ".join(names[one] for one in table.subject.items), []).append(table)
+        for items, found in by_lists.items():
+            titles = titles_of(self.election, (one.subject for one in found))
+            tell("Lots decide between: {items}, in {contest}.", items=items, contest=titles)
 
 
-def _commit(tables: Sequence[DrawingTable]) -> None:
-    name = tidy_name(ask("Participant's name:"))
+def _in_turn(tables: Sequence[DrawingTable]) -> None:
+    """Hold a whole attempt without menus. After a mistake or an interruption, the menus take over."""
+    names = ask_names(Phrase("Who takes part (two names or more, separated by commas):"))
+    for name in names:
+        _commit(tables, name)
+    if len(names) > 1:
+        _announce(tables)
+        for name in names:
+            _reveal_one(tables, name)
+        _reveal(tables, ())
+
+
+def _commit_another(tables: Sequence[DrawingTable]) -> None:
+    _commit(tables, tidy_name(ask("Participant's name:")))
+
+
+def _commit(tables: Sequence[DrawingTable], name: str) -> None:
     for table in tables:
         table.verify_open(name)
     words = front().ask_new_secret(
@@ -116,66 +160,3 @@ def _void(tables: Sequence[DrawingTable], names: str) -> None:
         for table in tables:
             table.declare_void()
         tell("Void: {names} did not reveal. This stays on record.", names=names)
-
-
-def _enter(directory: Path, tables: Sequence[DrawingTable]) -> None:
-    names: list[str] = []
-    while not names:
-        typed = ask("Who drew and who watched (names, separated by commas):")
-        names = list(dict.fromkeys(filter(None, map(tidy_name, re.split("[,;]", typed)))))
-    remark = ask("How it was done (published):")
-    for table in tables:
-        if len(tables) > 1:
-            _say_subject(table)
-        table.draw_by_hand(_ask_order(directory, table.subject), names, remark)
-
-
-def _named(directory: Path, subject: DrawingSubject, items: Iterable[str]) -> list[Phrase]:
-    """Return the lists' names, as written on the slips in the hat."""
-    election = (
-        read_draft(directory) if subject.purpose == "lists" else ElectionFolder(directory).election().manifest
-    )
-    names = {one.id: one.name for one in election.question(subject.contest)[1].options}
-    return [Phrase("{text}", text=f"{names.get(item, '?')} ({printable(item)})") for item in items]
-
-
-def _ask_order(directory: Path, subject: DrawingSubject) -> list[str]:
-    """Ask what came out of the hat, until the bureau confirms it. A list keeps its number from question to question."""
-    lists = _named(directory, subject, subject.items)
-    while True:
-        order: list[str] = []
-        while len(order) < len(lists) - 1:
-            item = subject.items[choose(Phrase("Drawn in place {place}:", place=len(order) + 1), lists)]
-            if item in order:
-                tell("This list was already entered; start again.")
-            order = [] if item in order else [*order, item]
-        order += [item for item in subject.items if item not in order]
-        if confirm_order(directory, subject, order):
-            return order
-
-
-def confirm_order(directory: Path, subject: DrawingSubject, order: Sequence[str]) -> bool:
-    """Show an order as it was entered, and ask whether it is the one that was drawn."""
-    tell("This order was entered for {contest}:", contest=subject.contest)
-    tell_each(f"({place}) {name}" for place, name in enumerate(_named(directory, subject, order), 1))
-    if subject.purpose == "tie":
-        tell("Where lists are tied, the seat goes to the one drawn first.")
-    return confirm("Is this what came out of the hat?")
-
-
-def corrections(directory: Path, subjects: Iterable[DrawingSubject], actor: str) -> list[Way]:
-    """Return a menu entry for correcting a drawing by hand, if there is such a drawing."""
-    drawings = filter(None, (DrawingTable(directory, subject).drawn() for subject in subjects))
-    by_hand = [one for one in drawings if one.method == "by-hand"]
-
-    def correct() -> None:
-        entered = [
-            Phrase("{text}", text=f"{one.subject.contest} ({', '.join(one.order)})") for one in by_hand
-        ]
-        if (chosen := choose("Which one?", [*entered, BACK])) < len(by_hand):
-            subject = by_hand[chosen].subject
-            reason = ask("Reason for the correction (published, with the previous order):")
-            order = _ask_order(directory, subject)
-            correct_drawing(directory, subject, order, reason, actor=actor, language=front().language)
-
-    return [(Phrase("A draw from a hat was entered wrongly: correct it"), correct)] if by_hand else []
