@@ -27,6 +27,7 @@ from voting_site.asking import Subject, subject_of
 from voting_site.box import Place, places
 from voting_site.headers import TEXT_SIZES
 from voting_site.hours import in_language, moment, zone_words
+from voting_site.wording import assistance, provider_name
 
 KIOSK_SECONDS = 120  # without a sign of life, then somebody else may stand there
 PHASES = ("open", "grace", "before", "closed", "counted")
@@ -151,6 +152,15 @@ def subject() -> Subject:
     return subject_of(one for place in places() for one in place.box.public.manifest.contests)
 
 
+def matters() -> list[str]:
+    """Return what the vote decides: the body that a contest elects, or else its questions."""
+    titles: list[str] = []
+    for contest in (one for place in places() for one in place.box.public.manifest.contests):
+        first, *others = contest.questions
+        titles += [contest.body] if first.seats and not others else [one.title for one in contest.questions]
+    return list(dict.fromkeys(titles))
+
+
 def _the_event() -> dict[str, Any]:
     if not places():  # the desk has put none online yet
         return {"event": settings.ORGANISER}
@@ -158,6 +168,7 @@ def _the_event() -> dict[str, Any]:
     return {
         "event": manifest.event,
         "subject": subject(),
+        "matters": matters,  # called only by the page that shows them
         "phase": now.phase,
         "standing": now,
         "is_test": manifest.mode == "TEST",
@@ -179,9 +190,10 @@ def everywhere(request: HttpRequest) -> dict[str, Any]:
             "hours": in_language(settings.SUPPORT_HOURS),
             "dial": dial,
         },
+        "assistance": assistance(),
         "scrutins": list(scrutins(request)),
         "who": salted_hmac("page", request.session.session_key or "").hexdigest()[:16],
-        "openid": settings.OPENID and {"name": settings.OPENID_NAME, "cps": settings.PRO_SANTE_CONNECT},
+        "openid": settings.OPENID and {"name": provider_name(), "cps": settings.PRO_SANTE_CONNECT},
         "organiser": settings.ORGANISER,
         "number_name": in_language(settings.NUMBER_NAME),
         "site_name": in_language(settings.SITE_NAME),

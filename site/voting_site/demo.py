@@ -36,6 +36,7 @@ from voting_site.statements import bind_professions
 
 PORT = int(os.environ.get("PORT", "8000"))
 PROVIDER_PORT = int(os.environ.get("PROVIDER_PORT", PORT + 1))
+TEMPLATE = "template.txt"  # in the folder: which template the election was made from, if any
 HEADER = "voter,identifier,number,name,phone,email,openid,contests,rpps"
 VOTERS = f"""{HEADER}
 1001,ANNA7K2M,12345,Anna Lemaire,+33 6 00 00 00 01,anna@example.org,anna,cspm-1;csn,10000000001
@@ -116,6 +117,7 @@ def make(folder: Path, template: str | None) -> None:
     if template:
         draft = KINDS[template](int(time.time()) - 60).replace(parameters=parameters, policy=bureau_policy())
         make_from(folder, draft, plan_answers(draft, len(CROWD.choices), random.Random(1)))  # noqa: S311 - a crowd
+        (folder / TEMPLATE).write_text(template, encoding="utf-8")
     else:
         make_election(folder / "election", parameters, crowd=CROWD)
         (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
@@ -149,12 +151,16 @@ def count(folder: Path) -> None:
 
 
 def configure(folder: Path) -> None:
-    """Set the settings of the site."""
+    """Set the settings of the site. Only health professionals are offered an identity provider."""
+    template = (folder / TEMPLATE).read_text(encoding="utf-8") if (folder / TEMPLATE).exists() else ""
     usual = {
         "ORGANISER": "Démonstration du logiciel evote",
         "SUPPORT_PHONE": "0 800 00 00 00",
         "SUPPORT_HOURS": "de 9\u00a0h à 18\u00a0h | 9:00 to 18:00",
         "ALERTS_TO": "bureau@example.org",
+        "NUMBER_NAME": NUMBER_NAMES.get(template, ""),
+        "OPENID": "" if template in NUMBER_NAMES else f"http://localhost:{PROVIDER_PORT}",
+        "OPENID_NAME": "" if "OPENID" in os.environ else "Pro Santé Connect",
     }
     os.environ |= {name: os.environ.get(name, value) for name, value in usual.items()}
     os.environ.pop(FOLDER, None)
@@ -166,7 +172,6 @@ def configure(folder: Path) -> None:
         "DJANGO_SETTINGS_MODULE": "voting_site.settings",
         "WITHOUT_TLS": "1",
         "EMAIL_BACKEND": os.environ.get("EMAIL_BACKEND", "django.core.mail.backends.console.EmailBackend"),
-        "OPENID": os.environ.get("OPENID", f"http://localhost:{PROVIDER_PORT}"),
         "OPENID_SECRET": "demonstration",
     }
 
@@ -184,8 +189,6 @@ def serve(folder: Path, template: str | None = None) -> None:
         make(folder, template)
     elif template:
         print(f"{folder} already holds an election, which is served instead of the template.")
-    if template in NUMBER_NAMES:
-        os.environ.setdefault("NUMBER_NAME", NUMBER_NAMES[template])
     configure(folder)
     import uvicorn
     from django.core.management import call_command, execute_from_command_line
@@ -196,12 +199,13 @@ def serve(folder: Path, template: str | None = None) -> None:
     )  # the crowd has no accounts
     from voting_site.accounts.provider import serve_beside
 
-    serve_beside(PROVIDER_PORT, folder / "voters.csv")
+    if os.environ["OPENID"]:
+        serve_beside(PROVIDER_PORT, folder / "voters.csv")
     print(
         f"\nhttp://localhost:{PORT}/ – sign-in codes and emails are printed here. Ctrl-C ends it; {folder} stays."
     )
     for row in csv.DictReader(io.StringIO(VOTERS)):
-        print(f"  {row['name']}: identifier {row['identifier']}, professional number {row['number']}")
+        print(f"  {row['name']}: voter ID {row['identifier']}, number {row['number']}")
     print(f"http://localhost:{PORT}/office/ is for the election office.")
     for name, role in (("president", "bureau"), ("helper", "help-desk")):
         call_command("make_officer", name, role=role, password_alone=True)

@@ -11,7 +11,7 @@ from django.utils.http import escape_leading_slashes
 
 from voting_site.policy import HEADERS, POLICY, page_policy
 
-NAMELESS = ("/proof/", "/proof/offline.html", "/r", "/attendance/")
+NAMELESS = ("/proof/", "/proof/offline.html", "/proof/units.json", "/r", "/attendance/")
 TEXT_SIZES = ("1", "2", "3")
 
 

@@ -77,11 +77,15 @@ def day(time: datetime) -> str:
 
 @register.filter
 def time_of_day(time: datetime) -> str:
-    """Write 17:05 or 17 h 05. The hour that comes twice in autumn has its zone's short name."""
+    """Write 17:05 or 17 h 05. Of the hour that comes twice in autumn, say which it is."""
     local = localtime(time)
     twice = local.utcoffset() != local.replace(fold=1 - local.fold).utcoffset()
     french = f"{local.hour}\u00a0h" + (f"\u00a0{local:%M}" if local.minute else "")
-    return (french if language() == "fr" else f"{local:%H:%M}") + (f" {local:%Z}" if twice else "")
+    told = french if language() == "fr" else f"{local:%H:%M}"
+    if not twice:
+        return told
+    which = _("%(time)s after the clocks go back") if local.fold else _("%(time)s before the clocks go back")
+    return which % {"time": told}
 
 
 @register.filter

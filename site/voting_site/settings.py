@@ -127,6 +127,7 @@ TEMPLATES = [
                 "voting_site.assets",
                 "voting_site.hours",
                 "voting_site.figures",
+                "voting_site.titles",
             ],
             "libraries": {"desk": "voting_site.desk.pages"},
             "context_processors": [

@@ -6,7 +6,7 @@ from __future__ import annotations
 from django.urls import include, path
 
 from voting_site.office import bureau, help_desk, looks, officers
-from voting_site.pages import attendance, offline, papers, program, results, texts, views
+from voting_site.pages import attendance, offline, papers, program, results, texts, units, views
 
 urlpatterns = [
     path("", views.home, name="home"),
@@ -22,6 +22,7 @@ urlpatterns = [
     path("professions/<slug:place>/<str:file>", papers.profession, name="profession"),
     path("proof/", views.proof, name="proof"),
     path("proof/offline.html", offline.offline, name="offline"),
+    path("proof/units.json", units.units),
     path("r", views.scanned),  # what QR codes hold
     path("copied/", views.copied, name="copied"),
     path("advice/", views.advice, name="advice"),

@@ -151,10 +151,10 @@ def test_a_week_of_guessing_finds_no_code(site: LocalSite) -> None:
 
 
 def test_a_voter_is_told_of_a_recovery(site: LocalSite) -> None:
-    stranger = Stranger(site).visit("/sign-in/").follow("I cannot find my identifier")
-    page = stranger.fill(number=LINA["number"]).press("Send me my identifier").response.text
+    stranger = Stranger(site).visit("/sign-in/").follow("I cannot find my voter ID")
+    page = stranger.fill(number=LINA["number"]).press("Send me my voter ID").response.text
     (sent,), (told,) = site.mails_to(LINA["email"]), site.texts_to(LINA["phone"])
-    assert "Your voting identifier has been emailed" in told
+    assert "Your voter ID has been emailed" in told
     assert [LINA["identifier"] in one for one in (sent.body, told, page)] == [True, False, False]
 
 

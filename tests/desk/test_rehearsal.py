@@ -65,7 +65,7 @@ def test_the_trial_site_sends_its_sign_in_code_to_the_desk_alone(stage, tmp_path
     with configured(environment):
         hold(accounts, partial=False, complete=True)
         voter = Tab(site_application(), "http://localhost:4322").visit("/sign-in/")
-        voter.fill({"Voting identifier": accounts["1001"]["identifier"], "Staff number": "1001"})
+        voter.fill({"Voter ID": accounts["1001"]["identifier"], "Staff number": "1001"})
         voter.press("Send me a sign-in code")
         recipient, text = json.loads(capsys.readouterr().out)
         assert recipient == "e1001@example.org"

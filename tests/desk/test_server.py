@@ -116,7 +116,7 @@ def test_every_voter_is_invited_once_and_signs_in_with_what_was_sent(site: Path)
         assert len(set(identifiers.values())) == 12
         assert "also be asked for: Staff number." in mail.outbox[0].body
         voter = Tab(office.application).visit("/sign-in/")
-        voter.fill({"Voting identifier": identifiers["1005"], "Staff number": "1005"}).press("Send me")
+        voter.fill({"Voter ID": identifiers["1005"], "Staff number": "1005"}).press("Send me")
         assert mail.outbox[-1].to == ["e1005@example.org"]
         voter.fill({"Sign-in code": re.search(r"\d{8}", mail.outbox[-1].body)[0]}).press("Sign in")
         assert meeting.TITLE in voter.text

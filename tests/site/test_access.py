@@ -165,7 +165,7 @@ def test_a_keyboard_is_enough_to_vote(served: LocalSite, browser: Browser) -> No
         raise AssertionError("the keyboard does not get there")
 
     lina.visit("/sign-in/")
-    go_to(lina.field("Voting identifier"))
+    go_to(lina.field("Voter ID"))
     keys.type(lina.identity["identifier"])
     go_to(lina.field("RPPS or Ordre number"))
     keys.type(lina.identity["number"])

@@ -76,4 +76,4 @@ def test_a_tracking_code_is_told_from_a_sign_in_code() -> None:
     from voting_site.accounts.forms import CodeForm
 
     assert "This is a tracking code" in CodeForm({"code": "ab12-3456-7890"}).errors["code"][0]
-    assert CodeForm({"code": "1234-5678-9012"}).is_valid()
+    assert "has 8 digits" in CodeForm({"code": "1234-5678-9012"}).errors["code"][0]

@@ -78,7 +78,7 @@ def test_who_is_changed_or_gone_is_signed_out_at_once(site: LocalSite) -> None:
     assert [one.is_signed_in() for one in browsers] == [True, False, False]
     assert not waiting.enters(code)
     asked = Stranger(site).ask(HUGO["identifier"], HUGO["number"])
-    assert "If the identifier and the number are both yours" in asked.text
+    assert "If the voter ID and the number are both yours" in asked.text
     load(site, PEOPLE.values())
     assert signed_in(site, HUGO)
 
@@ -382,5 +382,5 @@ def test_an_identifier_goes_to_the_phone_only_of_who_has_no_email_address(site: 
 
 def test_the_help_desk_writes_to_voters_in_the_sites_language(site: LocalSite) -> None:
     helper = officer(site, "helper").follow("Voters’ accounts")
-    helper.fill(number=ANNA["number"]).press("Find the voter").press("Resend the identifier")
+    helper.fill(number=ANNA["number"]).press("Find the voter").press("Resend the voter ID")
     assert site.mails_to(ANNA["email"])[0].subject.startswith("Votre identifiant")

@@ -42,7 +42,7 @@ def code_mailed(site: LocalSite, voter: dict[str, str]) -> str:
 
 def test_a_voter_signs_in_by_the_buttons_and_comes_to_their_ballots(site: LocalSite) -> None:
     anna = Stranger(site).visit("/").follow("Vote")
-    anna.fill({"Voting identifier": ANNA["identifier"], "RPPS or Ordre number": ANNA["number"]})
+    anna.fill({"Voter ID": ANNA["identifier"], "RPPS or Ordre number": ANNA["number"]})
     assert "a sign-in code is on its way" in anna.press("Send me a sign-in code").text
     (code,) = codes_texted(site, ANNA)
     assert site.texts_to(ANNA["phone"]) == [f"Hôpital Saint-Éloi – Your sign-in code for the vote: {code}"]
@@ -110,7 +110,7 @@ def test_two_clicks_ask_once(served: LocalSite, browser: Browser) -> None:
     held: list[Route] = []
     anna.page.clock.install(time=NOW)
     anna.visit("/sign-in/")
-    anna.write("Voting identifier", ANNA["identifier"])
+    anna.write("Voter ID", ANNA["identifier"])
     anna.write("RPPS or Ordre number", ANNA["number"])
     anna.page.route("**/sign-in/", held.append)
     anna.find("Send me a sign-in code").scroll_into_view_if_needed()
@@ -151,10 +151,10 @@ def test_the_open_page_learns_that_a_real_provider_refused_and_the_code_was_mail
         hugo.page.clock.install(time=NOW)
         hugo.page.clock.pause_at(NOW + 86_400)
         hugo.visit("/sign-in/")
-        hugo.write("Voting identifier", HUGO["identifier"])
+        hugo.write("Voter ID", HUGO["identifier"])
         hugo.write("RPPS or Ordre number", HUGO["number"])
         hugo.click("Send me a sign-in code")
-        hugo.reads("If the identifier and the number are both yours")
+        hugo.reads("If the voter ID and the number are both yours")
         hugo.page.wait_for_load_state()
         texts.goes_on.set()
         messages_sent()

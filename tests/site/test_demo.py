@@ -44,13 +44,33 @@ def test_the_demonstration_makes_an_election_and_serves_it(mocks: SimpleNamespac
     mocks.site.side_effect = visit
     said = evote_site("demo", tmp_path / "demo", "--template", "referendum", PARAMETERS="toy-512")
     assert "Staff number" in pages[0]
-    assert "Use my professional identity" in pages[0]
-    assert "Anna Lemaire: identifier ANNA7K2M, professional number 12345" in said
+    assert "Use " not in pages[0].replace(
+        "Use my passkey", ""
+    )  # staff have no health professional's identity
+    assert "Anna Lemaire: voter ID ANNA7K2M, number 12345" in said
     assert re.findall(r"Password of (\w+)", said) == ["president", "helper"]
-    mocks.provider.assert_called_once_with(demo.PROVIDER_PORT, tmp_path / "demo" / "voters.csv")
+    mocks.provider.assert_not_called()
+    evote_site("demo", tmp_path / "demo")
+    assert pages[1] == pages[0]  # the folder remembers its template
     with BallotBox.open(tmp_path / "demo" / "election") as box:
         assert box.status("1001") == {"referendum": "not voted"}
         assert box.turnout()["referendum"] > 10  # so that the result does not tell how the four voted
+
+
+def test_the_hospital_demonstration_names_pro_sante_connect(
+    mocks: SimpleNamespace, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    def visit(*_: object, port: int, **__: object) -> None:
+        assert (
+            "Use Pro Santé Connect"
+            in Tab(site_application(), f"http://localhost:{port}").visit("/sign-in/").text
+        )
+
+    folder = shutil.copytree(stage(tmp_path_factory, "open"), tmp_path / "demo")
+    mocks.site.side_effect = visit
+    evote_site("demo", folder)
+    mocks.site.assert_called_once()
+    mocks.provider.assert_called_once_with(demo.PROVIDER_PORT, folder / "voters.csv")
 
 
 def test_the_demonstration_does_not_start_on_a_port_that_is_taken(

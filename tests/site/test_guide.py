@@ -154,12 +154,12 @@ def read_before_voting(person: Person, contest: str) -> None:
 def recovered_identifier(person: Person) -> str:
     """Get a lost identifier back, by mail."""
     person.visit("/sign-in/")
-    person.click("I cannot find my identifier")
+    person.click("I cannot find my voter ID")
     person.write("RPPS or Ordre number", person.identity["number"])
     before = person.site.now()
-    person.click("Send me my identifier")
+    person.click("Send me my voter ID")
     person.reads("If this number is on the roll")
-    return person.mail(before, "Your voting identifier").partition(".")[0].split()[-1]
+    return person.mail(before, "Your voter ID").partition(".")[0].split()[-1]
 
 
 def vote(person: Person, folder: Path, *, blank: bool) -> str:
@@ -222,7 +222,9 @@ def check(person: Person, reference: str, presence: str, *, by: str) -> None:
     person.follow("#check button:enabled")
     person.reads("The signature is valid: the ballot is unaltered.")
     person.reads(presence)
-    assert person.page.get_by_text(person.word("Ballots are not public yet")).count() == (by == "service")
+    assert person.page.get_by_text(person.word("The public ballot box can be read only")).count() == (
+        by == "service"
+    )
 
 
 def leave(person: Person) -> None:

@@ -121,7 +121,10 @@ def test_the_help_desk_finds_codes_without_names_and_keeps_none(
     assert "Lemaire" not in found
     assert "mistyped" in helper.fill(short_code=changed(code, -1)).press("Search").text
     lost = receipt_in(site.folder, "lost").code
-    assert "No published ballot has this tracking code" in helper.fill(short_code=lost).press("Search").text
+    assert (
+        "No ballot in the public ballot box has this tracking code"
+        in helper.fill(short_code=lost).press("Search").text
+    )
     kept = [caplog.text.encode(), *(path.read_bytes() for path in site.folder.glob("site.db*"))]
     assert not any(code.encode() in data.upper() for data in kept)
 
@@ -132,7 +135,7 @@ def test_an_identifier_is_sent_again_to_the_address_that_is_known(
     helper.follow("Voters’ accounts")
     assert "No voter has this number" in helper.fill(number="34568").press("Find the voter").text
     page = helper.fill(number="75/34567").press("Find the voter").response.text
-    answer = helper.press("Resend the identifier").response.text
+    answer = helper.press("Resend the voter ID").response.text
     (sent,) = site.mails_to("lina@example.org")
     assert "LINA8R3W" in sent.body
     noted = member.visit("/bureau/").response.text
@@ -146,7 +149,7 @@ def test_an_identifier_that_could_not_be_sent_is_not_logged_as_sent(
 ) -> None:
     monkeypatch.setattr(EmailMessage, "send", Mock(side_effect=ConnectionRefusedError))
     helper.follow("Voters’ accounts").fill(number="34567").press("Find the voter")
-    assert "could not be sent to Lina Garcia" in helper.press("Resend the identifier").text
+    assert "could not be sent to Lina Garcia" in helper.press("Resend the voter ID").text
     assert "Lina Garcia" not in member.visit("/bureau/").text
 
 
@@ -221,7 +224,7 @@ def test_nothing_stays_at_a_kiosk(kiosk: LocalSite, browser: Browser) -> None:
         expect(start).to_be_visible()
         person.visit("/sign-in/")
         assert page.locator(".passkey").count() == 0
-        person.write("Voting identifier", "half typed")
+        person.write("Voter ID", "half typed")
         page.clock.fast_forward(130_000)
         expect(page).to_have_url(f"{kiosk.url}/")
 

@@ -18,13 +18,14 @@ GET, POST, BOTH = ("GET",), ("POST",), ("GET", "POST")
 PUBLIC = {
     **dict.fromkeys(("", "signed-out/", "sign-in/openid/back/", "results/", "advice/", "emblem"), GET),
     **dict.fromkeys(("lists/", "lists/*/*/", "lists/*/*.pdf", "professions/*/*"), GET),
-    **dict.fromkeys(("proof/", "proof/offline.html", "r", "program/", "program/SHA256SUMS"), GET),
+    **dict.fromkeys(("proof/", "proof/offline.html", "proof/units.json", "r"), GET),
+    **dict.fromkeys(("program/", "program/SHA256SUMS"), GET),
     **dict.fromkeys(("eligibility/", "legal-notice/", "personal-data/", "accessibility/"), GET),
     **dict.fromkeys(("sign-in/", "sign-in/code/", "sign-in/openid/", "sign-in/openid/number/"), BOTH),
     **dict.fromkeys(("recover/", "attendance/", "office/sign-in/"), BOTH),
     **dict.fromkeys(("sign-out/", "sign-in/passkey/", "sign-in/passkey/options/"), POST),
 }
-WITHOUT_COOKIES = ("proof/", "proof/offline.html", "r")  # so no form has a valid token there
+WITHOUT_COOKIES = ("proof/", "proof/offline.html", "proof/units.json", "r")  # no form has a token there
 SIGNED_IN = {
     **dict.fromkeys(("profile/", "scrutins/", "scrutins/*/*/", "scrutins/*/*/attendance.pdf"), GET),
     **dict.fromkeys(("profile/passkeys/", "profile/passkeys/options/", "profile/passkeys/remove/"), POST),

@@ -137,7 +137,7 @@ def test_a_saved_page_checks_references_without_a_network(
     )
     expect(page.locator("#reference-error")).to_contain_text("This is a PDF")
     assert_verdict(page, kept.code, "A ballot with this tracking code is in the ballot box")
-    assert_verdict(page, lost.code, "No published ballot has this tracking code")
+    assert_verdict(page, lost.code, "No ballot in the public ballot box has this tracking code")
 
 
 def opened(browser: Browser, file: Path, data: bytes) -> Page:

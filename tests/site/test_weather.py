@@ -290,7 +290,7 @@ def test_a_voter_gets_past_an_identity_provider_and_a_sender_that_hang(
         texts.goes_on.clear()
         lina = Person(browser.new_context(**LARGE), site, "lina", "en")
         lina.visit("/sign-in/")
-        lina.click("Use my professional identity")
+        lina.click("Use %(name)s")
         lina.reads("The service that confirms your identity is not answering.")
         lina.code_sent = lambda _: re.search("[0-9]{8}", mails.next_to(lina.identity["email"]))[0]
         lina.sign_in()

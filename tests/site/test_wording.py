@@ -43,10 +43,14 @@ def test_bars_and_columns_are_as_large_as_their_share() -> None:
         ("2026-07-02T07:05", "Thursday 2 July 2026 at 09:05", "jeudi 2 juillet 2026 à 9 h 05"),
         (
             "2026-10-25T00:30",
-            "Sunday 25 October 2026 at 02:30 CEST",
-            "dimanche 25 octobre 2026 à 2 h 30 CEST",
+            "Sunday 25 October 2026 at 02:30 before the clocks go back",
+            "dimanche 25 octobre 2026 à 2 h 30 avant le changement d’heure",
         ),
-        ("2026-10-25T01:30", "Sunday 25 October 2026 at 02:30 CET", "dimanche 25 octobre 2026 à 2 h 30 CET"),
+        (
+            "2026-10-25T01:30",
+            "Sunday 25 October 2026 at 02:30 after the clocks go back",
+            "dimanche 25 octobre 2026 à 2 h 30 après le changement d’heure",
+        ),
     ],
 )
 def test_hours_are_those_of_the_election(utc: str, english: str, french: str) -> None:

@@ -380,7 +380,7 @@ class Person:
     def ask_for_code(self, identifier: str = "") -> str:
         """Type identifier and professional number; return the code that comes."""
         self.visit("/sign-in/")
-        self.write("Voting identifier", identifier or self.identity["identifier"])
+        self.write("Voter ID", identifier or self.identity["identifier"])
         self.write("RPPS or Ordre number", self.identity["number"])
         before = self.site.now()
         self.click("Send me a sign-in code")
@@ -401,7 +401,7 @@ class Person:
     def show_identity(self) -> None:
         """Go to the OpenID provider, and come back."""
         self.visit("/sign-in/")
-        self.click("Use my professional identity")
+        self.click("Use %(name)s")
         self.follow(f"a[href$='subject={self.identity['openid']}']")
         self.heading("One last step")
 

@@ -286,7 +286,7 @@ def vote(
     """Sign in to a site, and cast every ballot for one option; where names can be struck out, strike the first."""
     voter = Person(context, None, "anna", language)
     voter.page.goto(address.rstrip("/") + "/sign-in/")
-    voter.write("Voting identifier", identifier)
+    voter.write("Voter ID", identifier)
     voter.page.locator("[name=number]").fill(number)
     voter.click("Send me a sign-in code")
     voter.write("Sign-in code", code())

@@ -18,6 +18,7 @@ from django.core.management import call_command
 from django.utils import timezone
 
 from evote.box import BallotBox
+from evote.manifest import Section
 from evote.manifest.template import demonstration
 from evote.record.reference import Receipt, Reference
 from evote.trial.bureau import hold_tally
@@ -51,7 +52,7 @@ def stage(factory: pytest.TempPathFactory, name: str) -> Path:
 
 
 def moment_of(name: str) -> int:
-    return DAY_BEFORE if name == "sealed" else NOW
+    return DAY_BEFORE if name in ("sealed", "sections") else NOW
 
 
 def cast(election: Path, voter: str, contest: str = "cspm-1", choice: str = "blank") -> Receipt:
@@ -99,7 +100,7 @@ def _make_accounts(folder: Path) -> None:
             officer.save()
 
 
-def _open(folder: Path) -> None:
+def open_vote(folder: Path) -> None:
     with BallotBox.open(folder / "election") as box:
         box.open_vote()
 
@@ -122,6 +123,22 @@ def _with_public_log(folder: Path) -> None:
     _make_accounts(folder)
 
 
+def _with_sections(folder: Path) -> None:
+    """Seal the demonstration with two sections in `csn`, each a unit. Only Anna is in the first."""
+    draft = demonstration(OPENS, "toy-512", 5)
+    sections = [Section.make(id=name.lower(), name=name) for name in ("Nord", "Sud")]
+    contests = [one.replace(sections=sections) if one.id == "csn" else one for one in draft.contests]
+    whole = next(one for one in draft.counting.units if one.id == "csn")
+    units = [one for one in draft.counting.units if one != whole]
+    units.append(whole.replace(id="csn-nord", sections=["nord"], merge_into="csn-sud"))
+    units.append(whole.replace(id="csn-sud", sections=["sud"]))
+    draft = draft.replace(contests=contests, counting=draft.counting.replace(units=units))
+    voters = VOTERS.replace(";csn", ";csn:sud").replace("csn:sud", "csn:nord", 1)
+    make_election(folder / "election", "toy-512", voters, opens_in=OPENS - DAY_BEFORE, draft=draft)
+    (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
+    _make_accounts(folder)
+
+
 def _with_questions(folder: Path) -> None:
     make_from(folder, every_kind.draft(OPENS), every_kind.CROWD)
     _make_accounts(folder)
@@ -129,10 +146,11 @@ def _with_questions(folder: Path) -> None:
 
 _STEPS: dict[str, tuple[str, Callable[[Path], object]]] = {  # the stage before, and what leads on from it
     "sealed": ("", _seal),
-    "open": ("sealed", _open),
+    "open": ("sealed", open_vote),
     "voted": ("open", _vote),
     "counted": ("voted", count),
     "published": ("counted", lambda folder: publish(folder / "election")),
     "public-log": ("", _with_public_log),
+    "sections": ("", _with_sections),
     "questions": ("", _with_questions),
 }

@@ -22,7 +22,7 @@ def public_pages(person: Person) -> Iterator[str]:
     yield "candidates"
     for page, title in {
         "advice": "Voting safely",
-        "program": "Is this the published program?",
+        "program": "Check the software",
         "eligibility": "Who can vote",
         "legal-notice": "Legal notice",
         "personal-data": "Personal data",
@@ -44,11 +44,11 @@ def signing_in(person: Person) -> Iterator[str]:
     yield "sign-in"
     person.follow(".where summary")
     yield "where-to-find"
-    person.click("I cannot find my identifier")
-    person.heading("Recover your identifier")
+    person.click("I cannot find my voter ID")
+    person.heading("Recover your voter ID")
     yield "lost-identifier"
     person.write("RPPS or Ordre number", person.identity["number"])
-    person.click("Send me my identifier")
+    person.click("Send me my voter ID")
     person.reads("If this number is on the roll")
     yield "identifier-mailed"
     person.show_identity()
@@ -107,8 +107,8 @@ def voting(person: Person, references: list[str]) -> Iterator[str]:
     yield "proof-mistyped"
     check(person, references[-1], "The signature is valid:")
     yield "proof-recorded"
-    person.click("Check a proof of attendance")
-    person.heading("Check a proof of attendance")
+    person.click("Check a proof of voting")
+    person.heading("Check a proof of voting")
     yield "attendance-check"
 
 
@@ -166,10 +166,10 @@ def the_office(person: Person) -> Iterator[str]:
     person.visit("/help-desk/identifiers/")
     person.write("RPPS or Ordre number", person.identity["number"])
     person.click("Find the voter")
-    person.reads("Resend the identifier")
+    person.reads("Resend the voter ID")
     yield "accounts"
-    person.click("Resend the identifier")
-    person.reads("The identifier was sent")
+    person.click("Resend the voter ID")
+    person.reads("The voter ID was sent")
     person.click("Sign out")
     person.heading("You are signed out")
     list(entering_the_office(person, "president", "bureau"))

@@ -10,10 +10,12 @@ from django import forms
 from django.conf import settings
 from django.forms.renderers import TemplatesSetting
 from django.utils.text import format_lazy
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from voting_site.accounts.codes import LONG, SHORT
 from voting_site.accounts.models import known_kinds, read_number
-from voting_site.accounts.numbers import kind_of, normal_identifier
+from voting_site.accounts.numbers import begins_with_department, kind_of, normal_identifier
 from voting_site.hours import in_language
 
 LABELS = {
@@ -39,6 +41,7 @@ class NumberForm(forms.Form):
     number = forms.CharField(
         label=_("RPPS or Ordre number"),
         max_length=30,
+        error_messages={"required": _("Enter this number.")},
         widget=forms.TextInput({**UNKEPT, "inputmode": "numeric"}),
     )
 
@@ -67,19 +70,24 @@ class NumberForm(forms.Form):
                 _("This number has up to ten letters and digits. Check what you typed.")
             )
         if not settings.NUMBER_NAME and kind_of(number) not in self.kinds:
-            raise forms.ValidationError(
-                _("This is not the kind of number described above. Check how many digits it has.")
-            )
+            raise forms.ValidationError(self._advice(self.cleaned_data["number"]))
         return number
+
+    def _advice(self, typed: str) -> str:
+        """Say what to change in a doctor's number that was refused."""
+        if "professional_number" in self.kinds and begins_with_department(typed):
+            return gettext("Leave out the département number: type only the 4 to 6 digits that follow it.")
+        return gettext("This is not the kind of number described above. Check how many digits it has.")
 
 
 class SignInForm(NumberForm):
     """Identifier and professional number."""
 
     identifier = forms.CharField(
-        label=_("Voting identifier"),
+        label=_("Voter ID"),
         max_length=30,
         help_text=_("Letters and digits, sent to you by post or email."),
+        error_messages={"required": _("Enter your voter ID.")},
         widget=forms.TextInput({**UNKEPT, "autocapitalize": "characters", "autocorrect": "off"}),
     )
     field_order = ("identifier", "number")
@@ -96,8 +104,14 @@ class CodeForm(forms.Form):
         label=_("Sign-in code"),
         help_text=_("The digits in the message. They work for 15 minutes."),
         max_length=200,
+        error_messages={"required": _("Enter the sign-in code that you were sent.")},
         widget=forms.TextInput({"autocomplete": "one-time-code", "inputmode": "numeric", "class": "short"}),
     )
+
+    def __init__(self, *given: Any, long: bool = False, **named: Any) -> None:
+        """`long` says that the last code sent was a long one. An earlier one of the other length is still good."""
+        super().__init__(*given, **named)
+        self.digits = LONG if long else SHORT
 
     def clean_code(self) -> str:
         """Return the digits."""
@@ -108,6 +122,11 @@ class CodeForm(forms.Form):
                     "has just been sent to you."
                 )
             )
-        return re.sub(
-            "[^0-9]", "", self.cleaned_data["code"].rpartition(":")[2]
-        )  # a sender's name may have some
+        after_sender = self.cleaned_data["code"].rpartition(":")[2]  # a sender's name may have digits
+        digits = re.sub("[^0-9]", "", after_sender)
+        if len(digits) not in (SHORT, LONG):
+            raise forms.ValidationError(
+                _("The sign-in code has %(digits)s digits. You typed %(typed)s."),
+                params={"digits": self.digits, "typed": len(digits)},
+            )
+        return digits

@@ -35,6 +35,17 @@ def normal_number(typed: str) -> str:
     raise ValueError(typed)
 
 
+def begins_with_department(typed: str) -> bool:
+    """Tell whether a text reads as a department joined to a professional number, as «7545678».
+
+    Such a text is not stored without its department: it may as well be a longer number that was mistyped.
+    """
+    return (
+        re.fullmatch(rf"{_DEPARTMENT}[0-9]{{4,6}}[A-Z]?", normal_identifier(typed).replace(".", ""))
+        is not None
+    )
+
+
 def plain_number(typed: str) -> str:
     """Return a staff or membership number as it is stored: without leading zeros, which spreadsheets drop.
 

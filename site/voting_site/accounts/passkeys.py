@@ -28,6 +28,7 @@ from fido2.webauthn import (
 from voting_site.accounts.models import Account, Passkey
 from voting_site.accounts.sending import send_notice
 from voting_site.accounts.views import forget_last_voter, proven
+from voting_site.wording import assistance
 
 MOST = 10
 LIFE = 300  # seconds of a challenge
@@ -102,7 +103,8 @@ def add(request: HttpRequest) -> HttpResponse:
     send_notice(
         account,
         _("A passkey was added to your account"),
-        _("A passkey was added to your voting account. If this was not you, call the help desk now."),
+        _("A passkey was added to your voting account. If this was not you, contact %(assistance)s now.")
+        % {"assistance": assistance()},
         phone_first=True,  # an intruder may have come in through the mailbox
     )
     return redirect("/profile/?passkey=added")

@@ -79,8 +79,9 @@ class Provider:
             f'<li><a href="?{escape(link)}">{escape(name)}</a></li>' for name, link in people.items()
         )
         head = '<!doctype html><html lang="en"><meta charset="utf-8"><title>Test provider</title>'
+        head += '<link rel="icon" href="data:,">'
         head += '<meta name="viewport" content="width=device-width"><body style="font: 1.2rem/2 system-ui">'
-        head += "<p>This stands in for an identity provider, in the demonstration only.</p>"
+        head += "<p>This stands in for an identity provider such as Pro Santé Connect, in the demonstration only.</p>"
         return HTMLResponse(f"{head}<main><h1>Who are you?</h1><ul>{links}</ul></main></html>")
 
     async def token(self, request: Request) -> JSONResponse:

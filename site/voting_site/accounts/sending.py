@@ -22,6 +22,7 @@ from django.utils.translation import gettext as _
 from voting_site.accounts.limits import forgive
 from voting_site.accounts.models import Account, Code
 from voting_site.accounts.outside import Outside
+from voting_site.wording import assistance
 
 log = logging.getLogger("voting_site")
 _texts, _mails = Outside(at_once=40, seconds=8), Outside(at_once=40, seconds=12)
@@ -82,9 +83,11 @@ def send_identifier(account: Account, counted: str = "") -> Future[bool]:
     Returns:
         Whether it was sent, once that is known.
     """
-    text = _("Your voting identifier is %(identifier)s.") % {"identifier": account.identifier}
-    told = _("Your voting identifier has been emailed to you. If you did not ask for it, call the help desk.")
-    by_mail, by_text = _by_mail(account, _("Your voting identifier"), text), _by_text(account, text)
+    text = _("Your voter ID is %(identifier)s.") % {"identifier": account.identifier}
+    told = _("Your voter ID has been emailed to you. If you did not ask for it, contact %(assistance)s.") % {
+        "assistance": assistance()
+    }
+    by_mail, by_text = _by_mail(account, _("Your voter ID"), text), _by_text(account, text)
     return _others.submit(_send, by_mail or by_text, counted, _by_text(account, told) if by_mail else [])
 
 

@@ -31,6 +31,7 @@ from voting_site.accounts.limits import (
 )
 from voting_site.accounts.models import Account, Code, accounts_with, sign_out_everywhere
 from voting_site.accounts.sending import send_code, send_identifier, send_notice
+from voting_site.wording import assistance
 
 LEAVE = "leave"  # in a session: where a browser is signed out of the identity provider
 PROVEN = (
@@ -66,7 +67,7 @@ def sign_in(request: HttpRequest) -> HttpResponse:
 def code(request: HttpRequest) -> HttpResponse:
     """Ask for the one-time code, and say what became of the last one."""
     last = codes_of(request).last()
-    form = CodeForm(request.POST or None)
+    form = CodeForm(request.POST or None, long=bool(last and last.long))
     if request.method == "GET" and last is None:
         return redirect("sign-in")
     if request.method == "POST" and form.is_valid():
@@ -125,7 +126,10 @@ def enter(request: HttpRequest, account: Account, *, mailed: bool = False) -> Ht
     send_notice(
         account,
         _("You signed in to vote"),
-        _("Your voting account has just been used to sign in. If this was not you, call the help desk now."),
+        _(
+            "Your voting account has just been used to sign in. If this was not you, contact %(assistance)s now."
+        )
+        % {"assistance": assistance()},
         phone_first=mailed,
     )
     return redirect("dashboard")

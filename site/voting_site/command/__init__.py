@@ -72,7 +72,7 @@ def manage(folder: Path, command: str, *given: object, **options: object) -> Non
 
 
 def show_version(context: click.Context, _: click.Parameter, asked: bool) -> None:
-    """Print the digests that the page «Is this the published program?» shows."""
+    """Print the digests that the page «Check the software» shows."""
     if asked:
         from evote.software import software
         from voting_site.digests import in_groups, site_digest

@@ -65,6 +65,8 @@ def _look() -> Iterator[str]:
     for name in ("ORGANISER", "SUPPORT_PHONE"):
         if not getattr(settings, name):
             yield f"{name} is empty."
+    if settings.OPENID and not settings.OPENID_NAME:
+        yield "OPENID_NAME is empty, so the sign-in page calls the provider by its host name."
     if len(settings.ORGANISER) > LONG_NAME:
         yield f"ORGANISER is cut short on phones. Keep it within {LONG_NAME} characters."
     if settings.EMBLEM and (size := settings.EMBLEM.stat().st_size) > HEAVY_EMBLEM:

@@ -93,7 +93,7 @@ def _timeline(place: Place) -> list[tuple[str, str, str]]:
         (_("Opening"), happened(layout.OPEN, Opening) or clock(hours.opens)),
         (_("Voting"), _("until %(time)s") % {"time": clock(hours.closes)}),
         (_("Closing"), happened(layout.CLOSE, Closing) or _("signed by the bureau")),
-        (_("Count"), happened(layout.MINUTES, MinutesAct) or _("with the key holders")),
+        (_("Count"), happened(layout.MINUTES, MinutesAct) or _("with the trustees")),
         (_("Minutes published"), ""),
     ]
     reached = {Phase.SEALED: 1, Phase.OPEN: 2, Phase.CLOSED: 4, Phase.TALLIED: 5 + place.is_published}

@@ -24,13 +24,9 @@ from evote.record import layout
 from voting_site.box import Place, places
 from voting_site.digests import FONT, program_names, static_file, style_sheet
 from voting_site.pages.texts import emblem_file
+from voting_site.pages.units import has_whole_log, units_of
 
 _IMPORT = re.compile(r'(from |import\()"(\./|/static/)([^"]+\.js)"')
-
-
-def has_whole_log(place: Place) -> bool:
-    """Tell whether the log has all ballots, and can be saved."""
-    return place.box.phase in (Phase.CLOSED, Phase.TALLIED)
 
 
 def page_settings(place: Place) -> dict[str, object]:
@@ -94,6 +90,7 @@ def offline(request: HttpRequest) -> HttpResponse:
     elections = [
         page_settings(place)
         | {"files": {name: base64.b64encode(data).decode() for name, data in saved_files(place)}}
+        | {"units": units_of(place) if has_whole_log(place) else ()}
         for place in places()
     ]
     font = as_address(static_file(FONT).read_bytes(), "font/woff2")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""«Is this the published program?»: the digests of what runs here, and how to compare them."""
+"""«Check the software»: the digests of what runs here, and how to compare them."""
 
 from __future__ import annotations
 

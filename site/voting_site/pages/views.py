@@ -20,8 +20,9 @@ from voting_site.asking import subject_of
 from voting_site.box import Place, place_of, places
 from voting_site.context import scrutins
 from voting_site.hours import language
-from voting_site.pages.offline import has_whole_log, page_settings
+from voting_site.pages.offline import page_settings
 from voting_site.pages.texts import text_of
+from voting_site.pages.units import has_whole_log
 
 log = logging.getLogger("voting_site")
 
@@ -35,11 +36,7 @@ def home(request: HttpRequest) -> HttpResponse:
         request.GET.get("state") in SIGNED_OUT
     ):  # back from the identity provider, which knows this address alone
         return redirect(SIGNED_OUT[request.GET["state"]])
-    shown = {
-        "eligibility": text_of("eligibility", language()),
-        "bodies": dict.fromkeys(one.body for place in places() for one in place.box.public.manifest.contests),
-    }
-    return render(request, "home.html", shown)
+    return render(request, "home.html", {"eligibility": text_of("eligibility", language())})
 
 
 @require_GET

@@ -15,35 +15,62 @@ const MOST_BYTES = 1 << 16; // of a saved receipt
 const text = (kind) => find(`[data-for="${kind}"]`, find("#texts").content).cloneNode(true);
 const note = (textContent) => Object.assign(document.createElement("p"), { className: "small", textContent });
 
-/** Return a verdict with some lines below its heading. */
-function about(kind, ...lines) {
+/** Return a verdict, followed by some details. */
+function about(kind, ...details) {
   const said = text(kind);
-  find("h2", said).after(...lines.map(note));
+  said.append(...details);
   return said;
 }
 
 const clients = elections.map((one) => {
   const client = one.files ? new Client(one.api, fetchSaved(one)) : new BackgroundClient(one.api);
-  return { client, counted: one.counted, open: () => client.open(one.election), opened: client.open(one.election) };
+  return { ...one, client, open: () => client.open(one.election), opened: client.open(one.election) };
 });
 
 const manifestOf = async (one) => (await (one.opened = one.opened.catch(one.open))).manifest;
 
-/** Name a contest. */
-function where(manifest, contest) {
-  const { title, college } = manifest.contests.find(({ id }) => id === contest);
-  return [...new Set([manifest.event, title, college])].join(" – ");
+/** Return the counting unit of an entry of the log, if it can be had. All are read, so the site learns nothing. */
+async function unitAt(one, manifest, index) {
+  const read = async () => (await (await fetch("/proof/units.json", { credentials: "omit" })).json())[one.election];
+  const units = one.units ?? (await read().catch(() => undefined));
+  return manifest.counting.units[units?.[index]];
+}
+
+/** Name the sections that a ballot is counted with. Where a contest has several units, the log tells which. */
+async function sectionOf(one, manifest, { contest, index, section }) {
+  if (section) return section;
+  const units = manifest.counting.units.filter((unit) => unit.contest === contest);
+  const unit = units.length === 1 ? units[0] : index >= 0 && (await unitAt(one, manifest, index));
+  if (unit?.contest !== contest) return "";
+  const { sections } = manifest.contests.find(({ id }) => id === contest);
+  return sections.flatMap(({ id, name }) => (unit.sections.includes(id) ? [name] : [])).join(", ");
+}
+
+/** Return a table of a ballot's election, contest, college and section. */
+async function factsOf(one, ballot) {
+  const manifest = await manifestOf(one);
+  const contest = ballot.contest ?? (await unitAt(one, manifest, ballot.index))?.contest;
+  const { title, college } = manifest.contests.find(({ id }) => id === contest) ?? {};
+  const section = contest && (await sectionOf(one, manifest, { ...ballot, contest }));
+  const facts = text("facts");
+  for (const [name, textContent] of Object.entries({ event: manifest.event, title, college, section })) {
+    const row = find(`[data-fact="${name}"]`, facts);
+    if (textContent) Object.assign(find("dd", row), { textContent, lang: manifest.languages[0] });
+    else row.remove();
+  }
+  return facts;
 }
 
 /** Return what can be said of a reference or a code. */
 async function check(typed) {
+  if (!typed.trim()) return text("empty");
   if (typed.startsWith("%PDF")) return text("pdf");
   if (!/[\w-]{20}/.test(typed)) return checkCode(typed); // a reference has longer words, even if it was cut
   for (const one of clients) {
-    const manifest = await manifestOf(one);
+    await manifestOf(one);
     try {
       const found = await one.client.check(typed);
-      const said = about(found.overdue ? doubtOf(found) : found.presence, where(manifest, found.contest));
+      const said = about(found.overdue ? doubtOf(found) : found.presence, await factsOf(one, found));
       find(`[data-counted="${!one.counted}"]`, said)?.remove();
       find("time", said)?.append(written(new Date(found.publishBy * 1000)));
       if (found.by === "service" && found.presence !== "unread") said.append(text("service"));
@@ -68,15 +95,14 @@ async function checkCode(typed) {
     const { ballots } = await one.client.find(typed);
     if (!ballots) return text("early");
     if (!ballots.length) continue;
-    const manifest = await manifestOf(one);
-    const said = about("label", ...ballots.filter(({ contest }) => contest).map(({ contest }) => where(manifest, contest)));
+    const said = about("label", ...(await Promise.all(ballots.map((ballot) => factsOf(one, ballot)))));
     find(`[data-counted="${!one.counted}"]`, said)?.remove();
     return said;
   }
   return text("nothing");
 }
 
-const failure = (error) => about(error.kind === "Unsupported" ? "unsupported" : "failed", ...(error.check ? [error.check] : []));
+const failure = (error) => about(error.kind === "Unsupported" ? "unsupported" : "failed", ...(error.check ? [note(error.check)] : []));
 
 let questions = 0;
 /** Show a verdict above the form, or what is wrong with the text beside its field. */

@@ -19,13 +19,14 @@ export const fetchSaved = ({ api, election, files }) => async (address) => {
   return answer({ ballots: hasLog && (await withCode(name.slice(5), readHex(election), files)) });
 };
 
-/** Return one object, without college and section, for each entry of the log that has a short code. */
+/** Return the index of each entry of the log that has a short code. The tiles were saved in order. */
 async function withCode(code, election, files) {
   const found = [];
+  let index = 0;
   for (const tile of Object.keys(files).filter((name) => name.startsWith("record/tile/0/"))) {
     const hashes = decoded(files[tile]);
-    for (let at = 0; at < hashes.length; at += HASH_BYTES)
-      if ((await shortCode(election, hashes.subarray(at, at + HASH_BYTES))) === code) found.push({});
+    for (let at = 0; at < hashes.length; at += HASH_BYTES, index++)
+      if ((await shortCode(election, hashes.subarray(at, at + HASH_BYTES))) === code) found.push({ index });
   }
   return found;
 }

@@ -33,7 +33,7 @@ TEMPLATES = [
         "OPTIONS": {
             "builtins": [
                 "django.templatetags.i18n",
-                *(f"voting_site.{one}" for one in ("asking", "assets", "hours", "figures")),
+                *(f"voting_site.{one}" for one in ("asking", "assets", "hours", "figures", "titles")),
             ],
             "libraries": {"desk": "voting_site.desk.pages"},
         },

@@ -1,0 +1,23 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Titles from the manifest, which are not translated. Screen readers need to be told their language."""
+
+from __future__ import annotations
+
+from django import template
+from django.conf import settings
+from django.utils.html import format_html
+
+from voting_site.hours import language
+
+register = template.Library()
+
+
+@register.filter
+def as_written(title: str) -> str:
+    """Mark a title with the election's first language, unless that is the page's."""
+    if not title or not getattr(settings, "ELECTIONS", None):  # the desk shows ballots without an election
+        return title
+    from voting_site.box import places  # needs the site's database, which a laptop lacks
+
+    written_in = places()[0].box.public.manifest.languages[0]
+    return title if written_in == language() else format_html('<span lang="{}">{}</span>', written_in, title)
