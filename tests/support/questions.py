@@ -54,6 +54,12 @@ def question(names: Sequence[int], id: str = "q", **fields: object) -> Question:
     )
 
 
+def named(*names: str, **rule: object) -> Question:
+    """Return a question under the rule `answer` whose options o1, o2, ... have these names."""
+    answers = [Option.make(id=f"o{number}", name=name) for number, name in enumerate(names, 1)]
+    return question([0], options=answers, result=AnswerRule.make(**rule))
+
+
 def contest(*questions: Question, id: str = "one") -> QuestionContest:
     return QuestionContest.make(id=id, title="Contest", questions=questions, accept_small=True)
 

@@ -59,6 +59,7 @@ from evote.manifest import (
     drawn_by_hand,
 )
 from evote.manifest.commitment import total_weight
+from evote.manifest.completion import format_version
 from evote.manifest.template import bureau_policy
 from evote.proofs.selection import exponent_bits
 from evote.record import layout
@@ -264,7 +265,7 @@ def sealed_manifest(plan: Draft, people: Mapping[str, People]) -> Manifest:
         committed(RollCommitment, unit.id, people[unit.id], b"r" * 32) for unit in plan.counting.units
     )
     software = Software.make(name="evote", release="test", digest=b"s" * 32)
-    version = 2 if any(one.weights is not None for one in roll) else 1
+    version = format_version(plan) if any(one.weights is not None for one in roll) else 1
     return Manifest.make(**fields, version=version, roll=roll, software=software)
 
 

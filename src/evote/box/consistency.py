@@ -23,6 +23,8 @@ from evote.box.stores.urn import Urn
 from evote.disk import is_file
 from evote.errors import StateError
 from evote.keys.ceremony import is_dealt_anew
+from evote.manifest import Draft, Manifest
+from evote.manifest.completion import complete_draft
 from evote.manifest.draft import DRAFT_FILE, read_draft
 from evote.manifest.plan import keeps_plan
 from evote.phrases import Phrase
@@ -147,6 +149,11 @@ def _lost(ballots: int) -> StateError:
     return restored(Phrase("the log holds {lost} ballots that the box does not", lost=ballots))
 
 
+def _has_fields_of(manifest: Manifest, draft: Draft) -> bool:
+    names = set(Draft.model_fields) - {"type", "version", "counting"}
+    return all(getattr(draft, name) == getattr(manifest, name) for name in names)
+
+
 def verify_as_sealed(directory: Path, sealed: PublicElection) -> None:
     """Raise `StateError` if draft, key or software changed after sealing, to avoid opening the wrong election.
 
@@ -160,8 +167,10 @@ def verify_as_sealed(directory: Path, sealed: PublicElection) -> None:
         )
     if is_file(directory / DRAFT_FILE):
         draft = read_draft(directory)
-        names = set(type(draft).model_fields) - {"type", "version", "counting"}
-        same = all(getattr(draft, name) == getattr(sealed.manifest, name) for name in names)
+        # Earlier releases sealed a draft without completing it (MAN-18).
+        same = _has_fields_of(sealed.manifest, draft) or _has_fields_of(
+            sealed.manifest, complete_draft(draft)
+        )
         if not same or not keeps_plan(sealed.manifest, draft):
             raise StateError(
                 "manifest.json was changed after sealing; restore it, or seal again with --reason.",

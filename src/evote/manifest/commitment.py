@@ -81,7 +81,7 @@ class UnitCommitment(Part):
     def adds_up(self) -> bool:
         """Whether the weights are in ascending order and match the number of voters and the total weight."""
         if self.weights is None:
-            return self.weight >= self.voters
+            return self.weight >= self.voters and (self.voters > 0 or self.weight == 0)
         return (
             all(one.weight < other.weight for one, other in pairwise(self.weights))
             and self.voters_by_weight.total() == self.voters

@@ -34,7 +34,7 @@ from support.simulator import ORIGIN, draft, sealed_manifest
 
 COUNCIL = question([3, 2], strike=True)
 SEATS = COUNCIL.result
-THIRD, TOO_MUCH = Threshold(numerator=1, denominator=3), Threshold(numerator=3, denominator=2)
+TOO_MUCH = Threshold(numerator=3, denominator=2)
 
 
 @pytest.mark.parametrize(
@@ -60,7 +60,7 @@ THIRD, TOO_MUCH = Threshold(numerator=1, denominator=3), Threshold(numerator=3, 
         ("QST-7", [COUNCIL.replace(result=SEATS.replace(quorum=TOO_MUCH))]),
         ("QST-7", [question([1, 0], strike=True)]),
         ("QST-7", [question([0, 0], most=2, result=AnswerRule.make())]),
-        ("QST-7", [question([0, 0], result=AnswerRule.make(majority=THIRD))]),
+        ("QST-7", [question([0, 0], result=AnswerRule.make(majority=TOO_MUCH))]),
         ("QST-7", [question([0, 0], most=2, result=CountsRule.make(grades=True))]),
         ("QST-7", [question([1, 0], result=MostVotesRule.make(seats=1, tie_rule=["oldest-candidate"]))]),
         ("MAN-10", [COUNCIL.replace(result=SEATS.replace(tie_rule=["most-votes"]))]),

@@ -1,0 +1,194 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""ENC-5, MAN-17, MAN-18, QST-9, QST-10: what version 3 adds to a manifest, and when it is written."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+
+import pytest
+
+from evote.encoding.document import canonical_json
+from evote.errors import EncodingError, ParameterError
+from evote.manifest import (
+    AnswerRule,
+    Contest,
+    Manifest,
+    MostVotesRule,
+    Profession,
+    Threshold,
+    verify_election,
+    verify_manifest,
+)
+from evote.manifest.completion import complete_draft, format_version
+from evote.manifest.draft import read_draft, write_draft
+from evote.manifest.questions import HALF
+from support.forgery import refused
+from support.questions import contest, named, question
+from support.simulator import draft, sealed_manifest
+
+COUNCIL = question([2, 2], strike=True)
+MOTION = named("Pour", "Contre")
+TEXT = Profession(file="text.pdf", digest=bytes(32))
+THIRD = Threshold(numerator=1, denominator=3)
+
+
+def lists(title, *names, **fields):
+    return Contest.of_lists(title, {"A": names}, seats=1).replace(**fields)
+
+
+def sealed(*contests) -> Manifest:
+    plan = complete_draft(draft(contests))
+    return sealed_manifest(plan, {unit.id: Counter({1: 12}) for unit in plan.counting.units})
+
+
+NEW_FIELDS = {
+    "details": [contest(MOTION.replace(details=["Article 1.", "Article 2."]))],
+    "attachment": [contest(MOTION.replace(attachment=TEXT))],
+    "voters": [contest(MOTION.replace(result=AnswerRule.make(of="voters")))],
+    "abstention": [contest(named("Yes", "No", "Ne se prononce pas"))],
+    "no candidates": [contest(COUNCIL.replace(options=()))],
+    "pair": [contest(COUNCIL), contest(COUNCIL, id="two").replace(substitutes_of="one")],
+    "pair by titles": [lists("Titulaires", "Same"), lists("Suppléants", "Same")],
+}
+
+
+@pytest.mark.parametrize("contests", NEW_FIELDS.values(), ids=NEW_FIELDS)
+def test_something_new_is_sealed_in_version_3_and_refused_in_version_2(contests) -> None:
+    manifest = sealed(*contests)
+    verify_manifest(manifest)
+    assert (manifest.version, Manifest.from_bytes(manifest.to_bytes())) == (3, manifest)
+    with refused(EncodingError, "ENC-5"):
+        Manifest.from_bytes(canonical_json(json.loads(manifest.to_bytes()) | {"version": 2}))
+
+
+def test_a_majority_below_one_half_needs_version_3() -> None:
+    manifest = sealed(contest(MOTION.replace(result=AnswerRule.make(majority=THIRD))))
+    verify_manifest(manifest)
+    with refused(ParameterError, "QST-7"):
+        verify_manifest(manifest.replace(version=2))
+
+
+def test_an_election_without_anything_new_keeps_version_2_and_its_bytes() -> None:
+    plan = draft([contest(MOTION), lists("Titulaires", "First"), lists("Suppléants", "Second")])
+    assert (complete_draft(plan), format_version(plan)) == (plan, 2)
+    written = sealed(*plan.contests).to_bytes()
+    assert not [
+        key
+        for key in (b"null", b"details", b"attachment", b"abstention", b"substitutes_of")
+        if key in written
+    ]
+
+
+@pytest.mark.parametrize(("value", "check"), [(None, "ENC-1"), ([], "ENC-5")])
+def test_an_unused_field_has_one_encoding(value, check) -> None:
+    fields = json.loads(sealed(*NEW_FIELDS["voters"]).to_bytes())
+    fields["contests"][0]["questions"][0]["details"] = value
+    with refused(EncodingError, check):
+        Manifest.from_bytes(canonical_json(fields))
+
+
+def test_a_draft_file_holds_only_the_new_fields_that_are_used(tmp_path) -> None:
+    plan = draft(NEW_FIELDS["details"])
+    write_draft(tmp_path, plan)
+    assert read_draft(tmp_path) == plan
+    assert "null" not in (tmp_path / "manifest.json").read_text()
+
+
+def test_an_attached_text_is_sealed_like_a_profession_de_foi() -> None:
+    assert draft(NEW_FIELDS["attachment"]).attachments == (TEXT,)
+    other = MOTION.replace(id="other", attachment=TEXT.replace(digest=b"x" * 32))
+    with refused(ParameterError, "MAN-1"):
+        verify_election(draft([contest(MOTION.replace(attachment=TEXT), other)]))
+
+
+@pytest.mark.parametrize(
+    ("check", "contests"),
+    [
+        ("MAN-17", [lists("One", "First", substitutes_of="one")]),
+        ("MAN-17", [lists("One", "First", substitutes_of="missing")]),
+        (
+            "MAN-17",
+            [lists("One", "First", substitutes_of="two"), lists("Two", "First", substitutes_of="one")],
+        ),
+        ("MAN-17", [lists("One", "First"), *(lists(one, "First", substitutes_of="one") for one in "BC")]),
+        ("MAN-17", [contest(MOTION), lists("Two", "First", substitutes_of="one")]),
+        (
+            "MAN-17",
+            [lists("Two", "First"), contest(COUNCIL, MOTION.replace(id="m")).replace(substitutes_of="two")],
+        ),
+        ("MAN-17", [lists("One", "Same", "Same"), lists("Two", "Same", substitutes_of="one")]),
+        ("MAN-17", [lists("One", "Same"), lists("Two", "Same", "Same", substitutes_of="one")]),
+        ("QST-9", [contest(COUNCIL.replace(options=()), MOTION.replace(id="m"))]),
+        ("QST-9", [contest(MOTION.replace(options=()))]),
+        (
+            "QST-9",
+            [contest(question([1], result=MostVotesRule.make(seats=1)).replace(options=(), blank=False))],
+        ),
+        ("QST-10", [contest(MOTION.replace(result=AnswerRule.make(abstention="missing")))]),
+        ("QST-10", [contest(named("Abstention", abstention="o1"))]),
+    ],
+)
+def test_a_draft_is_refused(check, contests) -> None:
+    with refused(ParameterError, check):
+        verify_election(draft(contests))
+
+
+@pytest.mark.parametrize(
+    "contests",
+    [
+        [lists("Titulaires", "Prénom Nom"), lists("Suppléants", "NOM Prenom")],
+        [contest(named("Oui", "Non", "Abstention", "Sans opinion"))],
+    ],
+)
+def test_what_could_be_read_in_two_ways_is_not_sealed(contests) -> None:
+    with refused(ParameterError, "MAN-18"):
+        complete_draft(draft(contests))
+
+
+@pytest.mark.parametrize(
+    ("majority", "of", "least"),
+    [
+        (HALF, "valid", 1),
+        (HALF, "voters", 0),
+        (HALF, "registered", 0),
+        (HALF.replace(numerator=0), "valid", 0),
+    ],
+)
+def test_empty_ballots_become_blank_only_where_they_would_raise_a_majority(majority, of, least) -> None:
+    asked = question([1, 1], least=0, most=2, result=MostVotesRule.make(seats=2, majority=majority, of=of))
+    (found,) = complete_draft(draft([contest(asked)])).questions.values()
+    assert (found.least, found.blank) == (least, bool(least))
+
+
+@pytest.mark.parametrize(
+    ("contests", "pairs"),
+    [
+        ([("Full members", "Full members"), ("Substitutes", "Substitutes")], {"substitutes": "full-members"}),
+        (
+            [
+                ("Titulaires 1", "1er"),
+                ("Titulaires 2", "2e"),
+                ("Suppléants 2", "2e"),
+                ("Suppléants 1", "1er"),
+            ],
+            {"suppleants-1": "titulaires-1", "suppleants-2": "titulaires-2"},
+        ),
+        (
+            [
+                (f"{kind} {site}", "Cadres")
+                for kind in ("Titulaires", "Suppléants")
+                for site in ("nord", "sud")
+            ],
+            {"suppleants-nord": "titulaires-nord", "suppleants-sud": "titulaires-sud"},
+        ),
+        ([("Titulaires", "1er"), ("Suppléants", "2e")], {}),
+        ([("Titulaires et suppléants", "1er"), ("Suppléants", "1er")], {}),
+        ([("CSPM", "PH"), ("CSN", "PH")], {}),
+    ],
+)
+def test_pairs_are_recognised_by_title_within_a_college(contests, pairs) -> None:
+    assert (
+        draft([lists(title, "Same", college=college, body="CSE") for title, college in contests]).pairs
+        == pairs
+    )

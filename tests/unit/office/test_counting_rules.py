@@ -1,0 +1,127 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""MAN-18, SEA-11, SEA-16, SEA-19: whole elections from drafts that do not spell out the rules that they imply."""
+
+from __future__ import annotations
+
+import pytest
+
+from evote import BallotBox, Choice, Draft, KeyPolicy, Office, Trustee, encrypt_ballot
+from evote.errors import StateError
+from evote.manifest import (
+    AnswerRule,
+    Contest,
+    MostVotesRule,
+    Option,
+    Question,
+    QuestionContest,
+    Threshold,
+    Timetable,
+)
+from evote.verify import audit_record
+
+CODE = "a long activation code for the tests"
+FAR = 4_000_000_000
+TWO_THIRDS = Threshold(numerator=2, denominator=3)
+
+
+def decrypted(folder, contests, ballots, voters=12):
+    """Return the office of an election, ready to count; `ballots` has the choices for each contest id."""
+    draft = Draft.make(
+        title="Election",
+        origin="vote.example.org/rules",
+        parameters="toy-512",
+        timetable=Timetable.make(opens=FAR, closes=FAR + 3600),
+        contests=[one.replace(accept_small=True) for one in contests],
+        policy=KeyPolicy.of({"chair": "The chair"}, threshold=1),
+    )
+    office = Office.create(folder / "election", draft)
+    everywhere = ";".join(one.id for one in contests)
+    office.import_roll({"voter_id": n, "name": f"Voter {n}", "contests": everywhere} for n in range(voters))
+    chair = Trustee.open(office.folder, office.deal_keys({"chair": CODE}, folder / "shares")["chair"], CODE)
+    office.drill([chair])
+    office.seal()
+    office.open_vote()
+    with BallotBox.open(office.folder) as box:
+        for contest, choices in ballots.items():
+            for voter, choice in enumerate(choices):
+                box.cast(
+                    str(voter), encrypt_ballot(box.public, box.slot(str(voter), contest), choice).to_bytes()
+                )
+    office.close_vote()
+    chair.decrypt(office.start_count().root)
+    return office
+
+
+def asking(names, result, **fields):
+    options = [Option.make(id=f"o{number}", name=name) for number, name in enumerate(names)]
+    question = Question.make(id="q", title="Question", options=options, result=result, **fields)
+    return QuestionContest.make(id="meeting", title="Meeting", questions=[question])
+
+
+def marking(*marks):
+    return {"meeting": [Choice.answers({"q": [f"o{number}" for number in one]}) for one in marks]}
+
+
+def counted(office):
+    seats = office.count().seats
+    report = audit_record(office.record)
+    assert report.verified
+    assert not [one for one in report.notes if "Today's rule" in one]
+    return {contest: one.questions[0] for contest, one in seats.items()}
+
+
+def test_empty_ballots_do_not_raise_a_majority(tmp_path) -> None:
+    rule = MostVotesRule.make(seats=2, majority=Threshold(numerator=1, denominator=2))
+    contest = asking(["First", "Second"], rule, least=0, most=2)
+    office = decrypted(tmp_path, [contest], marking([0], [0, 1], [0], [], [], []))
+    result = counted(office)["meeting"]
+    assert (result.blank, result.votes_cast, result.winners) == (3, 3, ("o0",))
+    assert office.election.manifest.version == 2
+
+
+def test_abstention_never_wins_and_is_no_valid_vote(tmp_path) -> None:
+    contest = asking(["Oui", "Non", "Abstention"], AnswerRule.make())
+    result = counted(decrypted(tmp_path, [contest], marking([0], [0], [1], [2], [2], [2], [2])))["meeting"]
+    assert (result.votes, result.votes_cast, result.winners) == ((2, 1, 4), 3, ("o0",))
+
+
+def test_a_majority_can_be_of_all_who_voted(tmp_path) -> None:
+    contest = asking(["Oui", "Non"], AnswerRule.make(majority=TWO_THIRDS, of="voters"))
+    result = counted(decrypted(tmp_path, [contest], marking([0], [0], [1], [])))["meeting"]
+    assert (result.blank, result.votes, result.winners) == (1, (2, 1), ())
+
+
+def test_separate_lists_of_one_affiliation_are_not_added_up(tmp_path) -> None:
+    contest = Contest.of_lists("Council", {"North": ["One"], "South": ["Two"]}, seats=1)
+    contest = contest.replace(lists=[one.replace(affiliation="Union") for one in contest.lists])
+    choices = [Choice.list(one) for one in ("north", "north", "south")]
+    result = counted(decrypted(tmp_path, [contest], {"council": choices}))["council"]
+    assert [(one.union, one.numerator) for one in result.unions] == [("North", 2), ("South", 1)]
+
+
+def test_a_full_member_takes_no_substitutes_seat(tmp_path) -> None:
+    contests = [
+        Contest.of_lists("Suppléants", {"A": ["Both", "Next"], "B": ["Only"]}, seats=2),
+        Contest.of_lists("Titulaires", {"A": ["Both"], "B": ["Only"]}, seats=2),
+    ]
+    choices = [Choice.list("a"), Choice.list("b")]
+    results = counted(decrypted(tmp_path, contests, {"titulaires": choices, "suppleants": choices}))
+    assert [one.elected for one in results["titulaires"].lists] == [("Both",), ("Only",)]
+    assert [one.elected for one in results["suppleants"].lists] == [("Next",), ()]
+    assert results["suppleants"].vacant == 1
+
+
+def test_substitutes_wait_for_the_drawing_among_full_members(tmp_path) -> None:
+    contests = [
+        Contest.of_lists("Titulaires", {"A": ["Both"], "B": ["Other"]}, seats=1),
+        Contest.of_lists("Suppléants", {"A": ["Both", "Next"], "B": ["Last"]}, seats=1),
+    ]
+    choices = [Choice.list("a"), Choice.list("b")]
+    office = decrypted(tmp_path, contests, {"titulaires": choices, "suppleants": choices})
+    for contest in ("titulaires", "suppleants"):
+        with pytest.raises(StateError) as caught:
+            office.count()
+        assert caught.value.check == "SEA-6"
+        assert [one for one in ("titulaires", "suppleants") if f"in {one}" in str(caught.value)] == [contest]
+        office.draw_by_hand(contest, ["a", "b"], witnesses=["First witness", "Second witness"])
+    assert [one.elected for one in counted(office)["suppleants"].lists] == [("Next",), ()]
