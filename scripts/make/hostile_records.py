@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The records of `evote selftest`: right ones and false ones, made anew, in one archive.
+"""The records of `evote selftest`: right ones and false ones, in one archive.
 
-    python scripts/make/hostile_records.py       write src/evote/testing/records.tar.xz
+    python scripts/make/hostile_records.py            add the missing records to src/evote/testing/records.tar.xz
+    python scripts/make/hostile_records.py NAME ...   and make these anew
 
-Needs the extra `dev`. Run it whenever formats or checks change; a test says so. Shares and ballots are new each time.
+Needs the extra `dev`. Other records stay as they are: those that a release wrote show that its format still verifies.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ import dataclasses
 import io
 import json
 import lzma
+import shutil
 import sys
 import tarfile
 import tempfile
@@ -44,13 +46,19 @@ def pack(records: Path, index: list[dict[str, object]]) -> bytes:
 
 
 def main() -> None:
-    """Make the records and write the archive."""
+    """Make the missing records and write the archive."""
     sys.path[:0] = [str(ROOT / "tests")]
+    from evote.cli.verifying.selftest import INDEX, unpack
+    from evote.cli.verifying.specimens import SENTENCES
     from records.hostile import write_records
 
     with tempfile.TemporaryDirectory() as folder:
         records = Path(folder) / "records"
-        told = write_records(records, Path(folder) / "work")
+        kept = {one.name: one for one in unpack(records)}
+        (records / INDEX).unlink()
+        for name in [one for one in kept if one in sys.argv[1:] or one not in SENTENCES]:
+            shutil.rmtree(records / kept.pop(name).name)
+        told = write_records(records, Path(folder) / "work", kept)
         data = pack(records, [dataclasses.asdict(one) for one in told])
     ARCHIVE.write_bytes(data)
     print(f"{ARCHIVE.relative_to(ROOT)}: {len(told)} records, {len(data)} bytes")

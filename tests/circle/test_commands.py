@@ -20,10 +20,11 @@ from evote.circle.messages import OPENING
 from evote.circle.relay import Relay, serving
 from evote.circle.seat import Seat
 from evote.cli.terminal.front import Terminal
+from evote.errors import StateError
 from evote.keys.ceremony import is_key_dealt, keep_deal, read_circle, read_keys
 from evote.manifest import Draft
 from evote.office.exchange import export_election
-from support.circle import Attempt, bureau_of
+from support.circle import Attempt, bureau_of, invited
 from support.ports import reserved_port
 from support.seeding import seed_secrets
 
@@ -119,7 +120,10 @@ def test_the_office_keeps_the_key_and_an_absent_holder_fetches_their_share(other
     assert [one.trustee for one in read_circle(OFFICE, keys).participants] == ["h1", "h2", "h3"]
 
     export_election(OFFICE, COPY)
-    said(fetch)
+    assert (
+        "took part: Holder 1, Holder 2, Holder 3. Observers, without a share: nobody. Absent trustees: Holder 4."
+        in said(fetch)
+    )
     assert files_in("safe") == ["h4.share"]
     said("ceremony check copy --share safe/h4.share --code-file code")
     assert "they must prepare new ones" in said(f"{relay} --again", 1)
@@ -154,6 +158,47 @@ def test_a_lie_leaves_no_share_and_opening_the_attempt_names_the_liar(others) ->
     assert NAMED in said("ceremony open copy", 1)
     assert NAMED in said("ceremony open office --medium stick", 1)
     assert (files_in("safe"), is_key_dealt(COPY)) == ([], False)
+
+
+def test_an_opening_that_the_carrier_lost_is_taken_from_its_senders_copy(others) -> None:
+    others(invite(prepare(3)), 2, 3, liar=2)
+    said(f"{JOIN} --medium stick", 1)
+    Path("stick/circle/0-1.message").unlink()
+    unopened = said("ceremony open office --medium stick", 1)
+    assert "Not opened on the machine of Holder 1" in unopened
+    assert "whoever is present and will not open is left out" in unopened
+    assert NAMED in said("ceremony open office --medium stick --copy copy", 1)
+    assert "holds no refused attempt" in said("ceremony open copy --copy office", 1)
+
+
+def test_openings_of_another_attempt_are_refused() -> None:
+    first, second = (Attempt(invited(3), seed).run("parts").opened() for seed in (0, 1))
+    with pytest.raises(StateError, match="another attempt"):
+        first.completed_by(second)
+
+
+@pytest.mark.parametrize(
+    ("line", "until", "words"),
+    [
+        ("ceremony relay office --medium stick", "keys", "This attempt is over"),
+        (f"{JOIN} --medium stick", "parts", "This attempt is over"),
+        (f"{JOIN} --medium stick", "joined", "Keep safe/h1.share until the office says"),
+    ],
+)
+def test_ctrl_c_does_not_advise_to_resume(line: str, until: str, words: str, monkeypatch) -> None:
+    draft = prepare(3)
+    stick = invite(draft) if "join" in line else Stick(Path("stick"))
+    seats = Attempt(invitation_on(stick)).seats[1:] if "join" in line else []
+
+    def rest(*_: object) -> None:
+        reached = [advance(stick, one, until) for one in seats]
+        if all(reached) and (until != "joined" or files_in("safe")):
+            raise KeyboardInterrupt
+
+    monkeypatch.setattr(Terminal, "rest", rest)
+    ending = said(line, 3)
+    assert ending.count(words) == 1
+    assert "resume" not in ending
 
 
 def test_opening_an_attempt_without_a_lie_names_nobody() -> None:

@@ -68,7 +68,7 @@ def test_a_circle_of_six_with_one_absent_at_the_ceremony_and_one_at_the_count(
             (forged / "circle.json").write_text(
                 json.dumps(circle, separators=(",", ":"), sort_keys=True, ensure_ascii=False)
             )
-            assert verdicts(room, forged) == [["DKG-9"], ["DKG-9"]]
+            assert verdicts(room, forged) == [["ACT-1"], ["ACT-1"]]
             (forged / "circle.json").unlink()
             assert verdicts(room, forged) == [["REC-2"], ["REC-2"]]
     finally:

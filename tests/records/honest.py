@@ -27,7 +27,9 @@ from evote.manifest import (
 from evote.manifest import Witness as WitnessEntry
 from evote.record import layout
 from evote.record.changes import HoursChange, ResumeChange, SoftwareChange, SuspendChange
+from evote.record.keys import CircleRecord
 from evote.verify.outcome import tie_subject
+from records.circles import made_in_a_circle
 from records.crooked import Count, Twist, as_it_is
 from support.questions import contest as asking
 from support.questions import question
@@ -288,6 +290,25 @@ def questions(folder: Path) -> Election:
     return world
 
 
+def circle(folder: Path, file: CircleRecord | None = None, *, bound: bool = True) -> Election:
+    """A circle made the key: two trustees and an observer. `file` is sealed in the place of the true one."""
+    made = made_in_a_circle(small_bureau())
+    file = file or made.finished.circle
+    options = {"keyed": made.keyed} | ({"version": 3, "circle": file.digest()} if bound else {})
+    rolls, signers = {"one-all": Counter({1: 5})}, ("garnier", "noel")
+    world = sealed(folder, rolls, (contest("one", seats=1),), signers, options, policy=small_bureau())
+    world.record.write(layout.CIRCLE, file)
+    world.trustees = ("lefevre", "noel")
+    world.open()
+    world.vote({"one-all": "aab"})
+    return world
+
+
+def circle_unbound(folder: Path) -> Election:
+    """The same under a seal of version 1, as a release wrote it."""
+    return circle(folder, bound=False)
+
+
 def nobody(folder: Path) -> Election:
     """Nobody voted."""
     world = sealed(folder, {"one-all": (5, 5)}, (contest("one", seats=1),))
@@ -308,6 +329,8 @@ RIGHT: Mapping[str, Callable[[Path], Election]] = {
     "long": long,
     "amended": amended,
     "questions": questions,
+    "circle": circle,
+    "circle-unbound": circle_unbound,
     "nobody": nobody,
     "under-way": plain,
 }

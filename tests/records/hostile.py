@@ -12,7 +12,7 @@ import copy
 import dataclasses
 import os
 import shutil
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -44,11 +44,14 @@ from evote.verify.drill import drill_seed
 from evote.verify.outcome import tie_subject
 from evote.verify.report import Stage
 from evote.verify.sums import sum_context
+from records.circles import made_in_a_circle
 from records.crooked import Count, Twist, as_it_is
 from records.honest import (
     RIGHT,
     UNDER_WAY,
     Election,
+    circle,
+    circle_unbound,
     merged,
     only_sealed,
     plain,
@@ -716,6 +719,24 @@ def with_an_invented_drill(folder: Path) -> Election:
     return plain(folder, keyed=(deal.record, shares, redated(drill, deal.record)))
 
 
+def with_an_unsigned_circle(folder: Path) -> Election:
+    return circle(folder, made_in_a_circle(small_bureau()).unsigned())
+
+
+def with_a_trustee_called_absent(folder: Path) -> Election:
+    return circle(folder, made_in_a_circle(small_bureau()).without_second())
+
+
+def with_a_circle_for_a_dealer(folder: Path) -> Election:
+    return plain(folder, version=3, circle=made_in_a_circle(small_bureau()).finished.circle.digest())
+
+
+def invent_an_observer(name: str) -> Callable[[Election], None]:
+    return lambda world: world.write(
+        layout.CIRCLE, made_in_a_circle(small_bureau()).with_observer(name).to_bytes()
+    )
+
+
 def cut_the_end(world: Election) -> None:
     world.finish()
     items = world.items()
@@ -774,6 +795,7 @@ LOTS = "A drawing of lots is changed"
 MODULUS = "A modulus with small factors"
 UNLAWFUL = "A ballot gives an answer that its question does not allow"
 TINY = "Overlapping or tiny units"
+CIRCLE = "A circle's file is withheld or rewritten"
 IGNORE = "The verifier is told to ignore something"
 
 LIES: tuple[Lie, ...] = (
@@ -856,6 +878,12 @@ LIES: tuple[Lie, ...] = (
     Lie("other-commitments", "The dealer hands out wrong shares or commitments", "KEY-6", commit_to_another_key, only_sealed, "sealed"),
     Lie("key-of-another-mode", "A proof made under another modulus or key record", "KEY-14", start=with_a_key_for_real),
     Lie("invented-drill", "A dealer's key passes every equation and opens nothing", "DEC-3 DEC-4", start=with_an_invented_drill),
+    Lie("circle-withheld", CIRCLE, "REC-2", lambda world: (world.record.path / layout.CIRCLE).unlink(), circle),
+    Lie("circle-rewritten", CIRCLE, "ACT-1", invent_an_observer("Somebody else"), circle),
+    Lie("circle-false-name", CIRCLE, "DKG-9", invent_an_observer("Philippe Moreau"), circle_unbound),
+    Lie("circle-unsigned", CIRCLE, "DKG-9", start=with_an_unsigned_circle),
+    Lie("circle-false-absence", CIRCLE, "DKG-9", start=with_a_trustee_called_absent),
+    Lie("circle-of-a-dealer", CIRCLE, "ACT-1", start=with_a_circle_for_a_dealer),
     Lie("unfinished", VALUE, "END-1", cut_the_end),
     Lie("another-election", "Names of lists are swapped after the vote", "ACT-1", start=weighted, expected=True),
 )  # fmt: skip
@@ -905,27 +933,32 @@ class Workshop:
         return world
 
 
-def write_records(out: Path, work: Path) -> list[Specimen]:
+def write_records(out: Path, work: Path, kept: Mapping[str, Specimen] | None = None) -> list[Specimen]:
     """Write all records, right and false, each into a folder of its name; return what to say of them.
 
     Args:
-        out: A new folder.
-        work: Another, for what is not published.
+        out: Where.
+        work: A new folder, for what is not published.
+        kept: Records that `out` has already, by name.
     """
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(os, "fsync", lambda _: None)  # nothing here has to survive a power cut
-        return _write_records(out, Workshop(work))
+        return _write_records(out, Workshop(work), kept or {})
 
 
-def _write_records(out: Path, shop: Workshop) -> list[Specimen]:
+def _write_records(out: Path, shop: Workshop, kept: Mapping[str, Specimen]) -> list[Specimen]:
     told = []
     for name in RIGHT:
+        if name in kept:
+            told.append(dataclasses.replace(kept[name], sentence=str(SENTENCES[name])))
+            continue
         world = shop.right(name)
         shutil.copytree(world.record.path, out / name)
         until: Stage = "open" if name == UNDER_WAY else "end"
         told.append(Specimen(name, True, str(SENTENCES[name]), until=until, election=world.election.id.hex()))
     for lie in LIES:
-        shutil.copytree(shop.false(lie).record.path, out / lie.name, symlinks=True)
+        if lie.name not in kept:
+            shutil.copytree(shop.false(lie).record.path, out / lie.name, symlinks=True)
         expected = told[0].election if lie.expected else ""
         sentence, checks = str(SENTENCES[lie.name]), tuple(lie.checks.split())
         told.append(Specimen(lie.name, False, sentence, lie.attack, checks, lie.until, expected))

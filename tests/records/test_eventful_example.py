@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`examples/record-eventful` is what the specification promises to authors of verifiers."""
+"""`examples/record-eventful` and `examples/record-circle` are what the specification promises to authors of verifiers."""
 
 from __future__ import annotations
 
@@ -13,12 +13,21 @@ from support.second_verifier import SECOND
 from support.simulator import load_json, save_json
 
 RECORD = Path(__file__).parents[2] / "examples" / "record-eventful"
+CIRCLE = RECORD.with_name("record-circle")
 
 
-def test_both_verifiers_accept_it() -> None:
-    report = audit_record(RECORD)
+@pytest.mark.parametrize("record", [RECORD, CIRCLE], ids=["eventful", "circle"])
+def test_both_verifiers_accept_it(record: Path) -> None:
+    report = audit_record(record)
     assert report.verified, report.failures
-    assert SECOND.Verifier(SECOND.Record(str(RECORD)), "end", b"").verify()
+    assert SECOND.Verifier(SECOND.Record(str(record)), "end", b"").verify()
+
+
+def test_the_circle_is_bound_and_has_trustees_an_observer_and_absentees() -> None:
+    circle = load_json(CIRCLE / "circle.json")
+    assert load_json(CIRCLE / "seal.json")["version"] == 3
+    assert [bool(one["trustee"]) for one in circle["participants"]] == [True, True, False]
+    assert len(circle["absent"]) == 2
 
 
 def test_it_has_amendments_merged_units_lots_and_signed_acts() -> None:

@@ -76,6 +76,9 @@ def test_what_each_liar_started_from_is_right(tmp_path) -> None:
         "three_weights",
         "with_a_lone_voter",  # these two break WGT alone: `test_company` has them with `accept_small`
         "with_a_rare_weight",
+        "with_a_circle_for_a_dealer",  # `plain` with another seal
+        "with_an_unsigned_circle",  # these two are `circle` with another file
+        "with_a_trustee_called_absent",
         "with_a_key_for_real",
         "with_a_small_factor",
         "with_an_invented_drill",  # `plain` with another drill

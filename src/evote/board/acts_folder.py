@@ -29,7 +29,7 @@ from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
 from evote.record.events import withdrawal
-from evote.record.keys import Drill, KeyRecord
+from evote.record.keys import CircleRecord, Drill, KeyRecord
 from evote.record.quorum import describe_need
 from evote.record.signatures import ActSignature, SignedAct, verify_trustee_signature
 
@@ -175,6 +175,13 @@ class ActsFolder:
         keys, drill = folder.read(layout.KEYS, KeyRecord), folder.read(layout.DRILL, Drill)
         return PublicElection(self.read(SEAL, Seal), manifest, keys), drill
 
+    def proposed_circle(self) -> CircleRecord | None:
+        """Read the `circle.json` of the pending seal, unverified; None if there is none, or a dealer made the key."""
+        folder = self._proposed
+        if not folder.has(layout.CIRCLE) or not folder.read(layout.KEYS, KeyRecord).is_distributed:
+            return None  # a proposal with an earlier key may have left its file
+        return folder.read(layout.CIRCLE, CircleRecord)
+
     # The office
 
     def propose(self, name: str, act: SignedAct, documents: Mapping[str, Document] | None = None) -> None:
@@ -298,7 +305,7 @@ class ActsFolder:
             remove_file(folder / signature_file(name))
         remove_file(self.path(name))
         if name == SEAL:
-            for file in layout.SET_UP_FILES:
+            for file in (*layout.SET_UP_FILES, layout.CIRCLE):
                 remove_file(self._proposed.path / file)
 
     # The trustees

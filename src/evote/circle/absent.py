@@ -108,10 +108,10 @@ def _read_deal(circle: CircleRecord, sent: Sent) -> tuple[Transcript, Posts]:
         ):
             raise _not_sent()
         posts.append(items)
-    if (transcript.attempt, transcript.signing_keys) != (
-        circle.attempt,
-        [one.key for one in circle.participants],
-    ):
+    people = zip(invitation.participants, transcript.signing_keys, strict=True)
+    invited = [(one.name, one.trustee, key) for one, key in people]
+    vouching = [(one.name, one.trustee, one.key) for one in circle.participants]
+    if (transcript.attempt, invited) != (circle.attempt, vouching):
         raise _not_sent()
     return transcript, posts
 

@@ -27,7 +27,7 @@ from evote.circle.protocol import steps
 from evote.circle.seat import Messages
 from evote.crypto.signing import SIGNATURE_BYTES
 from evote.encoding import Bytes, Document, Field
-from evote.errors import ProtocolError
+from evote.errors import ProtocolError, StateError
 
 _SEEN: Final = 32 + SIGNATURE_BYTES
 _NO_TESTS: Final = hashlib.sha256(body_of("tests", [])).digest()
@@ -59,6 +59,20 @@ class Opened(Document):
             if not transcript.first:
                 raise
         return transcript
+
+    def completed_by(self, other: Opened) -> Opened:
+        """Add the openings that another machine has kept, since a carrier can drop or damage one.
+
+        Raises:
+            StateError: It kept another attempt (DKG-1).
+        """
+        transcript = self.transcript()
+        if other.transcript().attempt != transcript.attempt:
+            raise StateError("These openings belong to another attempt.", check="DKG-1")
+        pairs = enumerate(zip(self.openings, other.openings, strict=True), 1)
+        return self.replace(
+            openings=[mine if transcript.is_opening(j, mine) else theirs for j, (mine, theirs) in pairs]
+        )
 
 
 @dataclass(frozen=True)

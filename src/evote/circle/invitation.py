@@ -23,6 +23,7 @@ from evote.manifest.policy_rules import verify_policy
 from evote.params import ParameterSet, parameter_set
 from evote.phrases import Phrase
 from evote.record.keys import Absence
+from evote.verify.keys import are_names_distinct
 
 FEWEST, MOST = 3, 9
 _EXPECTED: Final = {512: 460, 2048: 7300, 3072: 16_400, 4096: 29_200}
@@ -137,8 +138,7 @@ class Invitation(Document):
             != sorted(one.id for _, one in self.policy.members)
             or len(names) < len(self.policy.members)
             or any(names[one.trustee] != one.name for one in trustees)
-            or any(one.name in names.values() for one in self.participants if not one.trustee)
-            or len({one.name.casefold() for one in self.participants}) < len(self.participants)
+            or not are_names_distinct([(one.name, one.trustee) for one in self.participants], names.values())
         ):
             raise ParameterError(
                 "Every holder must take part or be expected, and nobody twice.", check="DKG-1"

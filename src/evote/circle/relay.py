@@ -10,7 +10,8 @@ import re
 import socket
 import threading
 import time
-from collections.abc import Iterator
+from collections import Counter
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -23,7 +24,7 @@ from evote.circle.messages import OPENING, Transcript, most_bytes, most_rounds
 from evote.errors import ProtocolError, StateError, storage_error
 
 _PATH: Final = re.compile(r"/([0-9a-f]{16})/([0-9]{1,6})(?:/([1-9]))?")
-_QUIET: Final = 2.0  # seconds without a request, after which everybody has what they need
+_QUIET: Final = 2.0  # seconds without a request, after which nobody is still reading
 _LONGEST_STAY: Final = 60.0
 
 
@@ -37,6 +38,7 @@ class Relay(Carrier):
         self.asked = time.monotonic()
         self._transcript, self._lock = Transcript(invitation), threading.Lock()
         self._rounds: dict[int, dict[int, bytes]] = {}
+        self._delivered = Counter[tuple[int, int]]()
 
     def invitation(self) -> bytes:
         """Return the invitation."""
@@ -67,11 +69,26 @@ class Relay(Carrier):
         """Return a message that is there."""
         return self._rounds[number][sender]
 
-    def linger(self) -> None:
-        """Wait until the participants have read the last round."""
-        end = time.monotonic() + _LONGEST_STAY
-        while time.monotonic() < min(end, self.asked + _QUIET):
-            time.sleep(0.1)
+    def note_delivered(self, number: int, sender: int) -> None:
+        """Count a message that has gone out over the network."""
+        with self._lock:
+            self._delivered[number, sender] += 1
+
+    def linger(self, rest: Callable[[], object], *, for_everybody: bool) -> bool:
+        """Wait, calling `rest`, until nobody asks any more; return False if that takes more than a minute.
+
+        With `for_everybody`, each participant must also have read the last round, without which they would wait for
+        ever. Readers are anonymous, so they are counted.
+        """
+        end, people = time.monotonic() + _LONGEST_STAY, self.invited.circle.people
+        last, readers = max(self._rounds, default=0), len(people) * for_everybody
+        while time.monotonic() < self.asked + _QUIET or any(
+            self._delivered[last, j] < readers for j in people
+        ):
+            if time.monotonic() >= end:
+                return False
+            rest()
+        return True
 
 
 class _Server(ThreadingHTTPServer):
@@ -99,6 +116,7 @@ class _Requests(BaseHTTPRequestHandler):
                 self._answer(HTTPStatus.OK, bytes(sorted(relay.senders("", number))))
             elif sender in relay.senders("", number):
                 self._answer(HTTPStatus.OK, relay.read("", number, sender, 0))
+                relay.note_delivered(number, sender)
             else:
                 self._answer(HTTPStatus.NOT_FOUND)
 

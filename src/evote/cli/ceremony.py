@@ -26,10 +26,8 @@ from evote.cli.terminal.options import (
 )
 from evote.cli.terminal.reading import ask_code, ask_unseen, read_codes
 from evote.cli.terminal.voice import Refusal
-from evote.disk import is_file
 from evote.files import make_folder, read_document
 from evote.keys.ceremony import (
-    ceremony_folder,
     dealing,
     is_dealt_anew,
     read_keys,
@@ -48,6 +46,7 @@ from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.keys import KeyShareFile
 from evote.record.quorum import names_at
+from evote.sessions.circle import say_circle
 from evote.sessions.dealing import say_fingerprint
 from evote.sessions.dialogue import confirm
 from evote.sessions.people import named
@@ -135,7 +134,7 @@ medium_option = click.option(
     "--first",
     default="",
     metavar="TRUSTEE",
-    help="Who counts as two in a majority of an even circle; by default the first.",
+    help="Who counts twice in an even circle, where half can take the key with them; by default the first.",
 )
 @medium_option
 @click.option("--listen", default="", metavar="ADDRESS", help="Listen on this address only.")
@@ -281,20 +280,21 @@ def fetch(directory: Path, expected: Path, code_file: Path | None) -> None:
 @ceremony.command(name="open")
 @folder_argument
 @medium_option
-def open_attempt(directory: Path, medium: Path | None) -> None:
+@click.option("--copy", "copies", multiple=True, type=A_FOLDER,
+              help="The copy of a participant whose opening is missing. Repeatable.")  # fmt: skip
+def open_attempt(directory: Path, medium: Path | None, copies: tuple[Path, ...]) -> None:
     """Compute a refused attempt again, and name whoever has lied. Exit with 1 if somebody is named.
 
     Example: evote ceremony open election
     """
-    from evote.circle.blame import Opened
     from evote.circle.carriers import Stick
     from evote.circle.meeting import opened_on
     from evote.sessions import circle
 
-    path = ceremony_folder(directory) / circle.OPENED_FILE
-    if not medium and not is_file(path):
-        raise Refusal("There is no refused attempt to examine.")
-    if circle.say_verdict(opened_on(Stick(medium)) if medium else read_document(path, Opened)):
+    opened = opened_on(Stick(medium)) if medium else circle.read_opened(directory)
+    for copy in copies:
+        opened = opened.completed_by(circle.read_opened(copy))
+    if circle.say_verdict(opened):
         raise SystemExit(1)
 
 
@@ -339,6 +339,7 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
     with waiting(Phrase("Computing the drill shares")):
         contributed, posted = holder.drill()
     say("The share of {who} is valid.", who=named(holder.person))
+    say_circle(directory, keys)
     say_fingerprint(keys)
     if contributed:
         say("Contributed to the drill.")

@@ -26,19 +26,23 @@ from evote.record.changes import (
 )
 from evote.record.election import PublicElection
 from evote.record.in_force import InForce
+from evote.record.keys import CircleRecord
 from evote.record.signatures import SignedAct
 from evote.record.tally import SeatsRecord
 from evote.software import software
+from evote.verify.circle import describe_circle
 from evote.verify.lots import tell_drawings
 
 Lines = Iterator[Phrase | bytes]
 """Sentences, and digests to compare aloud."""
 
 
-def describe_act(act: SignedAct, election: PublicElection, record: RecordFolder) -> Lines:
-    """Yield a verified act, its election (for a seal, the proposed one) and the digest to be signed."""
+def describe_act(
+    act: SignedAct, election: PublicElection, record: RecordFolder, circle: CircleRecord | None = None
+) -> Lines:
+    """Yield a verified act, its election (for a seal, the proposed one, with its `circle`) and what is signed."""
     if isinstance(act, Seal):
-        yield from _describe_seal(act, election)
+        yield from _describe_seal(act, election, circle)
     else:
         manifest = election.manifest
         yield Phrase(
@@ -65,7 +69,7 @@ def describe_act(act: SignedAct, election: PublicElection, record: RecordFolder)
     yield act.signed_bytes()
 
 
-def _describe_seal(act: Seal, election: PublicElection) -> Lines:
+def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | None) -> Lines:
     manifest = election.manifest
     yield Phrase(
         "Act: {event}, {title}, is sealed. Mode {mode}, {parameters}.",
@@ -108,6 +112,8 @@ def _describe_seal(act: Seal, election: PublicElection) -> Lines:
     yield from tell_drawings(manifest.drawings, manifest)
     if election.keys.is_distributed:
         yield Phrase("The key was made by a circle, with a protocol not yet reviewed from outside.")
+    if circle:
+        yield describe_circle(election.keys, circle)
     yield Phrase("Fingerprint of the public key, to compare aloud:")
     yield act.keys
     if software() != manifest.software:

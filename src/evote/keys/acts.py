@@ -98,7 +98,7 @@ def _logged(record: RecordFolder) -> set[Kind]:
 
 def _verify_waiting_seal(folder: ActsFolder) -> PublicElection:
     proposed, drill = folder.proposed_election()
-    verify_proposed_seal(proposed, drill)
+    verify_proposed_seal(proposed, drill, folder.proposed_circle())
     if not folder.record.has(layout.SEAL):
         return proposed
     if proposed.seal.supersedes != (folder.record.election().id,):

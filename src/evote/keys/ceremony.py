@@ -84,10 +84,11 @@ def is_dealt_anew(directory: Path, sealed: KeyRecord) -> bool:
 
 
 def read_verified_keys(directory: Path, draft: Draft) -> KeyRecord:
-    """Read the dealt key record (KEY-8) and verify its certificate and its match with the draft (KEY, MOD)."""
+    """Read the dealt key record (KEY-8) and verify it against the draft (KEY, MOD), with its circle (DKG-9)."""
     keys = read_keys(directory)
     verify_same_holders(directory, keys, draft)
     verify_key_record(keys, draft)
+    read_circle(directory, keys)
     return keys
 
 
@@ -99,7 +100,11 @@ def read_circle(directory: Path, keys: KeyRecord) -> CircleRecord | None:
     if not keys.is_distributed:
         return None
     if not is_file(path := ceremony_folder(directory) / layout.CIRCLE):
-        raise StateError("The key was made by a circle, but ceremony/circle.json is missing.", check="DKG-9")
+        raise StateError(
+            "The key was made by a circle, but ceremony/circle.json is missing: the attempt may have been refused, and "
+            "its secrets published. Do not use this key without that file.",
+            check="DKG-9",
+        )
     verify_circle(keys, circle := read_document(path, CircleRecord))
     return circle
 
@@ -256,8 +261,9 @@ def take_part_in_drill(
     Returns:
         Whether this call posted the contribution, and whether it posted the shares.
 
-    Spec: DRL-P1, DRL-P2
+    Spec: DRL-P1, DRL-P2, DKG-9
     """
+    read_circle(directory, keys)  # a caller may have opened the share with a key record of its own
     place = (share.position.group, share.position.member)
     contributed = place not in progress.contributions
     if contributed:

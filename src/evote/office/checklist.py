@@ -36,6 +36,7 @@ from evote.office.preparation import (
 from evote.phrases import Joined, Phrase
 from evote.record.keys import Drill, KeyRecord
 from evote.software import software
+from evote.verify.circle import describe_circle
 from evote.verify.drill import required_quorums, verify_drill
 from evote.verify.keys import verify_key_record
 
@@ -120,14 +121,11 @@ class _Ceremony:
         keys = self._keys()
         certified = Phrase("certified; {number} shares", number=len(keys.trustees))
         if circle := read_circle(self.directory, keys):
-            names = ", ".join(one.name for one in circle.participants)
-            certified = Phrase(
-                "{certified}; made without a dealer, by {names}", certified=certified, names=names
-            )
-        waived = waived_rules(self.draft.policy)
-        if not waived:
-            return certified
-        return Phrase("{certified}. RULES NOT MET: {rules}", certified=certified, rules=Joined("; ", waived))
+            certified = Phrase("{certified}; made without a dealer", certified=certified)
+        if waived := waived_rules(self.draft.policy):
+            rules = Joined("; ", waived)
+            certified = Phrase("{certified}. RULES NOT MET: {rules}", certified=certified, rules=rules)
+        return Joined(". ", [certified, describe_circle(keys, circle)]) if circle else certified
 
     def drill(self) -> Phrase:
         keys = self._keys()

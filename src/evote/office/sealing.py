@@ -25,6 +25,7 @@ from evote.box.service_keys import ServiceKeys, create_service_keys
 from evote.box.stores.places import Places
 from evote.clock import Clock, system_clock
 from evote.disk import is_folder
+from evote.encoding import Document
 from evote.errors import StateError, StorageError
 from evote.files import remove_file
 from evote.keys.ceremony import read_circle
@@ -64,6 +65,19 @@ class Prepared:
     professions: dict[str, bytes]
     circle: CircleRecord | None
 
+    @property
+    def documents(self) -> dict[str, Document]:
+        """The files that the seal binds, by name."""
+        found = dict[str, Document](
+            zip(layout.SET_UP_FILES, (self.manifest, self.keys, self.drill), strict=True)
+        )
+        return found | ({layout.CIRCLE: self.circle} if self.circle else {})
+
+    @property
+    def digests(self) -> dict[str, bytes]:
+        """Their digests, by field of the seal."""
+        return {name.removesuffix(".json"): one.digest() for name, one in self.documents.items()}
+
 
 def seal_election(
     directory: Path | str,
@@ -94,7 +108,7 @@ def seal_election(
         StateError: The vote was opened, a part is missing, the box or attendance list is not empty, or a resealing has
             no reason (ACT-1); or signatures are missing (ACT-8).
         ParameterError: The manifest breaks a rule (MAN).
-        VerificationError: The keys or drill are invalid for this manifest (KEY, MOD, DRL).
+        VerificationError: The keys or drill are invalid for this manifest (KEY, MOD, DKG-9, DRL).
 
     Spec: ACT-1, ACT-8, BOX-12
     """
@@ -194,8 +208,7 @@ def _signed_by_bureau(premises: Premises, folder: ActsFolder, seal: Seal, prepar
     if not folder.has(SEAL) or folder.read(SEAL, Seal).replace(signatures=()) != seal:
         if log_phase(premises.private) == LogPhase.EMPTY:
             remove_file(premises.record.path / layout.SEAL)  # never in force: a sealing was interrupted
-        documents = (prepared.manifest, prepared.keys, prepared.drill)
-        folder.propose(SEAL, seal, dict(zip(layout.SET_UP_FILES, documents, strict=True)))
+        folder.propose(SEAL, seal, prepared.documents)
     return cast("Seal", folder.require(SEAL, prepared.keys))
 
 
@@ -205,12 +218,9 @@ def _write(record: RecordFolder, prepared: Prepared) -> None:
     for name, data in prepared.professions.items():
         write_durably(record.path / name, data)
     write_durably(record.path / layout.README, layout.README_TEXT)
-    documents = (prepared.manifest, prepared.keys, prepared.drill)
-    for name, document in zip(layout.SET_UP_FILES, documents, strict=True):
+    for name, document in prepared.documents.items():
         record.write(name, document)
-    if prepared.circle:
-        record.write(layout.CIRCLE, prepared.circle)
-    else:
+    if not prepared.circle:
         remove_file(record.path / layout.CIRCLE)  # of an interrupted sealing with another key
 
 
@@ -224,9 +234,8 @@ def _clear_professions(record: RecordFolder, professions: dict[str, bytes]) -> N
 
 def _make_seal(signers: ServiceKeys, prepared: Prepared, resealing: Resealing | None) -> Seal:
     return Seal.make(
-        manifest=prepared.manifest.digest(),
-        keys=prepared.keys.digest(),
-        drill=prepared.drill.digest(),
+        version=3 if prepared.circle else 1,
+        **prepared.digests,
         log_key=signers.log.note_key.to_text(),
         reference_key=signers.reference.note_key.to_text(),
         register_key=signers.register.note_key.to_text(),
@@ -237,8 +246,7 @@ def _make_seal(signers: ServiceKeys, prepared: Prepared, resealing: Resealing | 
 
 
 def _same_seal(seal: Seal, prepared: Prepared) -> bool:
-    digests = (prepared.manifest.digest(), prepared.keys.digest(), prepared.drill.digest())
-    return (seal.manifest, seal.keys, seal.drill) == digests
+    return all(getattr(seal, name) == digest for name, digest in prepared.digests.items())
 
 
 def _start_log(premises: Premises, signers: ServiceKeys, seal: bytes, actor: str = SERVICE) -> None:

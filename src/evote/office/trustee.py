@@ -70,7 +70,8 @@ class Proposal:
         acts = ActsFolder(Path(folder))
         with trusting_means(workers) as means:
             act, election = verify_waiting(acts, name, clock(), means=means, progress=progress)
-        return cls(name, act, election, tuple(describe_act(act, election, acts.record)))
+        circle = acts.proposed_circle() if name == SEAL else None
+        return cls(name, act, election, tuple(describe_act(act, election, acts.record, circle)))
 
     def summary(self, language: Language = "en") -> str:
         """Describe the act in `en` or `fr`, as the command line does."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
+from functools import partial
 from pathlib import Path
 from typing import Final
 
@@ -36,13 +37,35 @@ from evote.manifest.draft import DRAFT_FILE, read_draft
 from evote.params import ParameterSet
 from evote.phrases import Phrase
 from evote.record import layout
-from evote.record.keys import KeyShareFile
+from evote.record.keys import KeyRecord, KeyShareFile
 from evote.sessions.dialogue import read_aloud, read_out, tell, tell_each, waiting
 from evote.sessions.front import front
+from evote.sessions.guide import Leave
+from evote.verify.circle import describe_circle
 
 OPENED_FILE: Final = "opened.json"
 EXPECTED: Final = "expected"
 UNREVIEWED: Final = Phrase("No cryptographer from outside has reviewed the circle's protocol yet.")
+_OVER: Final = Phrase("This attempt is over: the office begins a new one, and then everybody joins again.")
+
+
+class CircleLeft(Leave):
+    """Somebody has left a circle. Unlike other work, an attempt cannot be resumed."""
+
+
+@contextmanager
+def _if_left(left: Phrase) -> Iterator[None]:
+    """Let an interrupt end with this sentence, in place of the usual advice to resume."""
+    try:
+        yield
+    except (KeyboardInterrupt, EOFError):
+        raise CircleLeft(left) from None
+
+
+def say_circle(directory: Path, keys: KeyRecord) -> None:
+    """Say who made the folder's key, if a circle did."""
+    if circle := read_circle(directory, keys):
+        tell(describe_circle(keys, circle))
 
 
 def say_trust(invitation: Invitation) -> None:
@@ -110,9 +133,19 @@ def host_by_relay(directory: Path, invitation: Invitation, actor: str, host: str
         try:
             _host(directory, relay, invitation, actor)
         except ProtocolError:
-            relay.linger()
+            _linger(relay, _OVER, for_everybody=False)
             raise
-        relay.linger()
+        made = Phrase(
+            "The key is made. A participant who still waits can stop, and gets the key with a new copy of the election."
+        )
+        if not _linger(relay, made, for_everybody=True):
+            tell(made)
+
+
+def _linger(relay: Relay, left: Phrase, *, for_everybody: bool) -> bool:
+    with _if_left(left), showing_waits() as wait:
+        rest = partial(wait, Phrase("Waiting until the participants have read the last step"))
+        return relay.linger(rest, for_everybody=for_everybody)
 
 
 def host_by_stick(directory: Path, invitation: Invitation, actor: str, folder: Path) -> None:
@@ -128,7 +161,7 @@ def host_by_stick(directory: Path, invitation: Invitation, actor: str, folder: P
 
 def _host(directory: Path, carrier: Carrier, invitation: Invitation, actor: str) -> None:
     onlooker = Onlooker(invitation)
-    with _blaming(directory, carrier):
+    with _if_left(_OVER), _blaming(directory, carrier):
         _round(carrier, onlooker)
         _say_attempt(onlooker)
         with showing_waits() as wait:
@@ -195,7 +228,7 @@ def join_circle(
         save: Writes the share file.
     """
     invitation = seat.invitation
-    with _blaming(directory, carrier):
+    with _if_left(_OVER), _blaming(directory, carrier):
         _round(carrier, seat)
         _say_attempt(seat)
         if carrier.goes_round:  # only then has every machine shown it
@@ -206,16 +239,20 @@ def join_circle(
             while seat.message:
                 wait(Phrase("Making the key"))
                 meeting.round()
-    keys, secret = seat.made()
-    trustee = invitation.participants[seat.me - 1].trustee
-    path = secret and save(seal_key_share(keys, trustee, secret, code, _cost(invitation.sizes)))
+        keys, secret = seat.made()
+        trustee = invitation.participants[seat.me - 1].trustee
+        path = secret and save(seal_key_share(keys, trustee, secret, code, _cost(invitation.sizes)))
     seat.vouch()
+    unknown = (
+        Phrase("Keep {path} until the office says whether it has this key.", path=printable(path))
+        if path
+        else Phrase("Ask the office whether it has this key.")
+    )
     try:
-        with showing_waits() as wait:
+        with _if_left(unknown), showing_waits() as wait:
             finished = Meeting(carrier, seat, wait).finish()
     except Refused as refused:
-        if path:
-            tell("Keep {path} until the office says whether it has this key.", path=printable(path))
+        tell(unknown)
         raise refused.error from None
     if is_file(directory / DRAFT_FILE) and not (carrier.goes_round or ElectionFolder(directory).is_office):
         _keep(directory, finished, "")
@@ -231,20 +268,24 @@ def _blaming(directory: Path, carrier: Carrier) -> Iterator[None]:
     """Keep the openings of a refused attempt, and say whom they name."""
     try:
         yield
-    except KeyboardInterrupt:
-        tell("This attempt is over: the office begins a new one, and then everybody joins again.")
-        raise
     except Refused as refused:
-        opened = refused.opened
+        opened = refused.opened if refused.error.check != "DKG-9" else None  # all had accepted the key
+        if opened and is_file(directory / DRAFT_FILE):
+            write_durably(ceremony_folder(directory) / OPENED_FILE, opened.to_bytes())
         if opened and carrier.goes_round and not all(opened.openings):
             tell(
                 "Pass the stick round once more. Then the office can see why: evote ceremony open DIR --medium STICK"
             )
-        elif opened and refused.error.check != "DKG-9":
-            if is_file(directory / DRAFT_FILE):
-                write_durably(ceremony_folder(directory) / OPENED_FILE, opened.to_bytes())
+        elif opened:
             say_verdict(opened)
         raise refused.error from None
+
+
+def read_opened(directory: Path) -> Opened:
+    """Return what a machine has kept of the last refused attempt, its own opening included."""
+    if not is_file(path := ceremony_folder(directory) / OPENED_FILE):
+        raise StateError("{folder} holds no refused attempt.", folder=printable(directory), check="DKG-1")
+    return read_document(path, Opened)
 
 
 def say_verdict(opened: Opened) -> bool:
@@ -268,7 +309,9 @@ def say_verdict(opened: Opened) -> bool:
             )
         case "unopened":
             tell(
-                "Not opened on the machine of {names}. Until it is, nobody can be cleared or blamed.",
+                "Not opened on the machine of {names}. An opening can be lost on its way, so ask for their copy of "
+                "the election: evote ceremony open DIR --copy COPY. A liar can refuse, so whoever is present and will "
+                "not open is left out of the next attempt.",
                 names=names,
             )
         case "nobody":
@@ -319,4 +362,5 @@ def fetch(directory: Path, path: Path, code: str) -> Path:
     earlier = (one for one, found in share_files(path.parent) if found.header == share.header)
     written = next(earlier, None) or write_share(share, path.parent)
     destroy_share_file(path)  # with the public files, it would give the share again
+    tell(describe_circle(keys, circle))
     return written

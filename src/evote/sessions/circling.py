@@ -87,7 +87,7 @@ def hold_circle(directory: Path, draft: Draft, actor: str) -> None:
             Phrase("Invite an observer, who takes part without getting a share"),
             lambda: observers.append(ask("Participant's name:")),
         ),
-        (Phrase("Choose who counts as two people when a majority is counted"), put_first),
+        (Phrase("Choose who counts twice in an even circle"), put_first),
         (Phrase("See why an attempt by stick was refused"), explain),
         (LATER, leave),
     ]

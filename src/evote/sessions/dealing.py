@@ -26,6 +26,7 @@ from evote.keys.share_file import read_share_file
 from evote.manifest import Draft, Member
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, KeyShareFile
+from evote.sessions.circle import CircleLeft
 from evote.sessions.circling import hold_circle
 from evote.sessions.dialogue import (
     ask_folder,
@@ -64,8 +65,8 @@ def deal_guided(
                 tell("A key has been dealt in another window; the session continues with that one.")
                 return
             _deal(directory, draft, visitors, actor)
-    except (KeyboardInterrupt, EOFError):
-        if key_here(directory) != before:
+    except (KeyboardInterrupt, EOFError) as left:
+        if isinstance(left, CircleLeft) or key_here(directory) != before:
             raise
         raise Leave(_OLD_KEY if before else _NO_KEY) from None
     say_fingerprint(read_keys(directory))
@@ -84,7 +85,7 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
     in_a_circle = Phrase("Do without a dealer: the holders make the key together, each on their own machine")
     tell(
         "As the dealer, this machine has the whole key for a moment, and you trust it to forget. In a circle no "
-        "machine ever has it, and you trust that no majority of the participants cheats."
+        "machine ever has it, and you trust that fewer than half of the participants cheat."
     )
     chosen = choose("Where do the share files go?", (separate, together, in_a_circle))
     if chosen == 2:
@@ -95,9 +96,8 @@ def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None
         make_folder(common)  # before anybody types a code
         note_common_folder(directory, common)
     codes = _ask_codes(draft)
-    title = Phrase("Searching for two safe primes of {bits} bits", bits=draft.sizes.modulus_bits // 2)
-    tell_in_terminal("Creating the key. This can take a minute or two.")
-    with waiting(title):
+    tell_in_terminal("This can take a minute or two.")
+    with waiting("Creating the key"):
         dealt = deal_sealed(draft, codes)
     try:
         for _, member in draft.policy.members:

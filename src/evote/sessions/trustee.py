@@ -7,7 +7,6 @@ Everything is verified and shown before the code is asked for.
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
@@ -23,6 +22,7 @@ from evote.office.trustee import Duty, Proposal, Trustee, duties_of, keys_of_sha
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
+from evote.sessions.circle import say_circle
 from evote.sessions.circling import circle_ways, fetch_guided
 from evote.sessions.dealing import say_fingerprint
 from evote.sessions.dialogue import (
@@ -38,6 +38,7 @@ from evote.sessions.dialogue import (
 from evote.sessions.front import front
 from evote.sessions.guide import Leave, attempt
 from evote.sessions.holder import destroy_share, read_out_act, take_part
+from evote.sessions.keeping import warn_before_destroying
 from evote.sessions.people import named
 from evote.sessions.signing import HELP_SHARES
 from evote.sessions.visitors import open_with_code
@@ -105,8 +106,12 @@ def _ask_share_file(directory: Path, known: Path | None) -> Path:
     path = front().ask_share(Phrase("Your share file:"), known, lambda _: None)
     right = []
     for one, file in share_files(path) if is_folder(path) else ():
-        with suppress(StateError):
+        try:
             keys_of_share(directory, file)
+        except StateError as error:
+            if error.check != "KEY-8":  # the fault is the copy's, not the share's
+                raise
+        else:
             right.append(one)
     if is_folder(path) and not right:
         raise StateError(
@@ -129,6 +134,7 @@ def _prepare(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, duty: Dut
     """Verify and show a duty; return the action to run once the share is open."""
     match duty.step:
         case "drill":
+            say_circle(directory, keys)
             say_fingerprint(keys)
             return take_part
         case "sign":
@@ -155,5 +161,6 @@ def _decrypt(closing: VerifiedClosing, holder: Trustee) -> None:
 
 
 def _destroy(holder: Trustee) -> None:
+    warn_before_destroying(ElectionFolder(holder.folder).election().manifest)
     if confirm("Destroy your share for good?"):
         destroy_share(holder, by_hand=front().is_copy(holder.file))

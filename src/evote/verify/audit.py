@@ -28,7 +28,7 @@ from evote.notices import gathered
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening
 from evote.record.election import PublicElection, election_id
-from evote.record.keys import CircleRecord, Drill
+from evote.record.keys import Drill
 from evote.record.tally import Sum
 from evote.verify.acts import (
     audit_amendments,
@@ -38,16 +38,17 @@ from evote.verify.acts import (
     verify_opening_act,
     verify_seal,
 )
+from evote.verify.circle import audit_circle
 from evote.verify.closing import audit_closing_checkpoint, audit_cosignatures
 from evote.verify.copies import stop_at_an_empty_file, verify_at_rest
 from evote.verify.destroyed import audit_destructions
 from evote.verify.drill import verify_drill
 from evote.verify.events import audit_events, verify_not_withdrawn
 from evote.verify.files import verify_entries, verify_known_files, verify_professions
-from evote.verify.keys import verify_circle, verify_key_record
+from evote.verify.keys import verify_key_record
 from evote.verify.log import LogAudit, Progress
 from evote.verify.minutes import Course
-from evote.verify.notes import add_notes, note_circle
+from evote.verify.notes import add_notes
 from evote.verify.published import (
     audit_end,
     audit_outcomes,
@@ -238,11 +239,7 @@ def _audit_keys(report: Report, state: AuditState) -> bool:
     with report.step("The key is sound and follows the policy", "KEY MOD") as step, step.finding(layout.KEYS):
         if state.certificate is None:  # a certificate covers the keys through the election id
             verify_key_record(election.keys, election.manifest)
-        if election.keys.is_distributed:
-            with step.finding(layout.CIRCLE):
-                circle = state.folder.read(layout.CIRCLE, CircleRecord)
-                verify_circle(election.keys, circle)
-                note_circle(report, circle)
+        audit_circle(report, state, step)
     if step.failures:
         return False
     with (

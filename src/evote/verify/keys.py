@@ -6,6 +6,8 @@ Spec: KEY-6, KEY-7, KEY-8, KEY-14, MOD, DKG-9
 
 from __future__ import annotations
 
+from collections.abc import Container, Sequence
+
 from evote.crypto.group import verification_base
 from evote.crypto.integers import is_unit, power, product
 from evote.crypto.signing import is_public_key, verify_signature
@@ -86,6 +88,20 @@ def verify_made_for(keys: KeyRecord, plan: KeyPlan) -> None:
         raise VerificationError("The keys were dealt for a policy other than the manifest's.", check="KEY-8")
 
 
+def are_names_distinct(participants: Sequence[tuple[str, str]], trustees: Container[str]) -> bool:
+    """Tell whether a circle follows the rule on names, so that nobody in it passes for somebody else.
+
+    Args:
+        participants: Each one's name and trustee id, which is empty for an observer.
+        trustees: The names of all trustees, present or absent.
+
+    Spec: DKG-1, DKG-9
+    """
+    if any(name in trustees for name, trustee in participants if not trustee):
+        return False
+    return len({name.casefold() for name, _ in participants}) == len(participants)
+
+
 def verify_circle(keys: KeyRecord, circle: CircleRecord) -> None:
     """Raise `VerificationError` unless all participants vouch for this key, and every other trustee was absent.
 
@@ -109,6 +125,13 @@ def verify_circle(keys: KeyRecord, circle: CircleRecord) -> None:
     ):
         raise VerificationError(
             "The participants of the circle do not match the key's trustees.", check="DKG-9"
+        )
+    if not are_names_distinct(
+        [(one.name, one.trustee) for one in people], {one.name for one in keys.trustees}
+    ):
+        raise VerificationError(
+            "An observer of the circle has a trustee's name, or two participants have the same.",
+            check="DKG-9",
         )
     for one in people:
         verify_signature(one.key, circle.statement(), one.signature, check="DKG-9", subject=one.name)

@@ -16,7 +16,6 @@ from evote.params import LEGACY_PARAMETERS
 from evote.phrases import Phrase, utc
 from evote.record import layout
 from evote.record.incidents import Incident, incidents
-from evote.record.keys import CircleRecord
 from evote.record.tally import Result
 from evote.verify.lots import tell_drawings
 from evote.verify.report import Report
@@ -67,14 +66,6 @@ def add_notes(report: Report, state: AuditState) -> None:
     report.remarks += rule_notes(manifest, state.outcomes)
     for drawings in (manifest.drawings, state.ties):
         report.remarks += tell_drawings(drawings)
-
-
-def note_circle(report: Report, circle: CircleRecord) -> None:
-    """Note who vouches for a key without a dealer; nobody can prove that there was none."""
-    report.note(
-        "These people state that they made the key together, by a protocol not yet reviewed from outside: {names}.",
-        names=", ".join(one.name for one in circle.participants),
-    )
 
 
 def _note_company(report: Report, manifest: Manifest) -> None:

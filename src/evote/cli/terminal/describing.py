@@ -25,7 +25,7 @@ def saying_what_waits(directory: Path, name: str) -> Iterator[None]:
         if (error.check, error.subject) == ("ACT-8", name):
             folder = ActsFolder(directory)
             election = folder.election_of(name)
-            read_out(describe_act(folder.read_any(name), election, folder.record))
+            read_out(describe_act(folder.read_any(name), election, folder.record, folder.proposed_circle()))
             say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
             say("Then run this command again.")
         raise

@@ -45,6 +45,8 @@ def in_one_sentence() -> Iterator[None]:
 
 
 def _answer(error: BaseException) -> Refusal | None:
+    if isinstance(error, KeyboardInterrupt) and error.args:  # a step that cannot be resumed says what to do
+        return Unchecked(error.args[0])
     if interrupts.came or any(isinstance(one, KeyboardInterrupt) for one in (error, error.__context__)):
         return Unchecked(_INTERRUPTED)
     if isinstance(error, OSError) and not isinstance(error, EvoteError):

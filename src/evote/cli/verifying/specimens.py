@@ -27,6 +27,10 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "questions": Phrase(
         "Ballots of every kind: strike-outs, names with a tie, a motion, grades and approvals."
     ),
+    "circle": Phrase("Two trustees and an observer made the key without a dealer; two trustees were absent."),
+    "circle-unbound": Phrase(
+        "A circle made the key, and the seal is of version 1, which does not bind its file."
+    ),
     "nobody": Phrase("Nobody voted."),
     "under-way": Phrase("The vote is still open."),
     "stuffed": Phrase("The server put a ballot into the box that no voter cast."),
@@ -124,6 +128,16 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "other-commitments": Phrase("The trustees hold shares of a key other than the election's."),
     "key-of-another-mode": Phrase("A test uses a key that was dealt for a real election."),
     "invented-drill": Phrase("The drill that shows that the key opens was never held."),
+    "circle-withheld": Phrase("The file that says who made the key is missing."),
+    "circle-rewritten": Phrase(
+        "After the sealing, the circle's trustees replaced its observer by an invented one."
+    ),
+    "circle-false-name": Phrase("An invented observer of the circle has the name of an absent trustee."),
+    "circle-unsigned": Phrase("A participant of the circle has not signed for the key."),
+    "circle-false-absence": Phrase(
+        "A trustee who was in the circle is called absent, to do without their signature."
+    ),
+    "circle-of-a-dealer": Phrase("The seal names a circle, though a dealer made the key."),
     "unfinished": Phrase("The record has no end, so that something could still be added."),
     "another-election": Phrase("A valid record, but not of the election that the bureau announced."),
 }

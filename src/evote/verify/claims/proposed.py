@@ -13,9 +13,10 @@ from evote.errors import StateError, VerificationError
 from evote.manifest import verify_manifest
 from evote.record.acts import Closing, MinutesAct, Opening
 from evote.record.election import PublicElection
-from evote.record.keys import Drill
+from evote.record.keys import CircleRecord, Drill
 from evote.verify.acts import verify_closing_act, verify_opening_act, verify_seal
 from evote.verify.audit import audit_count, examine
+from evote.verify.circle import verify_sealed_circle
 from evote.verify.drill import verify_drill
 from evote.verify.files import verify_entries
 from evote.verify.keys import verify_key_record
@@ -25,17 +26,18 @@ from evote.verify.report import Report, Stage, raise_first, silent
 from evote.verify.state import AuditState, Means
 
 
-def verify_proposed_seal(election: PublicElection, drill: Drill) -> None:
-    """Check a proposed seal with its manifest, keys and drill.
+def verify_proposed_seal(election: PublicElection, drill: Drill, circle: CircleRecord | None = None) -> None:
+    """Check a proposed seal with its manifest, keys, drill and circle.
 
     Args:
         election: Untrusted.
         drill: Untrusted.
+        circle: Untrusted; required if a circle made the key.
 
     Raises:
         ParameterError: The manifest breaks a rule (MAN).
-        VerificationError: Manifest, keys or drill are invalid or do not match the seal (ACT-1, KEY, MOD, DRL); or the
-            manifest is version 1, which has no rules on weights and small rolls (ACT-1).
+        VerificationError: Manifest, keys, drill or circle are invalid or not bound by the seal (ACT-1, KEY, MOD, DRL,
+            DKG-9); or the manifest is version 1, which has no rules on weights and small rolls (ACT-1).
 
     Spec: ACT-1, ACT-8
     """
@@ -48,6 +50,13 @@ def verify_proposed_seal(election: PublicElection, drill: Drill) -> None:
         )
     verify_manifest(election.manifest)
     verify_key_record(election.keys, election.manifest)
+    verify_sealed_circle(election, circle)
+    if election.keys.is_distributed and election.seal.circle is None:
+        raise VerificationError(
+            "This seal does not fix who made the key, so that could be rewritten afterwards. The office must "
+            "propose it again with this release: evote seal DIR",
+            check="ACT-1",
+        )
     if drill.digest() != election.seal.drill:
         raise VerificationError("The seal names another drill.", check="ACT-1")
     verify_drill(election.keys, drill)
