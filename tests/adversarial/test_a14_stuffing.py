@@ -38,7 +38,7 @@ def close(base: World, folder, **marks: tuple[int, int]):
         ("one_all", (3, 3), "ACT-4"),  # a mark without a ballot
         ("two_y", (1, 1), "ACT-4"),
         ("two_x", (0, 0), "ACT-4"),
-        ("one_all", (2, 3), "ACT-4"),  # as many ballots, another weight
+        ("one_all", (2, 3), "ACT-3"),  # as many ballots, a weight that no voters have
         ("one_all", (5, 4), "ACT-3"),  # more voters than the roll has
         ("one_all", (4, 5), "ACT-3"),  # more weight than the roll has
     ],

@@ -20,6 +20,7 @@ from evote.record.changes import BEFORE_CLOSING
 from evote.record.election import PublicElection
 from evote.record.signatures import SignedAct, verify_signed_act
 from evote.verify.report import Step
+from evote.verify.totals import verify_marks
 from evote.verify.turnout import verify_turnout, verify_turnout_span
 from evote.verify.work.ballots import UnitTally
 
@@ -91,17 +92,7 @@ def verify_closing_form(election: PublicElection, act: Closing, *, signed: bool 
     if act.version != manifest.closing_version:
         raise VerificationError("The closing and the manifest have different versions.", check="ACT-3")
     _verify_register_act(election, act, election.timetable.closes, "ACT-3", signed=signed)
-    if [entry.unit for entry in act.marks] != [unit.id for unit in manifest.counting.units]:
-        raise VerificationError("The marks must name each counting unit once, in order.", check="ACT-3")
-    for marks, roll in zip(act.marks, manifest.roll, strict=True):
-        few = marks.adds_up and marks.voters_by_weight <= roll.voters_by_weight
-        if marks.voters > roll.voters or marks.weight > roll.weight or not few:
-            raise VerificationError(
-                "{unit}: more marks than voters on the roll, or of other weights.",
-                unit=marks.unit,
-                check="ACT-3",
-                subject=marks.unit,
-            )
+    verify_marks(manifest, act)
     verify_turnout(manifest, act)
 
 
