@@ -144,7 +144,7 @@ def test_a_whole_ceremony_with_faults_goes_on_from_where_it_was(start, place: Pa
     person.see("not match")
     person.see("(hidden):")
     person.press_control_c()
-    person.see("There is no key yet: every holder will choose a code again.")
+    person.see("There is no key yet: every trustee will choose a code again.")
     assert person.end() == 1
     assert person.echoes
     assert "Nothing is lost" not in person.text
@@ -246,7 +246,7 @@ def test_a_share_goes_to_its_holders_own_stick_and_a_void_deal_leaves_none(start
         stick.mkdir()
     person = start(place)
     look_and_read_roll(person)
-    person.choose("To each holder's USB stick")
+    person.choose("To each trustee's USB stick")
     choose_codes(person)
     person.answer("then press Enter.")
     person.answer("Its folder: (0 = back) ", "lefebvre")
@@ -266,7 +266,7 @@ def test_a_share_goes_to_its_holders_own_stick_and_a_void_deal_leaves_none(start
     assert len(list(place.glob("*/*.share"))) == 2
     person.press_control_c()
     person.see("This deal is void.")
-    person.see("There is no key yet: every holder will choose a code again.")
+    person.see("There is no key yet: every trustee will choose a code again.")
     assert person.end() == 1
     assert "Nothing is lost" not in person.text
     assert not list(place.glob("*/*.share"))

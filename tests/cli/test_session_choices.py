@@ -202,7 +202,7 @@ def test_a_share_joins_that_of_another_holder_only_after_a_yes(at, stick, tmp_pa
     ):
         with answering(*answers) as seen:
             assert hand_over_guided(folder, plan, visitors)
-        assert "Every holder has their share" not in seen.text
+        assert "Every trustee has their share" not in seen.text
     assert (sorted(contents(stick)), list(contents(own))) == (["moreau.share", "roux.share"], ["petit.share"])
     left = {file.header.trustee for file in not_handed_over(folder).values()}
     assert left == {"lefevre", "garnier", "fontaine"}

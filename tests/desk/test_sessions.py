@@ -131,7 +131,7 @@ def test_a_missing_roll_leads_to_the_page_of_electors(at: Laptop) -> None:
 
 def test_a_random_code_survives_a_slip(at: Laptop) -> None:
     office = start_ceremony(at)
-    at.press("Yes").press("To each holder").press("Give me a random").press("No")
+    at.press("Yes").press("To each trustee").press("Give me a random").press("No")
     assert not at.page.select("[data-secret]")
     shown = at.press("Give me a random").press("Yes").page.select_one("[data-secret]").text
     at.press("I have written it down").reply(".button", secret=shown.upper() + "x")
@@ -143,7 +143,7 @@ def test_a_random_code_survives_a_slip(at: Laptop) -> None:
 
 def test_a_weak_or_mistyped_code_is_asked_again_and_never_shown(at: Laptop) -> None:
     start_ceremony(at)
-    at.press("Yes").press("To each holder")
+    at.press("Yes").press("To each trustee")
     code = HOLDERS["Anne Lefèvre"]
     for secret, again in (("trop court", "trop court"), (code, code + "s")):
         assert at.reply(".button", secret=secret, again=again).alert

@@ -19,7 +19,7 @@ SHARE, OWN_SHARE = "Share file of {name}:", "Your share file:"
 HAT = "Is this what came out of the hat?"
 HERE, SIGNS = "{who}, at this machine", "{who} signs, at this machine"
 ADD = "Add or correct observations; anyone who has signed must sign again"
-STICK = "A holder uses their own machine: carry the files on a spare USB stick"
+STICK = "A trustee uses their own machine: carry the files on a spare USB stick"
 LATER = "Later: quit now, keeping everything done so far"
 YES_OR_NO = (
     "Is all of this correct?",

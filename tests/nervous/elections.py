@@ -33,7 +33,7 @@ BY_HAND = "Lots were drawn by hand, from a hat: enter what was drawn"
 CORRECT = "A draw from a hat was entered wrongly: correct it"
 READ_OUT, SIGNED = "This is what the bureau signs:", "Signed by {who}."
 USUAL = [
-    "To each holder's USB stick or folder in turn (recommended)",
+    "To each trustee's USB stick or folder in turn (recommended)",
     "{who} takes their share",
     SIGNS,
     HERE,

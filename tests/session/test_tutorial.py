@@ -60,7 +60,7 @@ def _set_up(told: Tutorial) -> None:
         person.answer("Electoral roll file (CSV or .xlsx):", "electeur.csv")
         person.choose("Try again")
         person.answer("Electoral roll file (CSV or .xlsx):", "electeurs.csv")
-        person.choose("To each holder's USB stick or folder in turn (recommended)")
+        person.choose("To each trustee's USB stick or folder in turn (recommended)")
         person.type_hidden(
             "New activation code for {name} (hidden):", "anne-lefevre-1975", name=NAMES["lefevre"]
         )
@@ -79,7 +79,7 @@ def _deal_and_check(told: Tutorial) -> None:
     )
     with told.sit("ceremony", "repetition") as person:
         person.agree("Is all of this correct?")
-        person.choose("To each holder's USB stick or folder in turn (recommended)")
+        person.choose("To each trustee's USB stick or folder in turn (recommended)")
         for trustee, name in NAMES.items():
             person.type_hidden("New activation code for {name} (hidden):", code(trustee), name=name)
             person.type_hidden("Type it again:", code(trustee))

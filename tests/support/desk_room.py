@@ -74,7 +74,7 @@ class Room:
         ]
         enough = first("Destroy no more shares now; later ones are entered in the archive")
         chosen = first(
-            "To each holder's USB stick or folder in turn (recommended)",
+            "To each trustee's USB stick or folder in turn (recommended)",
             "Lots were drawn by hand, from a hat: enter what was drawn",
             "Trustees work at this machine: a common machine, which the minutes will record",
             "Each trustee keeps their share under seal (recommended)",

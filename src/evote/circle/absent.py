@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A holder who is not in the circle: they make two keys beforehand, and fetch their share afterwards.
+"""A trustee who is not in the circle: they make two keys beforehand, and fetch their share afterwards.
 
 Spec: DKG
 """
@@ -26,7 +26,7 @@ from evote.record.keys import CircleRecord, KeyRecord, KeyShareSecret, SealedSec
 
 
 class ExpectedFile(Document):
-    """An absent holder's secret keys, sealed under their activation code."""
+    """An absent trustee's secret keys, sealed under their activation code."""
 
     max_bytes: ClassVar[int] = 64 << 10
 
@@ -37,7 +37,7 @@ class ExpectedFile(Document):
 
 
 def expect_share(trustee: str, code: str, cost: SealingCost) -> ExpectedFile:
-    """Make an absent holder's keys; its `public` part goes to the office."""
+    """Make an absent trustee's keys; its `public` part goes to the office."""
     secret = secrets.token_bytes(64)
     public = Expected.of(trustee, BoxKey(secret[:32]), SigningKey.from_seed(secret[32:]))
     return ExpectedFile.make(
@@ -48,7 +48,7 @@ def expect_share(trustee: str, code: str, cost: SealingCost) -> ExpectedFile:
 def fetch_share(
     keys: KeyRecord, circle: CircleRecord, sent: Sent, file: ExpectedFile, code: str
 ) -> KeyShareSecret:
-    """Open an absent holder's file (KEY-9), and return what goes into their share file; see `fetched`."""
+    """Open an absent trustee's file (KEY-9), and return what goes into their share file; see `fetched`."""
     secret = unseal(file.sealed.box, code, file.public.to_bytes())
     share = fetched(keys, circle, sent, file.public, BoxKey(secret[:32]))
     return KeyShareSecret.make(key_share=share, signing_seed=secret[32:])
@@ -62,7 +62,7 @@ def fetched(keys: KeyRecord, circle: CircleRecord, sent: Sent, public: Expected,
         sent: Untrusted.
 
     Raises:
-        StateError: The circle used other keys for this holder (DKG-6).
+        StateError: The circle used other keys for this trustee (DKG-6).
         FaultyTrustee: A participant has signed a wrong part; `subject` is their name (DKG-6).
     """
     invitation, trustee, n = sent.invitation, public.trustee, keys.public_key.n

@@ -39,7 +39,7 @@ class Participant(Part):
 
 
 class Expected(Document):
-    """The public keys of a holder who will be absent."""
+    """The public keys of a trustee who will be absent."""
 
     type: Literal["evote/circle-expected"] = "evote/circle-expected"
     version: Literal[2] = 2
@@ -50,7 +50,7 @@ class Expected(Document):
 
     @classmethod
     def of(cls, trustee: str, box_key: BoxKey, key: SigningKey) -> Self:
-        """Publish a holder's keys, with their statement that they will be absent."""
+        """Publish a trustee's keys, with their statement that they will be absent."""
         signature = key.sign(Absence.statement(trustee))
         return cls.make(trustee=trustee, box_key=box_key.public, signing_key=key.public, signature=signature)
 
@@ -89,7 +89,7 @@ class Invitation(Document):
         by_stick: bool = False,
         accepts_unreviewed: bool = False,
     ) -> Self:
-        """Invite every holder who is not absent, then the observers. `first` is the trustee who may count twice.
+        """Invite every trustee who is not absent, then the observers. `first` is the trustee who may count twice.
 
         A stick takes long to go round, so its one batch is nearly always enough.
         """
@@ -103,7 +103,7 @@ class Invitation(Document):
         people += [{"name": one, "trustee": ""} for one in observers]
         if not FEWEST <= len(people) <= MOST:
             remedy = (
-                Phrase("invite observers") if len(people) < FEWEST else Phrase("let some holders be absent")
+                Phrase("invite observers") if len(people) < FEWEST else Phrase("let some trustees be absent")
             )
             raise ParameterError(
                 "A circle has three to nine participants, not {number}: {remedy}.",
@@ -124,7 +124,7 @@ class Invitation(Document):
         return made
 
     def verify(self) -> None:
-        """Raise `ParameterError` unless every holder takes part or is expected, once, and consent is given.
+        """Raise `ParameterError` unless every trustee takes part or is expected, once, and consent is given.
 
         Spec: DKG-1
         """
@@ -141,11 +141,11 @@ class Invitation(Document):
             or not are_names_distinct([(one.name, one.trustee) for one in self.participants], names.values())
         ):
             raise ParameterError(
-                "Every holder must take part or be expected, and nobody twice.", check="DKG-1"
+                "Every trustee must take part or be expected, and nobody twice.", check="DKG-1"
             )
         if len(set(keys)) < len(keys) or not all(one.is_usable for one in self.absent):
             raise ParameterError(
-                "The keys of an absent holder cannot be used; they must make new ones.", check="DKG-1"
+                "The keys of an absent trustee cannot be used; they must make new ones.", check="DKG-1"
             )
         if self.batch > 3 * self.expected or (self.sizes.toy and self.mode != "TEST"):
             raise ParameterError("The invitation's batch or parameter set is not allowed.", check="DKG-1")

@@ -91,14 +91,14 @@ def _value(polynomial: Sequence[mpz], at: int) -> mpz:
 
 
 def share_label(attempt: bytes, trustee: str, sender: int) -> tuple[bytes, ...]:
-    """Return the label of the box in which a holder gets part of their share."""
+    """Return the label of the box in which a trustee gets part of their share."""
     return attempt, b"share", trustee.encode(), u32(sender)
 
 
 def opened_boxes(
     invitation: Invitation, attempt: bytes, trustee: str, own: BoxKey, senders: Sequence[bytes], posts: Posts
 ) -> Iterator[mpz | None]:
-    """Yield what each participant has sent to a holder; None for a box that does not open."""
+    """Yield what each participant has sent to a trustee; None for a box that does not open."""
     members = [one.id for _, one in invitation.policy.members]
     place = members.index(trustee) - len(members)
     for sender, (key, items) in enumerate(zip(senders, posts, strict=True), 1):
@@ -162,13 +162,15 @@ class _Table:
             "confirm", own, lambda sender: [32 * (sender not in one) for one in circle.sets]
         )
         if any(len({posts[j - 1][places[one]] for j in circle.holders[one]}) > 1 for one in circle.sets):
-            raise ProtocolError("The holders of a piece have different keys for it.", check="DKG-2")
+            raise ProtocolError(
+                "The participants who hold a piece have different keys for it.", check="DKG-2"
+            )
         return Hand(circle, me, keys)
 
     def deal(
         self, hand: Hand, key: PublicKey, polynomials: Polynomials, roots: Sequence[mpz], rest: mpz
     ) -> Steps[Made]:
-        """Commit to the polynomials that one leads, and send each holder what they cannot compute.
+        """Commit to the polynomials that one leads, and send each trustee what they cannot compute.
 
         Spec: DKG-P9, DKG-5, DKG-6
         """
@@ -214,7 +216,7 @@ class _Table:
         return Made(record, share)
 
     def _holder(self, trustee: str) -> tuple[int, bytes, bytes]:
-        """Return a holder's number in the circle, or 0, and their two keys."""
+        """Return a trustee's number in the circle, or 0, and their two keys."""
         for one in self.invitation.absent:
             if one.trustee == trustee:
                 return 0, one.box_key, one.signing_key

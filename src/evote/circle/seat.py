@@ -25,7 +25,7 @@ Messages = Annotated[tuple[Bytes, ...], Field(min_length=3, max_length=9)]
 
 
 class Sent(Document):
-    """`ceremony/sent.json`: what absent holders need for their shares. `deal` was round `number`, after `chain`."""
+    """`ceremony/sent.json`: what absent trustees need for their shares. `deal` was round `number`, after `chain`."""
 
     max_bytes: ClassVar[int] = 16 << 20
 
@@ -153,7 +153,7 @@ class Seat(Onlooker):
             self.message, self._made = None, end.value
 
     def made(self) -> tuple[KeyRecord, KeyShareSecret | None]:
-        """Return the record that all have accepted, and what goes into this holder's share file."""
+        """Return the record that all have accepted, and what goes into this trustee's share file."""
         if self._made is None:
             raise StateError("The key is not made yet.", check="DKG-7")
         record, share = self._made.record, self._made.share

@@ -80,7 +80,7 @@ def session(directory: Path, actor: str) -> None:
 @ceremony.command()
 @folder_argument
 @click.option("--out", "shares", required=True, type=A_FOLDER,
-              help="Folder for the share files, on a medium that the holders take away.")  # fmt: skip
+              help="Folder for the share files, on a medium that the trustees take away.")  # fmt: skip
 @click.option("--codes", type=A_FILE,
               help="Activation codes for scripted runs: lines of trustee, TAB, code.")  # fmt: skip
 @click.option("--again", is_flag=True, help="Deal a new key; the earlier shares become useless.")
@@ -88,7 +88,7 @@ def session(directory: Path, actor: str) -> None:
 def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again: bool) -> None:
     """Generate the election key, certify it, split it among the bureau, and forget it.
 
-    Run it on a machine without a network. Each holder types their own activation code.
+    Run it on a machine without a network. Each trustee types their own activation code.
 
     Example: evote ceremony deal election --out /media/usb/shares
     """
@@ -105,12 +105,12 @@ def deal(directory: Path, shares: Path, codes: Path | None, actor: str, *, again
     for trustee in files:
         say("Wrote {path}.share", path=shares / trustee)
     say_fingerprint(read_keys(directory))
-    say("Each holder takes their own file; then destroy those in {folder}.", folder=shares)
+    say("Each trustee takes their own file; then destroy those in {folder}.", folder=shares)
     say("Next: each trustee runs, twice: evote ceremony check {directory} --share FILE", directory=directory)
 
 
 def _choose_codes(draft: Draft) -> dict[str, str]:
-    """Return an activation code for every holder before anything is generated."""
+    """Return an activation code for every trustee before anything is generated."""
     chosen: dict[str, str] = {}
     for _, member in draft.policy.members:
         verify = partial(verify_code_of, member, others=chosen, draft=draft)
@@ -126,7 +126,7 @@ medium_option = click.option(
 @ceremony.command()
 @folder_argument
 @click.option("--absent", multiple=True, type=click.Path(path_type=Path),
-              help="The copy in which an absent holder ran evote ceremony expect. Repeatable.")  # fmt: skip
+              help="The copy in which an absent trustee ran evote ceremony expect. Repeatable.")  # fmt: skip
 @click.option(
     "--observer", multiple=True, metavar="NAME", help="Somebody who takes part without a share. Repeatable."
 )
@@ -148,7 +148,7 @@ medium_option = click.option(
 @actor_option
 def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], first: str, medium: Path | None,
           listen: str, port: int, actor: str, *, accept_unreviewed: bool, again: bool) -> None:  # fmt: skip
-    """Invite the holders to make the key without a dealer, pass their messages on, and keep the public key.
+    """Invite the trustees to make the key without a dealer, pass their messages on, and keep the public key.
 
     This machine learns nothing secret. Each participant runs evote ceremony join on a machine of their own.
 
@@ -173,7 +173,7 @@ def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], 
             circle.host_by_relay(directory, invitation, actor, listen, port)
     say_fingerprint(read_keys(directory))
     say(
-        "Next: the drill, for which each holder needs a new copy: evote export {directory} STICK",
+        "Next: the drill, for which each trustee needs a new copy: evote export {directory} STICK",
         directory=directory,
     )
 
@@ -188,7 +188,7 @@ def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], 
 @click.option("--yes", is_flag=True, help="Ask nothing; compare the attempt's fingerprint afterwards.")
 def join(directory: Path, who: str, address: str | None, medium: Path | None, home: Path | None,
          code_file: Path | None, *, yes: bool) -> None:  # fmt: skip
-    """Make the key together with the other holders, on your own machine and your copy of the election.
+    """Make the key together with the other trustees, on your own machine and your copy of the election.
 
     Nothing secret is written before the end. After an interruption, the office begins a new attempt.
 
@@ -301,9 +301,9 @@ def open_attempt(directory: Path, medium: Path | None, copies: tuple[Path, ...])
 @ceremony.command()
 @click.option("--number", default=6, show_default=True, type=click.IntRange(1, 100), help="Number of codes.")
 def codes(number: int) -> None:
-    """Print random activation codes, to be cut apart, folded and drawn by the holders.
+    """Print random activation codes, to be cut apart, folded and drawn by the trustees.
 
-    Each holder draws one unseen, types it in the ceremony, and keeps it in a sealed envelope. The codes are easy to
+    Each trustee draws one unseen, types it in the ceremony, and keeps it in a sealed envelope. The codes are easy to
     type on a French and on an English keyboard.
 
     Example: evote ceremony codes --number 6

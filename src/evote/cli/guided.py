@@ -137,7 +137,7 @@ def _say_end_of_ceremony(office: Office) -> None:
     tell("Done: the vote has been opened.")
     tell("Next, on {time}, the bureau closes the vote and counts:", time=moment(election.timetable.closes))
     show_command("evote tally {directory}", directory=directory)
-    tell("Each holder can show at any time that their share opens:")
+    tell("Each trustee can show at any time that their share opens:")
     show_command("evote share check {directory} --share FILE", directory=directory)
     tell("To see the status at any time:")
     show_command("evote status {directory}", directory=directory)

@@ -45,7 +45,7 @@ file_argument = click.argument("file", type=A_FILE)
 
 @click.group(cls=Commands)
 def share() -> None:
-    """A holder's key share: show, check, recode, destroy; and the state of all shares."""
+    """A trustee's key share: show, check, recode, destroy; and the state of all shares."""
 
 
 @share.command()

@@ -117,7 +117,7 @@ def verify_code_of(
     *,
     rehearsed: bool = False,
 ) -> None:
-    """Raise `ParameterError` if a holder's new secret code is weak or already taken.
+    """Raise `ParameterError` if a trustee's new secret code is weak or already taken.
 
     Args:
         others: The codes chosen so far, by trustee id; secret.
@@ -166,7 +166,7 @@ def dealing(directory: Path, *, again: bool) -> Iterator[None]:
 
 @dataclass(frozen=True, slots=True)
 class SealedDeal:
-    """A public key record and its share files by trustee id, each sealed under its holder's code."""
+    """A public key record and its share files by trustee id, each sealed under its trustee's code."""
 
     record: KeyRecord
     files: dict[str, KeyShareFile]
@@ -175,7 +175,7 @@ class SealedDeal:
 def deal_sealed(
     draft: Draft, codes: Mapping[str, str], progress: Callable[[], None] | None = None
 ) -> SealedDeal:
-    """Generate and split the key for a checked draft, and seal each share under its holder's code.
+    """Generate and split the key for a checked draft, and seal each share under its trustee's code.
 
     `codes` holds every member's secret activation code, by trustee id. See `deal_keys` for `progress` and errors.
 
@@ -214,7 +214,7 @@ def keep_deal(
     beside: Mapping[str, bytes] | None = None,
     clock: Clock = system_clock,
 ) -> None:
-    """Replace the previous deal once every holder has their new share. Safe to repeat after a failed write.
+    """Replace the previous deal once every trustee has their new share. Safe to repeat after a failed write.
 
     `beside` holds the files of the circle that made the key, if one did, by name.
 
@@ -321,7 +321,7 @@ def _note(directory: Path, operation: Operation, keys: KeyRecord, actor: str, no
 
 
 def forget_drill_shares(directory: Path, keys: KeyRecord, position: str) -> None:
-    """Remove the drill shares of a position ("group.member") so that its holder posts them again.
+    """Remove the drill shares of a position ("group.member") so that its trustee posts them again.
 
     Spec: DRL-P2
     """

@@ -42,7 +42,7 @@ def verify_new_code(
 
     Args:
         code: Secret; it never appears in a message.
-        holder: The holder's id, name and role.
+        trustee: The trustee's id, name and role.
         around: Texts describing the rest of the bureau and the election.
         rehearsed: For scripted codes in TEST mode: 12 characters are enough, and words count in full.
 

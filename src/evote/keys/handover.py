@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tracking share files written to a common folder until each is handed to its holder."""
+"""Tracking share files written to a common folder until each is handed to its trustee."""
 
 from __future__ import annotations
 
@@ -77,14 +77,14 @@ def write_share(file: KeyShareFile, folder: Path) -> Path:
 
 
 def hand_over(source: Path, file: KeyShareFile, folder: Path, take: Callable[[Path], object] = str) -> Path:
-    """Move a share file to its holder's folder; once `take` has returned, overwrite the one that is left behind.
+    """Move a share file to its trustee's folder; once `take` has returned, overwrite the one that is left behind.
 
     Raises:
         ParameterError: The destination is the source folder or is inside it (KEY-9).
     """
     if any(is_folder(one) and one.samefile(source.parent) for one in (folder, *folder.resolve().parents)):
         raise ParameterError(
-            "This is the common folder; choose one on the holder's own stick.", check="KEY-9"
+            "This is the common folder; choose one on the trustee's own stick.", check="KEY-9"
         )
     path = write_share(file, folder)
     take(path)

@@ -24,7 +24,7 @@ def changed_holders(keys: KeyRecord, plan: Election) -> Phrase | None:
             ", ".join(sorted(name for _, name, _ in some)) or "–" for some in (before - now, now - before)
         )
         return Phrase(
-            "The holders have changed since the key was dealt (before: {gone}; now: {new}).",
+            "The trustees have changed since the key was dealt (before: {gone}; now: {new}).",
             gone=gone,
             new=new,
         )
@@ -36,7 +36,7 @@ def changed_holders(keys: KeyRecord, plan: Election) -> Phrase | None:
 
 
 def verify_same_holders(directory: Path, keys: KeyRecord, plan: Election) -> None:
-    """Raise `VerificationError` if a key of this mode was dealt for other holders (KEY-8)."""
+    """Raise `VerificationError` if a key of this mode was dealt for other trustees (KEY-8)."""
     if keys.mode == plan.mode and (change := changed_holders(keys, plan)):
         raise VerificationError(
             "{change} Restore manifest.json, or deal a new key: evote ceremony deal {directory} --out SHARES --again",

@@ -58,7 +58,7 @@ def _verify_group(group: Group) -> None:
             raise refuse(
                 "MAN-7",
                 group.id,
-                "Group {group}: index {index} needs one holder; others are substitutes.",
+                "Group {group}: index {index} needs one trustee who is not a substitute.",
                 group=group.id,
                 index=index,
             )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a holder of a key share does, at the office or on a copy of its folder."""
+"""What a trustee does, at the office or on a copy of its folder."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ from evote.verify.sums import needs_opening
 
 @dataclass(frozen=True, slots=True)
 class Proposal:
-    """An act that waits for signatures, verified against the record. Show the holder its `summary` first.
+    """An act that waits for signatures, verified against the record. Show the trustee its `summary` first.
 
     Attributes:
         name: `seal`, `open`, `amend-1`, `close` or `minutes`.
@@ -97,7 +97,7 @@ class Duty:
 
 @dataclass(frozen=True, slots=True)
 class Trustee:
-    """A holder whose share is open. They post to the folder's inbox; `Office.collect` brings that in from a copy.
+    """A trustee whose share is open. They post to the folder's inbox; `Office.collect` brings that in from a copy.
 
     Attributes:
         folder: The election folder, or the copy that `Office.export` wrote.
@@ -136,11 +136,11 @@ class Trustee:
 
     @property
     def person(self) -> TrusteeRecord:
-        """The holder's `id`, `name` and `role`."""
+        """The trustee's `id`, `name` and `role`."""
         return self._share.trustee
 
     def duties(self) -> list[Duty]:
-        """Say what is due from this holder now."""
+        """Say what is due from this trustee now."""
         sums = published_sums(ElectionFolder(self.folder).record)
         wanted = list(filter(needs_opening, sums))
         decrypted = (sums and not wanted) or has_posted(self.out or self.folder, self.person.id, wanted)
@@ -182,7 +182,7 @@ class Trustee:
         workers: int | None = 1,
         progress: Progress = silent,
     ) -> int:
-        """Decrypt this holder's part of every sum, and return the number of sums. A share opens one box only (SHR-5).
+        """Decrypt this trustee's part of every sum, and return the number of sums. A share opens one box only (SHR-5).
 
         `closing` is the root that the bureau announced, as bytes or hex; the record is then verified and summed here.
         A closing that this program has verified also works. `common_machine` lets trustees decrypt at the office
@@ -205,7 +205,7 @@ class Trustee:
     def destroy(self, *, by_hand: bool = False, workers: int | None = 1, progress: Progress = silent) -> Path:
         """Overwrite the share file and post a signed statement; refused while it may be needed (KEY-12).
 
-        With `by_hand` only the statement is made, and the holder destroys the medium. Return the file posted.
+        With `by_hand` only the statement is made, and the trustee destroys the medium. Return the file posted.
         """
         election, target = ElectionFolder(self.folder).election(), self.out or self.folder
         with trusting_means(workers) as means:

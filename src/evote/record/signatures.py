@@ -91,7 +91,7 @@ def verify_trustee_signature(keys: KeyRecord, message: bytes, one: TrusteeSignat
         _, trustee = keys.trustee(one.trustee)
     except ParameterError:
         raise VerificationError(
-            "{trustee} is not a member of the bureau.",
+            "{trustee} is not a trustee.",
             trustee=one.trustee,
             check="ACT-8",
             subject=one.trustee,

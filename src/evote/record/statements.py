@@ -69,7 +69,7 @@ def verify_statement(keys: KeyRecord, election: bytes, statement: ShareStatement
         _, trustee = keys.trustee(statement.trustee)
     except ParameterError:
         raise VerificationError(
-            "The statement is not from a member of the bureau.", check=check, subject=statement.trustee
+            "The statement is not from a trustee.", check=check, subject=statement.trustee
         ) from None
     verify_signature(
         trustee.key, statement.signed_bytes(), statement.signature, check=check, subject=trustee.id

@@ -24,7 +24,7 @@ from evote.sessions.dialogue import (
 )
 from evote.sessions.front import Back, front
 
-STICK: Final = Phrase("A holder uses their own machine: carry the files on a spare USB stick")
+STICK: Final = Phrase("A trustee uses their own machine: carry the files on a spare USB stick")
 
 
 def carry(directory: Path, trustees_command: Phrase) -> None:

@@ -181,7 +181,7 @@ class CeremonySession:
             if keys is None:
                 deal_guided(self.office.folder, draft, self.visitors, self.office.actor, None)
                 return
-            tell("{change} Every holder needs a share of a new key.", change=changed_holders(keys, draft))
+            tell("{change} Every trustee needs a share of a new key.", change=changed_holders(keys, draft))
             restored = worded(
                 terminal=Phrase("That was a mistake, and manifest.json is restored: check again"),
                 page=Phrase("That was a mistake, and the bureau is as before: check again"),
@@ -192,8 +192,8 @@ class CeremonySession:
         return GuidedStep(
             title=Phrase("The key is created and handed out"),
             does=Phrase(
-                "The election key is created and split among the holders. If this machine deals it, turn its "
-                "network off first. Each holder chooses an activation code and leaves with their own share file. "
+                "The election key is created and split among the trustees. If this machine deals it, turn its "
+                "network off first. Each trustee chooses an activation code and leaves with their own share file. "
                 "Opening the box will require: {quorum}.",
                 quorum=quorum_in_words(draft.policy),
             ),
@@ -208,10 +208,10 @@ class CeremonySession:
 
         left = not_handed_over(self.office.folder)
         return GuidedStep(
-            title=Phrase("Each holder takes their share"),
+            title=Phrase("Each trustee takes their share"),
             does=Phrase(
                 "The share files are all in one folder, where one person could copy or lose them all. Each "
-                "is copied to its holder's USB stick, then overwritten in that folder."
+                "is copied to its trustee's USB stick, then overwritten in that folder."
             ),
             missing=", ".join(file.header.name for file in left.values()),
             done=not (left and self.handing_over),
@@ -225,7 +225,7 @@ class CeremonySession:
         return GuidedStep(
             title=Phrase("Each share is checked: first round"),
             does=Phrase(
-                "Each holder opens their share once. It is compared with the key and provides a random number for the "
+                "Each trustee opens their share once. It is compared with the key and provides a random number for the "
                 "drill, which tests the key before anybody votes. Any missing or faulty share shows up now."
             ),
             missing=names,
@@ -239,7 +239,7 @@ class CeremonySession:
         return GuidedStep(
             title=Phrase("Each share is checked: second round, and the drill"),
             does=Phrase(
-                "Each holder opens their share once more, for the drill: with every quorum that may be "
+                "Each trustee opens their share once more, for the drill: with every quorum that may be "
                 "needed, the key opens numbers that nobody chose. This proves that the box will open."
             ),
             missing=names,
@@ -258,7 +258,7 @@ class CeremonySession:
             *turns(_TO_CHECK, spare, partial(self._open_share, keys), _HELP_SHARES),
             by_stick(self.office.folder, Phrase("evote ceremony FOLDER"), _HELP_SHARES),
             (_NEW_KEY, partial(self._deal_anew, draft, keys)),
-            (Phrase("A holder is absent"), partial(tell, worded(terminal=_ABSENT, page=_ABSENT_ON_A_PAGE))),
+            (Phrase("A trustee is absent"), partial(tell, worded(terminal=_ABSENT, page=_ABSENT_ON_A_PAGE))),
             (LATER, leave),
         ]
         try:
@@ -294,7 +294,7 @@ class CeremonySession:
         ways: list[Way] = [(Phrase("Deal a new key"), partial(self._deal_anew, draft, keys))]
         if isinstance(error, FaultyTrustee):
             forget = partial(forget_drill_shares, self.office.folder, keys, error.subject)
-            ways.append((Phrase("The holder named redoes their drill shares"), forget))
+            ways.append((Phrase("The trustee named redoes their drill shares"), forget))
         offer("What now?", [*ways, (LATER, leave)])
 
     def _deal_anew(self, draft: Draft, keys: KeyRecord | None) -> None:
@@ -306,11 +306,11 @@ class CeremonySession:
 _TO_CHECK = Phrase("{who}, at this machine: only to check the share")
 _NEW_KEY = Phrase("A share or a code is lost or faulty: deal a new key")
 _ABSENT = Phrase(
-    "Every share must take part in the drill. The substitute can act for an absent holder, or you can take them the "
-    "files on a USB stick. Otherwise, replace the holder in manifest.json: this session then offers a new key."
+    "Every share must take part in the drill. The substitute can act for an absent trustee, or you can take them the "
+    "files on a USB stick. Otherwise, replace the trustee in manifest.json: this session then offers a new key."
 )
 _ABSENT_ON_A_PAGE = Phrase(
-    "Every share must take part in the drill. The substitute can act for an absent holder, or you can take them the "
+    "Every share must take part in the drill. The substitute can act for an absent trustee, or you can take them the "
     "files on a USB stick. Otherwise, pause the session and change the bureau: a new key is then offered."
 )
 _HELP_SHARES = Phrase(

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Making the key in a circle, for commands and sessions: the office's, a participant's and an absent holder's part."""
+"""Making the key in a circle, for commands and sessions: the office's, a participant's and an absent trustee's part."""
 
 from __future__ import annotations
 
@@ -112,7 +112,7 @@ def showing_waits() -> Iterator[Wait]:
 
 
 def _verify_expected_anew(directory: Path, invitation: Invitation) -> None:
-    """Refuse an absent holder's keys that the previous key has used: fetching has destroyed their secret half."""
+    """Refuse an absent trustee's keys that the previous key has used: fetching has destroyed their secret half."""
     path = ceremony_folder(directory) / SENT_FILE
     for one in read_document(path, Sent).invitation.absent if is_file(path) else ():
         if one in invitation.absent:
@@ -200,7 +200,7 @@ def verify_invited(draft: Draft, invitation: Invitation) -> None:
 
 
 def verify_vacant(carrier: Carrier, invitation: Invitation, me: int) -> None:
-    """Refuse a place in which somebody has posted, before its holder is asked for anything."""
+    """Refuse a place in which somebody has posted, before its trustee is asked for anything."""
     with suppress(Away):
         if me in carrier.senders(name_of(invitation), 1):
             raise StateError(
@@ -223,7 +223,7 @@ def join_circle(
 
     Args:
         directory: The participant's copy of the election; it gets the key record, if it is at hand.
-        code: A holder's activation code; secret.
+        code: A trustee's activation code; secret.
         agree: Called after the attempt's fingerprint is shown; it raises if that differs elsewhere.
         save: Writes the share file.
     """
@@ -326,7 +326,7 @@ def say_verdict(opened: Opened) -> bool:
 
 
 def expect(directory: Path, draft: Draft, trustee: str, code: str, folder: Path) -> Path:
-    """Make an absent holder's keys: the secret ones go to their own folder, the public ones into the copy."""
+    """Make an absent trustee's keys: the secret ones go to their own folder, the public ones into the copy."""
     file = expect_share(draft.policy.find(trustee)[1].id, code, _cost(draft.sizes))
     path = folder / f"{trustee}-{file.public.digest().hex()[:8]}.expected"
     write_durably(path, file.to_bytes(), mode=0o600)
@@ -338,24 +338,24 @@ def expect(directory: Path, draft: Draft, trustee: str, code: str, folder: Path)
 
 
 def read_expected(folder: Path) -> list[Expected]:
-    """Return the keys of absent holders in a copy of the election, or in one file."""
+    """Return the keys of absent trustees in a copy of the election, or in one file."""
     paths = [folder] if is_file(folder) else paths_in(folder / EXPECTED, "*.json")
     if not paths:
         raise StateError(
-            "{folder} holds no keys of an absent holder.", folder=printable(folder), check="DKG-1"
+            "{folder} holds no keys of an absent trustee.", folder=printable(folder), check="DKG-1"
         )
     return [read_document(one, Expected) for one in paths]
 
 
 def fetch(directory: Path, path: Path, code: str) -> Path:
-    """Turn an absent holder's file into their share file, next to it and under the same code."""
+    """Turn an absent trustee's file into their share file, next to it and under the same code."""
     draft = read_draft(directory)
     if not is_key_dealt(directory):
         raise StateError("This copy is older than the circle; ask the office for a new one.", check="KEY-8")
     keys = read_verified_keys(directory, draft)
     circle, sent = read_circle(directory, keys), ceremony_folder(directory) / SENT_FILE
     if circle is None or not exists(sent):
-        raise StateError("No circle has sent a share to an absent holder for this key.", check="DKG-6")
+        raise StateError("No circle has sent a share to an absent trustee for this key.", check="DKG-6")
     file = read_document(path, ExpectedFile)
     secret = fetch_share(keys, circle, read_document(sent, Sent), file, code)
     share = seal_key_share(keys, file.public.trustee, secret, code, _cost(draft.sizes))

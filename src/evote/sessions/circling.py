@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The circle in guided sessions: what the bureau decides, and what a holder does on their own machine."""
+"""The circle in guided sessions: what the bureau decides, and what a trustee does on their own machine."""
 
 from __future__ import annotations
 
@@ -82,7 +82,7 @@ def hold_circle(directory: Path, draft: Draft, actor: str) -> None:
             partial(export_to_stick, directory, Phrase("evote ceremony FOLDER")),
         ),
         *beginnings,
-        (Phrase("A holder is absent: read the keys that they have prepared"), expect),
+        (Phrase("A trustee is absent: read the keys that they have prepared"), expect),
         (
             Phrase("Invite an observer, who takes part without getting a share"),
             lambda: observers.append(ask("Participant's name:")),
@@ -98,7 +98,7 @@ def hold_circle(directory: Path, draft: Draft, actor: str) -> None:
 
 
 def circle_ways(directory: Path, draft: Draft) -> list[Way]:
-    """Return what a holder can do on their own machine while the key is to be made."""
+    """Return what a trustee can do on their own machine while the key is to be made."""
     return [
         (
             Phrase("Join the circle over the local network"),
@@ -182,7 +182,7 @@ def _expect(directory: Path, draft: Draft) -> None:
 
 
 def fetch_guided(directory: Path) -> None:
-    """Let an absent holder turn the file that they prepared into their share."""
+    """Let an absent trustee turn the file that they prepared into their share."""
 
     def find(folder: Path) -> Path | None:
         found = paths_in(folder, "*.expected")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The guided deal: choosing codes, generating the key, and writing each share to its holder's medium."""
+"""The guided deal: choosing codes, generating the key, and writing each share to its trustee's medium."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ from evote.sessions.guide import LATER, Leave, attempt
 from evote.sessions.people import named
 from evote.sessions.visitors import Visitors
 
-_NO_KEY: Final = Phrase("There is no key yet: every holder will choose a code again.")
+_NO_KEY: Final = Phrase("There is no key yet: every trustee will choose a code again.")
 _OLD_KEY: Final = Phrase(
     "No new key was created: the previous key remains valid, with its share files and codes."
 )
@@ -79,10 +79,10 @@ def key_here(directory: Path) -> KeyRecord | None:
 
 def _deal(directory: Path, draft: Draft, visitors: Visitors, actor: str) -> None:
     """Ask for the codes, generate the key, and save the deal once every share is written."""
-    separate = Phrase("To each holder's USB stick or folder in turn (recommended)")
+    separate = Phrase("To each trustee's USB stick or folder in turn (recommended)")
     together = Phrase("All into one folder, to be handed out afterwards")
     common = None
-    in_a_circle = Phrase("Do without a dealer: the holders make the key together, each on their own machine")
+    in_a_circle = Phrase("Do without a dealer: the trustees make the key together, each on their own machine")
     tell(
         "As the dealer, this machine has the whole key for a moment, and you trust it to forget. In a circle no "
         "machine ever has it, and you trust that fewer than half of the participants cheat."
@@ -122,7 +122,7 @@ def _remove_shares(void: SealedDeal, visitors: Visitors) -> None:
 
 def _ask_codes(draft: Draft) -> dict[str, str]:
     tell(
-        "Each holder now chooses an activation code. The others look away: nobody else must learn it. "
+        "Each trustee now chooses an activation code. The others look away: nobody else must learn it. "
         "Without it the share is worthless, so keep it in a sealed envelope."
     )
     chosen: dict[str, str] = {}
@@ -136,7 +136,7 @@ def _ask_codes(draft: Draft) -> dict[str, str]:
 
 
 def _hand_out(dealt: SealedDeal, member: Member, common: Path | None, visitors: Visitors) -> None:
-    """Write one holder's share file, offering to retry on failure."""
+    """Write one trustee's share file, offering to retry on failure."""
 
     def write() -> None:
         folder = common or _ask_folder_of(member)
@@ -152,7 +152,7 @@ def _hand_out(dealt: SealedDeal, member: Member, common: Path | None, visitors: 
 
 
 def _ask_folder_of(member: Member) -> Path:
-    """Ask for a holder's folder, with a confirmation if it holds somebody else's share."""
+    """Ask for a trustee's folder, with a confirmation if it holds somebody else's share."""
     front().wait_for_stick(named(member))
     while True:
         folder = ask_folder("Its folder:", "home of a share")
@@ -169,7 +169,7 @@ def _ask_folder_of(member: Member) -> Path:
 
 
 def hand_over_guided(directory: Path, draft: Draft, visitors: Visitors) -> bool:
-    """Let one holder take their share file from the common folder; return False if the bureau puts that off."""
+    """Let one trustee take their share file from the common folder; return False if the bureau puts that off."""
     left = [
         (draft.policy.find(file.header.trustee)[1], path, file)
         for path, file in not_handed_over(directory).items()
@@ -187,17 +187,17 @@ def hand_over_guided(directory: Path, draft: Draft, visitors: Visitors) -> bool:
         visitors.places[member.id] = hand_over(source, file, _ask_folder_of(member), take)
     if not not_handed_over(directory):
         tell(
-            "Every holder has their share, and those in {folder} are overwritten. Destroy any copy of that folder.",
+            "Every trustee has their share, and those in {folder} are overwritten. Destroy any copy of that folder.",
             folder=printable(source.parent),
         )
     return True
 
 
 def remind_of_handover(left: Mapping[Path, KeyShareFile]) -> None:
-    """List the holders whose share files are still in a common folder."""
+    """List the trustees whose share files are still in a common folder."""
     if left:
         tell(
-            "Still to do: the share files of {names} are all in {folder}. Each holder takes their own; then "
+            "Still to do: the share files of {names} are all in {folder}. Each trustee takes their own; then "
             "destroy the files there.",
             names=", ".join(file.header.name for file in left.values()),
             folder=printable(next(iter(left)).parent),

@@ -22,7 +22,7 @@ def describe_draft(draft: Draft) -> None:
     tell("Opens: {time}", time=hour_in_words(draft.timetable.opens))
     tell("Closes: {time}", time=hour_in_words(draft.timetable.closes))
     _describe_contests(draft)
-    tell("Holders of the key:")
+    tell("Trustees:")
     tell_each(named(member) for _, member in draft.policy.members)
     tell("Opening the box requires: {quorum}.", quorum=quorum_in_words(draft.policy))
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A holder's operations on their share, used by both commands and sessions."""
+"""A trustee's operations on their share, used by both commands and sessions."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def read_out_act(
 
 
 def take_part(holder: Trustee) -> None:
-    """Run and report the holder's next step in the drill."""
+    """Run and report the trustee's next step in the drill."""
     with waiting("Processing the share"):
         contributed, posted = holder.drill()
     if contributed:
@@ -34,7 +34,7 @@ def take_part(holder: Trustee) -> None:
 
 
 def destroy_share(holder: Trustee, workers: int | None = None, *, by_hand: bool = False) -> None:
-    """Destroy a share, and say what is left for its holder to do."""
+    """Destroy a share, and say what is left for its trustee to do."""
     with progress_bar("Verifying the record first") as progress:
         path = holder.destroy(by_hand=by_hand, workers=workers, progress=progress)
     if by_hand:

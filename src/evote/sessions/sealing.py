@@ -112,7 +112,7 @@ class Sealing:
             title=Phrase("The sealing"),
             does=Phrase(
                 "The lists, roll, times, key and counting plan get one fingerprint, the election id. It is "
-                "signed by as many members as it takes to open the box. From now on none of them can change "
+                "signed by as many trustees as it takes to open the box. From now on none of them can change "
                 "without everybody seeing it."
             ),
             done=done,

@@ -28,7 +28,7 @@ from evote.tally.remarks import Remarks
 
 HELP_SHARES = Phrase(
     "Is the USB stick plugged in, and is it this trustee's own? Type the code exactly as it was chosen: check Caps "
-    "Lock and the keyboard layout. If a share or code is lost, another holder or the substitute can step in."
+    "Lock and the keyboard layout. If a share or code is lost, another trustee or the substitute can step in."
 )
 OTHER = Phrase("Another trustee first")
 HERE = Phrase("{who}, at this machine")

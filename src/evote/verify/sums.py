@@ -100,7 +100,7 @@ def share_item(election: PublicElection, total: Sum, posted: DecryptionShare) ->
         position, trustee = election.keys.trustee(posted.trustee)
     except ParameterError:
         raise VerificationError(
-            "The share is not from a member of the bureau.", check="SHR-2", subject=posted.trustee
+            "The share is not from a trustee.", check="SHR-2", subject=posted.trustee
         ) from None
     verify_signature(
         trustee.key, posted.signed_bytes(), posted.signature, check="SHR-3", subject=posted.trustee
