@@ -35,7 +35,7 @@ TRANSLATED = {"fr": (2, "(n > 1)")}
 _HELP = ("help", "short_help", "metavar")
 _HEADERS = ("Language", "Plural-Forms", "MIME-Version", "Content-Type", "Content-Transfer-Encoding")
 _KEYWORD_ONLY = 99
-_SPOKEN = re.compile(r"[^\W\d_]|[:;!?']")
+_SPOKEN = re.compile(r"[^\W\d_]|[:;!?'%]")
 """Letters, and the punctuation that has its spaces in French."""
 _FILLING = re.compile("refuse|unanswered|storage_error")
 _OF_CLICK = ("UsageError", "BadParameter", "ClickException", "prompt")

@@ -75,7 +75,8 @@ def waits(folder: Path) -> list[dict[str, object]]:
 def test_a_rehearsal_is_signed_from_the_seal_to_the_minutes(at, tmp_path) -> None:
     folder, home = at("ready"), tmp_path / "stick"
     said = refused("ACT-8", "seal", folder, "--signed")
-    assert "Act: Election of the tests, CSPM, is sealed. Mode TEST" in said
+    assert "the election 'Election of the tests, CSPM' is sealed, with a key of 512 bits." in said
+    assert "This is a test election" in said
     assert "Still needed: 1 more of the president and the secretary" in said
     assert f"evote sign {folder} --share FILE" in said
     assert not (folder / "record").exists()
@@ -97,7 +98,7 @@ def test_a_rehearsal_is_signed_from_the_seal_to_the_minutes(at, tmp_path) -> Non
         succeed("vote", folder, "--voter", voter, "--contest", "one", "--choice", choice)
 
     said = refused("ACT-8", "close", folder, "--signed")
-    assert "one-all: 2" in said
+    assert "Contest one: 2" in said
     assert "no ballot is accepted" in succeed("status", folder)
     late = run("vote", folder, "--voter", "cyd", "--contest", "one", "--choice", "a")
     assert (late.exit_code, "The vote is closed." in late.stderr) == (1, True)
@@ -404,7 +405,7 @@ def test_who_signs_a_seal_reads_the_minimum_and_where_it_does_not_hold(tmp_path)
     refused("ACT-8", "seal", folder, "--signed")
     said = " ".join(sign(folder, "roux").split())
     assert "Minimum for a result to be opened: 3 ballots." in said
-    assert "(accept_small), so the result may reveal how people voted: two." in said
+    assert "so the result may reveal how people voted: Contest two." in said
     assert "two-y, weight 3 (1 voter)" in said
 
 

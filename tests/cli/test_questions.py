@@ -268,8 +268,8 @@ def test_a_tie_between_names_is_drawn_and_the_elected_do_not_stand_again(
     )
     said = succeed("tally", "finish", folder)
     for words in (
-        "Result: Oui.",
-        "No answer has the majority",
+        "Adopted: 2 for, 0 against, 2 needed.",
+        "Rejected: 1 for, 1 against, 2 needed.",
         "Elected: Hugo Faure, Farid Vidal.",
         "Median grade: Bien.",
     ):

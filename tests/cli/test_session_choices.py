@@ -122,7 +122,7 @@ def test_a_result_is_read_out_list_by_list(at) -> None:
     office = Office(at("ended"), workers=1)
     one, seats = office.election.manifest.contest("one"), office.count().seats["one"]
     with answering() as seen:
-        say_result(one, seats)
+        say_result(office.election.manifest, one, seats)
     assert "Valid votes: 2. Blank: 0." in seen.text
     assert "List c: 0 votes, 0 seats" in seen.text
     assert "Vacant" not in seen.text

@@ -14,7 +14,7 @@ from django.utils.translation import ngettext
 
 from evote.board.record_folder import RecordFolder
 from evote.documents.reading import QuestionReading, read_contest
-from evote.documents.telling import verdict
+from evote.documents.verdicts import verdict
 from evote.documents.words import TENTHS
 from evote.languages import say_in
 from evote.manifest import AnswerRule, MostVotesRule, Option, SeatsRule
@@ -75,7 +75,10 @@ class Shown:
     @property
     def verdict(self) -> list[str]:
         """What it has decided, sentence by sentence."""
-        return [say_in(language(), one) for one in verdict(self.reading.question, self.outcome)]
+        return [
+            say_in(language(), one)
+            for one in verdict(self.reading.question, self.outcome, self.reading.registered)
+        ]
 
     @property
     def decided(self) -> bool:

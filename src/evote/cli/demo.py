@@ -29,7 +29,7 @@ from evote.documents.whole import render_minutes
 from evote.errors import StateError, TallyMismatch
 from evote.files import write_durably
 from evote.keys.ceremony import read_keys
-from evote.manifest import Draft
+from evote.manifest import Draft, Manifest
 from evote.manifest.ballot_plan import QuestionCount
 from evote.manifest.draft import DRAFT_FILE
 from evote.manifest.figures_2024 import COLLEGES, College
@@ -163,9 +163,9 @@ def _run(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, replay: bool
         outcome = hold_tally(folder, engine)
         _verify_counts(draft, plan, outcome)
     if replay:
-        _print_replay(draft, outcome)
+        _print_replay(election.manifest, outcome)
     else:
-        say_results(draft, outcome)
+        say_results(election.manifest, outcome)
     with _chapter("Verification from the record alone"), progress_bar("Verifying") as bar:
         report = audit_record(office.record, progress=bar, means=Means(engine))
     print_steps(report)
@@ -176,7 +176,7 @@ def _run(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, replay: bool
     with waiting("Writing the minutes"):
         minutes = _write_minutes(office, report)
     say()
-    right = _say_winners(draft, outcome, replay=replay)
+    right = _say_winners(election.manifest, outcome, replay=replay)
     say()
     say("VERIFIED")
     say(
@@ -202,11 +202,11 @@ def _write_minutes(office: Office, report: Report) -> Path:
     return path
 
 
-def _say_winners(draft: Draft, outcome: Outcome, *, replay: bool) -> bool:
+def _say_winners(manifest: Manifest, outcome: Outcome, *, replay: bool) -> bool:
     """Say who won, in a replay only the CSPM; return False if a replay's seats are not those of 2024."""
     say("── {title}", title=Phrase("Who won"))
-    contests = [draft.contest(college.contest) for college in COLLEGES] if replay else draft.contests
-    for line in winner_lines(contests, outcome):
+    contests = [manifest.contest(college.contest) for college in COLLEGES] if replay else manifest.contests
+    for line in winner_lines(manifest, contests, outcome):
         console.print(line, markup=False)
     verdicts = [_compare(college, outcome) for college in COLLEGES if replay and college.proclaimed]
     return all(verdicts)
@@ -285,13 +285,13 @@ def _verify_counts(draft: Draft, plan: Plan, outcome: Outcome) -> None:
     say(matches)
 
 
-def _print_replay(draft: Draft, outcome: Outcome) -> None:
+def _print_replay(manifest: Manifest, outcome: Outcome) -> None:
     """Print the CSPM in full and other contests on one line each."""
     for contest, seats in outcome.seats.items():
         if not contest.startswith("cspm"):
             say(_in_a_line(seats.questions[0]))
     for college in COLLEGES:
-        say_result(draft.contest(college.contest), outcome.seats[college.contest])
+        say_result(manifest, manifest.contest(college.contest), outcome.seats[college.contest])
 
 
 def _in_a_line(seats: QuestionOutcome) -> Phrase:

@@ -7,8 +7,10 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from evote.cli.terminal.voice import spoken_text
-from evote.documents.telling import seats_in_words, verdict
-from evote.manifest import Question
+from evote.documents.councils import tell_mandates
+from evote.documents.telling import contest_name, is_of_pairs, seats_in_words
+from evote.documents.verdicts import verdict
+from evote.manifest import Manifest, Question
 from evote.manifest.contests import AnyContest
 from evote.phrases import Phrase
 from evote.record.tally import QuestionOutcome
@@ -18,23 +20,26 @@ _COLUMNS: Final = 80
 _INDENT: Final = "  "
 
 
-def winner_lines(contests: Iterable[AnyContest], outcome: Outcome) -> Iterator[str]:
+def winner_lines(manifest: Manifest, contests: Iterable[AnyContest], outcome: Outcome) -> Iterator[str]:
     """Yield each contest's title, then seats by list or a verdict per question, in the language in use."""
     for contest in contests:
         counted = outcome.seats[contest.id]
-        yield from _wrapped(contest.title.split(" "), "")
-        if counted.withheld:
+        yield from _wrapped(contest_name(manifest, contest.id).split(" "), "")
+        if counted.withheld and contest.has_candidates:
             yield from _wrapped(_words(Phrase("Too few ballots to open.")), _INDENT)
             continue
         for question, result in zip(contest.questions, counted.questions, strict=True):
             several = len(contest.questions) > 1
             if several:
                 yield from _wrapped(question.title.split(" "), _INDENT)
-            yield from _wrapped(_result(question, result), _INDENT * (2 if several else 1))
+            for pieces in _result(question, result, manifest.weight_of(contest.id)):
+                yield from _wrapped(pieces, _INDENT * (2 if several else 1))
+        for sentence in tell_mandates(manifest, outcome.seats, contest.id):
+            yield from _wrapped(_words(sentence), _INDENT)
 
 
-def _result(question: Question, result: QuestionOutcome) -> list[str]:
-    """Return the pieces of a result; a list and its seats are one piece, so that they stay on one line."""
+def _result(question: Question, result: QuestionOutcome, registered: int) -> list[list[str]]:
+    """Return a result's paragraphs in pieces; a list and its seats are one piece, so that they stay on one line."""
     names = {option.id: option.name for option in question.options}
     seats = [
         spoken_text("{name}: {detail}", name=names[one.list], detail=seats_in_words(one.seats))
@@ -42,10 +47,11 @@ def _result(question: Question, result: QuestionOutcome) -> list[str]:
         if one.seats
     ]
     if not seats:
-        return [word for sentence in verdict(question, result) for word in _words(sentence)]
+        lines = list(map(_words, verdict(question, result, registered)))
+        return lines if is_of_pairs(question) else [[word for line in lines for word in line]]
     if result.vacant:
         seats.append(spoken_text("Vacant: {seats}", seats=seats_in_words(result.vacant)))
-    return [*(f"{piece}," for piece in seats[:-1]), seats[-1]]
+    return [[*(f"{piece}," for piece in seats[:-1]), seats[-1]]]
 
 
 def _words(sentence: Phrase) -> list[str]:

@@ -23,6 +23,7 @@ from evote.documents.lists import lists_paper
 from evote.documents.minutes import minutes_paper
 from evote.documents.reading import Reading
 from evote.documents.results import results_csv, results_json
+from evote.documents.spreadsheet import results_table
 from evote.documents.whole import all_documents as all_documents  # noqa: PLC0414 - released here
 from evote.documents.whole import as_unverified, read_verified, record_in, render, would_replace
 from evote.documents.wording import Wording
@@ -151,6 +152,7 @@ def print_lists(
 
 @click.command()
 @record_argument
+@click.option("--table", "form", flag_value="table", help="A table for people, to open in a spreadsheet.")
 @click.option("--csv", "form", flag_value="csv", help="One line for each list of each contest.")
 @click.option("--json", "form", flag_value="json", default="json", help="One JSON object (the default).")
 @click.option(
@@ -160,15 +162,17 @@ def print_lists(
 @click.option("--out", type=A_FILE, help="Write to a file.")
 @workers_option
 def results(folder: Path, form: str, out: Path | None, workers: int | None, *, excel: bool) -> None:
-    """Verify a record and print its results for other programs.
+    """Verify a record and print its results, for other programs or for a spreadsheet.
 
     Exit status 1 if the record is not verified: the results are still printed, and say so.
 
-    Example: evote results election --csv --out results.csv
+    Example: evote results election --table --out results.csv
     """
     reading = _read(folder, workers)
     if form == "cerfa":
         data = cerfa_csv(reading)
+    elif form == "table":
+        data = results_table(reading, language_chosen() or reading.election.manifest.languages[0])
     else:
         data = results_csv(reading, excel=excel) if form == "csv" or excel else results_json(reading)
     if out is None:

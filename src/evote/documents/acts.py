@@ -6,13 +6,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from evote.board.record_folder import RecordFolder
+from evote.documents.councils import tell_mandates
 from evote.documents.reading import ContestReading, read_contest
-from evote.documents.telling import describe_question, in_sentences, tell_outcome, with_candidates
+from evote.documents.telling import contest_name, describe_question, in_sentences, split_of, with_candidates
+from evote.documents.verdicts import tell_outcome
 from evote.languages import hour_in_words
 from evote.manifest import CandidateList, Contest, Manifest, QuestionContest
 from evote.manifest.candidates import namesakes
 from evote.manifest.company import name_few
 from evote.manifest.contests import AnyContest
+from evote.params import parameter_set
 from evote.phrases import Joined, Phrase, utc
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from evote.record.amendments import Amendment
@@ -45,18 +48,14 @@ def describe_act(
         yield from _describe_seal(act, election, circle)
     else:
         manifest = election.manifest
-        yield Phrase(
-            "{event}, {title}, mode {mode}. Election id:",
-            event=manifest.event,
-            title=manifest.title,
-            mode=manifest.mode,
-        )
+        yield from _if_test(manifest)
+        yield Phrase("{election}. Election id:", election=_election_name(manifest))
         yield election.id
     if isinstance(act, Opening):
         yield Phrase("Act: the vote is opened, {time}.", time=hour_in_words(act.time))
         yield Phrase("Ballot box and attendance list are empty: 0 ballots, 0 marks.")
     elif isinstance(act, Closing):
-        yield from _describe_closing(act)
+        yield from _describe_closing(act, election.manifest)
     elif isinstance(act, MinutesAct):
         yield from _describe_minutes(act, election, record)
     elif isinstance(act, Amendment):
@@ -69,15 +68,23 @@ def describe_act(
     yield act.signed_bytes()
 
 
+def _election_name(manifest: Manifest) -> str:
+    return ", ".join(dict.fromkeys((manifest.event, manifest.title)))
+
+
+def _if_test(manifest: Manifest) -> Lines:
+    if manifest.mode == "TEST":
+        yield Phrase("This is a test election: it binds nobody.")
+
+
 def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | None) -> Lines:
     manifest = election.manifest
     yield Phrase(
-        "Act: {event}, {title}, is sealed. Mode {mode}, {parameters}.",
-        event=manifest.event,
-        title=manifest.title,
-        mode=manifest.mode,
-        parameters=manifest.parameters,
+        "Act: the election '{election}' is sealed, with a key of {bits} bits.",
+        election=_election_name(manifest),
+        bits=parameter_set(manifest.parameters).modulus_bits,
     )
+    yield from _if_test(manifest)
     if act.supersedes:
         yield Phrase(
             "It replaces the seal {id}. Reason: {reason}",
@@ -88,9 +95,8 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
     for contests, lists in by_lists(manifest.contests):
         for contest in contests:
             yield Phrase(
-                "  {contest}: {title}; seats: {seats}; voters on the roll: {voters}.",
-                contest=contest.id,
-                title=contest.title,
+                "  {contest}; seats: {seats}; voters on the roll: {voters}.",
+                contest=contest_name(manifest, contest.id),
                 seats=contest.seats,
                 voters=manifest.voters_of(contest.id),
             )
@@ -101,9 +107,8 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
         if isinstance(asked, QuestionContest):
             voters = manifest.voters_of(asked.id)
             yield Phrase(
-                "{contest}: {title}; voters on the roll: {voters}.",
-                contest=asked.id,
-                title=asked.title,
+                "{contest}; voters on the roll: {voters}.",
+                contest=contest_name(manifest, asked.id),
                 voters=voters,
             )
             yield from (Phrase("  {line}", line=line) for line in describe_questions(asked))
@@ -140,13 +145,13 @@ def describe_doubts(doubts: Iterable[Phrase]) -> Lines:
 def describe_minimum(manifest: Manifest) -> Lines:
     """Yield the minimum number of ballots per result, and where the signers waive that protection (WGT)."""
     least = Phrase("{number} ballot", "{number} ballots", manifest.counting.minimum)
-    small = [one.id for one in manifest.contests if one.accept_small]
+    small = [contest_name(manifest, one.id) for one in manifest.contests if one.accept_small]
     if len(small) < len(manifest.contests):
         yield Phrase("Minimum for a result to be opened: {least}.", least=least)
     if small:
         yield Phrase(
-            "No minimum (accept_small), so the result may reveal how people voted: {contests}.",
-            contests=", ".join(small),
+            "No minimum number of ballots, so the result may reveal how people voted: {contests}.",
+            contests="; ".join(small),
         )
     if few := name_few(manifest.counting.units, manifest.roll):
         yield Phrase("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
@@ -176,23 +181,36 @@ def by_lists(contests: Iterable[AnyContest]) -> Iterator[tuple[list[Contest], li
 def describe_questions(contest: QuestionContest) -> Iterator[Phrase]:
     """Yield each question of a contest, with its rules and options."""
     for question in contest.questions:
-        yield Phrase("{text}", text=question.title)
+        if question.title != contest.title:
+            yield Phrase("{text}", text=question.title)
+        yield from (Phrase("  {line}", line=paragraph) for paragraph in question.details or ())
+        if question.attachment:
+            yield Phrase("  {line}", line=Phrase("Attached text: {file}", file=question.attachment.file))
         yield Phrase("  {line}", line=in_sentences(describe_question(question)))
         for place, one in enumerate(question.options, 1):
             yield Phrase("  {place}. {option}", place=place, option=with_candidates(one))
+            yield from (Phrase("    {lists}", lists=split) for split in split_of(one))
 
 
-def _describe_closing(act: Closing) -> Lines:
+def _describe_closing(act: Closing, manifest: Manifest) -> Lines:
     yield Phrase("Act: the vote is closed, {time}.", time=hour_in_words(act.time))
     yield Phrase("Every unit has as many ballots as attendance marks:")
     for marks in act.marks:
-        yield Phrase("  {unit}: {voters}", unit=marks.unit, voters=marks.voters)
+        yield Phrase("  {unit}: {voters}", unit=_unit_name(manifest, marks.unit), voters=marks.voters)
 
 
-def _describe_seats(one: ContestReading, outcome: SeatsRecord) -> Lines:
+def _unit_name(manifest: Manifest, unit_id: str) -> str:
+    """Return the name of a unit's contest, with its sections if the contest has other units."""
+    unit = next(one for one in manifest.counting.units if one.id == unit_id)
+    name = contest_name(manifest, unit.contest)
+    sections = [one.name for one in manifest.contest(unit.contest).sections if one.id in unit.sections]
+    return f"{name} ({', '.join(sections)})" if len(manifest.units_of(unit.contest)) > 1 else name
+
+
+def _describe_seats(name: str, one: ContestReading, outcome: SeatsRecord) -> Lines:
     yield Phrase(
         "  {contest}: {voters} of {registered} voted. Valid votes: {cast}. Blank: {blank}.",
-        contest=one.contest.id,
+        contest=name,
         voters=one.minutes.voters,
         registered=one.minutes.registered,
         blank=outcome.blank,
@@ -201,41 +219,47 @@ def _describe_seats(one: ContestReading, outcome: SeatsRecord) -> Lines:
     outcomes = [
         Phrase(
             "{list}: {votes}, {seats}",
-            list=each.list,
+            list=party.name,
             votes=Phrase("{number} vote", "{number} votes", each.votes),
             seats=Phrase("{number} seat", "{number} seats", each.seats),
         )
-        for each in outcome.lists
+        for party, each in one.questions[0].lists
     ]
     yield Phrase("    {lists}", lists=Joined("; ", outcomes))
-    if elected := [name for each in outcome.lists for name in each.elected]:
+    if elected := [person for each in outcome.lists for person in each.elected]:
         yield Phrase("    Elected: {names}.", names=", ".join(elected))
 
 
-def _describe_answers(one: ContestReading) -> Lines:
+def _describe_answers(name: str, one: ContestReading) -> Lines:
     voters, registered = one.minutes.voters, one.minutes.registered
     yield Phrase(
         "  {contest}: {voters} of {registered} voted.",
-        contest=one.contest.id,
+        contest=name,
         voters=voters,
         registered=registered,
     )
-    if one.outcome.withheld:
+    if one.is_withheld:
         yield Phrase("  Too few ballots to open, overall or of one weight, under the sealed plan.")
         return
     for each in one.questions:
-        yield Phrase("    {lists}", lists=each.question.title)
-        yield from (Phrase("      {line}", line=line) for line in tell_outcome(each.question, each.outcome))
+        if each.question.title != one.contest.title:
+            yield Phrase("    {lists}", lists=each.question.title)
+        for line in tell_outcome(each.question, each.outcome, each.registered):
+            yield Phrase("      {line}", line=line)
 
 
 def _describe_minutes(act: MinutesAct, election: PublicElection, record: RecordFolder) -> Lines:
     yield Phrase("Act: the minutes are adopted, {time}.", time=hour_in_words(act.time))
     contests = [read_contest(record, election, election.manifest.contest(one.contest)) for one in act.minutes]
+    outcomes = {one.contest.id: one.outcome for one in contests}
     for one in contests:
-        outcome = one.outcome
-        yield from (
-            _describe_seats(one, outcome) if isinstance(outcome, SeatsRecord) else _describe_answers(one)
-        )
+        name, outcome = contest_name(election.manifest, one.contest.id), one.outcome
+        if isinstance(outcome, SeatsRecord) and not outcome.withheld:
+            yield from _describe_seats(name, one, outcome)
+        else:
+            yield from _describe_answers(name, one)
+        for sentence in tell_mandates(election.manifest, outcomes, one.contest.id):
+            yield Phrase("    {lists}", lists=sentence)
     yield from tell_drawings(
         [drawing for one in contests for drawing in one.drawings.values()], election.manifest
     )

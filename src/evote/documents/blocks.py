@@ -6,6 +6,7 @@ Spec: DOC-1
 
 from __future__ import annotations
 
+import fractions
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import LiteralString, TypeAlias
@@ -21,6 +22,7 @@ class Ratio:
     numerator: int
     denominator: int
     percent: bool = False
+    thresholds: tuple[fractions.Fraction, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,11 +35,12 @@ class Fraction:
 
 @dataclass(frozen=True, slots=True)
 class Aid:
-    """A fraction shown only as a decimal, marked if rounded."""
+    """A fraction shown only as a decimal, marked if rounded. A percentage is not rounded across `thresholds`."""
 
     numerator: int
     denominator: int
     percent: bool = False
+    thresholds: tuple[fractions.Fraction, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,10 +119,11 @@ class TurnoutByDay:
 
 @dataclass(frozen=True, slots=True)
 class Paragraph:
-    """A paragraph; `note` marks an aside, and `warning` what no reader may miss."""
+    """A paragraph; `note` marks an aside, `strong` a verdict, and `warning` what no reader may miss."""
 
     text: Value
     note: bool = False
+    strong: bool = False
     warning: bool = False
 
 
@@ -233,6 +237,11 @@ class Paper:
 def prose(sentence: LiteralString, /, **values: object) -> Paragraph:
     """Return a paragraph in the reader's language, from a template and its values."""
     return Paragraph(Phrase(sentence, **values))
+
+
+def exact_votes(votes: fractions.Fraction) -> int | Ratio:
+    """Return a union's votes, which the split of a joint list can make a fraction."""
+    return votes.numerator if votes.denominator == 1 else Ratio(votes.numerator, votes.denominator)
 
 
 def fingerprint_table(caption: Phrase, *digests: tuple[Phrase, bytes]) -> Table:

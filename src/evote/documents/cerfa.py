@@ -12,12 +12,17 @@ from collections.abc import Iterator
 from fractions import Fraction
 
 from evote.documents.blocks import Moment
+from evote.documents.councils import audience_basis, audience_title, tell_mandates
 from evote.documents.minutes import cautions
+from evote.documents.percent import percent
 from evote.documents.reading import ContestReading, QuestionReading, Reading
+from evote.documents.verdicts import quorum_needed
 from evote.documents.wording import Wording
 from evote.errors import StateError
 from evote.languages import own_zone, say_in, zone_in_words
 from evote.manifest import Option, SeatsRule
+from evote.seats.audience import union_audience
+from evote.seats.mandates import passed_over_places
 from evote.tables import write_table
 
 _Row = tuple[object, ...]
@@ -29,8 +34,15 @@ def cerfa_csv(reading: Reading) -> bytes:
     Raises:
         StateError: No such vote was opened (DOC-9).
     """
-    found = [(one, each) for one in reading.contests for each in one.questions if each.question.strike]
-    if all(one.outcome.withheld for one, _ in found):
+    manifest = reading.election.manifest
+    strikes = any(one.strike for one in manifest.questions.values())
+    found = [
+        (one, each)
+        for one in reading.contests
+        for each in one.questions
+        if each.question.strike or (strikes and not one.contest.has_candidates)
+    ]
+    if all(one.is_withheld for one, _ in found):
         raise StateError(
             "This election has no opened vote for lists with strike-outs, which the form is for.",
             check="DOC-9",
@@ -44,13 +56,37 @@ def cerfa_csv(reading: Reading) -> bytes:
             ("Ouverture du scrutin", _hour(one.minutes.opened)),
             ("Clôture du scrutin", _hour(one.minutes.closed)),
         ]
-        rows += [("Électeurs inscrits (A)", one.minutes.registered), ("Votants (B)", one.minutes.voters)]
-        rows += (
-            [("Urne non dépouillée : trop peu de bulletins",)]
-            if one.outcome.withheld
-            else _figures(one, each)
-        )
+        rows.append(("Électeurs inscrits (A)", one.minutes.registered))
+        rows += _figures(one, each) if one.contest.has_candidates else _nobody_stood(each)
+        rows += [(say_in("fr", line),) for line in tell_mandates(manifest, reading.outcomes, one.contest.id)]
+    rows += _audience(reading)
     return write_table(rows, separator=";", mark=True)
+
+
+def _nobody_stood(one: QuestionReading) -> Iterator[_Row]:
+    yield "Carence", "oui"
+    yield "Listes présentées", 0
+    yield "Sièges à pourvoir (P)", one.question.seats
+    yield "Sièges restés vacants", one.outcome.vacant
+
+
+def _audience(reading: Reading) -> Iterator[_Row]:
+    manifest = reading.election.manifest
+    audience = union_audience(manifest, reading.outcomes)
+    if audience is None:
+        return
+    yield from ((), (say_in("fr", audience_title()),), (say_in("fr", audience_basis(manifest, audience)),))
+    if audience.valid:
+        yield (
+            "Organisation syndicale", "Suffrages", "Audience (%)", "Au moins 10 %", "Poids (%)",
+            "Plus de 30 %", "Plus de 50 %",
+        )  # fmt: skip
+    for one in audience.unions if audience.valid else ():
+        share, weight = (f"{percent(part):f}".replace(".", ",") for part in (one.share, one.weight))
+        ten, *others = (
+            "oui" if is_so else "non" for is_so in (one.reaches_10, one.exceeds_30, one.exceeds_50)
+        )
+        yield one.union, _decimal(one.votes), share, ten, weight if one.reaches_10 else "", *others
 
 
 def _hour(seconds: int) -> str:
@@ -65,6 +101,10 @@ def _decimal(value: Fraction) -> str:
 
 def _figures(contest: ContestReading, one: QuestionReading) -> Iterator[_Row]:
     outcome, rule = one.outcome, one.question.result
+    yield "Votants (B)", contest.minutes.voters
+    if contest.is_withheld:
+        yield ("Urne non dépouillée : trop peu de bulletins",)
+        return
     yield "Bulletins blancs ou nuls (C)", outcome.blank
     yield "Suffrages valablement exprimés (D = B − C)", outcome.votes_cast
     if isinstance(rule, SeatsRule) and rule.quorum.numerator:
@@ -72,6 +112,7 @@ def _figures(contest: ContestReading, one: QuestionReading) -> Iterator[_Row]:
             f"Quorum (A × {rule.quorum.fraction})",
             _decimal(rule.quorum.fraction * contest.minutes.registered),
         )
+        yield "Suffrages requis pour le quorum", quorum_needed(one.question, one.registered)
         yield "Quorum atteint", "oui" if outcome.quorum else "non"
     yield "Listes présentées", len(one.lists)
     yield "Sièges à pourvoir (P)", one.question.seats
@@ -96,8 +137,10 @@ def _list(one: QuestionReading, index: int) -> Iterator[_Row]:
     averages = [_decimal(Fraction(claim.numerator, claim.denominator)) if claim else "" for claim in claims]
     before = (party.name, _unions(party), won.votes)
     after = (sum(votes), len(votes), _decimal(Fraction(sum(votes), len(votes))), won.by_quotient, *averages)
+    marks = dict.fromkeys(passed_over_places(one.question, one.outcome, index), "non (élu(e) titulaire)")
+    marks |= dict.fromkeys(one.elected_places(index), "élu(e)")
     for place, candidate in enumerate(party.candidates):
-        elected = "élu(e)" if place in one.elected_places(index) else ""
+        elected = marks.get(place, "")
         if place:
             yield candidate.name, *[""] * len(before), votes[place], *[""] * len(after), elected, ""
         else:

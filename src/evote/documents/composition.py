@@ -105,7 +105,7 @@ class _Composition:
                 return {"type": "panels", "tables": self.days(block)}
             case Paragraph():
                 kind = "warning" if block.warning else "note" if block.note else "paragraph"
-                return {"type": kind, "text": self.write(block.text)}
+                return {"type": kind, "text": self.write(block.text), "strong": block.strong}
             case Items():
                 return {
                     "type": "items",

@@ -25,9 +25,12 @@ from evote.documents.blocks import (
     prose,
 )
 from evote.documents.bureau import incident_blocks, observations, signature_places
+from evote.documents.councils import elected_twice, passed_over
 from evote.documents.list_votes import list_sections
 from evote.documents.questions import question_blocks
 from evote.documents.reading import ContestReading, Reading
+from evote.documents.telling import in_sentences
+from evote.documents.verdicts import thresholds, verdict
 from evote.documents.words import MACHINES, ROLES, word
 from evote.manifest import QuestionContest, SeatsRule
 from evote.phrases import Phrase
@@ -41,37 +44,65 @@ def contest_chapter(reading: Reading, one: ContestReading) -> Chapter:
 
     Spec: DOC-5
     """
-    minutes = one.minutes
-    sections = [Section(Phrase("Turnout and votes"), tuple(_figures(reading, one)))]
-    if not one.outcome.withheld:
-        sections += _results(one)
+    minutes, stood = one.minutes, one.contest.has_candidates
+    if stood:
+        sections = [Section(Phrase("Turnout and votes"), tuple(_figures(reading, one)))]
+        sections += () if one.is_withheld else _results(reading, one)
+        sections.append(Section(Phrase("Turnout by hour"), tuple(_hours(one))))
+    else:
+        sections = [Section(Phrase("Result"), tuple(_nobody_stood(one)))]
     sections += [
-        Section(Phrase("Turnout by hour"), tuple(_hours(one))),
         Section(Phrase("Incidents and changes"), tuple(incident_blocks(reading, one.contest.id))),
         Section(Phrase("Trustees and fingerprints"), tuple(_proof(one))),
         Section(Phrase("Observations and complaints"), tuple(observations(reading))),
         Section(Phrase("Signatures of the bureau"), tuple(signature_places(reading))),
     ]
     return Chapter(
-        Phrase("Minutes of the count"),
+        Phrase("Minutes of the count" if stood else "Minutes of a contest without candidates"),
         minutes.title,
         (minutes.body, minutes.college),
-        (Paragraph(_what_was_done(one)),),
+        (Paragraph(_what_was_done(one)),) if stood else (),
         tuple(sections),
     )
 
 
-def _results(one: ContestReading) -> Iterator[Section]:
+def _nobody_stood(one: ContestReading) -> Iterator[Block]:
+    (each,) = one.questions
+    rows = (
+        (Phrase("Registered voters"), one.minutes.registered),
+        (Phrase("Seats to be filled"), each.question.seats),
+        (Phrase("Candidates"), 0),
+    )
+    yield Table(Phrase("Result"), _FIGURES, rows)
+    yield Paragraph(in_sentences(verdict(each.question, each.outcome, each.registered)), strong=True)
+
+
+def _results(reading: Reading, one: ContestReading) -> Iterator[Section]:
     """Yield a section for each question; a single vote for lists has one for each of its steps."""
-    questions = one.questions
+    questions, twice = (
+        one.questions,
+        elected_twice(reading.election.manifest, reading.outcomes, one.contest.id),
+    )
+    mandates = [
+        *map(Paragraph, passed_over(one.contest, one.outcome)),
+        *(Paragraph(sentence, warning=True) for sentence in twice),
+    ]
     for each in questions:
-        rule = each.question.result
-        steps = list(list_sections(each, rule)) if isinstance(rule, SeatsRule) else []
+        rule, title = each.question.result, each.question.title
+        steps = list(list_sections(each, rule, mandates)) if isinstance(rule, SeatsRule) else []
         if isinstance(one.contest, QuestionContest):
             inside = [block for step in steps for block in step.blocks] if len(questions) > 1 else []
-            yield Section(each.question.title, (*question_blocks(each), *inside))
+            blocks = question_blocks(each, weighted=one.registered != one.minutes.registered)
+            untitled = Phrase("Rules and thresholds" if steps else "Result")
+            yield Section(untitled if title == one.contest.title else title, (*blocks, *inside))
         if len(questions) == 1:
             yield from steps
+
+
+def turnout(one: ContestReading) -> Ratio:
+    """Return a contest's turnout, which is not rounded across a quorum."""
+    limits = tuple(limit for question in one.contest.questions for limit in thresholds(question))
+    return Ratio(one.minutes.voters, one.minutes.registered, percent=True, thresholds=limits)
 
 
 def _what_was_done(one: ContestReading) -> Phrase:
@@ -96,7 +127,7 @@ def _figures(reading: Reading, one: ContestReading) -> Iterator[Block]:
     rows: list[tuple[Cell, ...]] = [
         (Phrase("Registered voters"), minutes.registered),
         (Phrase("Voters (attendance marks)"), minutes.voters),
-        (Phrase("Turnout"), Ratio(minutes.voters, minutes.registered, percent=True)),
+        (Phrase("Turnout"), turnout(one)),
     ]
     if minutes.weight != minutes.voters:
         rows.append((Phrase("Weight of the voters' votes"), minutes.weight))
@@ -171,6 +202,7 @@ def _proof(one: ContestReading) -> Iterator[Block]:
     holders = tuple(
         (holder.name, word(ROLES, holder.role), word(MACHINES, holder.machine))
         for holder in minutes.key_holders
+        if one.contest.has_candidates
     )
     if holders:
         yield Table(

@@ -6,7 +6,7 @@ Spec: DOC-5
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from evote.documents.blocks import (
     Aid,
@@ -22,24 +22,28 @@ from evote.documents.blocks import (
     Section,
     Strong,
     Table,
+    exact_votes,
     prose,
 )
 from evote.documents.reading import QuestionReading
 from evote.documents.seating import seat_blocks
+from evote.documents.telling import split_of
+from evote.documents.verdicts import vacancies
 from evote.documents.words import TENTHS, joined
 from evote.manifest import SeatsRule
 from evote.phrases import Phrase
 from evote.seats.strike_outs import is_demoted
+from evote.seats.unions import union_parts, votes_of_unions
 
 
-def list_sections(one: QuestionReading, rule: SeatsRule) -> Iterator[Section]:
-    """Yield the sections of a question under the rule `seats`."""
+def list_sections(one: QuestionReading, rule: SeatsRule, mandates: Sequence[Block]) -> Iterator[Section]:
+    """Yield the sections of a question under the rule `seats`; `mandates` follow the table of the elected."""
     yield Section(_title(one), tuple(_votes(one)))
     if one.question.strike:
         yield Section(Phrase("Strike-outs"), tuple(_strike_outs(one, rule)))
     if one.outcome.quorum:
         yield Section(Phrase("Allocation of the seats"), tuple(seat_blocks(one, rule)))
-    yield Section(Phrase("Elected"), tuple(_elected(one)))
+    yield Section(Phrase("Elected"), tuple(_elected(one, mandates)))
     if one.question.strike or any(party.unions for party, _ in one.lists):
         yield Section(Phrase("Votes by union"), tuple(_unions(one)))
 
@@ -118,28 +122,21 @@ def _votes(one: QuestionReading) -> Iterator[Block]:
     yield BarChart(_title(one), tuple(bars))
 
 
-def _elected(one: QuestionReading) -> Iterator[Block]:
+def _elected(one: QuestionReading, mandates: Sequence[Block]) -> Iterator[Block]:
     rows: list[tuple[Cell, ...]] = []
     for index, (party, outcome) in enumerate(one.lists):
-        places = zip(outcome.elected, one.order(index), strict=False)
+        places = zip(outcome.elected, one.elected_places(index), strict=False)
         rows += [(name, str(place + 1), one.name_of(party.id)) for name, place in places]
     columns = (
-        Column(Phrase("Elected"), width=4),
+        Column(Phrase("Name"), width=4),
         Column(Phrase("Place on the list")),
         Column(Phrase("List"), width=6),
     )
-    if rows:
-        in_order = Phrase("Elected candidates, list by list, in the order of their list")
-        yield Table(
-            Phrase("Elected candidates, list by list") if one.outcome.struck else in_order, columns, rows
-        )
-    else:
-        yield prose("Nobody is elected.")
+    yield Table(Phrase("Elected"), columns, rows) if rows else prose("Nobody is elected.")
+    yield from mandates
     yield _seat_chart(one)
     if one.outcome.vacant:
-        yield Paragraph(
-            Phrase("{number} seat remains vacant.", "{number} seats remain vacant.", one.outcome.vacant)
-        )
+        yield Paragraph(vacancies(one.question, one.outcome.vacant))
 
 
 def _seat_chart(one: QuestionReading) -> SeatChart:
@@ -156,29 +153,23 @@ def _seat_chart(one: QuestionReading) -> SeatChart:
 
 def _unions(one: QuestionReading) -> Iterator[Block]:
     if one.outcome.struck:
-        yield prose("A union's audience counts ballots, whatever names were struck out.")
-    if any(party.unions for party, _ in one.lists):
-        yield prose(
-            "Votes for a common list are divided among its unions in the proportions published with the list."
-        )
-    for party, _ in one.lists:
-        if party.unions:
-            key = joined([Phrase("{union} {parts}", union=u.name, parts=u.parts) for u in party.unions])
-            yield prose("{list}: {key}", list=party.name, key=key)
-    total = one.outcome.votes_cast
+        yield prose("A union's votes are the ballots for its lists, whatever names were struck out.")
+    for party in one.question.options:
+        yield from (prose("{list} – {split}", list=party.name, split=split) for split in split_of(party))
+    if shared := one.question.shared_affiliations:
+        yield prose("Separate lists of one affiliation are not added up: {unions}.", unions=", ".join(shared))
     columns = (
         Column(Phrase("Union"), width=1),
-        Column(Phrase("Exact votes"), number=True),
-        Column(Phrase("As a decimal"), number=True),
+        Column(Phrase("Votes"), number=True),
         Column(Phrase("Percentage"), number=True),
     )
+    found = votes_of_unions(list(zip(one.outcome.votes, union_parts(one.question), strict=True)))
     rows = tuple(
         (
-            union.union,
-            union.numerator if union.denominator == 1 else Fraction(union.numerator, union.denominator),
-            Aid(union.numerator, union.denominator),
-            Aid(union.numerator, union.denominator * total, percent=True),
+            union,
+            exact_votes(votes),
+            Aid(votes.numerator, votes.denominator * one.outcome.votes_cast, percent=True),
         )
-        for union in one.outcome.unions
+        for union, votes in found.items()
     )
-    yield Table(Phrase("Votes for each union, across all lists"), columns, rows)
+    yield Table(Phrase("Votes by union"), columns, rows)

@@ -9,23 +9,30 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from evote.documents.blocks import (
+    Aid,
     Block,
     Caution,
     Cell,
     Chapter,
     Column,
+    Lines,
     Paper,
     Paragraph,
-    Ratio,
+    Strong,
     Table,
+    exact_votes,
     fingerprint_table,
 )
-from evote.documents.contest import contest_chapter
+from evote.documents.contest import contest_chapter, turnout
+from evote.documents.councils import audience_basis, audience_title, elected_twice, passed_over
 from evote.documents.operations import operations_chapter
 from evote.documents.proof import proof_chapter
 from evote.documents.reading import ContestReading, Reading
-from evote.documents.telling import in_sentences, verdict
+from evote.documents.telling import contest_name, is_of_pairs, places_in_words
+from evote.documents.verdicts import counting_notes, verdict
+from evote.manifest import Question
 from evote.phrases import Phrase
+from evote.seats.audience import UnionAudience, union_audience
 
 
 def minutes_paper(
@@ -71,15 +78,16 @@ def cautions(reading: Reading) -> Iterator[Caution]:
 
 
 def _lead(reading: Reading) -> Iterator[Block]:
+    manifest = reading.election.manifest
+    yield from (Paragraph(one, warning=True) for one in elected_twice(manifest, reading.outcomes))
     yield _contests(reading)
-    elected = _elected_rows(reading)
-    struck = any(one.strike for one in reading.election.manifest.questions.values())
-    if elected:
+    struck = any(one.strike for one in manifest.questions.values())
+    if elected := _elected_rows(reading):
         yield Table(
-            Phrase("Lists with seats, and who is elected"),
+            Phrase("Elected, list by list"),
             (
-                Column(Phrase("Contest"), width=3),
-                Column(Phrase("List"), width=6),
+                Column(Phrase("Contest"), width=4),
+                Column(Phrase("List"), width=5),
                 Column(Phrase("Ballots") if struck else Phrase("Votes"), number=True),
                 Column(Phrase("Seats"), number=True),
                 Column(Phrase("Elected"), width=5),
@@ -87,8 +95,10 @@ def _lead(reading: Reading) -> Iterator[Block]:
             elected,
         )
     if decided := list(_decided_rows(reading)):
-        columns = (Column(Phrase("Question"), width=1), Column(Phrase("Result"), width=1))
-        yield Table(Phrase("What was decided"), columns, decided)
+        subject = Phrase("Contest" if elected or struck else "Question")
+        columns = (Column(subject, width=2), Column(Phrase("Result"), width=3))
+        yield Table(Phrase("Other results" if elected else "What was decided"), columns, decided)
+    yield from _audience(reading)
     yield fingerprint_table(
         Phrase("To compare aloud"),
         (Phrase("Election"), reading.election.id),
@@ -117,32 +127,42 @@ def _contests(reading: Reading) -> Table:
             Column(Phrase("Valid votes"), number=True),
             Column(Phrase("Seats filled"), number=True),
         ),
-        tuple(_contest_row(one) for one in reading.contests),
+        tuple(_contest_row(reading, one) for one in reading.contests),
     )
 
 
-def _contest_row(one: ContestReading) -> tuple[Cell, ...]:
-    minutes, questions = one.minutes, one.questions
-    single = questions[0].outcome if len(questions) == 1 and not one.outcome.withheld else None
-    seats, vacant = (
-        sum(each.question.seats for each in questions),
-        sum(each.outcome.vacant for each in questions),
-    )
+def _contest_row(reading: Reading, one: ContestReading) -> tuple[Cell, ...]:
+    first, *others = questions = one.questions
+    plain = not (others or one.outcome.withheld or any(counting_notes(first.question)))
+    stood = one.contest.has_candidates
+    seats = sum(each.question.seats for each in questions)
+    filled = seats - sum(each.outcome.vacant for each in questions)
+    places = places_in_words(first.question) if not others and is_of_pairs(first.question) else seats
     return (
-        one.contest.title,
-        minutes.registered,
-        minutes.voters,
-        Ratio(minutes.voters, minutes.registered, percent=True),
-        single.blank if single else "–",
-        single.votes_cast if single else "–",
-        Phrase("{filled} of {seats}", filled=seats - vacant, seats=seats) if seats else "–",
+        contest_name(reading.election.manifest, one.contest.id),
+        one.minutes.registered,
+        one.minutes.voters if stood else "–",
+        turnout(one) if stood else "–",
+        first.outcome.blank if plain and stood else "–",
+        first.outcome.votes_cast if plain and stood else "–",
+        Phrase("{filled} of {seats}", filled=filled, seats=places) if seats else "–",
     )
+
+
+def _subject(reading: Reading, one: ContestReading, question: Question) -> Phrase | str:
+    """Name a question, with its contest if that is needed to tell it from another."""
+    manifest = reading.election.manifest
+    name = contest_name(manifest, one.contest.id)
+    if question.title == one.contest.title:
+        return name
+    alike = sum(each.title == question.title for each in manifest.questions.values())
+    return Phrase("{name}: {detail}", name=name, detail=question.title) if alike > 1 else question.title
 
 
 def _elected_rows(reading: Reading) -> tuple[tuple[Cell, ...], ...]:
     return tuple(
         (
-            each.question.title,
+            _subject(reading, one, each.question),
             each.name_of(party.id),
             outcome.votes,
             outcome.seats,
@@ -156,8 +176,47 @@ def _elected_rows(reading: Reading) -> tuple[tuple[Cell, ...], ...]:
 
 
 def _decided_rows(reading: Reading) -> Iterator[tuple[Cell, ...]]:
-    """Yield the verdicts that the table of lists does not show."""
-    for each in (each for one in reading.contests if not one.outcome.withheld for each in one.questions):
-        decided = list(verdict(each.question, each.outcome))
-        if decided and not (each.lists and each.outcome.quorum):
-            yield each.question.title, in_sentences(decided)
+    """Yield the results that the table of lists does not show."""
+    for one in reading.contests:
+        if one.is_withheld:
+            yield contest_name(reading.election.manifest, one.contest.id), Phrase("Too few ballots to open.")
+            continue
+        for each in one.questions:
+            if each.lists and each.outcome.quorum:
+                said = tuple(passed_over(one.contest, one.outcome))
+            else:
+                said = (
+                    *verdict(each.question, each.outcome, each.registered),
+                    *counting_notes(each.question),
+                )
+            if said:
+                yield _subject(reading, one, each.question), Lines(said)
+
+
+def _audience(reading: Reading) -> Iterator[Block]:
+    manifest = reading.election.manifest
+    audience = union_audience(manifest, reading.outcomes)
+    if audience is None:
+        return
+    if audience.valid:
+        titles = (
+            Phrase("Votes"),
+            Phrase("Audience"),
+            Phrase("At least 10%"),
+            Phrase("Weight"),
+            Phrase("Over 30%"),
+            Phrase("Over 50%"),
+        )
+        columns = (Column(Phrase("Union"), width=1), *(Column(title, number=True) for title in titles))
+        yield Table(audience_title(), columns, [_union_row(one) for one in audience.unions])
+    if audience.valid or audience.withheld:
+        yield Paragraph(audience_basis(manifest, audience))
+
+
+def _union_row(one: UnionAudience) -> tuple[Cell, ...]:
+    def said(reached: bool) -> Cell:
+        return Strong(Phrase("yes")) if reached else Phrase("no")
+
+    share, weight = (Aid(*part.as_integer_ratio(), percent=True) for part in (one.share, one.weight))
+    weighed = (weight, said(one.exceeds_30), said(one.exceeds_50)) if one.reaches_10 else ("–",) * 3
+    return (one.union, exact_votes(one.votes), share, said(one.reaches_10), *weighed)

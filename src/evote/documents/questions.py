@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from itertools import accumulate
-from math import ceil
 
 from evote.documents.blocks import (
     Aid,
@@ -18,25 +17,45 @@ from evote.documents.blocks import (
     Cell,
     Column,
     Fraction,
+    Lines,
     Paragraph,
     Strong,
     Table,
+    fingerprint_table,
     prose,
 )
 from evote.documents.reading import QuestionReading
 from evote.documents.seating import lots_blocks
-from evote.documents.telling import in_sentences, verdict, who_wins, with_candidates
+from evote.documents.telling import in_sentences, who_wins, with_candidates
+from evote.documents.verdicts import (
+    counting_notes,
+    quorum_needed,
+    thresholds,
+    valid_votes_label,
+    verdict,
+    winners,
+)
 from evote.documents.words import joined
-from evote.manifest import AnswerRule, CountsRule, SeatsRule
+from evote.manifest import AnswerRule, CountsRule, MostVotesRule, Question
 from evote.phrases import Phrase
+from evote.seats.majority import counted_apart
 
 
-def question_blocks(one: QuestionReading) -> Iterator[Block]:
+def text_blocks(question: Question) -> Iterator[Block]:
+    """Yield the text that is voted on, and what identifies an attached one."""
+    yield from map(Paragraph, question.details or ())
+    if question.attachment:
+        label = Phrase("Attached text: {file}", file=question.attachment.file)
+        yield fingerprint_table(Phrase("Sealed with the question"), (label, question.attachment.digest))
+
+
+def question_blocks(one: QuestionReading, *, weighted: bool) -> Iterator[Block]:
     """Yield a question's rule and figures; under the rule `seats`, the lists follow in sections of their own."""
-    if rules := list(who_wins(one.question)):
+    yield from text_blocks(one.question)
+    if rules := [*who_wins(one.question), *counting_notes(one.question)]:
         yield Paragraph(in_sentences(rules))
     columns = (Column(Phrase("Figure"), width=1), Column(Phrase("Number"), number=True))
-    yield Table(Phrase("Votes and thresholds"), columns, list(_figures(one)))
+    yield Table(Phrase("Votes and thresholds"), columns, list(_figures(one, weighted=weighted)))
     if one.lists:
         if not one.outcome.quorum:
             yield prose("The quorum is not reached: no seats are allocated.")
@@ -48,20 +67,29 @@ def question_blocks(one: QuestionReading) -> Iterator[Block]:
         yield from (
             lots_blocks(one, one.drawing) if one.drawing else [prose("The oldest candidate goes first.")]
         )
-    if decided := list(verdict(one.question, one.outcome)):
-        yield Paragraph(in_sentences(decided))
+    if decided := tuple(verdict(one.question, one.outcome, one.registered)):
+        yield Paragraph(Lines(decided), strong=True)
 
 
-def _figures(one: QuestionReading) -> Iterator[tuple[Cell, Cell]]:
-    rule, outcome = one.question.result, one.outcome
-    if one.question.blank:
+def _figures(one: QuestionReading, *, weighted: bool) -> Iterator[tuple[Cell, Cell]]:
+    question, outcome = one.question, one.outcome
+    rule, apart = question.result, counted_apart(question, outcome.votes)
+    base = rule.of if isinstance(rule, AnswerRule | MostVotesRule) and one.needed else ""
+    quorum = quorum_needed(question, one.registered)
+    if quorum or base == "registered":
+        yield Phrase("Votes of the electorate" if weighted else "Registered voters"), one.registered
+    if base == "voters" or (quorum and isinstance(rule, AnswerRule)):
+        label = Phrase("Votes of those who voted" if weighted else "Voters")
+        yield label, outcome.blank + apart + outcome.votes_cast
+    if question.blank:
         yield Phrase("Blank votes"), outcome.blank
-    yield Phrase("Valid votes"), Strong(outcome.votes_cast)
-    if isinstance(rule, SeatsRule | AnswerRule) and rule.quorum.numerator:
-        yield Phrase("Registered votes"), one.registered
-        yield Phrase("Needed for the quorum"), ceil(rule.quorum.fraction * one.registered)
+    if isinstance(rule, AnswerRule) and rule.abstention:
+        yield Phrase("Abstentions"), apart
+    yield valid_votes_label(question), Strong(outcome.votes_cast)
+    if quorum:
+        yield Phrase("Needed for the quorum"), quorum
         yield Phrase("Quorum reached"), Phrase("yes") if outcome.quorum else Phrase("no")
-    if one.needed > 1:
+    if one.needed:
         yield Phrase("Needed for the majority"), one.needed
 
 
@@ -72,8 +100,14 @@ def _votes(one: QuestionReading) -> Iterator[Block]:
     bars = []
     figures = zip(question.options, outcome.votes, accumulate(outcome.votes), strict=True)
     for number, (option, votes, reached) in enumerate(figures, 1):
-        name, share = with_candidates(option), Aid(votes, total, percent=True)
-        shown = Strong(name) if option.id in (*outcome.winners, *outcome.median) else name
+        if not one.is_valid_vote(option.id):
+            rows.append((str(number), option.name, votes, "–", "–"))
+            continue
+        name, share = (
+            with_candidates(option),
+            Aid(votes, total, percent=True, thresholds=thresholds(question)),
+        )
+        shown = Strong(name) if option.id in (*winners(question, outcome), *outcome.median) else name
         last = Aid(reached, total, percent=True) if grades else Fraction(votes, total)
         rows.append((str(number), shown, votes, *((share, last) if grades else (last, share))))
         bars.append(Bar(number, option.name, votes, share))

@@ -13,8 +13,9 @@ from pathlib import Path
 from evote.board.checkpoint import Checkpoint
 from evote.board.journal import read_chain
 from evote.board.record_folder import RecordFolder, counted_beside
+from evote.documents.verdicts import votes_to_win
 from evote.errors import StateError
-from evote.manifest import AnswerRule, Drawing, MostVotesRule, Option, Question, SeatsRule
+from evote.manifest import AnswerRule, Drawing, Option, Question, SeatsRule
 from evote.manifest.contests import AnyContest
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening
@@ -23,7 +24,7 @@ from evote.record.events import Event
 from evote.record.minutes import AnyMinutes, minutes_kind
 from evote.record.statements import ShareDestruction
 from evote.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
-from evote.seats.majority import votes_needed
+from evote.seats.mandates import elected_places
 from evote.seats.strike_outs import order_names
 from evote.verify import Means, audit_record
 from evote.verify.audit import audit_count, examine
@@ -73,17 +74,29 @@ class QuestionReading:
 
     def elected_places(self, index: int) -> tuple[int, ...]:
         """Return the places of those who fill a list's seats."""
-        return self.order(index)[: self.outcome.lists[index].seats] if self.outcome.lists else ()
+        return elected_places(self.question, self.outcome, index)
+
+    def seats_won(self, index: int) -> int:
+        """Return how many seats an option fills."""
+        if self.outcome.lists:
+            return self.outcome.lists[index].seats
+        return int(bool(self.question.seats) and self.question.ids[index] in self.outcome.winners)
+
+    def elected(self, index: int) -> tuple[str, ...]:
+        """Return the names of those who fill an option's seats."""
+        if self.outcome.lists:
+            return self.outcome.lists[index].elected
+        return tuple(one.name for one in self.question.options[index].candidates if self.seats_won(index))
+
+    def is_valid_vote(self, option: str) -> bool:
+        """Tell whether an option's votes are among the valid votes, as all are but a declared abstention's."""
+        rule = self.question.result
+        return not isinstance(rule, AnswerRule) or rule.abstention != option
 
     @property
     def needed(self) -> int:
-        """The fewest votes that are a majority; 0 under a rule without one (SEA-16)."""
-        rule = self.question.result
-        if not isinstance(rule, AnswerRule | MostVotesRule):
-            return 0
-        return votes_needed(
-            rule.majority.fraction, self.outcome.votes_cast if rule.of == "valid" else self.registered
-        )
+        """The fewest votes that win; 0 if no majority is required (SEA-16)."""
+        return votes_to_win(self.question, self.outcome, self.registered)
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,6 +112,11 @@ class ContestReading:
     def outcome(self) -> AnyOutcome:
         """Its votes, and who has won."""
         return self.minutes.outcome
+
+    @property
+    def is_withheld(self) -> bool:
+        """Whether it had candidates, but too few ballots to be opened."""
+        return self.outcome.withheld and self.contest.has_candidates
 
     @property
     def questions(self) -> tuple[QuestionReading, ...]:
@@ -117,7 +135,7 @@ class Reading:
     Attributes:
         checkpoint: The log's checkpoint at the closing.
         contests: In manifest order.
-        destroyed: The holders' signed declarations that their key shares were destroyed.
+        destroyed: The trustees' signed declarations that their key shares were destroyed.
     """
 
     election: PublicElection
@@ -130,6 +148,11 @@ class Reading:
     act: MinutesAct | None
     destroyed: tuple[ShareDestruction, ...]
     ended: bool
+
+    @property
+    def outcomes(self) -> dict[str, AnyOutcome]:
+        """Every contest's outcome, by id."""
+        return {one.contest.id: one.outcome for one in self.contests}
 
     def contest(self, contest_id: str) -> ContestReading:
         """Return a contest with its minutes, or raise `ParameterError` (MAN-1)."""
@@ -224,6 +247,7 @@ def _fits(question: Question, outcome: QuestionOutcome) -> bool:
     return (
         (outcome.question, len(outcome.votes)) == (question.id, len(question.options))
         and outcome.vacant + sum(one.seats for one in outcome.lists) <= question.seats
+        and all(len(one.elected) == one.seats for one in outcome.lists)
         and named <= set(question.ids)
         and tuple(one.list for one in outcome.lists)
         == (question.ids if isinstance(question.result, SeatsRule) else ())

@@ -8,10 +8,14 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from dataclasses import asdict
 from typing import Any, Final
 
 from evote.documents.reading import ContestReading, QuestionReading, Reading
+from evote.documents.verdicts import winners
 from evote.manifest import Contest
+from evote.seats.audience import union_audience
+from evote.seats.motions import motion_result
 from evote.tables import write_table
 
 COLUMNS: Final = (
@@ -31,6 +35,7 @@ def results_json(reading: Reading) -> bytes:
     answer = {
         **_head(reading),
         "contests": [_contest(one) for one in reading.contests],
+        **_audience(reading),
     }
     return (json.dumps(answer, ensure_ascii=False, sort_keys=True, indent=1) + "\n").encode()
 
@@ -68,6 +73,8 @@ def _rows(reading: Reading) -> Iterator[dict[str, Any]]:
         contest = _contest(one)
         unknown = dict.fromkeys(_COUNTED, "") if one.outcome.withheld else {}
         for question in contest.get("questions", [contest]):
+            if not question["lists"]:  # nobody stood
+                yield {**_head(reading), **contest, **question, **unknown}
             for found in question["lists"]:
                 texts = {
                     "elected": "; ".join(found["elected"]),
@@ -87,13 +94,33 @@ def _contest(one: ContestReading) -> dict[str, Any]:
     }
     if isinstance(one.contest, Contest):
         return head | _votes(one.questions[0])
-    return head | {"questions": [_question(each) for each in one.questions]}
+    opened = not one.outcome.withheld
+    return head | {
+        "questions": [_question(each) | (_motion(each) if opened else {}) for each in one.questions]
+    }
+
+
+def _motion(one: QuestionReading) -> dict[str, Any]:
+    motion = motion_result(one.question, one.outcome, one.registered)
+    return {} if motion is None else {"motion": asdict(motion)}
+
+
+def _audience(reading: Reading) -> dict[str, Any]:
+    audience = union_audience(reading.election.manifest, reading.outcomes)
+    if audience is None:
+        return {}
+    unions = [
+        {"union": one.union, "votes": one.votes.as_integer_ratio()}
+        | {name: getattr(one, name) for name in ("reaches_10", "exceeds_30", "exceeds_50")}
+        for one in audience.unions
+    ]
+    return {"audience": asdict(audience) | {"unions": unions}}
 
 
 def _question(one: QuestionReading) -> dict[str, Any]:
     outcome, found = one.outcome, _votes(one)
     for index, each in enumerate(found["lists"]):
-        each["wins"] = each["list"] in outcome.winners or bool(each["list_seats"])
+        each["wins"] = each["list"] in winners(one.question, outcome) or bool(each["list_seats"])
         each["median"] = each["list"] in outcome.median
         each["struck"] = list(outcome.struck[index]) if outcome.struck else []
     return found | {
@@ -116,11 +143,6 @@ def _votes(one: QuestionReading) -> dict[str, Any]:
 
 def _option(one: QuestionReading, index: int) -> dict[str, Any]:
     option, outcome = one.question.options[index], one.outcome
-    if outcome.lists:
-        seats, elected = outcome.lists[index].seats, list(outcome.lists[index].elected)
-    else:
-        seats = int(bool(one.question.seats) and option.id in outcome.winners)
-        elected = [candidate.name for candidate in option.candidates if seats]
     return {
         "number": index + 1,
         "list": option.id,
@@ -128,6 +150,6 @@ def _option(one: QuestionReading, index: int) -> dict[str, Any]:
         "votes": outcome.votes[index],
         "share_numerator": outcome.votes[index],
         "share_denominator": outcome.votes_cast,
-        "list_seats": seats,
-        "elected": elected,
+        "list_seats": one.seats_won(index),
+        "elected": list(one.elected(index)),
     }

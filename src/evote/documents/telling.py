@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Questions and their outcomes in plain sentences, for paper, terminal and web pages alike.
+"""Contests, questions and their rules in plain sentences, for paper, terminal and web pages alike.
 
 Spec: DOC-5, DOC-8
 """
@@ -7,12 +7,61 @@ Spec: DOC-5, DOC-8
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from fractions import Fraction
+from typing import Final
 
+from evote.documents.percent import percent
 from evote.documents.words import TENTHS
-from evote.manifest import AnswerRule, MostVotesRule, Option, Question, SeatsRule, Threshold
+from evote.manifest import AnswerRule, Election, MostVotesRule, Option, Question, SeatsRule
 from evote.manifest.questions import HALF
 from evote.phrases import Joined, Phrase
-from evote.record.tally import QuestionOutcome
+
+_PARTS: Final = {
+    Fraction(1): Phrase("all"),
+    Fraction(1, 2): Phrase("half"),
+    Fraction(1, 3): Phrase("a third"),
+    Fraction(2, 3): Phrase("two thirds"),
+    Fraction(1, 4): Phrase("a quarter"),
+    Fraction(3, 4): Phrase("three quarters"),
+    Fraction(1, 5): Phrase("a fifth"),
+    Fraction(2, 5): Phrase("two fifths"),
+    Fraction(3, 5): Phrase("three fifths"),
+    Fraction(4, 5): Phrase("four fifths"),
+}
+_BASES: Final = {
+    "valid": Phrase("of the valid votes"),
+    "voters": Phrase("of all who vote, including blank votes and abstentions"),
+    "registered": Phrase("of the electorate"),
+}
+
+
+def in_sentences(sentences: Iterable[Phrase]) -> Phrase:
+    """Join sentences into a paragraph."""
+    return Joined(" ", sentences)
+
+
+def contest_name(election: Election, contest_id: str) -> str:
+    """Return a contest's title, with its college if another contest has the same title."""
+    contest = election.contest(contest_id)
+    alike = sum(one.title == contest.title for one in election.contests)
+    return f"{contest.title}, {contest.college}" if alike > 1 else contest.title
+
+
+def percent_in_words(share: Fraction, *, places: int = 2) -> Phrase:
+    """Return a share as a percentage that is not rounded across a threshold (SEA-21)."""
+    whole, _, decimals = f"{percent(share, places=places):f}".partition(".")
+    if not decimals:
+        return Phrase("{whole}%", whole=whole)
+    return Phrase("{whole}.{decimals}%", whole=whole, decimals=decimals)
+
+
+def _exactly(share: Fraction) -> Phrase | str:
+    return percent_in_words(share, places=0) if 100 % share.denominator == 0 else str(share)
+
+
+def part_in_words(part: Fraction) -> Phrase | str:
+    """Return a majority or a quorum exactly: «two thirds», «55%» or «4/7»."""
+    return _PARTS.get(part) or _exactly(part)
 
 
 def seats_in_words(number: int) -> Phrase:
@@ -20,16 +69,57 @@ def seats_in_words(number: int) -> Phrase:
     return Phrase("{number} seat", "{number} seats", number)
 
 
+def is_of_pairs(question: Question) -> bool:
+    """Tell whether each seat of a question goes to two people who stand together."""
+    sizes = {len(one.candidates) for one in question.options}
+    return isinstance(question.result, MostVotesRule) and sizes == {2}
+
+
+def places_in_words(question: Question, number: int | None = None) -> Phrase:
+    """Return a number of a question's seats or pairs; by default, all that it fills."""
+    number = question.seats if number is None else number
+    return (
+        Phrase("{number} pair", "{number} pairs", number) if is_of_pairs(question) else seats_in_words(number)
+    )
+
+
 def with_candidates(option: Option) -> Phrase | str:
     """Return an option's name, with its affiliation and candidates if they say more."""
     name = option.name if option.affiliation == option.name else f"{option.name} ({option.affiliation})"
-    names = ", ".join(one.name for one in option.candidates)
-    return name if names in ("", option.name) else Phrase("{name}: {detail}", name=name, detail=names)
+    names = [one.name for one in option.candidates]
+    if all(one in option.name for one in names):
+        return name
+    return Phrase("{name}: {detail}", name=name, detail=", ".join(names))
+
+
+def split_of(option: Option) -> Iterator[Phrase]:
+    """Say how the votes for a joint list are divided, which counts only if the voters were told."""
+    total = sum(one.parts for one in option.unions)
+    if option.unions:
+        shares = (
+            Phrase("{union} {parts}", union=one.name, parts=_exactly(Fraction(one.parts, total)))
+            for one in option.unions
+        )
+        yield Phrase("Joint list; its votes are divided as follows: {shares}.", shares=Joined(", ", shares))
+
+
+def backing(option: Option) -> Iterator[Phrase]:
+    """Say which unions stand behind a list, unless its name does."""
+    if option.affiliation != option.name:
+        yield Phrase("Affiliation: {union}.", union=option.affiliation)
+    yield from split_of(option)
+
+
+def no_candidates() -> Phrase:
+    """Say that nobody stands in a contest (QST-9)."""
+    return Phrase("There are no candidates, so there is no vote.")
 
 
 def how_to_vote(question: Question) -> Phrase:
     """Say what a voter may mark."""
     least, most = question.least, question.most
+    if not question.options:
+        return no_candidates()
     if question.strike:
         return Phrase("Choose one list, or vote blank. You may strike out names on that list.")
     if not least:
@@ -45,91 +135,50 @@ def how_to_vote(question: Question) -> Phrase:
     )
 
 
-def _written(threshold: Threshold) -> Phrase | str:
-    return Phrase("half") if threshold.fraction == HALF.fraction else str(threshold.fraction)
-
-
 def who_wins(question: Question) -> Iterator[Phrase]:
     """Say how the result follows from the votes."""
     rule = question.result
-    if isinstance(rule, SeatsRule | MostVotesRule):
-        yield Phrase("{number} seat is to be filled.", "{number} seats are to be filled.", rule.seats)
+    if is_of_pairs(question):
+        yield Phrase("{number} pair is to be elected.", "{number} pairs are to be elected.", question.seats)
+    elif question.seats:
+        yield Phrase("{number} seat is to be filled.", "{number} seats are to be filled.", question.seats)
+    if not question.options:
+        return
     if isinstance(rule, MostVotesRule):
         yield Phrase("Those with the most votes are elected.")
     if isinstance(rule, SeatsRule) and rule.quorum.numerator:
-        yield Phrase("Valid votes must reach {part} of the registered votes.", part=_written(rule.quorum))
+        yield Phrase(
+            "Quorum: the valid votes must reach {part} of the electorate.",
+            part=part_in_words(rule.quorum.fraction),
+        )
     if isinstance(rule, AnswerRule) and rule.quorum.numerator:
         yield Phrase(
-            "Turnout, including blank votes, must reach {part} of the registered votes.",
-            part=_written(rule.quorum),
+            "Quorum: turnout, including blank votes, must reach {part} of the electorate.",
+            part=part_in_words(rule.quorum.fraction),
         )
-    if isinstance(rule, MostVotesRule | AnswerRule) and rule.majority.numerator:
-        base = Phrase("the valid votes") if rule.of == "valid" else Phrase("the registered votes")
-        if rule.majority.fraction == HALF.fraction:
-            yield Phrase("The majority required is more than half of {base}.", base=base)
-        else:
-            yield Phrase(
-                "The majority required is at least {part} of {base}.", part=_written(rule.majority), base=base
-            )
-    if not isinstance(rule, SeatsRule | MostVotesRule | AnswerRule) and rule.grades:
+    if isinstance(rule, MostVotesRule | AnswerRule):
+        yield from _majority(question, rule)
+    elif not isinstance(rule, SeatsRule) and rule.grades:
         yield Phrase("The result is the median: the best grade that more than half of the valid votes reach.")
 
 
+def _majority(question: Question, rule: MostVotesRule | AnswerRule) -> Iterator[Phrase]:
+    part, base = rule.majority.fraction, _BASES[rule.of]
+    if part == HALF.fraction:
+        yield Phrase("The majority required is more than half {base}.", base=base)
+    elif part == 1:
+        yield Phrase("The majority required is all {base}.", base=base)
+    elif part:
+        yield Phrase("The majority required is at least {part} {base}.", part=part_in_words(part), base=base)
+    if question.minority_wins:
+        yield Phrase("To win, an answer needs more votes than every other.")
+    if isinstance(rule, AnswerRule) and rule.abstention and rule.of == "valid":
+        yield Phrase("Abstentions are not valid votes.")
+
+
 def describe_question(question: Question) -> Iterator[Phrase]:
-    """Say all that a bureau seals about a question, but for its options."""
+    """Say all that a bureau seals about a question, but for its text and options."""
     yield how_to_vote(question)
     yield from who_wins(question)
-    if isinstance(question.result, SeatsRule) and question.strike:
+    if isinstance(question.result, SeatsRule) and question.strike and question.options:
         yield TENTHS[question.result.struck]
-
-
-def _people(option: Option) -> str:
-    """Return who an option stands for: its name, unless that is only a label."""
-    names = [one.name for one in option.candidates]
-    return option.name if all(name in option.name for name in names) else " / ".join(names)
-
-
-def verdict(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
-    """Say what an opened question has decided."""
-    names = {one.id: one.name for one in question.options}
-    winners = [_people(question.options[question.ids.index(one)]) for one in outcome.winners]
-    if not outcome.quorum:
-        yield Phrase("The quorum is not reached.")
-    if isinstance(question.result, AnswerRule):
-        if winners:
-            yield Phrase("Result: {answer}.", answer=names[outcome.winners[0]])
-        else:
-            yield (
-                Phrase("No answer has the majority required.")
-                if outcome.quorum
-                else Phrase("Nothing is decided.")
-            )
-    elif elected := [*winners, *(name for one in outcome.lists for name in one.elected)]:
-        yield Phrase("{names} is elected.", "Elected: {names}.", len(elected), names=", ".join(elected))
-    elif question.seats:
-        yield Phrase("Nobody is elected.")
-    if outcome.vacant:
-        yield Phrase("{number} seat remains vacant.", "{number} seats remain vacant.", outcome.vacant)
-    yield from (Phrase("Median grade: {grade}.", grade=names[one]) for one in outcome.median)
-
-
-def in_sentences(sentences: Iterable[Phrase]) -> Phrase:
-    """Join sentences into a paragraph."""
-    return Joined(" ", sentences)
-
-
-def tell_outcome(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
-    """Yield an opened question's votes and verdict, in lines to read aloud."""
-    if question.blank:
-        yield Phrase("Valid votes: {cast}. Blank: {blank}.", cast=outcome.votes_cast, blank=outcome.blank)
-    else:
-        yield Phrase("Valid votes: {cast}.", cast=outcome.votes_cast)
-    for index, (one, number) in enumerate(zip(question.options, outcome.votes, strict=True)):
-        parts = [Phrase("{number} vote", "{number} votes", number)]
-        if outcome.struck:
-            parts = [Phrase("{number} ballot", "{number} ballots", number)]
-            parts.append(Phrase("{number} strike-out", "{number} strike-outs", sum(outcome.struck[index])))
-        if outcome.lists:
-            parts.append(seats_in_words(outcome.lists[index].seats))
-        yield Phrase("{name}: {detail}", name=one.name, detail=Joined(", ", parts))
-    yield from verdict(question, outcome)

@@ -17,6 +17,7 @@ from evote.documents.minutes import minutes_paper
 from evote.documents.pdf import render_pdf, render_png
 from evote.documents.reading import Reading, read_record, verify_so_far
 from evote.documents.results import results_csv, results_json
+from evote.documents.spreadsheet import results_table
 from evote.documents.wording import Wording
 from evote.errors import ParameterError, StateError
 from evote.files import write_durably
@@ -48,12 +49,13 @@ def all_documents(
 ) -> tuple[dict[str, bytes], bool]:
     """Return the minutes and results by file name, and whether the record verified (the documents say if not).
 
-    The minutes come in each of the election's languages, as HTML and, if possible, PDF.
+    The minutes come in each of the election's languages, as HTML and, if possible, PDF; so does the table for people.
     """
     reading = read_verified(folder, workers, progress)
     paper, found = minutes_paper(reading), dict[str, bytes]()
     for language in reading.election.manifest.languages:
         document = compose(paper, Wording(language, own_zone()))
+        found[f"results-{language}.csv"] = results_table(reading, language)
         found |= render(document, "html", f"minutes-{language}")
         with suppress(StateError):  # typst is not installed
             found |= render(document, "pdf", f"minutes-{language}")

@@ -6,12 +6,15 @@ Spec: DOC-2
 
 from __future__ import annotations
 
+import fractions
 from dataclasses import dataclass
 from datetime import datetime
+from decimal import Decimal
 from typing import Final
 from zoneinfo import ZoneInfo
 
 from evote.documents.blocks import Aid, Fingerprint, Fraction, Hours, Lines, Moment, Ratio, Strong, Zone
+from evote.documents.percent import percent
 from evote.languages import MONTHS, Language, say_in, zone_in_words
 from evote.phrases import Phrase
 
@@ -65,7 +68,7 @@ class Wording:
                 return "–"
             case Ratio():
                 fraction = self.write(Fraction(value.numerator, value.denominator))
-                aid = self.write(Aid(value.numerator, value.denominator, percent=value.percent))
+                aid = self.write(Aid(value.numerator, value.denominator, value.percent, value.thresholds))
                 return f"{fraction}\u00a0{aid}"
             case Fraction():
                 return f"{self.write(value.numerator)}/{self.write(value.denominator)}"
@@ -96,13 +99,14 @@ class Wording:
     def _aid(self, aid: Aid) -> str:
         if aid.denominator == 0:
             return "–"
-        habits = self._habits
-        scale = 10**_DECIMALS * (100 if aid.percent else 1)
-        rounded = (2 * aid.numerator * scale + aid.denominator) // (2 * aid.denominator)
-        mark = "=" if rounded * aid.denominator == aid.numerator * scale else "≈"
-        whole, rest = divmod(rounded, 10**_DECIMALS)
-        number = f"{self.write(whole)}{habits.point}{rest:0{_DECIMALS}}"
-        return f"{mark}\u00a0{number}{habits.percent if aid.percent else ''}"
+        habits, exact = self._habits, fractions.Fraction(aid.numerator, aid.denominator)
+        if aid.percent:
+            shown, exact = percent(exact, aid.thresholds, places=_DECIMALS), 100 * exact
+        else:
+            shown = Decimal(f"{(2 * exact * 10**_DECIMALS + 1) // 2}e-{_DECIMALS}")
+        whole, _, decimals = f"{shown:f}".partition(".")
+        number = f"{self.write(int(whole))}{habits.point}{decimals}{habits.percent if aid.percent else ''}"
+        return f"{'=' if fractions.Fraction(shown) == exact else '≈'}\u00a0{number}"
 
     def local(self, seconds: int) -> datetime:
         """Convert POSIX seconds to the reader's time zone."""

@@ -3,8 +3,9 @@
 
 from __future__ import annotations
 
-from evote.documents.telling import tell_outcome
-from evote.manifest import Election
+from evote.documents.councils import audience_title, tell_audience, tell_mandates
+from evote.documents.verdicts import tell_outcome
+from evote.manifest import Manifest
 from evote.manifest.contests import AnyContest
 from evote.phrases import Phrase
 from evote.record.tally import AnyOutcome, SeatsRecord
@@ -16,32 +17,38 @@ from evote.sessions.dialogue import (
 from evote.tally.session import Outcome
 
 
-def say_results(election: Election, outcome: Outcome) -> None:
-    """Say the votes and seats of every contest."""
-    for contest in election.contests:
-        say_result(contest, outcome.seats[contest.id])
+def say_results(manifest: Manifest, outcome: Outcome) -> None:
+    """Say the votes and seats of every contest, and the unions' audience if it is measured."""
+    for contest in manifest.contests:
+        say_result(manifest, contest, outcome.seats[contest.id])
+        for sentence in tell_mandates(manifest, outcome.seats, contest.id):
+            tell("  {line}", line=sentence)
+    if audience := list(tell_audience(manifest, outcome.seats)):
+        tell_in_terminal("")
+        tell(audience_title())
+        tell_each(audience)
     tell_in_terminal("")
     records = [one for one in outcome.seats.values() if not isinstance(one, SeatsRecord)]
     if any(each.vacant for one in records for each in one.questions):
         tell_in_terminal(
             "For the vacant seats, a second round can be prepared: evote new NEW --second-round FOLDER"
         )
-    if any(one.strike for one in election.questions.values()):
+    if any(one.strike for one in manifest.questions.values()):
         tell_in_terminal("The figures for the State's form: evote results FOLDER --cerfa")
 
 
-def say_result(contest: AnyContest, seats: AnyOutcome) -> None:
+def say_result(manifest: Manifest, contest: AnyContest, seats: AnyOutcome) -> None:
     """Say a contest's totals, then each list's votes, seats and elected candidates."""
     tell_in_terminal("")
-    tell("{title}, {college}", title=contest.title, college=contest.college)
-    if seats.withheld:
+    tell(Phrase("{text}", text=", ".join(dict.fromkeys((contest.title, contest.college)))))
+    if seats.withheld and contest.has_candidates:
         tell("  Too few ballots to open, overall or of one weight, under the sealed plan.")
         return
     if not isinstance(seats, SeatsRecord):
         for question, outcome in zip(contest.questions, seats.questions, strict=True):
             if question.title != contest.title:
                 tell("  {line}", line=question.title)
-            tell_each(tell_outcome(question, outcome))
+            tell_each(tell_outcome(question, outcome, manifest.weight_of(contest.id)))
         return
     tell("  Valid votes: {cast}. Blank: {blank}.", cast=seats.votes_cast, blank=seats.blank)
     for party, one in zip(contest.questions[0].options, seats.lists, strict=True):

@@ -211,7 +211,7 @@
       ..one.tables.map(inner => data-table(inner, size: 8.5pt)),
     )
   }
-  else if one.type == "paragraph" { block(width: 100%, below: 1.1em, sticky: one.leads, par(one.text)) }
+  else if one.type == "paragraph" { block(width: 100%, below: 1.1em, sticky: one.leads, par(justify: not one.strong, if one.strong { strong(one.text) } else { one.text })) }
   else if one.type == "note" { block(width: 100%, sticky: true, text(size: 9.5pt, fill: soft, one.text)) }
   else if one.type == "warning" { block(width: 100%, stroke: 1pt + warn, inset: 3mm, above: 1.2em, below: 1.2em, text(fill: warn, par(justify: false, one.text))) }
   else if one.type == "bars" { bar-chart(one) }

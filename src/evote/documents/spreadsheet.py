@@ -1,0 +1,111 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The results as a table for people: headings and verdicts in their language, in a file that spreadsheets open.
+
+Spec: DOC-7
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from decimal import Decimal
+from fractions import Fraction
+from typing import Final
+
+from evote.documents.councils import audience_basis, audience_title, tell_mandates, tell_union
+from evote.documents.minutes import cautions
+from evote.documents.percent import percent
+from evote.documents.reading import ContestReading, QuestionReading, Reading
+from evote.documents.telling import in_sentences
+from evote.documents.verdicts import counting_notes, thresholds, verdict
+from evote.languages import Language, say_in
+from evote.phrases import Joined, Phrase
+from evote.seats.audience import union_audience
+from evote.tables import write_table
+
+_HEADINGS: Final = {
+    "contest": Phrase("Contest"),
+    "college": Phrase("College"),
+    "question": Phrase("Question"),
+    "registered": Phrase("Registered"),
+    "voters": Phrase("Voters"),
+    "blank": Phrase("Blank votes"),
+    "valid": Phrase("Valid votes"),
+    "choice": Phrase("List or choice"),
+    "votes": Phrase("Votes"),
+    "percent": Phrase("% of the valid votes"),
+    "seats": Phrase("Seats"),
+    "elected": Phrase("Elected"),
+    "result": Phrase("Result"),
+    "warning": Phrase("Warning"),
+}
+_Row = dict[str, object]
+
+
+def results_table(reading: Reading, language: Language) -> bytes:
+    """Return one line for each list or choice, as CSV with the separator and decimal mark of a language.
+
+    Every cell is quoted, and text that looks like a formula gets a leading apostrophe.
+
+    Spec: DOC-7
+    """
+    french = language == "fr"
+
+    def written(value: object) -> object:
+        if isinstance(value, Phrase):
+            return say_in(language, value)
+        return value if isinstance(value, str | int) else f"{value:f}".replace(".", "," if french else ".")
+
+    warning = Joined(" – ", (one.stamp for one in cautions(reading)))
+    rows = [row for one in reading.contests for row in _contest(reading, one)] + list(_audience(reading))
+    lines = ([written((row | {"warning": warning}).get(name, "")) for name in _HEADINGS] for row in rows)
+    headings = map(written, _HEADINGS.values())
+    return write_table([headings, *lines], separator=";" if french else ",", mark=True, quote=True)
+
+
+def _contest(reading: Reading, one: ContestReading) -> Iterator[_Row]:
+    contest = one.contest
+    head: _Row = {"contest": contest.title, "college": contest.college}
+    head |= {"registered": one.minutes.registered, "voters": one.minutes.voters}
+    mandates = list(tell_mandates(reading.election.manifest, reading.outcomes, contest.id))
+    for each in one.questions:
+        question = each.question
+        head["question"] = "" if question.title == contest.title else question.title
+        if one.is_withheld:
+            yield head | {"result": Phrase("Too few ballots to open.")}
+            continue
+        said = [*verdict(question, each.outcome, each.registered), *counting_notes(question), *mandates]
+        first, *others = list(_options(each)) or [{}]
+        yield head | first | {"result": in_sentences(said)}
+        yield from (head | row for row in others)
+
+
+def _options(one: QuestionReading) -> Iterator[_Row]:
+    question, outcome = one.question, one.outcome
+    for index, (option, votes) in enumerate(zip(question.options, outcome.votes, strict=True)):
+        row: _Row = {"valid": outcome.votes_cast, "choice": option.name, "votes": votes}
+        if question.blank:
+            row["blank"] = outcome.blank
+        if outcome.votes_cast and one.is_valid_vote(option.id):
+            row["percent"] = percent(Fraction(votes, outcome.votes_cast), thresholds(question))
+        if question.seats:
+            row |= {"seats": one.seats_won(index), "elected": ", ".join(one.elected(index))}
+        yield row
+
+
+def _audience(reading: Reading) -> Iterator[_Row]:
+    manifest = reading.election.manifest
+    audience = union_audience(manifest, reading.outcomes)
+    if audience is None:
+        return
+    if not audience.valid:
+        yield {"contest": audience_title(), "result": audience_basis(manifest, audience)}
+        return
+    for one in audience.unions:
+        yield {
+            "contest": audience_title(),
+            "valid": audience.valid,
+            "choice": one.union,
+            "votes": int(one.votes) if one.votes.denominator == 1 else Decimal(int(100 * one.votes)) / 100,
+            "percent": percent(one.share),
+            "result": tell_union(one),
+        }
