@@ -186,6 +186,8 @@ STEPS = [
     Step("ceremony open copy"),
     Step("stores rehearsal --register sqlite:///r.db --box sqlite:///b.db"),
     Step("witness new w --name witness.example/w"),
+    Step("lists none rehearsal one"),
+    Step("lists text rehearsal one b.pdf"),
     Step("lists import e lists.csv"),
     Step("lists profession e one b b.pdf"),
     *_people("commit"),

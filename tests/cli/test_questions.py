@@ -305,3 +305,13 @@ def test_a_works_council_of_300_voters_at_full_strength(tmp_path: Path) -> None:
     assert [len(one.candidates) for one in read_draft(tmp_path / "e").options] == [12] * 10
     assert len(list((tmp_path / "e" / "record" / "sums").iterdir())) == 2
     assert (tmp_path / "minutes-fr.pdf").exists()
+
+
+def test_a_text_is_attached_to_a_motion(tmp_path: Path) -> None:
+    folder, file = tmp_path / "e", tmp_path / "accord.pdf"
+    file.write_bytes(b"%PDF")
+    succeed("new", folder, "--template", "referendum")
+    said = succeed("lists", "text", folder, "referendum.horaires", file, "--paragraph", "37 heures.")
+    asked = read_draft(folder).questions["referendum.horaires"]
+    assert (asked.details, asked.attachment.file in said) == (("37 heures.",), True)
+    assert run("lists", "text", folder, "referendum.horaires").exit_code == 2

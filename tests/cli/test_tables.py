@@ -207,11 +207,12 @@ def test_ages_that_are_neither_ranks_nor_sure_dates_are_named(at) -> None:
 
 
 def test_one_person_on_two_lists_is_named_and_asked(terminal, at) -> None:
-    folder, twice = at("ready"), "LEFEVRE Zoe appears twice in one: on list a and on list b"
+    folder, twice = at("ready"), "LEFEVRE Zoe appears twice in one: on list Unité and on list Sud"
     done = load(folder, "lists", lists("1234", "LEFEVRE Zoe"))
     assert (done.exit_code, twice in done.stderr) == (1, True)
     person = terminal(folder.parent, "lists", "import", folder, "table")
     person.answer("Are these two people? (yes/no)", "yes")
+    person.answer("Go on? (yes/no)", "yes")
     assert person.end() == 0
     succeed("lists", "import", folder, folder.parent / "table", "--namesakes")
     assert twice in succeed("seal", folder, "--check")

@@ -13,6 +13,7 @@ from evote import Office
 from evote.errors import StateError
 from evote.keys.ceremony import is_key_dealt
 from evote.manifest.template import small
+from support.candidates import renamed
 from support.desk_data import ABSENT, FORGETFUL, HOLDERS, OBSERVATION, STICKS, text_of_pdf
 from support.desk_tab import NOW, Laptop, laptop
 from support.desk_traces import achieved, verify_nothing_in_clear
@@ -21,7 +22,7 @@ from support.waiting import DEADLINE
 
 def start_ceremony(at: Laptop, **changed: str) -> Office:
     """Go to the first question about a small election."""
-    office = at.open("small", small(NOW).replace(**changed or {"parameters": "toy-512"}))
+    office = at.open("small", renamed(small(NOW)).replace(**changed or {"parameters": "toy-512"}))
     office.import_roll([{"voter_id": "1", "name": "Ada"}])
     at.press("Start the session")
     return office

@@ -164,7 +164,7 @@ def test_voters_tick_as_many_names_as_there_are_seats_unless_told_otherwise(
     page = page_of(draft := KINDS["association"](NOW))
     page[0].parts[2].seats, page[0].parts[2].most = seats, typed
     question = with_ballots(tmp_path, draft, page).contests[0].questions[2]
-    assert (question.seats, question.least, question.most) == (int(seats), 0, most)
+    assert (question.seats, question.least, question.most) == (int(seats), 1, most)
     assert sheet.shown(question).most == typed
 
 

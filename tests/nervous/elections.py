@@ -27,6 +27,7 @@ from evote.office.setup import create_election_folder
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from nervous.bureau import ADD, HERE, SIGNS, STICK, Bureau
 from nervous.window import flat
+from support.candidates import renamed
 
 ROOT, FOLDER, DAY = Path(__file__).parents[2], "mon élection", 86400
 BY_HAND = "Lots were drawn by hand, from a hat: enter what was drawn"
@@ -94,7 +95,7 @@ def _choosing(bureau: Bureau, *ways: str) -> Iterator[None]:
 
 def _prepare(story: Story, folder: Path) -> dict[str, str]:
     opens = int(time.time()) - 60
-    draft = small(opens)
+    draft = renamed(small(opens))
     draft = draft.replace(
         mode="REAL" if story.real else "TEST",
         parameters="evote-3072" if story.real else "toy-512",

@@ -30,6 +30,7 @@ from evote.errors import (
     NotOpen,
     ParameterError,
     StateError,
+    StorageError,
     VerificationError,
 )
 from evote.record.ballot import Ballot, Slot
@@ -58,6 +59,7 @@ def cast_ballot(premises: Premises, voter: str, data: bytes) -> Receipt:
         raise _invalid(error) from None
     # 2. Eligibility. 3. One ballot each: a ballot sent again gets its receipt, at any time.
     right = _settled_right(premises, voter, ballot.contest)
+    verify_has_candidates(premises, ballot.contest)
     if right.state == Attendance.VOTED:
         return _receipt_again(premises, data)
     # 4. Voting hours.
@@ -78,6 +80,14 @@ def _settled_right(premises: Premises, voter: str, contest: str) -> Entitlement:
     """Return a voter's entitlement, marked as voted only if their ballot is in the box."""
     right = premises.entitlement(voter, contest)
     return _settle(premises, voter, contest) if right.in_flight else right
+
+
+def certain_state(premises: Premises, voter: str, contest: str, right: Entitlement) -> Attendance:
+    """Return the state of a voter's entitlement; a mark counts only once its ballot is known to be in the box."""
+    if right.in_flight:
+        with suppress(StorageError):
+            right = _settle(premises, voter, contest)
+    return Attendance.IN_PROGRESS if right.in_flight else right.state
 
 
 def _settle(premises: Premises, voter: str, contest: str) -> Entitlement:
@@ -143,6 +153,17 @@ def _verify_voting_hours(premises: Premises) -> Phase:
     if now < hours.opens and premises.manifest.mode == "REAL":
         raise NotOpen("The vote is not open yet.", check="BOX-8")
     return phase
+
+
+def verify_has_candidates(premises: Premises, contest: str) -> None:
+    """Raise `NotOpen` if nobody stands in the contest.
+
+    Spec: BOX-7
+    """
+    if not premises.manifest.contest(contest).has_candidates:
+        raise NotOpen(
+            "This contest has no candidates, so there is no vote in it.", check="BOX-7", subject=contest
+        )
 
 
 def verify_not_suspended(premises: Premises, contest: str) -> None:

@@ -151,12 +151,13 @@ class BallotBox:
 
         Raises:
             NotEligible: Not on the roll of this contest (BOX-7).
-            NotOpen: The bureau has suspended this contest (BOX-16).
+            NotOpen: The bureau has suspended this contest (BOX-16), or it has no candidates (BOX-7).
             StateError: The voter's entry differs from the sealed roll (ATT-3).
 
         Spec: BOX-8, BOX-16, WGT-4
         """
         right = self._premises.entitlement(voter, contest)
+        casting.verify_has_candidates(self._premises, contest)
         casting.verify_not_suspended(self._premises, contest)
         if right.state == Attendance.NONE and self.phase == Phase.OPEN:
             self._premises.register.connect(voter, contest, casting.minute(self._premises.clock()))
@@ -174,7 +175,8 @@ class BallotBox:
 
         Raises:
             InvalidBallot: `check` is the rule; nothing was recorded.
-            NotOpen: Outside voting hours, or first connected in the grace period (BOX-8); suspended (BOX-16).
+            NotOpen: Outside voting hours, or first connected in the grace period (BOX-8); suspended (BOX-16);
+                no candidates (BOX-7).
             NotEligible: Not on the roll of the ballot's contest (BOX-7).
             AlreadyVoted: Another ballot of this voter is in the box (BOX-7).
             StorageError: The ballot may or may not be recorded; it is safe to cast the same one again.
@@ -195,7 +197,9 @@ class BallotBox:
         return casting.find_receipt(self._premises, ballot)
 
     def status(self, voter: str) -> dict[str, VoterStatus]:
-        """Return a voter's status in each contest in which they may vote.
+        """Return a voter's status in each contest in which they may vote; one without candidates is left out.
+
+        "voted" means that the ballot is in the box; an interrupted cast that cannot be settled is "in progress".
 
         Raises:
             NotEligible: On no roll (BOX-7).
@@ -203,7 +207,25 @@ class BallotBox:
         found = self._premises.rights(voter)
         if not found:
             raise NotEligible("This voter is not on any roll of this election.", check="BOX-7")
-        return {contest: _STATUS[right.state] for contest, right in found.items()}
+        empty = self._empty_contests()
+        return {
+            contest: _STATUS[casting.certain_state(self._premises, voter, contest, right)]
+            for contest, right in found.items()
+            if contest not in empty
+        }
+
+    def without_candidates(self, voter: str) -> tuple[str, ...]:
+        """Return the ids of the contests that have this voter on their roll, but no candidates and so no vote.
+
+        Spec: BOX-7
+        """
+        empty = self._empty_contests()
+        rights = self._premises.rights(voter) if empty else {}
+        return tuple(contest for contest in empty if contest in rights)
+
+    def _empty_contests(self) -> list[str]:
+        contests = () if self.phase == Phase.DRAFT else self.public.manifest.contests
+        return [one.id for one in contests if not one.has_candidates]
 
     def attendance_note(self, voter: str, contest: str) -> bytes:
         """Return a note, signed by the register, stating that a voter has voted. It reveals nothing about the ballot.

@@ -12,8 +12,21 @@ from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.dialogue import confirm
 from evote.cli.terminal.keyboard import is_attended
 from evote.cli.terminal.options import A_FILE, Commands, folder_argument
+from evote.cli.terminal.voice import spoken_text
+from evote.office.list_import import Removing
 from evote.office.office import Office
 from evote.phrases import Phrase
+
+_yes_option = click.option(
+    "--yes", "sure", is_flag=True, help="Take candidates off the ballot without asking."
+)
+
+
+def _asking(*, sure: bool) -> Removing | None:
+    """Return how to ask before somebody is taken off a ballot; None if nobody can or need be asked."""
+    if sure or not is_attended():
+        return None
+    return lambda who: confirm(Phrase("{who} Go on?", who=who))
 
 
 @click.group(cls=Commands)
@@ -27,14 +40,22 @@ def lists() -> None:
 @click.option(
     "--namesakes", is_flag=True, help="Candidates with the same name in a contest are different people."
 )
-def import_(directory: Path, file: Path, *, namesakes: bool) -> None:
+@click.option(
+    "--add/--replace",
+    default=None,
+    help="Keep, or take off, the lists that the file does not have. By default only a second round keeps them.",
+)
+@_yes_option
+def import_(directory: Path, file: Path, *, namesakes: bool, add: bool | None, sure: bool) -> None:
     """Import lists from a CSV or .xlsx file with the columns contest,list,name,affiliation,unions,candidate,age.
 
     One line per candidate, in the order of the list. Values for the whole list go on its first line. 'unions': for a
     common list, e.g. 'Union A:3;Union B:2'; without numbers they share equally. 'age': the age rank in the contest (1
-    is the oldest), or the date of birth, of which only the rank is kept. The lists of every contest in the file are
-    replaced; for a contest of several questions, write contest.question. If any line is invalid, nothing is imported
-    and every invalid line is reported.
+    is the oldest), or the date of birth, of which only the rank is kept. For a contest of several questions, write
+    contest.question. If any line is invalid, nothing is imported and every invalid line is reported.
+
+    The file replaces the lists of every contest that it names; in a second round, it adds to them. Whoever would be
+    taken off a ballot is named, and at a terminal you are asked first.
 
     Example: evote lists import election lists.csv
     """
@@ -42,7 +63,7 @@ def import_(directory: Path, file: Path, *, namesakes: bool) -> None:
     def two_people(twice: Phrase) -> bool:
         return namesakes or (is_attended() and confirm(Phrase("{twice}. Are these two people?", twice=twice)))
 
-    found = Office(directory).import_lists(file, namesakes=two_people)
+    found = Office(directory).import_lists(file, namesakes=two_people, removing=_asking(sure=sure), add=add)
     for contest, entered in found.contests.items():
         candidates = sum(len(one.candidates) for one in entered)
         say(
@@ -51,6 +72,8 @@ def import_(directory: Path, file: Path, *, namesakes: bool) -> None:
             lists=Phrase("{number} list", "{number} lists", len(entered)),
             candidates=Phrase("{number} candidate", "{number} candidates", candidates),
         )
+        if contest in found.kept:
+            say("Not in the file, and kept: {lists}.", lists=", ".join(found.kept[contest]))
         if Office(directory).draft.questions[contest].drawing:
             say(
                 "They keep the order that was drawn before: {order}.",
@@ -75,6 +98,46 @@ def profession(directory: Path, contest: str, list_id: str, file: Path) -> None:
     say("{list} of {contest}: professions/{file}", list=list_id, contest=contest, file=made.file)
     say("SHA-256:")
     say_digest(made.digest)
+
+
+@lists.command(name="none", short_help="Record that a contest has no candidates.")
+@folder_argument
+@click.argument("contest")
+@_yes_option
+def none_(directory: Path, contest: str, *, sure: bool) -> None:
+    """Record that nobody stands in a contest (carence).
+
+    The contest keeps its roll and takes no ballot. The minutes say so, and its seats go to the second round.
+    Importing lists for it undoes this.
+
+    Example: evote lists none election suppleants
+    """
+    Office(directory).declare_no_candidates(contest, removing=_asking(sure=sure))
+    say("{contest} has no candidates: nobody votes in it, and its seats stay vacant.", contest=contest)
+
+
+@lists.command(short_help="Attach the text of a motion.")
+@folder_argument
+@click.argument("question")
+@click.argument("file", type=A_FILE, required=False)
+@click.option("--paragraph", "paragraphs", multiple=True, help="Text to show on the ballot; may be repeated.")
+def text(directory: Path, question: str, file: Path | None, paragraphs: tuple[str, ...]) -> None:
+    """Give a question the text that is voted on: a file to which the ballot links, paragraphs, or both.
+
+    The seal covers the paragraphs and the file's digest. Name the question as contest.question.
+
+    Example: evote lists text election referendum.horaires agreement.pdf
+    """
+    if file is None and not paragraphs:
+        raise click.UsageError(spoken_text("Give a file, or --paragraph."))
+    asked = Office(directory).attach_text(question, file, details=paragraphs or None)
+    say("{text}", text=asked.title)
+    for paragraph in asked.details or ():
+        say("  {text}", text=paragraph)
+    if asked.attachment:
+        say("Attached: professions/{file}", file=asked.attachment.file)
+        say("SHA-256:")
+        say_digest(asked.attachment.digest)
 
 
 lists.add_command(print_lists)

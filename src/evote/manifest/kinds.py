@@ -92,7 +92,7 @@ def works_council(opens: int, lists: int = 3, seats: int = 4) -> Draft:
         question = Question.make(id="listes", title=title, options=options, strike=True, result=rule)
         contests.append(
             _contest(contest_id, title, "Collège unique", question).replace(
-                body="Comité social et économique"
+                body="Comité social et économique", substitutes_of="titulaires" if number else None
             )
         )
     return _election(opens, "Élection du comité social et économique", contests, "CSE")
@@ -150,9 +150,7 @@ def association(opens: int) -> Draft:
             majority=Threshold(numerator=2, denominator=3),
             quorum=HALF,
         ),
-        Question.make(
-            id="comite", title="Comité directeur", options=_people(5), least=0, most=5, result=committee
-        ),
+        Question.make(id="comite", title="Comité directeur", options=_people(5), most=5, result=committee),
         *(
             Question.make(
                 id=project, title=title, options=_named(*_GRADES), result=CountsRule.make(grades=True)

@@ -6,11 +6,13 @@ Spec: MAN-16
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
+from itertools import count
 
 from evote.clock import Clock, system_clock
-from evote.manifest import Question
+from evote.manifest import Option, Question
+from evote.manifest.candidates import person
 from evote.notices import notice
 from evote.phrases import Phrase
 from evote.tables import BadLine, Faults, whole_number
@@ -56,8 +58,12 @@ class Ages:
                     ),
                 )
 
-    def ranks(self, name: str, question: Question, lines: Sequence[int]) -> dict[int, int]:
-        """Return the age rank of each candidate of a question, by line.
+    def given_ranks(self, lines: Iterable[int]) -> dict[int, int]:
+        """Return the ranks that the file gives on these lines, if it gives ranks and not dates."""
+        return {line: age for line in lines if isinstance(age := self._ages[line], int)}
+
+    def ranks(self, name: str, question: Question, lines: Sequence[int], others: int = 0) -> dict[int, int]:
+        """Return, by line, the age ranks among the file's candidates of a question, which has `others` besides.
 
         Raises:
             ParameterError: Ranks and dates are mixed, a rank is invalid, or the ages cannot break a tie as required.
@@ -72,12 +78,12 @@ class Ages:
                 first, BadLine("the tie rule of {contest} needs ages, but none are given", contest=name)
             )
         for line, age in ages.items():
-            if isinstance(age, int) and age > len(ages):
+            if isinstance(age, int) and age > len(ages) + others:
                 fault = BadLine(
                     "{age} is not an age rank among {number} candidates; give ranks (1 is the oldest) or "
                     "full dates of birth",
                     age=str(age),
-                    number=len(ages),
+                    number=len(ages) + others,
                 )
             elif type(age) is not type(ages[first]):
                 fault = BadLine(
@@ -92,6 +98,51 @@ class Ages:
             self._faults.add(line, fault)
         self._faults.refuse_if_any()
         return _ranked(ages)
+
+
+def rank_together(
+    name: str,
+    question: Question,
+    kept: Sequence[Option],
+    people: Mapping[int, str],
+    ranks: Mapping[int, int],
+    given: Mapping[int, int],
+) -> tuple[dict[int, int], list[Option]]:
+    """Rank a file's candidates among those of the lists that stay, whose dates of birth were not kept.
+
+    Args:
+        people: The file's candidates, by line.
+        ranks: Their ranks among themselves.
+        given: Their ranks among all candidates, if the file gives these.
+
+    Returns:
+        Their ranks among all candidates, and the kept lists with their new ranks.
+    """
+    before = {person(each.name): each.age_rank for one in question.options for each in one.candidates}
+    staying = sorted(each.age_rank for one in kept for each in one.candidates)
+    found = dict(given)
+    if not given:
+        # Who stood before keeps their place; a newcomer goes just before the next younger of those, or last.
+        place = max(before.values(), default=0) + 1
+        for line in sorted(ranks, key=ranks.__getitem__, reverse=True):
+            place = min(place, before.get(person(people[line]), place))
+            found[line] = ranks[line] + sum(rank < place for rank in staying)
+    new = [who for who in people.values() if person(who) not in before]
+    if "oldest-candidate" in question.tie_rule and new:
+        notice(
+            "In {contest} a tie goes to the oldest, but the dates of birth of the lists that stay were not kept. "
+            "Age ranks among all {number} candidates (1 is the oldest) are now: {ranks}. If that is wrong, import "
+            "these candidates again with their true ranks, or all lists with dates of birth.",
+            contest=name,
+            number=len(staying) + len(people),
+            ranks=", ".join(f"{who} {found[line]}" for line, who in people.items()),
+        )
+    taken = set(found.values())
+    free = dict(zip(staying, (rank for rank in count(1) if rank not in taken), strict=False))
+    return found, [
+        one.replace(candidates=[each.replace(age_rank=free[each.age_rank]) for each in one.candidates])
+        for one in kept
+    ]
 
 
 def _ranked(ages: Mapping[int, Age]) -> dict[int, int]:

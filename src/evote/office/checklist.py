@@ -20,10 +20,12 @@ from evote.keys.ceremony import DRILL_FILE, KEYS_FILE, read_circle
 from evote.keys.holders import verify_same_holders
 from evote.languages import hour_in_words
 from evote.manifest import Draft, Manifest, SeatsRule, roll_digest, verify_drawn
-from evote.manifest.candidates import namesakes, verify_candidates
+from evote.manifest.candidates import is_second_round, namesakes, say_too_long, too_long, verify_candidates
 from evote.manifest.company import FEW, name_few, name_unsure
+from evote.manifest.completion import complete_draft
 from evote.manifest.draft import odd_hours, read_draft
 from evote.manifest.policy_rules import waived_rules
+from evote.office.first_round import already_elected
 from evote.office.preparation import (
     build_manifest,
     plan_with_roll,
@@ -85,6 +87,21 @@ def check_set_up(
         return tuple(_items(premises, draft))
 
 
+def candidate_doubts(directory: Path, draft: Draft) -> Iterator[Phrase]:
+    """Yield what is allowed in the candidates but may be a mistake; the folder is read only when iterating."""
+    yield from namesakes(draft.questions)
+    yield from already_elected(directory, draft)
+    if is_second_round(draft):
+        for name, question in draft.questions.items():
+            yield from (say_too_long(name, question, one) for one in too_long(question))
+    for contest in draft.contests:
+        if not contest.has_candidates:
+            yield Phrase(
+                "{contest} has no candidates: nobody votes in it, and its seats stay vacant",
+                contest=contest.title,
+            )
+
+
 def _item(name: Phrase, look: Look, doubts: Iterable[Phrase] = ()) -> CheckItem:
     try:
         return CheckItem(name, look(), doubts=tuple(doubts))
@@ -94,7 +111,11 @@ def _item(name: Phrase, look: Look, doubts: Iterable[Phrase] = ()) -> CheckItem:
 
 def _items(premises: Premises, draft: Draft) -> Iterator[CheckItem]:
     ceremony = _Ceremony(premises.directory, draft)
-    yield _item(Phrase("Lists and candidates"), lambda: _lists(premises, draft), namesakes(draft.questions))
+    yield _item(
+        Phrase("Lists and candidates"),
+        lambda: _lists(premises, draft),
+        candidate_doubts(premises.directory, draft),
+    )
     yield _item(Phrase("Order of the lists"), lambda: _order(draft))
     yield _item(Phrase("Electoral roll"), lambda: _roll(build_manifest(premises)))
     yield _item(Phrase("Timetable"), lambda: _hours(premises, draft), odd_hours(premises.directory))
@@ -142,8 +163,9 @@ class _Ceremony:
 
 
 def _lists(premises: Premises, draft: Draft) -> Phrase:
-    verify_candidates(draft.questions)
-    professions = read_professions(premises.directory, draft)
+    verify_candidates(complete_draft(draft))
+    read_professions(premises.directory, draft)
+    professions = {file.file for one in draft.options for file in one.professions}
     of_lists = [one for one in draft.questions.values() if isinstance(one.result, SeatsRule)]
     lists = sum(len(one.options) for one in of_lists)
     people = sum(len(one.candidates) for one in draft.options)
@@ -179,11 +201,14 @@ def _roll(manifest: Manifest) -> Phrase:
 def _hours(premises: Premises, draft: Draft) -> Phrase:
     verify_hours(premises, draft)
     hours = draft.timetable
+    minutes = (hours.closes - hours.opens) // 60
     return Phrase(
-        "from {opens} to {closes}: {hours} hours of voting",
+        "from {opens} to {closes}: {length} of voting",
         opens=hour_in_words(hours.opens),
         closes=hour_in_words(hours.closes),
-        hours=(hours.closes - hours.opens) // 3600,
+        length=Phrase("{number} hour", "{number} hours", minutes // 60)
+        if minutes >= 120 or minutes == 60
+        else Phrase("{number} minute", "{number} minutes", minutes),
     )
 
 

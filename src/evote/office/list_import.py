@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.clock import Clock, system_clock
+from evote.documents.fonts import missing_fonts, printed_texts
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import (
     Candidate,
@@ -24,10 +25,21 @@ from evote.manifest import (
     SeatsRule,
     verify_election,
 )
-from evote.manifest.candidates import namesakes
+from evote.manifest.candidates import (
+    PLACEHOLDER,
+    is_second_round,
+    namesakes,
+    say_too_long,
+    taken_off,
+    too_long,
+    with_options,
+    without_candidates,
+)
 from evote.manifest.draft import read_draft, write_draft
 from evote.manifest.lists import MAX_PARTS
-from evote.office.ages import Ages
+from evote.notices import notice
+from evote.office.ages import Ages, rank_together
+from evote.office.first_round import already_elected
 from evote.office.lists import in_drawn_order, verify_lists_open
 from evote.office.roll_import import id_from
 from evote.phrases import Joined, Phrase
@@ -51,6 +63,7 @@ COLUMNS: Final = (
 )
 _OF_A_LIST: Final = ("list", "name", "affiliation", "unions")
 _MOST_NAMED: Final = 10
+Removing = Callable[[Phrase], bool]
 
 
 @dataclass(slots=True)
@@ -69,10 +82,14 @@ class ImportedLists:
     Attributes:
         contests: Contest id, or name of a question -> its lists, in their current order.
         to_draw: Contests whose list order must be drawn or redrawn.
+        removed: Contest id, or name of a question -> who was taken off its ballot, if anybody.
+        kept: Likewise, the names of the lists that stay although the file does not have them.
     """
 
     contests: Mapping[str, tuple[Option, ...]]
     to_draw: tuple[str, ...]
+    removed: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
+    kept: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
 
 
 def import_lists(
@@ -80,20 +97,26 @@ def import_lists(
     data: bytes,
     *,
     two_people: Callable[[Phrase], bool] = lambda _: False,
+    removing: Removing | None = None,
+    add: bool | None = None,
     clock: Clock = system_clock,
 ) -> ImportedLists:
-    """Replace the lists of the contests that a file names.
+    """Import the lists of the contests that a file names.
 
     Lists keep their professions de foi and, if the list ids are unchanged, their drawn order.
 
     Args:
         data: CSV or `.xlsx` with the columns of `COLUMNS`, at most 16 MiB; untrusted.
         two_people: Called for a name that appears twice in a contest; returns whether these are different people.
+        removing: Called with a sentence that names who would be taken off a ballot; returns whether to go on. Without
+            it they are taken off, and named in a notice.
+        add: Whether the lists that the file does not have stay. By default they do in a second round only, where the
+            first round's lists are deemed maintained.
         clock: Dates of birth lie before its time.
 
     Raises:
-        ParameterError: There are bad lines, of which up to ten are named (MAN-16), or the resulting draft is invalid
-            (MAN); nothing is imported.
+        ParameterError: There are bad lines, of which up to ten are named (MAN-16), `removing` said no (MAN-16), or
+            the resulting draft is invalid (MAN); nothing is imported.
         StateError: The vote was opened (BOX-3).
 
     Spec: MAN-16
@@ -103,22 +126,95 @@ def import_lists(
     draft = read_draft(directory)
     faults = Faults("The lists were not imported: {reason}.", "MAN-16", "lists")
     entered, ages = _read(data, draft, faults, clock)
-    contests = {}
+    add = is_second_round(draft) if add is None else add
+    changed, contests, kept = draft, {}, {}
     for name, lists in entered.items():
         question = draft.questions[name]
-        ranks = ages.ranks(name, question, [line for one in lists.values() for line in one.people])
+        others = [
+            one for one in question.options if add and one.id != PLACEHOLDER and not _is_among(one, lists)
+        ]
+        people = {line: who for one in lists.values() for line, who in one.people.items()}
+        ranks = ages.ranks(name, question, list(people), sum(len(one.candidates) for one in others))
+        if others:
+            kept[name] = tuple(one.name for one in others)
+            ranks, others = rank_together(name, question, others, people, ranks, ages.given_ranks(people))
         built = tuple(_built(question, lists, ranks, faults))
+        contests[name] = _replaced(question, (*others, *built))
+        for one in too_long(contests[name]):
+            if one.id in lists:
+                faults.add(lists[one.id].line, BadLine("{fault}", fault=say_too_long(name, question, one)))
         faults.refuse_if_any()
-        contests[name] = _replaced(question, built)
     for name, question in contests.items():
-        draft = draft.with_question(name, question)
-    verify_election(draft)
+        changed = changed.with_question(name, question)
+    verify_election(changed)
     if twice := [one for one in namesakes(contests) if not two_people(one)]:
         named = Joined("; ", twice[:_MOST_NAMED])
         raise faults.error(Phrase("{named}; if these are different people, add --namesakes", named=named))
-    write_draft(directory, draft)
+    doubts = [*already_elected(directory, changed), *missing_fonts(printed_texts(changed))]
+    removed = _save(directory, draft, changed, contests, removing)
+    for doubt in doubts:
+        notice("{doubt}.", doubt=doubt)
     undrawn = tuple(name for name, one in contests.items() if one.needs_drawing and not one.drawing)
-    return ImportedLists({name: one.options for name, one in contests.items()}, undrawn)
+    return ImportedLists({name: one.options for name, one in contests.items()}, undrawn, removed, kept)
+
+
+def declare_no_candidates(
+    directory: Path | str, contest: str, *, removing: Removing | None = None
+) -> tuple[str, ...]:
+    """Record that nobody stands in a contest (carence), and return who was taken off its ballot.
+
+    The contest keeps its roll and takes no ballot; its seats stay vacant. Importing lists undoes this. `removing` is
+    as for `import_lists`.
+
+    Raises:
+        ParameterError: The contest is unknown (MAN-1); it has several questions or no seats, or `removing` said no
+            (MAN-16).
+        StateError: The vote was opened (BOX-3).
+
+    Spec: MAN-16
+    """
+    directory = Path(directory)
+    verify_lists_open(directory)
+    draft = read_draft(directory)
+    empty = without_candidates(draft.contest(contest))
+    changed = draft.replace(contests=[empty if one.id == contest else one for one in draft.contests])
+    verify_election(changed)
+    return _save(directory, draft, changed, {contest: empty.questions[0]}, removing).get(contest, ())
+
+
+def _save(
+    directory: Path,
+    draft: Draft,
+    changed: Draft,
+    questions: Mapping[str, Question],
+    removing: Removing | None,
+) -> dict[str, tuple[str, ...]]:
+    """Write the changed draft once its removals are accepted; return them by the name of their question."""
+    removed = {
+        name: gone
+        for name, question in questions.items()
+        if (gone := taken_off(draft.question(name)[1], question, invented=is_second_round(draft)))
+    }
+    who = Joined(
+        "; ",
+        (
+            Phrase("{names} ({contest})", names=", ".join(gone), contest=name)
+            for name, gone in removed.items()
+        ),
+    )
+    if removed and removing and not removing(Phrase("This takes off the ballot: {who}.", who=who)):
+        raise ParameterError("Nothing was changed. Still on the ballot: {who}.", who=who, check="MAN-16")
+    write_draft(directory, changed)
+    if removed and not removing:
+        notice("Taken off the ballot: {who}.", who=who)
+    return removed
+
+
+def _is_among(option: Option, lists: Mapping[str, _Entered]) -> bool:
+    """Tell whether the file has this list, under its id or its name."""
+    return option.id in lists or any(
+        one.texts["name"].casefold() == option.name.casefold() for one in lists.values()
+    )
 
 
 def _read(
@@ -229,9 +325,9 @@ def _unions(text: str) -> tuple[Partner, ...]:
     return tuple(found)
 
 
-def _replaced(question: Question, lists: Sequence[CandidateList]) -> Question:
+def _replaced(question: Question, lists: Sequence[Option]) -> Question:
     """Return the question with these lists, keeping the drawn order if their ids are unchanged."""
-    changed = question.replace(options=tuple(lists), drawing=())
+    changed = with_options(question, tuple(lists))
     for drawing in question.drawing:
         if sorted(one.id for one in lists) == list(drawing.subject.items):
             return in_drawn_order(changed, drawing)

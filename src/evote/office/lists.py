@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lists of a draft: the order drawn by lot, and professions de foi.
+"""Lists of a draft: the order drawn by lot, professions de foi, and the texts of questions.
 
 Spec: MAN-14, REC-4
 """
@@ -102,12 +102,7 @@ def bind_profession(directory: Path | str, contest_id: str, list_id: str, file: 
     asked, question = draft.question(contest_id)
     if list_id not in question.ids:
         raise ParameterError("{contest} has no list {list}.", contest=contest_id, list=list_id, check="MAN-1")
-    data = read_bounded(file, MAX_PROFESSION_BYTES)
-    digest = hashlib.sha256(data).digest()
-    suffix = file.suffix.lower()
-    name = f"{list_id}-{digest.hex()[:8]}{suffix if _SUFFIX.fullmatch(suffix) else ''}"
-    profession = Profession.make(file=name, digest=digest)
-    write_durably(ElectionFolder(directory).professions / name, data)
+    profession = _copied(directory, list_id, file)
 
     def bound(one: Option) -> Option:
         return one.replace(professions=(profession,)) if one.id == list_id else one
@@ -118,11 +113,58 @@ def bind_profession(directory: Path | str, contest_id: str, list_id: str, file: 
     return profession
 
 
+def attach_text(
+    directory: Path | str,
+    question: str,
+    file: Path | str | None = None,
+    *,
+    details: Sequence[str] | None = None,
+) -> Question:
+    """Give a question the text that is voted on, and return the question. The seal covers both forms.
+
+    Args:
+        question: `contest.question`, or the id of a contest that has only one.
+        file: The full text, to which the ballot links; untrusted, at most 64 MiB. None keeps the one attached before.
+        details: Paragraphs to show on the ballot. None keeps those given before.
+
+    Raises:
+        StateError: The vote was opened (BOX-3).
+        ParameterError: The question is unknown, or is a contest of lists (MAN-1).
+
+    Spec: REC-4
+    """
+    directory = Path(directory)
+    verify_lists_open(directory)
+    draft = read_draft(directory)
+    name, asked = draft.question(question)
+    if "." not in name:
+        raise ParameterError(
+            "{contest} is a contest of lists; attach a profession de foi to each list instead.",
+            contest=name,
+            check="MAN-1",
+        )
+    if details is not None:
+        asked = asked.replace(details=((details,) if isinstance(details, str) else tuple(details)) or None)
+    if file is not None:
+        asked = asked.replace(attachment=_copied(directory, asked.id, Path(file)))
+    write_draft(directory, draft.with_question(name, asked))
+    return asked
+
+
+def _copied(directory: Path, stem: str, file: Path) -> Profession:
+    """Copy a file among those to be sealed, under a name that depends on its content."""
+    data = read_bounded(file, MAX_PROFESSION_BYTES)
+    digest = hashlib.sha256(data).digest()
+    suffix = file.suffix.lower()
+    name = f"{stem}-{digest.hex()[:8]}{suffix if _SUFFIX.fullmatch(suffix) else ''}"
+    write_durably(ElectionFolder(directory).professions / name, data)
+    return Profession.make(file=name, digest=digest)
+
+
 def profession_files(directory: Path, draft: Draft) -> dict[str, bytes]:
-    """Return the professions de foi that a draft names, from an election folder, by file name."""
+    """Return the professions de foi and attached texts that a draft names, from an election folder, by file name."""
     folder = ElectionFolder(directory).professions
-    names = (file.file for file in draft.attachments)
-    return {name: read_bounded(folder / name, MAX_PROFESSION_BYTES) for name in names}
+    return {one.file: read_bounded(folder / one.file, MAX_PROFESSION_BYTES) for one in draft.attachments}
 
 
 def drawing_tables(directory: Path, contests: Sequence[str], own: Path | None = None) -> list[DrawingTable]:

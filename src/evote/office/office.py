@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from pathlib import Path
 from typing import Self, TypedDict, Unpack
@@ -19,7 +19,7 @@ from evote.keys.ceremony import deal_sealed, dealing, hold_drill, read_verified_
 from evote.keys.codes import verify_new_code
 from evote.keys.handover import hand_out_together, verify_free
 from evote.languages import Language
-from evote.manifest import Draft, Profession
+from evote.manifest import Draft, Profession, Question
 from evote.manifest.draft import read_draft, write_draft
 from evote.manifest.drawing import Drawing
 from evote.manifest.rules import verify_election
@@ -30,9 +30,10 @@ from evote.office.agenda import (
 )
 from evote.office.checklist import CheckItem, check_set_up
 from evote.office.exchange import Collected, Exported, collect_posts, export_election
-from evote.office.list_import import MAX_LISTS_BYTES, ImportedLists, import_lists
+from evote.office.list_import import MAX_LISTS_BYTES, ImportedLists, declare_no_candidates, import_lists
 from evote.office.lists import (
     apply_drawing,
+    attach_text,
     bind_profession,
     drawing_tables,
     verify_lists_open,
@@ -149,12 +150,40 @@ class Office:
         return import_roll(self.folder, table, actor=self.actor, clock=self.clock)
 
     def import_lists(
-        self, table: Table, *, namesakes: Callable[[Phrase], bool] = lambda _: False
+        self,
+        table: Table,
+        *,
+        namesakes: Callable[[Phrase], bool] = lambda _: False,
+        removing: Callable[[Phrase], bool] | None = None,
+        add: bool | None = None,
     ) -> ImportedLists:
-        """Replace lists of candidates with a table. `namesakes` decides whether a repeated name means two people."""
+        """Import the lists of the contests that a table names (MAN-16).
+
+        Args:
+            namesakes: Decides whether a repeated name means two people.
+            removing: Is told who would be taken off a ballot, and decides whether to go on. Without it they are taken
+                off, and named in the result and in a logged warning.
+            add: Whether lists that the table does not have stay. By default they do in a second round only.
+        """
+        data = table_bytes(table, MAX_LISTS_BYTES)
         return import_lists(
-            self.folder, table_bytes(table, MAX_LISTS_BYTES), two_people=namesakes, clock=self.clock
+            self.folder, data, two_people=namesakes, removing=removing, add=add, clock=self.clock
         )
+
+    def declare_no_candidates(
+        self, contest: str, *, removing: Callable[[Phrase], bool] | None = None
+    ) -> tuple[str, ...]:
+        """Record that nobody stands in a contest, and return who left its ballot; `removing` is as in `import_lists`.
+
+        The contest keeps its roll and takes no ballot; its seats stay vacant. Importing lists for it undoes this.
+        """
+        return declare_no_candidates(self.folder, contest, removing=removing)
+
+    def attach_text(
+        self, question: str, file: Path | str | None = None, *, details: Sequence[str] | None = None
+    ) -> Question:
+        """Give `contest.question` the text that is voted on: a file to link to, paragraphs to show, or both."""
+        return attach_text(self.folder, question, file, details=details)
 
     def add_profession(self, contest: str, list_id: str, file: Path | str) -> Profession:
         """Attach a list's statement to voters (profession de foi); the seal covers its digest."""
@@ -319,6 +348,16 @@ class Office:
         from evote.documents.whole import write_minutes
 
         return write_minutes(self.folder, Path(file), language, self.workers, progress)
+
+    def second_round(self, folder: Path | str) -> Office:
+        """Create the election for the seats that this one left vacant, with the same roll, and return its office.
+
+        Warnings about its candidates are logged. Raises `StateError` if no seat is vacant (BOX-21).
+        """
+        from evote.office.second_round import create_second_round
+
+        create_second_round(Path(folder), self.folder)
+        return replace(self, folder=Path(folder))
 
     def archive(
         self, out: Path | str, keepers: Codes, *, reason: str = "", progress: Progress = silent

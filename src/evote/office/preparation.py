@@ -32,7 +32,7 @@ def build_manifest(premises: Premises) -> Manifest:
     """Complete the draft, add the roll's commitments and the software's digest, and check the whole."""
     planned, roll = plan_with_roll(premises)
     draft = complete_draft(planned)
-    verify_candidates(draft.questions)
+    verify_candidates(draft)
     fields = {
         name: getattr(draft, name) for name in type(draft).model_fields if name not in ("type", "version")
     }

@@ -20,10 +20,12 @@ from evote.keys.ceremony import (
 from evote.keys.handover import common_folders, not_handed_over
 from evote.keys.holders import changed_holders
 from evote.manifest import Draft
-from evote.manifest.candidates import namesakes
+from evote.manifest.candidates import verify_candidates
+from evote.manifest.completion import complete_draft
 from evote.manifest.draft import DRAFT_FILE, odd_hours
 from evote.manifest.rules import undrawn
 from evote.office.agenda import Agenda, position_of
+from evote.office.checklist import candidate_doubts
 from evote.office.lists import drawing_tables
 from evote.office.office import Office
 from evote.office.trustee import Trustee
@@ -106,7 +108,9 @@ class CeremonySession:
     def _look(self, draft: Draft, *, done: bool) -> GuidedStep:
         def look() -> None:
             describe_draft(draft)
-            read_out(describe_doubts([*odd_hours(self.office.folder), *namesakes(draft.questions)]))
+            folder = self.office.folder
+            read_out(describe_doubts([*odd_hours(folder), *candidate_doubts(folder, draft)]))
+            verify_candidates(complete_draft(draft))
             if not confirm("Is all of this correct?"):
                 tell_in_terminal(
                     "Correct {path} with a text editor, then continue.", path=self.office.folder / DRAFT_FILE

@@ -25,6 +25,7 @@ from evote.errors import (
     NotOpen,
     ParameterError,
     StateError,
+    StorageError,
     WrongFile,
 )
 from evote.record.ballot import Ballot
@@ -327,6 +328,18 @@ def test_an_interrupted_cast_is_finished_or_undone(world: World, steps: int, reo
     premises = world.premises()
     assert (premises.urn.store.count(), box.turnout()["board"]) == (1, 1)
     assert premises.register.in_flight() == []
+
+
+@pytest.mark.parametrize(("steps", "status"), [(1, "in progress"), (2, "voted")])
+def test_status_is_voted_only_with_a_ballot_in_the_box(
+    world: World, monkeypatch: pytest.MonkeyPatch, steps: int, status: str
+) -> None:
+    box = world.enter()
+    _steps(world, encrypt(box, "ada-lovelace", "board").to_bytes(), steps)
+    with monkeypatch.context() as patch:
+        patch.setattr("evote.box.premises.Premises.alone", Mock(side_effect=StorageError("The box is down.")))
+        assert box.status("ada-lovelace")["board"] == "in progress"
+    assert box.status("ada-lovelace")["board"] == status
 
 
 @pytest.mark.parametrize(("steps", "error"), [(1, None), (2, AlreadyVoted), (3, AlreadyVoted)])

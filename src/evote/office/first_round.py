@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a second round's folder remembers of the first round: who already holds a seat.
+
+Spec: BOX-21
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import Final, Literal
+
+from evote.disk import is_file
+from evote.encoding import Document, Part, Text
+from evote.files import read_document
+from evote.manifest import Election
+from evote.manifest.candidates import person
+from evote.phrases import Phrase
+
+FIRST_ROUND_FILE: Final = "first-round.json"
+
+
+class Seated(Part):
+    """Somebody whose seat matters to a question of the second round; `substitute` if a full seat is at stake."""
+
+    question: Text
+    name: Text
+    substitute: bool
+
+
+class FirstRound(Document):
+    """`first-round.json`; it is neither sealed nor published."""
+
+    type: Literal["evote/first-round"] = "evote/first-round"
+    version: Literal[1] = 1
+    seated: tuple[Seated, ...]
+
+
+def already_elected(directory: Path, election: Election) -> list[Phrase]:
+    """Return a warning for each candidate of a second round who won a seat in the first."""
+    path = directory / FIRST_ROUND_FILE
+    return list(standing_again(read_document(path, FirstRound).seated, election)) if is_file(path) else []
+
+
+def standing_again(seated: Iterable[Seated], election: Election) -> Iterator[Phrase]:
+    """Yield a warning for each of these people who is a candidate."""
+    standing = {
+        # By contest where it has one question: a contest of lists without candidates changes its question's name.
+        (name if len(contest.questions) > 1 else contest.id, person(candidate.name))
+        for contest in election.contests
+        for name, question in contest.by_name.items()
+        for option in question.options
+        for candidate in option.candidates
+    }
+    for one in seated:
+        contest = one.question.partition(".")[0]
+        if not {(one.question, person(one.name)), (contest, person(one.name))} & standing:
+            continue
+        if one.substitute:
+            yield Phrase(
+                "{name} was elected substitute in the first round and stands for a full seat in {contest}; if "
+                "elected, they give up the substitute's seat, which this round does not fill",
+                name=one.name,
+                contest=contest,
+            )
+        else:
+            yield Phrase(
+                "{name} won a seat in the first round and cannot also be elected in {contest}; take them off the "
+                "ballot, unless this is a namesake",
+                name=one.name,
+                contest=contest,
+            )

@@ -1,0 +1,195 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""BOX-21: second rounds of a works council with double candidacies and a contest without candidates."""
+
+from __future__ import annotations
+
+import re
+import shutil
+from collections.abc import Mapping
+from pathlib import Path
+
+import pytest
+
+from evote import BallotBox, Choice, Office, encrypt_ballot
+from evote.errors import NotOpen
+from evote.manifest import Draft
+from evote.manifest.kinds import works_council
+from evote.manifest.template import bureau_policy, template_draft
+from evote.office.setup import voter_ids
+from support.forgery import refused
+from support.shared import built_once
+
+from .conftest import present_draft, run, succeed
+from .test_questions import hold_ceremony, hold_tally
+
+VOTERS = ("v0", "v1")
+HEAD = "contest,list,candidate,age\n"
+Lists = Mapping[str, Mapping[str, str]]
+"""Contest id -> list -> its candidates."""
+
+
+def prepared(folder: Path, lists: Lists) -> Office:
+    """Set up a council with two seats in each contest; `titulaires-x` and `suppleants-x` belong to college x."""
+    contests = []
+    for name in lists:
+        kind, college = name.split("-")
+        one = works_council(0, seats=2).contest(kind)
+        declared = {"substitutes_of": f"titulaires-{college}"} if getattr(one, "substitutes_of", None) else {}
+        contests.append(one.replace(id=name, college=college, **declared))
+    opens = present_draft().timetable.opens
+    office = Office.create(
+        folder, template_draft("CSE", "toy-512", opens, 8, tuple(contests), bureau_policy())
+    )
+    for name, entered in lists.items():
+        people = [(one, who) for one, names in entered.items() for who in names.split()]
+        if people:
+            rows = (f"{name},{one},{who},{age}\n" for age, (one, who) in enumerate(people, 1))
+            office.import_lists(HEAD + "".join(rows))
+    office.import_roll({"voter_id": one, "name": one, "contests": ";".join(lists)} for one in VOTERS)
+    return office
+
+
+def opened(office: Office) -> None:
+    hold_ceremony(office.folder)
+    office.seal()
+    office.open_vote()
+
+
+def counted(office: Office, votes: Mapping[str, str]) -> None:
+    with BallotBox.open(office.folder) as box:
+        for contest, chosen in votes.items():
+            for voter, one in zip(VOTERS, chosen.split(), strict=False):
+                ballot = encrypt_ballot(box.public, box.slot(voter, contest), Choice.list(one))
+                box.cast(voter, ballot.to_bytes())
+    office.close_vote()
+    hold_tally(office.folder)
+
+
+def standing(draft: Draft) -> dict[str, tuple[int, list[str]]]:
+    """Return each contest's seats and candidates."""
+    return {
+        one.id: (question.seats, [each.name for option in question.options for each in option.candidates])
+        for one in draft.contests
+        for question in one.questions
+    }
+
+
+def hold_first_round(base: Path) -> None:
+    """In college a only the substitutes lack their quorum, in b the full members; c has no substitutes."""
+    office = prepared(
+        base / "first",
+        {
+            "titulaires-a": {"Nord": "Ada Bea"},
+            "suppleants-a": {"Nord": "Ada Cyd"},
+            "titulaires-b": {"Nord": "Dan Eve"},
+            "suppleants-b": {"Nord": "Dan"},
+            "titulaires-c": {"Nord": "Fay Gus"},
+            "suppleants-c": {},
+        },
+    )
+    assert "has no candidates" in succeed("lists", "none", office.folder, "suppleants-c")
+    opened(office)
+    shutil.copytree(office.folder, base / "open")
+    counted(office, dict.fromkeys(("titulaires-a", "suppleants-b", "titulaires-c"), "nord"))
+
+
+@pytest.fixture(scope="module")
+def rounds(tmp_path_factory) -> Path:
+    return built_once(tmp_path_factory, "cli-rounds", hold_first_round)
+
+
+@pytest.fixture
+def second(rounds: Path, tmp_path: Path) -> Office:
+    return Office(shutil.copytree(rounds / "first", tmp_path / "first")).second_round(tmp_path / "second")
+
+
+def test_box_neither_offers_nor_accepts_a_ballot_without_candidates(rounds: Path, tmp_path: Path) -> None:
+    with BallotBox.open(shutil.copytree(rounds / "open", tmp_path / "open")) as box:
+        assert ("suppleants-c" in box.status("v0"), box.without_candidates("v0")) == (
+            False,
+            ("suppleants-c",),
+        )
+        assert box.without_candidates("nobody") == ()
+        with refused(NotOpen, "BOX-7", "suppleants-c"):
+            box.slot("v0", "suppleants-c")
+        other = encrypt_ballot(box.public, box.slot("v0", "titulaires-c"), Choice.blank()).ballot
+        with refused(NotOpen, "BOX-7", "suppleants-c"):
+            box.cast("v0", other.replace(contest="suppleants-c", unit="suppleants-c").to_bytes())
+
+
+def test_second_round_looks_across_each_pair(second: Office) -> None:
+    draft, nobody = second.draft, ["À compléter"]
+    assert standing(draft) == {
+        "suppleants-a": (2, ["Cyd"]),
+        "titulaires-b": (2, ["Dan", "Eve"]),
+        "suppleants-b": (1, nobody),
+        "suppleants-c": (2, nobody),
+    }
+    assert [one.substitutes_of for one in draft.contests] == [None, None, "titulaires-b", None]
+    assert draft.event.endswith(", second tour")
+    assert sorted(voter_ids(second.folder)) == list(VOTERS)
+
+
+def test_elected_candidates_who_stand_again_are_named(rounds: Path, tmp_path: Path) -> None:
+    first, folder = shutil.copytree(rounds / "first", tmp_path / "first"), tmp_path / "second"
+    assert "Dan was elected substitute" in run("new", folder, "--second-round", first).output
+    (tmp_path / "new.csv").write_text(HEAD + "suppleants-a,Libre,Bea,1\n")
+    said = run("lists", "import", folder, tmp_path / "new.csv").output
+    assert ("Bea won a seat in the first round" in said, "and kept: Nord." in said) == (True, True)
+    office = Office(folder)
+    for contest in ("suppleants-b", "suppleants-c"):
+        office.declare_no_candidates(contest)
+    assert [str(one).split()[0] for one in office.check_list()[0].doubts[:2]] == ["Bea", "Dan"]
+
+
+def test_contest_without_candidates_is_filled_in_the_second_round(second: Office) -> None:
+    second.import_lists(HEAD + "suppleants-c,Libre,Hal,1\n")
+    second.declare_no_candidates("suppleants-b")
+    opened(second)
+    counted(second, {"suppleants-c": "libre"})
+    assert '"Hal"' in succeed("results", second.folder)
+
+
+def test_terminal_asks_before_taking_anybody_off(terminal, tmp_path: Path) -> None:
+    office = prepared(tmp_path / "e", {"titulaires-a": {"Nord": "Ada Bea"}})
+    (tmp_path / "new.csv").write_text(HEAD + "titulaires-a,Libre,Cyd,1\n")
+    for answer, status, names in (("no", 1, ["Ada", "Bea"]), ("yes", 0, ["Cyd"])):
+        person = terminal(tmp_path, "lists", "import", office.folder, "new.csv")
+        person.answer("Ada, Bea (titulaires-a.listes). Go on?", answer)
+        assert (person.end(), standing(office.draft)["titulaires-a"][1]) == (status, names)
+    assert "Taken off the ballot: Cyd" in run("lists", "none", office.folder, "titulaires-a").output
+
+
+def test_version_2_record_with_double_mandates_gets_a_lawful_second_round(
+    tmp_path: Path, monkeypatch
+) -> None:
+    """Ada's second seat goes to Cyd, who is next on her list; Eve's list has nobody else."""
+    office = prepared(
+        tmp_path / "first",
+        {
+            "titulaires-a": {"Nord": "Ada Bea"},
+            "suppleants-a": {"Nord": "Ada Cyd", "Sud": "Dan"},
+            "titulaires-b": {"Nord": "Eve Fay"},
+            "suppleants-b": {"Nord": "Eve", "Sud": "Gus Hal"},
+        },
+    )
+    manifest = office.folder / "manifest.json"
+    office.revise(
+        Draft.from_edited_text(re.sub(r',\s*"substitutes_of": "[^"]*"', "", manifest.read_text()).encode())
+    )
+    monkeypatch.setattr("evote.office.preparation.complete_draft", lambda draft: draft, raising=False)
+    opened(office)
+    assert office.election.manifest.version == 2
+    counted(
+        office, {one.id: "nord" if "titulaires" in one.id else "nord sud" for one in office.draft.contests}
+    )
+    result = run("new", tmp_path / "second", "--second-round", office.folder)
+    assert result.exit_code == 0, result.output
+    assert standing(Office(tmp_path / "second").draft) == {"suppleants-b": (1, ["Hal"])}
+    for words in ("Ada was proclaimed both", "Cyd is next on that list", "Eve was proclaimed both"):
+        assert words in result.output
+
+
+def test_ceremony_review_refuses_invented_candidates(terminal, tmp_path: Path) -> None:
+    Office.create(tmp_path / "e", works_council(present_draft().timetable.opens).replace(mode="REAL"))
+    terminal(tmp_path, "ceremony", "e").see("invented candidates of the template")
