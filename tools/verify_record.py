@@ -64,6 +64,7 @@ def check(holds: Any, finding: str) -> None:
 class Object(dict):
     """A JSON object. Its fields are attributes, but for `items`, `keys` and `values`, which a dict has."""
 
+    __slots__ = ()
     __getattr__ = dict.__getitem__
     __setattr__ = dict.__setitem__
 
@@ -218,30 +219,33 @@ def note_key(text: str, algorithm: int, about: str) -> Object:
 # A line is an object: kinds of values, each before the fields that have it. `kind*0-9` is a list of 0 to 9,
 # `3-5` a whole number from 3 to 5, `=a|b` one of these words; what ends in `?` may be empty. Documents, whose
 # names begin with `evote/`, have `type` and `version`, too. After a colon stands the version or the sort of
-# an object; a version 2 has the fields of version 1 as well, unless its line gives them another kind, or `-`.
+# an object; a version has the fields of the one before as well, unless its line gives them another kind, or `-`.
+# The fields in OPTIONAL may be left out.
 
 TABLE = """
 evote/seal  digest manifest keys drill; text log_key reference_key register_key; digest*0-1 supersedes; text?
     reason; signature*0-200 signatures
+evote/seal:3  digest circle
 signature  id trustee; bytes64 signature
 evote/manifest  =REAL|TEST mode; text parameters event title; origin origin; =fr|en*1-2 languages; timetable
     timetable; publication publication; =register eligibility; contest*1-1000 contests; policy policy;
     counting counting; witness*0-50 witnesses; 0-50 witness_quorum; roll*0-1000 roll; software software
 evote/manifest:2  roll:2*0-1000 roll
+evote/manifest:3  3-3 version
 timetable  time opens closes grace_ends
 publication  time*0-1000 times; =bureau|public audience; 0-86400 delay
 contest  id id; text title body college; =list ballot; list*1-255 lists; evote/drawing*0-1 drawing; 1-1000
     seats; =highest-average|largest-remainder method; tie*1-4 tie_rule; =vacant|second incomplete;
-    section*1-1000 sections; bool accept_small
+    section*1-1000 sections; bool accept_small; id substitutes_of
 contest:questions  id id; text title body college; =questions ballot; question*1-50 questions; section*1-1000
-    sections; bool accept_small
-question  id id; text title; option*1-255 options; evote/drawing*0-1 drawing; 0-255 least; 1-255 most; bool
-    blank strike; decision result
+    sections; bool accept_small; id substitutes_of
+question  id id; text title; option*0-255 options; evote/drawing*0-1 drawing; 0-255 least; 1-255 most; bool
+    blank strike; decision result; text*1-100 details; profession attachment
 decision:seats  =seats rule; 1-1000 seats; =highest-average|largest-remainder method; tie*1-4 tie_rule;
     =vacant|second incomplete; ratio quorum; =behind|by-votes? struck
-decision:most-votes  =most-votes rule; 1-1000 seats; ratio majority; =valid|registered of;
+decision:most-votes  =most-votes rule; 1-1000 seats; ratio majority; =valid|voters|registered of;
     =oldest-candidate|lot*1-1 tie_rule
-decision:answer  =answer rule; ratio majority quorum; =valid|registered of
+decision:answer  =answer rule; ratio majority quorum; =valid|voters|registered of; id abstention
 decision:counts  =counts rule; bool grades
 ratio  0-1000 numerator; 1-1000 denominator
 option  id id; text name affiliation; union*0-20 unions; candidate*0-1000 candidates; profession*0-1
@@ -317,7 +321,7 @@ evote/result:2  dotted unit; count*1-2046 counts
 evote/seats  digest election; id contest; bool withheld; count blank votes_cast seats vacant; text method;
     filled*1-255 lists; step*0-1000 steps; votes*0-5100 unions; id*0-255 lots; digest*0-1 drawing
 evote/seats:2  - blank votes_cast seats vacant method lists steps unions lots drawing; decided*1-50 questions
-decided  id question; count blank votes_cast vacant; count*1-255 votes; struck*0-255 struck; bool quorum;
+decided  id question; count blank votes_cast vacant; count*0-255 votes; struck*0-255 struck; bool quorum;
     filled*0-255 lists; step*0-1000 steps; votes*0-5100 unions; id*0-255 winners tied lots; id*0-1 median;
     digest*0-1 drawing
 filled  id list; count votes by_quotient won seats; text*0-1000 elected
@@ -345,11 +349,12 @@ OBJECTS: dict[str, dict[str, str]] = {}
 for line in TABLE.strip().replace("\n    ", " ").split("\n"):
     title, rest = line.split(maxsplit=1)
     first, _, sort = title.partition(":")
-    fields = {"type": f"={first}", "version": "2-2" if sort else "1-1"} if "/" in title else {}
+    fields = {"type": f"={first}", "version": f"{sort or 1}-{sort or 1}"} if "/" in title else {}
     fields |= {field: part.split()[0] for part in rest.split(";") for field in part.split()[1:]}
-    fields = OBJECTS[first] | fields if sort == "2" else fields
+    fields = OBJECTS.get(f"{first}:2", OBJECTS[first]) | fields if sort.isdigit() else fields
     OBJECTS[title] = {field: kind for field, kind in fields.items() if kind != "-"}
 SORTS = {"change": "what", "contest": "ballot", "decision": "rule"}  # the field that tells the sort
+OPTIONAL = {"substitutes_of", "details", "attachment", "abstention"}  # ENC-5: only in version 3 of a manifest
 LIMITS = {"manifest": 2**22, "drill": 2**26, "close": 2**25, "event": 2**14, "seats": 2**24, "minutes": 2**25,
           "end": 2**26}  # ENC-6; all others have 2^20
 NUMBERS = {"count": f"0-{MAX}", "positive": f"1-{MAX}", "time": "0-253118303999",
@@ -362,24 +367,29 @@ PATTERNS = {
     "operation": "roll-imported|key-dealt|drill-passed|sealed|opened|closed|published|amended|tally-started|"
                  "tally-finished|share-destroyed|act-withdrawn|settled|attendance-exported|integrity-checked|"
                  "alert"}
+SCALAR = r'(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|\w++)'
 PATTERNS["dotted"] = rf"{PATTERNS['id']}(\.{PATTERNS['id']})?"
 
 
 def typed(kind: str, value: Any, bits: int, at: str) -> Any:
-    """ENC-2 to ENC-5, PAR: the value in its type, if it is of this kind in every part."""
+    """ENC-2 to ENC-5, PAR: the value in its type, if it is of this kind in every part. Lists change in place."""
     kind, listed, size = {"struck": "count*1-1000"}.get(kind, kind).partition("*")
     if listed:
         low, high = map(int, size.split("-"))
         check(type(value) is list and low <= len(value) <= high, f"ENC-5 {at}")
-        return [typed(kind, item, bits, f"{at} {place}") for place, item in enumerate(value, 1)]
+        for place, item in enumerate(value):
+            value[place] = typed(kind, item, bits, f"{at} {place + 1}")
+        return value
     if type(value) is dict and (sort := f"{kind}:{value.get(SORTS.get(kind, 'version'))}") in OBJECTS:
         kind = sort
     if fields := OBJECTS.get(kind):
-        check(type(value) is dict and value.keys() == fields.keys(), f"ENC-5 {at} (fields)")
+        check(type(value) is dict and fields.keys() - OPTIONAL <= value.keys() <= fields.keys(),
+              f"ENC-5 {at} (fields)")
         if "parameters" in fields:  # manifest and keys name the set of their numbers
             check(typed("text", value["parameters"], 0, at) in SETS, f"PAR-1 {at}")
             bits = SETS[value["parameters"]]
-        return Object({name: typed(fields[name], value[name], bits, f"{at} {name}") for name in fields})
+        return Object({name: typed(fields[name], value[name], bits, f"{at} {name}")
+                       for name in fields if name in value})
     if kind[-1] == "?" and value == "":
         return value
     kind = kind.rstrip("?")
@@ -405,27 +415,43 @@ def typed(kind: str, value: Any, bits: int, at: str) -> Any:
     return value
 
 
+def shape(kind: str) -> str:
+    """ENC-6: a pattern of the keys and list lengths that this kind can have in canonical JSON; values are free."""
+    kind, listed, size = {"struck": "count*1-1000"}.get(kind, kind).partition("*")
+    if listed:
+        return rf"\[(?>(?:{shape(kind)},?){{0,{size.split('-')[1]}}})\]"
+    sorts = ["".join(f'(?:"{name}":{shape(fields[name])},?)' + "?" * (name in OPTIONAL) for name in sorted(fields))
+             for title, fields in OBJECTS.items() if kind in (title, title.partition(":")[0])]
+    return rf"\{{(?>{'|'.join(sort + '(?=})' for sort in sorts)})\}}" if sorts else SCALAR
+
+
 def canonical(value: Any) -> bytes:
     """ENC-1: the one byte string of an object."""
-    return json.dumps(value, ensure_ascii=False, sort_keys=True, separators=(",", ":")).encode()
+    data = bytearray()
+    for part in json.JSONEncoder(ensure_ascii=False, sort_keys=True, separators=(",", ":")).iterencode(value):
+        data += part.encode()
+    return bytes(data)
 
 
 def parse(data: bytes, kind: str, bits: int, at: str) -> Object:
-    """ENC: a document in its types, with its digest as `sha` and its plain JSON as `plain`."""
+    """ENC: a document in its types, with its digest as `sha` and its bytes as `data`."""
+    small = len(data) <= 2**18  # arbitrary JSON can take 50 times its size, so more is parsed only if it has the shape
+    check(small or re.fullmatch(shape(f"evote/{kind}").encode(), data), f"ENC-5 {at} (fields, or their number)")
     try:
         plain = json.loads(data.decode())
+        is_canonical = canonical(plain) == data
     except (ValueError, RecursionError):
         raise Refused(f"ENC-5 {at}") from None
     found = typed(f"evote/{kind}", plain, bits, at)
-    check(canonical(plain) == data, f"ENC-1 {at}")
-    found.sha, found.plain = sha(data), plain
+    check(is_canonical, f"ENC-1 {at}")
+    found.sha, found.data = sha(data), data
     return found
 
 
 def statement(document: Object, domain: str, *signatures: str) -> bytes:
     """ACT-2, ACT-8, SHR-3, KEY-12: the 32 bytes that are signed: a document with its signatures empty."""
-    empty = {name: type(document.plain[name])() for name in signatures}
-    return H(domain, canonical(document.plain | empty))
+    field = rf'("(?:{"|".join(signatures)})":)(?:(\[)[^]]*(])|(")[^"]*("))'  # no text holds an unescaped quote
+    return H(domain, re.sub(field.encode(), rb"\1\2\3\4\5", document.data))
 
 
 # ---- Files, and what the steps compute ---------------------------------------------------------------------
@@ -529,7 +555,7 @@ def merge(c: Object, ballots: dict[str, Counter], minimum: int, version: int) ->
 
     def is_small(group: list[Object]) -> bool:
         numbers = sum((ballots[unit.id] for unit in group), Counter()).values()
-        return sum(numbers) < minimum or version == 2 and min(numbers) < minimum
+        return sum(numbers) < minimum or version > 1 and min(numbers) < minimum
 
     groups = [[unit] for unit in c.units]
     while len(groups) > 1 and (small := [group for group in groups if is_small(group)]):
@@ -588,7 +614,7 @@ def plan(c: Object, room: int) -> Object:
                 page = choose(left) if s < pages - 1 else left
                 left = plus(left, -1, page)
                 blocks.append((page, [places[min(s * size + i, len(places) - 1)] for i in range(size)]))
-            names = range(max(len(option.candidates) for option in q.options) * q.strike)
+            names = range(max((len(option.candidates) for option in q.options), default=0) * q.strike)
             blocks += [(choose(y), [(*counter, name) for counter in places]) for name in names]
         else:
             total = {}
@@ -628,7 +654,8 @@ def allocate(c: Object, lists: list[Object], votes: list[Fraction], total: int, 
     quotient = [min(v * c.seats // total, most) if total else 0 for v, most in zip(votes, room)]
     won = list(quotient)
     ranks = {"most-votes": lambda i: votes[i], "most-candidates": lambda i: sizes[i], "oldest-candidate":
-             lambda i: -lists[i].candidates[won[i]].age_rank if won[i] < sizes[i] else -MAX - 1}
+             lambda i: (won[i] < sizes[i], won[i] < lists[i].free,  # SEA-19: full members count as the youngest
+                        -lists[i].candidates[won[i]].age_rank if won[i] < sizes[i] else 0)}
     while sum(won) < c.seats and (able := {i for i, v in enumerate(votes) if v and won[i] < room[i]}):
         waiting = waiting if able - waiting else set()  # SEA-10: a new round
         claims = {i: (votes[i].numerator, votes[i].denominator * (won[i] + 1)) if averages
@@ -655,36 +682,59 @@ def allocate(c: Object, lists: list[Object], votes: list[Fraction], total: int, 
     return quotient, won, steps, drew
 
 
-def seats(q: Object, found: Object) -> list[str]:
-    """SEA-8, SEA-11, SEA-13 to SEA-15: add lists, steps and unions to what was found; who drew lots."""
-    rule, lists, means, unions = q.result, [], [], Counter()
+def separate_lists(q: Object) -> set[str]:
+    """SEA-11: the lists that name no unions, and share their affiliation with another such list."""
+    single = Counter(item.affiliation for item in q.options if not item.unions)
+    return {item.id for item in q.options if not item.unions and single[item.affiliation] > 1}
+
+
+def union_votes(q: Object, votes: list[int], version: int) -> Counter:
+    """SEA-11: the votes of each union, from the ballots of each list."""
+    unions, apart = Counter(), separate_lists(q) if version == 3 else set()
+    for item, ballots in zip(q.options, votes):
+        parts = item.unions or [Object(name=item.name if item.id in apart else item.affiliation, parts=1)]
+        for union in parts:
+            unions[union.name] += Fraction(ballots * union.parts, sum(part.parts for part in parts))
+    return unions
+
+
+def seats(q: Object, found: Object, version: int, full: set[str]) -> list[str]:
+    """SEA-8, SEA-13 to SEA-15, SEA-19: add lists, steps and unions to what was found; who drew lots.
+
+    `full` has the names of the full members, if these are the seats of their substitutes."""
+    rule, lists, means = q.result, [], []
     for item, ballots, struck in zip(q.options, found.votes, found.struck or repeat([])):
         demoted = [x if 10 * x >= ballots else 0 for x in struck]
         behind = struck if rule.struck == "by-votes" and any(demoted) else demoted
         order = sorted(range(len(item.candidates)), key=lambda i: behind[i] if behind else 0)
-        lists.append(Object(id=item.id, candidates=[item.candidates[i] for i in order]))
+        people = sorted((item.candidates[i] for i in order), key=lambda x: x.name in full)
+        lists.append(Object(id=item.id, candidates=people, free=sum(x.name not in full for x in people)))
         means.append((ballots - Fraction(sum(struck), len(order))) * found.quorum)
-        parts = item.unions or [Object(name=item.affiliation, parts=1)]
-        for union in parts:
-            unions[union.name] += Fraction(ballots * union.parts, sum(part.parts for part in parts))
     quotient, won, found.steps, drew = allocate(rule, lists, means, sum(found.votes), found.lots)
-    elected = [[x.name for x in item.candidates[:number]] for item, number in zip(lists, won)]
+    elected = [[x.name for x in item.candidates[: min(number, item.free)]] for item, number in zip(lists, won)]
     found.lists = [Object(list=item.id, votes=found.votes[i], by_quotient=quotient[i], won=won[i],
                           seats=len(elected[i]), elected=elected[i]) for i, item in enumerate(lists)]
     found.unions = [{"union": name, "numerator": x.numerator, "denominator": x.denominator}
-                    for name, x in unions.items()]
+                    for name, x in union_votes(q, found.votes, version).items()]
     found.vacant = rule.seats - sum(map(len, elected))
     return drew
 
 
-def winners(q: Object, found: Object, registered: int) -> list[str]:
+def needed(rule: Object, **bases: int) -> int:
+    """SEA-16: the fewest votes that have the majority. `bases` are those of `valid`, `voters` and `registered`."""
+    share = ratio(rule.majority)
+    return bases[rule.of] // 2 + 1 if share == Fraction(1, 2) else max(1, math.ceil(share * bases[rule.of]))
+
+
+def winners(q: Object, found: Object, least: int) -> list[str]:
     """SEA-16, SEA-17: add the winners, and who was tied, to what was found; who drew lots."""
-    rule, votes, share = q.result, dict(zip(ids(q.options), found.votes)), ratio(q.result.majority)
-    needed = share * (found.votes_cast if rule.of == "valid" else registered)
-    able = [name for name, v in votes.items() if v > needed or v == needed > 0 and share != Fraction(1, 2)]
+    rule = q.result
+    votes = {name: v for name, v in zip(ids(q.options), found.votes) if name != rule.get("abstention")}
+    able = [name for name, v in votes.items() if v >= least]
     ranked = sorted(able, key=lambda name: -votes[name])
     if rule.rule == "answer":
-        found.winners = ranked * found.quorum
+        alone = len(ranked) < 2 or votes[ranked[0]] > votes[ranked[1]]
+        found.winners = ranked[:1] * (found.quorum and alone)
         return []
     drawn = rule.tie_rule == ["lot"]
     if len(ranked) > rule.seats and (last := votes[ranked[rule.seats - 1]]) == votes[ranked[rule.seats]]:
@@ -695,6 +745,53 @@ def winners(q: Object, found: Object, registered: int) -> list[str]:
     found.winners = ranked[: rule.seats]
     found.vacant = rule.seats - len(found.winners)
     return found.tied * drawn
+
+
+def motion(q: Object, found: Object, least: int) -> str:
+    """SEA-20: in words, whether a motion was adopted; nothing if the question is no motion."""
+    sides = {word: side for side, words in enumerate(("no non against contre", "yes oui for pour"))
+             for word in words.split()}
+    answers = sorted((sides.get(" ".join(person(x.name)), -1), v, x.id) for x, v in zip(q.options, found.votes)
+                     if x.id != q.result.get("abstention") and x.name.casefold() != "abstention")
+    if q.result.rule != "answer" or [side for side, _, _ in answers] != [0, 1]:
+        return ""
+    (_, against, _), (_, votes, yes) = answers
+    least = max(least, against + 1) if 2 * ratio(q.result.majority) < 1 else least
+    state = "adopted" if found.winners == [yes] else "rejected" if found.quorum else "undecided"
+    return f"{state}: {votes} for, {against} against, {least} needed"
+
+
+def is_of_seats(c: Object) -> bool:
+    """MAN-17, SEA-21, SEA-22: whether a contest has lists, or only one question, under `seats`."""
+    return [q.result.rule for q in c.questions] == ["seats"]
+
+
+def elected(c: Object) -> set[str]:
+    """SEA-19, SEA-22: the names of those who fill a seat of a contest that has been decided."""
+    return {name for found in c.decided for item in found.lists for name in item.elected}
+
+
+def audience(contests: list[Object]) -> dict[str, tuple[Fraction, Fraction]]:
+    """SEA-21: share and weight of each union in a works council's first round; the weight is 0 below a tenth."""
+
+    def for_substitutes(c: Object) -> bool:
+        words = person(f"{c.id} {c.title}")
+        return "substitutes_of" in c or any(word.startswith(("suppleant", "substitute")) for word in words)
+
+    def has_substitutes(c: Object) -> bool:
+        return any(x.substitutes_of == c.id if "substitutes_of" in x else (x.body, x.college) == (c.body, c.college)
+                   for x in contests if for_substitutes(x))
+
+    counted = [c for c in contests if is_of_seats(c) and c.questions[0].result.quorum.numerator
+               and not for_substitutes(c) and (c.questions[0].strike or has_substitutes(c))]
+    votes = Counter()
+    for c in counted:
+        votes.update(union_votes(c.questions[0], c.decided[0].votes, 3))
+    if not (total := votes.total()) or any(c.withheld and c.questions[0].options for c in counted):
+        return {}
+    representative = {name: v for name, v in votes.items() if 10 * v >= total}
+    return {name: (v / total, v / sum(representative.values()) if name in representative else Fraction(0))
+            for name, v in votes.items()}
 
 
 # ---- The steps, in the order of «Record, verifying» --------------------------------------------------------
@@ -772,7 +869,11 @@ class Verifier:
             c.version, c.questions = 1 if c.ballot == "list" else 2, questions(c)
             check(c.version <= m.version, f"ENC-5 {c.id} (questions in version 1)")
         self.questions = [q for c in m.contests for q in c.questions]
+        for item in [*m.contests, *self.questions, *(q.result for q in self.questions)]:
+            later = OPTIONAL & item.keys() or item.get("options") == [] or item.get("of") == "voters"
+            check(m.version == 3 or not later, "ENC-5 manifest.json (needs version 3)")
         self.professions = {(p.file, p.digest) for q in self.questions for x in q.options for p in x.professions}
+        self.professions |= {(q.attachment.file, q.attachment.digest) for q in self.questions if "attachment" in q}
         check(distinct(ids(m.contests), ids(units), ids(m.policy.groups), ids(self.members), m.languages,
                        [file for file, _ in self.professions]), "MAN-1 manifest")
         check(hours.opens < hours.closes <= hours.grace_ends <= hours.closes + 1800, "MAN-2 timetable")
@@ -785,7 +886,7 @@ class Verifier:
             check(unit.contest in self.contests and not re.fullmatch(reserved, unit.id), f"MAN-4 {unit.id}")
             unit.voters, unit.sharing = roll.voters, sharing(roll, f"MAN-12 {unit.id}")
             most = min(roll.weight, roll.weight - roll.voters + 1)  # as every other voter has 1 or more
-            unit.weights = unit.sharing if m.version == 2 else range(1, most + 1)  # BAL-3, WGT-2
+            unit.weights = unit.sharing if m.version > 1 else range(1, most + 1)  # BAL-3, WGT-2
             few = 0 < roll.voters < 5 or len(unit.sharing) > 1 and min(unit.sharing.values()) < 5
             seen = f"{unit.id}: so few voters, or with one weight, that all see whether they voted, and perhaps how"
             unsealed = m.version == 1 and roll.weight > roll.voters
@@ -808,7 +909,7 @@ class Verifier:
             rolls = [roll for roll in self.manifest.roll if self.units[roll.unit].contest == c.id]
             c.voters, c.weight = sum(roll.voters for roll in rolls), sum(roll.weight for roll in rolls)
             check(c.weight <= MAX, f"MAN-12 {c.id}")
-            if self.manifest.version == 2 and not c.accept_small:
+            if self.manifest.version > 1 and not c.accept_small:
                 minimum = self.manifest.counting.minimum
                 rare = any(len(u.sharing) > 1 and min(u.sharing.values()) < minimum for u in c.units)
                 check(not rare, f"WGT-1 {c.id}")
@@ -821,11 +922,20 @@ class Verifier:
                 self.question_rules(c, q, room)
                 self.option_rules(c, q)
             c.plan = plan(c, room)
+        named = Counter(c.get("substitutes_of") for c in self.manifest.contests)
+        for c in [c for c in self.manifest.contests if "substitutes_of" in c]:
+            full = self.contests.get(c.substitutes_of)
+            check(full and "substitutes_of" not in full and named[full.id] == 1 and is_of_seats(c)
+                  and is_of_seats(full), f"MAN-17 {c.id}")
+            here, there = (Counter(p.name for x in one.questions[0].options for p in x.candidates) for one in (c, full))
+            check(all(here[name] == there[name] == 1 for name in here & there), f"MAN-17 {c.id}")
 
     def question_rules(self, c: Object, q: Object, room: int) -> None:
-        """QST-1 to QST-5, QST-7, which a contest of lists keeps by itself."""
+        """QST-1 to QST-5, QST-7, QST-9, QST-10, which a contest of lists keeps by itself."""
         rule, size = q.result, len(q.options)
-        check(q.least <= q.most <= size and len(q.name) <= 95, f"QST-1 {q.name}")
+        check(q.least <= q.most <= max(1, size) and len(q.name) <= 95, f"QST-1 {q.name}")
+        check(size or len(c.questions) == 1 and rule.rule in ("seats", "most-votes") and q.blank, f"QST-9 {q.name}")
+        check("abstention" not in rule or rule.abstention in ids(q.options) and size > 1, f"QST-10 {q.name}")
         check(q.least or not q.blank, f"QST-2 {q.name}")
         check(q.least < size or q.blank, f"QST-3 {q.name}")
         able = q.blank and rule.get("method") == "highest-average" and c.b * (size + 1) <= room
@@ -835,7 +945,8 @@ class Verifier:
         named = rule.rule == "seats" or "oldest-candidate" in rule.get("tie_rule", [])
         check(all(ratio(rule[name]) <= 1 for name in ("majority", "quorum") if name in rule)
               and (q.least == q.most == 1 or not single) and (all(x.candidates for x in q.options) or not named)
-              and (rule.rule != "answer" or 2 * ratio(rule.majority) >= 1), f"QST-7 {q.name}")
+              and (rule.rule != "answer" or 2 * ratio(rule.majority) >= 1 or self.manifest.version == 3),
+              f"QST-7 {q.name}")
 
     def option_rules(self, c: Object, q: Object) -> None:
         """MAN-1, MAN-10, MAN-14, MAN-15: of the lists of a contest, or the options of a question."""
@@ -975,19 +1086,28 @@ class Verifier:
     def circle(self) -> None:
         """3. All who made the key without a dealer have signed for it."""
         if self.keys.ceremony == "dealer":
+            check("circle" not in self.seal, "ACT-1 seal.json (binds a circle, but a dealer made the key)")
             return
         circle, at = self.read("circle.json", "circle"), "DKG-9 circle.json"
+        check(self.seal.get("circle", circle.sha) == circle.sha, "ACT-1 circle.json (not the sealed one)")
         people, holders = circle.participants, {t.key: (t.id, t.name) for t in self.trustees.values()}
         check(circle["keys"] == self.keys.sha and (circle.accepts_unreviewed or self.keys.mode == "TEST"), at)
         check(any(p.trustee for p in people) and distinct([p.key for p in people]), at)
         check(all(holders.get(p.key, ("", p.name)) == (p.trustee, p.name) and usable(p.key) for p in people), at)
+        observers = [p.name for p in people if not p.trustee]
+        check(distinct(p.name.casefold() for p in people) and not {*observers} & {x for _, x in holders.values()}, at)
         named = [part for p in people for part in (p.name, p.trustee, p.key)]
         message = H("circle-joined", circle.attempt, self.keys.sha, bytes([circle.accepts_unreviewed]), *named)
         check(all(signed(p.key, message, p.signature) for p in people), at)
         check(sorted(p.trustee for p in (*people, *circle.absent) if p.trustee) == sorted(self.trustees), at)
         for one in circle.absent:
             check(signed(self.trustees[one.trustee].key, H("circle-absent", one.trustee), one.signature), at)
-        self.notes.append(f"key made by a circle, they state: {', '.join(p.name for p in people)}")
+        kinds = {"trustees who took part": [p.name for p in people if p.trustee], "observers": observers,
+                 "absent trustees": [self.trustees[one.trustee].name for one in circle.absent]}
+        told = "; ".join(f"{kind}: {', '.join(names) or 'none'}" for kind, names in kinds.items())
+        self.notes.append(f"key made by a circle, they state; {told}")
+        unbound = "the seal does not bind circle.json: its observers may have been changed since"
+        self.notes += [unbound] * ("circle" not in self.seal)
 
     def drill(self) -> None:
         """4. The key opens with every required quorum."""
@@ -1118,7 +1238,7 @@ class Verifier:
         contest, unit, n, nn = self.contests.get(ballot.contest), self.units.get(ballot.unit), self.n, self.nn
         check(ballot.election == self.election, f"BAL-2 {at}")
         check(contest and unit in contest.units and ballot.weight in unit.weights
-              and ballot.version == contest.version, f"BAL-3 {at}")
+              and ballot.version == contest.version and contest.questions[0].options, f"BAL-3 {at}")
         c = ballot.ciphertexts = ballot.get("ciphertexts") or [ballot.ciphertext]
         a, e, z = ballot.proof.a, ballot.proof.e, ballot.proof.z
         forms = [form for clause in contest.plan.clauses for form in clause]
@@ -1188,7 +1308,7 @@ class Verifier:
                     concerned = change.contests or able
                     check(concerned and concerned == [c for c in able if c in concerned], f"AMD-3 {at}")
                     now.suspended ^= {*concerned}
-                self.notes.append(f"amendment {number}: {json.dumps(act.plain['change'])}: {act.reason}")
+                self.notes.append(f"amendment {number}: {json.dumps(json.loads(act.data)['change'])}: {act.reason}")
                 incident = {"what": what, "number": number, "time": act.time, "reason": act.reason}
                 self.incidents += [(incident, concerned)] * ("close" not in seen)
             if kind in ("amend", "close"):  # ACT-12
@@ -1219,7 +1339,7 @@ class Verifier:
         close, size, at = self.close, self.place.get("ballot", -1) + 1, "checkpoints/close"
         same(close.ballots, {"size": size, "root": merkle(self.leaves[:size])}, "ACT-10 close.json")
         check([mark.unit for mark in close.marks] == [*self.units], "ACT-3 marks")
-        check(close.version == self.manifest.version, "ACT-3 close.json (version)")
+        check(close.version == min(2, self.manifest.version), "ACT-3 close.json (version)")
         for mark, roll, box in zip(close.marks, self.manifest.roll, self.boxes.values()):
             marked = sharing(mark, f"ACT-3 marks of {mark.unit}")
             check(on_roll(roll, mark.voters, mark.weight, marked), f"ACT-3 marks of {mark.unit}")
@@ -1339,7 +1459,7 @@ class Verifier:
                 names = {x.id: len(x.candidates) for x in q.options}
                 stray = sum(n for x, n in found.items() if x[0] == q.id and x[2:] and x[2] >= names.get(x[1], 0))
                 told = f"{q.name}: ballots struck out names that do not exist ({stray} in all), perhaps as a signature"
-                self.notes += [told] * (stray > 0)  # QST-9
+                self.notes += [told] * (stray > 0)  # QST-11
             counts[c.id] += found + Counter(weight=weight)  # RES-4
         check({*self.below("results/")} == {f"results/{name}.json" for name in self.totals}, "RES-1 results")
         self.counts = counts
@@ -1361,8 +1481,9 @@ class Verifier:
         """SEA, LOT: the result of a question, as its counts and the drawing of lots, if there was one, give it."""
         counts, rule, path, drew = self.counts[c.id], q.result, f"lots/{q.name}.json", []
         lots = [self.read(path, "drawing")] if path in self.files else []
-        blank, valid = counts[q.id, "blank"], counts["weight"] - counts[q.id, "blank"]
-        present = valid + blank * (rule.rule == "answer")  # SEA-15
+        blank = counts[q.id, "blank"]
+        valid = counts["weight"] - blank - counts[q.id, rule.get("abstention")]
+        present = counts["weight"] if rule.rule == "answer" else valid  # SEA-15
         found = Object(
             question=q.id, blank=blank, votes_cast=valid, votes=[counts[q.id, x.id] for x in q.options],
             struck=[[counts[q.id, x.id, i] for i in range(len(x.candidates))] for x in q.options if q.strike],
@@ -1370,9 +1491,11 @@ class Verifier:
             lists=[], steps=[], unions=[], winners=[], tied=[], median=[], vacant=0,
             lots=[name for drawing in lots for name in drawing.order], drawing=[drawing.sha for drawing in lots])
         if rule.rule == "seats":
-            drew = seats(q, found)
+            full = elected(self.contests[c.substitutes_of]) if "substitutes_of" in c else set()
+            drew = seats(q, found, self.manifest.version, full)
         elif rule.rule != "counts":
-            drew = winners(q, found, c.weight)
+            q.needed = needed(rule, valid=valid, voters=counts["weight"], registered=c.weight)
+            drew = winners(q, found, q.needed)
         elif rule.grades:  # SEA-18
             found.median = [x.id for x, v in zip(q.options, accumulate(found.votes)) if 2 * v > valid][:1]
         check(drew or not lots, f"SEA-8 lots of {q.name}")
@@ -1382,7 +1505,7 @@ class Verifier:
 
     def outcome(self, c: Object) -> Object:
         """What `seats/<contest>.json` must be: a contest of lists has the fields of its one question itself."""
-        found = [self.decide(c, q) for q in c.questions]
+        found = c.decided = [self.decide(c, q) for q in c.questions]
         fields = {"questions": found} if c.version == 2 else c | found[0]
         names = OBJECTS["evote/seats" + ":2" * (c.version == 2)]
         return Object({name: fields.get(name) for name in names}, type="evote/seats", version=c.version,
@@ -1391,7 +1514,7 @@ class Verifier:
     def seats_and_minutes(self) -> None:
         """13. Seats and minutes follow from counts, manifest and acts."""
         m = self.manifest
-        for c in m.contests:
+        for c in sorted(m.contests, key=lambda c: "substitutes_of" in c):  # SEA-19: full members first
             outcome, of_lists = self.outcome(c), {}
             self.derived(f"seats/{c.id}.json", "seats", "SEA-9", **outcome)
             voters, weight = (sum(mark[field] for mark in c.marks) for field in ("voters", "weight"))
@@ -1412,8 +1535,31 @@ class Verifier:
                 told = [f"{x.list} {x.votes} votes, {x.seats} seats" for x in found.lists]
                 told = told or [f"{x.id} {votes} votes" for x, votes in zip(q.options, found.votes)]
                 told += [f"{name}: {', '.join(found[name])}" for name in ("winners", "median") if found.get(name)]
+                told += filter(None, [motion(q, found, q.needed)] if "needed" in q and not c.withheld else [])
                 state = "withheld, " if c.withheld else "no quorum, " * (not found.get("quorum", True))
                 self.notes.append(f"{q.name}: {state}" + "; ".join([f"blank {found.blank}", *told]))
+        self.note_rules()
+
+    def note_rules(self) -> None:
+        """SEA-21, SEA-22: the unions' audience, and where an election sealed today would be counted otherwise."""
+        m, holders = self.manifest, {}
+        for name, (share, weight) in audience(m.contests).items():
+            passed = "above 50 %" if 2 * weight > 1 else "above 30 %" if 10 * weight > 3 else "at most 30 %"
+            told = f"reaches 10 %; weight {weight}, {passed}" if weight else "below 10 %"
+            self.notes.append(f"audience of {name}: {share} of the valid votes, {told}")
+        for c in filter(is_of_seats, m.contests):
+            for name in sorted(elected(c)):
+                other = holders.setdefault((c.body, c.college, name), c.id)
+                self.notes += [f"{name} is elected twice, in {other} and {c.id}"] * (other != c.id)
+        for q, rule in [(q, q.result) for q in self.questions]:
+            earlier = {
+                "empty ballots raise the majority":
+                    rule.rule == "most-votes" and not q.least and rule.majority.numerator and rule.of == "valid",
+                "abstentions are counted as an answer": rule.rule == "answer" and "abstention" not in rule
+                    and any(x.name.casefold() == "abstention" for x in q.options),
+                "separate lists of one affiliation are added up":
+                    rule.rule == "seats" and m.version < 3 and separate_lists(q)}
+            self.notes += [f"{q.name}: {told}, as they no longer would" for told, holds in earlier.items() if holds]
 
     def adoption(self) -> None:
         """14. The bureau adopted the minutes; statements on destroyed shares are their trustees'."""
@@ -1445,12 +1591,12 @@ def main() -> int:
     if not re.fullmatch("([0-9a-fA-F]{64})?", election):
         parser.error("an election id has 64 hexadecimal digits")
     try:
-        found = record.online or {"seal.json", "manifest.json", "keys.json", "checkpoint"} & {*os.listdir(record.root)}
+        found = record.online or {"seal.json", "keys.json", "checkpoint"} & {*os.listdir(record.root)}
     except (FileNotFoundError, NotADirectoryError):
         found = None
     if not found:  # a mistyped path says nothing of any record
         mistake = f"{options.record} is no record: give the folder that holds seal.json, or its http(s) address"
-        print(json.dumps({"verified": None, "error": mistake})) if options.json else None
+        print(json.dumps({"verified": None, "refused": mistake})) if options.json else None
         parser.error(mistake)
     sys.stdout.reconfigure(errors="backslashreplace")
 

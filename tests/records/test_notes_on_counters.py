@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""QST-9: both verifiers note a counter that counts nothing and is not zero, and still accept the record."""
+"""QST-11: both verifiers note a counter that counts nothing and is not zero, and still accept the record."""
 
 from __future__ import annotations
 

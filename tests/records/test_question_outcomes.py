@@ -159,7 +159,10 @@ def first_seats(counted: ContestCount, lots: Mapping[str, Drawing]) -> bytes | s
 
 def second_seats(plain: Json, counted: ContestCount, lots: Mapping[str, Drawing]) -> bytes | str:
     judge, made = Judge(), asked(plain)
-    judge.election, judge.manifest = ELECTION.id, SECOND.Object(origin=ORIGIN, parameters="toy-512")
+    judge.election, judge.manifest = (
+        ELECTION.id,
+        SECOND.Object(origin=ORIGIN, parameters="toy-512", version=2),
+    )
     made.update(weight=counted.registered, withheld=counted.withheld)
     counts = question_counts(made, [asdict(one) for one in counted.questions])
     try:

@@ -100,7 +100,10 @@ def first_seats(one: Outcome) -> tuple[bytes, str]:
 def second_seats(second: ModuleType, one: Outcome) -> tuple[bytes, str]:
     """The same by the second verifier."""
     judge = Judge()
-    judge.election, judge.manifest = ELECTION.id, second.Object(origin=ORIGIN, parameters="toy-512")
+    judge.election, judge.manifest = (
+        ELECTION.id,
+        second.Object(origin=ORIGIN, parameters="toy-512", version=2),
+    )
     made = second.typed("contest", json.loads(one.contest.to_bytes()), 0, "contest")
     made.update(version=1, weight=0, withheld=one.counts is None, questions=second.questions(made))
     lots = {"one": one.drawing.to_bytes()} if one.drawing else {}

@@ -7,6 +7,7 @@ import json
 from base64 import urlsafe_b64encode
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
+from copy import deepcopy
 from functools import lru_cache
 from importlib.util import module_from_spec, spec_from_file_location
 from pathlib import Path
@@ -213,7 +214,7 @@ def ballots(given: Given) -> None:
 
 def asked(contest: Any) -> Any:
     """Return a contest of questions, given as a JSON value, as the rules of the manifest leave it."""
-    made = SECOND.typed("contest", contest, 0, "contest")
+    made = SECOND.typed("contest", deepcopy(contest), 0, "contest")
     made.update(version=2, questions=SECOND.questions(made))
     return made
 

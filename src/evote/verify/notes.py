@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Notes in a report: things the reader should know that are not failures.
 
-Spec: REC-6, LOT-8, QST-9
+Spec: REC-6, LOT-8, QST-11
 """
 
 from __future__ import annotations
@@ -93,7 +93,7 @@ def _note_company(report: Report, manifest: Manifest) -> None:
 def _note_stray_strike_outs(report: Report, state: AuditState) -> None:
     """Note counters that count nothing and are not zero; the results must be verified.
 
-    Spec: QST-9
+    Spec: QST-11
     """
     election = state.election
     for contest in election.manifest.contests:
