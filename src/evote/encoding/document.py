@@ -16,6 +16,14 @@ from typing import TYPE_CHECKING, Any, ClassVar, Final, Self
 
 from pydantic import VERSION, BaseModel, ConfigDict, Discriminator, Tag, ValidationError
 
+from evote.encoding.pieces import (
+    Place,
+    WrongPiece,
+    canonical_text,
+    is_small,
+    read_in_pieces,
+    write_in_pieces,
+)
 from evote.errors import EncodingError, EvoteError, ParameterError, verify_type
 from evote.phrases import Joined, Phrase
 
@@ -29,8 +37,7 @@ def canonical_json(value: object) -> bytes:
 
     Spec: ENC-1
     """
-    text = json.dumps(value, sort_keys=True, separators=(",", ":"), ensure_ascii=False, allow_nan=False)
-    return text.encode()
+    return canonical_text(value).encode()
 
 
 _WORDS: Final = {
@@ -102,22 +109,19 @@ def _place(steps: Sequence[int | str]) -> Phrase:
     return Joined(", ", parts)
 
 
-def _sentence(kind: str, error: ValidationError) -> Phrase:
+def _sentence(kind: str, error: ValidationError, within: Place = ()) -> Phrase:
     """Describe each validation error and its location; `kind` is "" if the reader knows what is being read."""
     if error.error_count() > _COUNTLESS:  # listing them would take 100 times the input's memory
         return Phrase("{kind}: not a valid object.", kind=kind or error.title)
     problems = error.errors(include_url=False, include_input=False)
-    places = [one["loc"] for one in problems]
+    around = {one["loc"][:length] for one in problems for length in range(len(one["loc"]))}
     problems = [  # do not call a list too short because its items are invalid
-        one
-        for one in problems
-        if one["type"] != "too_short"
-        or not any(place[: len(one["loc"])] == one["loc"] != place for place in places)
+        one for one in problems if one["type"] != "too_short" or one["loc"] not in around
     ]
     problems.sort(key=lambda problem: problem["type"] != "extra_forbidden")  # a typo explains what is missing
     parts = []
     for problem in problems[:_MOST_PROBLEMS]:
-        steps = [step for step in problem["loc"] if step not in _TAGS]
+        steps = [step for step in (*within, *problem["loc"]) if step not in _TAGS]
         known = _WORDS.get(problem["type"])
         words = known.filled(**problem.get("ctx", {})) if known else problem["msg"]
         parts.append(Phrase("{place}: {words}", place=_place(steps), words=words) if steps else words)
@@ -127,12 +131,11 @@ def _sentence(kind: str, error: ValidationError) -> Phrase:
     return Phrase("{kind}: {problems}", kind=kind, problems=found) if kind else found
 
 
-def _unique_keys(pairs: list[tuple[str, object]]) -> dict[str, object]:
+def _verify_unique_keys(pairs: list[tuple[str, object]]) -> None:
     keys = [key for key, _ in pairs]
     for key in keys:
         if keys.count(key) > 1:
             raise EncodingError("The key '{key}' appears twice.", key=key, check="ENC-5")
-    return dict(pairs)
 
 
 def _with_tuples(value: Any) -> Any:
@@ -191,13 +194,16 @@ class Part(BaseModel):
             EncodingError: Not JSON of this object (ENC-5).
         """
         found = cls._from_json(data, "")
-        json.loads(data, object_pairs_hook=_unique_keys)
+        text = data.decode("latin-1")  # valid keys are ASCII, and this takes one byte a character
+        json.loads(text, object_pairs_hook=_verify_unique_keys)
         return found
 
     @classmethod
     def _from_json(cls, data: bytes, kind: str) -> Self:
         try:
-            return cls.model_validate_json(data)
+            return cls.model_validate_json(data) if is_small(data) else read_in_pieces(cls, bytes(data))
+        except WrongPiece as wrong:
+            raise EncodingError(_sentence(kind, wrong.error, wrong.place), check="ENC-5") from None
         except ValidationError as error:
             raise EncodingError(_sentence(kind, error), check="ENC-5") from None
         except RecursionError:
@@ -249,6 +255,9 @@ class Document(Part):
     def fits_version(self) -> bool:
         """Tell whether the values are those that the stated version allows."""
         return True
+
+    def _written(self) -> bytes:
+        return write_in_pieces(self) if self.max_bytes > _MEGABYTE else super()._written()
 
     def digest(self) -> bytes:
         """Return SHA-256 of the canonical bytes."""

@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""ENC-6: reading a file takes at most 20 times its size of memory, in the library and in the second verifier."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+import tracemalloc
+from pathlib import Path
+
+import pytest
+
+from evote.errors import EncodingError
+from evote.manifest import Draft, Manifest
+from records.costly import FILES, KINDS
+from support.second_verifier import SECOND
+
+MEBIBYTE = 1 << 20
+
+
+@pytest.mark.parametrize("read", [Manifest.from_bytes, Draft.from_edited_text])
+def test_reading_stops_at_the_first_wrong_item(read) -> None:
+    with pytest.raises(EncodingError, match="contest 1, list 1, candidate 1, 'name': missing") as caught:
+        read(FILES["nested empty objects"]("manifest", MEBIBYTE))
+    assert caught.value.check == "ENC-5"
+
+
+@pytest.mark.parametrize("name", ["empty objects", "deep lists"])
+def test_the_second_verifier_builds_nothing_of_a_file_of_another_shape(name: str) -> None:
+    data = FILES[name]("end", MEBIBYTE)
+    tracemalloc.start()
+    try:
+        with pytest.raises(SECOND.Refused, match="ENC-5"):
+            SECOND.parse(data, "end", 512, "end.json")
+        assert tracemalloc.get_traced_memory()[1] < len(data)
+    finally:
+        tracemalloc.stop()
+
+
+def _cases() -> list:
+    sample = {("library", "manifest", "nested empty objects"), ("second", "manifest", "deep lists")}
+    return [
+        pytest.param(*case, marks=pytest.mark.e2e if case in sample else pytest.mark.exhaustive)
+        for kind in KINDS
+        for reader in ("library", "second")[: 1 + (kind != "draft")]
+        for name in FILES
+        if name != "well-formed" or kind in ("draft", "manifest", "close")
+        for case in [(reader, kind, name)]
+    ]
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="reads the peak memory from /proc")
+@pytest.mark.parametrize(("reader", "kind", "name"), _cases())
+def test_a_file_at_its_limit_takes_at_most_20_times_its_size(tmp_path, reader, kind, name) -> None:
+    size = (tmp_path / "file").write_bytes(FILES[name](kind, KINDS[kind].max_bytes))
+    command = [sys.executable, "-m", "records.costly", reader, kind, str(tmp_path / "file")]
+    done = subprocess.run(command, cwd=Path(__file__).parents[1], capture_output=True, text=True, check=True)
+    (tmp_path / "file").unlink()
+    growth, was_read = done.stdout.split()
+    print(f"{reader}, {kind}, {name}: {size / MEBIBYTE:.1f} MiB, {int(growth) / size:.1f} times its size")
+    assert was_read == str(name == "well-formed")
+    assert int(growth) <= 20 * max(size, MEBIBYTE)

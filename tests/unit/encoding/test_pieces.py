@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""ENC-6: reading in pieces accepts and refuses what reading at once does, and says where a fault is."""
+
+from __future__ import annotations
+
+import json
+import random
+import re
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from evote.encoding import Document, canonical_json, pieces
+from evote.errors import EncodingError
+from evote.manifest import Draft, Manifest
+from evote.manifest.template import small
+from evote.record.acts import Closing, End
+from evote.record.amendments import Amendment
+from evote.record.minutes import Minutes
+from records.costly import FILES
+from support.second_verifier import SECOND
+
+EXAMPLES = Path(__file__).parents[3] / "examples"
+RECORD = EXAMPLES / "record-eventful"
+DRAFT = json.dumps(json.loads(small(1_718_690_400).to_bytes()), indent=2, ensure_ascii=False).encode()
+
+
+def outcome(read: Callable[[bytes], Document], data: bytes) -> Document | None:
+    try:
+        return read(data)
+    except EncodingError:
+        return None
+
+
+def changed(data: bytes, source: random.Random) -> bytes:
+    """Return JSON in which one token is replaced, dropped or doubled."""
+    token = source.choice(list(re.finditer(rb'"[^"]*"|\w+|[^\w\s]', data)))
+    new = source.choice((b"", token[0] * 2, b"null", b"[]", b"{}", b"1", b'"a"', b" " + token[0], b"[[1],2]"))
+    return data[: token.start()] + new + data[token.end() :]
+
+
+@pytest.mark.parametrize(
+    ("read", "data"),
+    [
+        pytest.param(Manifest.from_bytes, (RECORD / "manifest.json").read_bytes(), id="manifest"),
+        pytest.param(Closing.from_bytes, (RECORD / "close.json").read_bytes(), id="closing"),
+        pytest.param(Amendment.from_bytes, (RECORD / "amendments/2.json").read_bytes(), id="amendment"),
+        pytest.param(Minutes.from_bytes, min((RECORD / "minutes").iterdir()).read_bytes(), id="minutes"),
+        pytest.param(Draft.from_edited_text, DRAFT, id="draft"),
+    ],
+)
+def test_pieces_of_any_size_give_the_same_object_or_refusal(monkeypatch, read, data: bytes) -> None:
+    source = random.Random(1)
+    cases = [data, data + b"x", data[:-1], *(changed(data, source) for _ in range(60))]
+    expected = [outcome(read, one) for one in cases]
+    assert expected[0].to_bytes() == canonical_json(json.loads(data))
+    for commas in (0, 8):
+        monkeypatch.setattr(pieces, "_PIECE_COMMAS", commas)
+        assert [outcome(read, one) for one in cases] == expected
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "said"),
+    [
+        (b'"liste-b"', b'"Liste B"', "contest 1, list 2, 'id': lower-case letters"),
+        (b'"witness_quorum"', b'"witnes_quorum"', "'witnes_quorum': unknown key"),
+        (b'"witnesses": []', b'"witnesses": [], "witnesses": []', "'witnesses' appears twice"),
+        (b'"seats": ', b'"seats": 1, "seats": ', "'seats' appears twice"),
+        (b'"languages": [', b'"languages": [' + b'"fr",' * 20, "'languages': more than 2 items"),
+        (b'"liste-b",', b'"liste-b"', "line {next_line} column"),
+        (b'"liste-b",', b'"liste-b,', "line {line} column"),
+        (b'"eligibility":', b'"eligibility"', "line {line} column"),
+    ],
+)
+def test_a_fault_in_a_large_draft_is_named_with_its_place(
+    monkeypatch, old: bytes, new: bytes, said: str
+) -> None:
+    line = DRAFT.count(b"\n", 0, DRAFT.index(old)) + 1
+    monkeypatch.setattr(pieces, "_PIECE_COMMAS", 19)
+    with pytest.raises(EncodingError, match=said.format(line=line, next_line=line + 1)):
+        Draft.from_edited_text(DRAFT.replace(old, new, 1))
+
+
+def test_the_longest_lists_and_the_smallest_objects_are_read() -> None:
+    data = FILES["well-formed"]("manifest", 1 << 17)
+    assert len(Manifest.from_bytes(data).contests[0].sections) == 1000
+    assert re.fullmatch(SECOND.shape("evote/manifest").encode(), data)
+    end = End.make(election=bytes(32), files=[{"path": "a", "digest": bytes(32)}] * 10_001)
+    assert End.from_bytes(end.to_bytes()) == end
+
+
+def test_every_file_of_the_example_records_has_the_second_verifiers_shape() -> None:
+    files = [path.read_bytes() for path in EXAMPLES.glob("record*/**/*.json")]
+    assert len(files) > 50
+    for data in files:
+        assert re.fullmatch(SECOND.shape(json.loads(data)["type"]).encode(), data)
