@@ -21,7 +21,7 @@ from evote.tally.shares import decrypt_sums
 from evote.verify.audit import VerifiedClosing
 from evote.verify.counts import count_contests
 from evote.verify.minutes import Course, derive_minutes, key_holders
-from evote.verify.outcome import derive_outcome
+from evote.verify.outcome import counting_order, derive_outcome
 from evote.verify.published import committed_files
 from evote.verify.sums import ClosingPoint, expected_sums
 from evote.verify.work.ballots import Tallies, UnitTally, empty_tallies
@@ -130,10 +130,11 @@ class Count:
     ) -> None:
         course = Course(*self.acts, self.point, key_holders(self.election, shares))
         self.publish({layout.lots_path(contest): one for contest, one in drawings.items()})
-        for counted in count_contests(self.election, sums, {one.unit: one for one in results}):
+        counts, outcomes = count_contests(self.election, sums, {one.unit: one for one in results}), {}
+        for counted in counting_order(counts, outcomes):
             contest, name = counted.contest, layout.seats_path(counted.contest.id)
-            seats = derive_outcome(self.election, counted, drawings)
-            seats = self.publish({name: seats})[name]
+            seats = derive_outcome(self.election, counted, drawings, outcomes)
+            seats = outcomes[contest.id] = self.publish({name: seats})[name]
             self.publish(
                 {layout.minutes_path(contest.id): derive_minutes(self.election, contest, course, seats)}
             )

@@ -23,6 +23,7 @@ from evote.manifest import (
     Partner,
     Section,
     Software,
+    Threshold,
 )
 from evote.manifest import Witness as WitnessEntry
 from evote.record import layout
@@ -32,7 +33,7 @@ from evote.verify.outcome import tie_subject
 from records.circles import made_in_a_circle
 from records.crooked import Count, Twist, as_it_is
 from support.questions import contest as asking
-from support.questions import question
+from support.questions import named, question
 from support.simulator import (
     CLOSES,
     LAWFUL,
@@ -73,6 +74,13 @@ class Election(World):
             (unit, "blank" if one == "-" else one) for unit, choices in votes.items() for one in choices
         ]
         self.publish([self.encrypt(unit, choice, weight) for unit, choice in chosen])
+
+    def answer(self, votes: Votes) -> None:
+        """Publish ballots of questions: unit -> the text of each choice."""
+        asked = {unit: self.election.manifest.contest(unit.partition("-")[0]) for unit in votes}
+        self.publish(
+            [self.encrypt(unit, Choice.from_text(one, asked[unit])) for unit in votes for one in votes[unit]]
+        )
 
     def close(self, *args: object, **options: object) -> None:
         """Close, and let the witnesses cosign."""
@@ -283,10 +291,34 @@ def questions(folder: Path) -> Election:
         "names-y": ("o1,o3",),
         "meeting-all": ("motion=o1 grade=o1 approval=o1,o2", "motion=o1 grade=o3 approval=blank", "blank"),
     }
-    asked = {unit: world.election.manifest.contest(unit.partition("-")[0]) for unit in votes}
-    world.publish(
-        [world.encrypt(unit, Choice.from_text(one, asked[unit])) for unit in votes for one in votes[unit]]
+    world.answer(votes)
+    return world
+
+
+def paired(folder: Path) -> Election:
+    """The same names stand as substitutes and as full members, who are listed later; in a third contest nobody stands."""
+    council = question([2, 2], strike=True)
+    contests = (
+        asking(council, id="substitutes").replace(substitutes_of="full"),
+        asking(council, id="full"),
+        asking(council.replace(options=()), id="empty"),
     )
+    world = sealed(folder, {f"{one.id}-all": Counter({1: 6}) for one in contests}, contests)
+    world.open()
+    world.answer({"substitutes-all": ("o1", "o1", "o2"), "full-all": ("o1", "o2", "o2")})
+    return world
+
+
+def abstention(folder: Path) -> Election:
+    """Most abstain, and a motion has a majority of the valid votes; another lacks two thirds of all who voted."""
+    first = named("Yes", "No", "Abstention", abstention="o3")
+    second = first.replace(
+        id="r",
+        result=AnswerRule.make(abstention="o3", majority=Threshold(numerator=2, denominator=3), of="voters"),
+    )
+    world = sealed(folder, {"one-all": Counter({1: 9})}, (asking(first, second),))
+    world.open()
+    world.answer({"one-all": [f"q={one} r={one}" for one in ("o1", "o1", "o2", *["o3"] * 4)]})
     return world
 
 
@@ -329,6 +361,8 @@ RIGHT: Mapping[str, Callable[[Path], Election]] = {
     "long": long,
     "amended": amended,
     "questions": questions,
+    "paired": paired,
+    "abstention": abstention,
     "circle": circle,
     "circle-unbound": circle_unbound,
     "nobody": nobody,

@@ -50,10 +50,12 @@ from records.honest import (
     RIGHT,
     UNDER_WAY,
     Election,
+    abstention,
     circle,
     circle_unbound,
     merged,
     only_sealed,
+    paired,
     plain,
     questions,
     real,
@@ -226,6 +228,27 @@ def outcome_with(contest_id: str, number: int, **changes: object) -> Callable[[E
         return document.replace(questions=told)
 
     return lambda _: twist
+
+
+def elect_twice(_: Election) -> Twist:
+    """Give the substitutes' seats to the first names of the lists, who are full members already."""
+
+    def twist(name: str, document: Document) -> Document:
+        if name != layout.seats_path("substitutes"):
+            return document
+        (outcome,) = document.questions
+        lists = [one.replace(elected=(f"Name {number}.1",)) for number, one in enumerate(outcome.lists, 1)]
+        return document.replace(questions=(outcome.replace(lists=lists),))
+
+    return twist
+
+
+def with_weightless_absentees(folder: Path) -> Election:
+    """Six voters weigh 12, on a roll of twelve that weighs 13."""
+    world = sealed(folder, {"one-all": (12, 13)}, (contest("one", seats=1),))
+    world.open()
+    world.vote({"one-all": "aaaabb"}, 2)
+    return world
 
 
 def err_in_pairs(world: Election) -> None:
@@ -801,6 +824,7 @@ IGNORE = "The verifier is told to ignore something"
 LIES: tuple[Lie, ...] = (
     Lie("stuffed", STUFFED, "ACT-4", stuff),
     Lie("stuffed-beyond-the-roll", STUFFED, "ACT-3", stuff_beyond_the_roll),
+    Lie("impossible-totals", STUFFED, "ACT-3", start=with_weightless_absentees),
     Lie("marked-abstainer", STUFFED, "ACT-4", mark_an_abstainer),
     Lie("dropped-ballot", "A ballot with a reference is dropped", "ACT-4", drop),
     Lie("replaced-ballot", LOG, "ACT-10", replace_after_the_closing),
@@ -866,6 +890,10 @@ LIES: tuple[Lie, ...] = (
     Lie("other-seats", VALUE, "SEA-9", other_seats),
     Lie("other-winner", VALUE, "SEA-9", outcome_with("names", 0, winners=("o2", "o3")), questions),
     Lie("other-median", VALUE, "SEA-9", outcome_with("meeting", 1, median=("o1",)), questions),
+    Lie("two-mandates", VALUE, "SEA-9", elect_twice, paired),
+    Lie("seats-without-candidates", VALUE, "SEA-9", outcome_with("empty", 0, vacant=0), paired),
+    Lie("abstention-wins", VALUE, "SEA-9", outcome_with("one", 0, winners=("o3",), votes_cast=7), abstention),
+    Lie("other-base", VALUE, "SEA-9", outcome_with("one", 1, winners=("o1",)), abstention),
     Lie("needless-lots", LOTS, "SEA-8", draw_without_need),
     Lie("crooked-lots", LOTS, "LOT-4", crooked_lots, tied),
     Lie("other-minutes", VALUE, "MIN-1", other_minutes),

@@ -83,6 +83,7 @@ def test_what_each_liar_started_from_is_right(tmp_path) -> None:
         "with_a_small_factor",
         "with_an_invented_drill",  # `plain` with another drill
         "with_no_blum_prime",
+        "with_weightless_absentees",  # its votes are the lie
     }
     assert audit_record(only_sealed(tmp_path / "sealed").record.path, until="sealed").verified
     weighed = three_weights(tmp_path / "weighed")
@@ -114,6 +115,11 @@ def test_unusual_elections_are_as_unusual_as_they_say(made) -> None:
     assert read("tied", "seats/one.json")["steps"][0]["decided_by"] == "lot"
     assert (folder / "witnessed" / layout.CLOSING_CHECKPOINT).read_text().count("witness.example") == 2
     assert int((folder / "long" / "checkpoint").read_text().split("\n")[1]) > 256
+    substitutes = [
+        one["elected"] for one in read("paired", "seats/substitutes.json")["questions"][0]["lists"]
+    ]
+    assert substitutes == [["Name 1.2"], ["Name 2.2"]]
+    assert [one["winners"] for one in read("abstention", "seats/one.json")["questions"]] == [["o1"], []]
     assert told["under-way"].until == "open"
 
 

@@ -27,6 +27,10 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "questions": Phrase(
         "Ballots of every kind: strike-outs, names with a tie, a motion, grades and approvals."
     ),
+    "paired": Phrase("Full members were passed over as substitutes, and one contest had no candidates."),
+    "abstention": Phrase(
+        "Abstentions were counted apart: one motion was adopted, and one lacked two thirds."
+    ),
     "circle": Phrase("Two trustees and an observer made the key without a dealer; two trustees were absent."),
     "circle-unbound": Phrase(
         "A circle made the key, and the seal is of version 1, which does not bind its file."
@@ -35,6 +39,9 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "under-way": Phrase("The vote is still open."),
     "stuffed": Phrase("The server put a ballot into the box that no voter cast."),
     "stuffed-beyond-the-roll": Phrase("There are more ballots and attendance marks than voters on the roll."),
+    "impossible-totals": Phrase(
+        "The voters weigh so much that too little of the roll is left for the others."
+    ),
     "marked-abstainer": Phrase("The server marked an abstainer as having voted."),
     "dropped-ballot": Phrase("The server left out a ballot that was cast."),
     "replaced-ballot": Phrase("The server replaced a ballot after the bureau had signed the closing."),
@@ -116,6 +123,12 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "other-seats": Phrase("Seats were given to another list."),
     "other-winner": Phrase("The candidate with the most votes is not among the elected."),
     "other-median": Phrase("A better median grade is stated than the votes give."),
+    "two-mandates": Phrase("The same people are elected as full members and as substitutes."),
+    "seats-without-candidates": Phrase("The seats of a contest without candidates are not declared vacant."),
+    "abstention-wins": Phrase("Abstention is declared the winning answer to a motion."),
+    "other-base": Phrase(
+        "A motion is adopted by two thirds of the valid votes, where those of all voters are needed."
+    ),
     "needless-lots": Phrase("Lots were drawn though no lists were tied."),
     "crooked-lots": Phrase("The drawing of lots states an order that does not follow from its secrets."),
     "other-minutes": Phrase("The minutes state a wrong number of voters on the roll."),
