@@ -15,7 +15,7 @@ import pytest
 from playwright.sync_api import Browser, Locator, expect
 
 from support import tour
-from support.browsing import LARGE, PHONE, Person
+from support.browsing import LARGE, PHONE, SPILLING, Person
 from support.desk_election import hold_election
 from support.local_site import LocalSite
 from support.shared import built_once
@@ -28,9 +28,6 @@ pytestmark = pytest.mark.e2e
 AXE = "axe-core@4.14.1"
 DEVICES = {"phone": PHONE, "large": LARGE}
 ALWAYS = ("fr", "phone", "3")
-LAYOUT = """const spilling = [...document.querySelectorAll("body *")].filter((one) =>
-  one.checkVisibility() && !one.closest(".unseen, .skip, svg") && one.getBoundingClientRect().right > arguments[0] + 1);
-return [spilling.map((one) => one.outerHTML.slice(0, 80)), document.querySelector("header").offsetHeight];"""
 
 
 @pytest.fixture(scope="module")
@@ -79,7 +76,8 @@ def barriers(person: Person, axe: Path) -> list[tuple[str, object]]:
         if any((check["data"] or {}).get("messageKey") == "equalRatio" for check in node["any"])
     ]
     screen = person.page.viewport_size
-    spilling, header = person.run(LAYOUT, screen["width"])
+    spilling = person.run(SPILLING, screen["width"])
+    header = person.run("return document.querySelector('header').offsetHeight")
     faults += [("too wide", spilling)] if spilling else []
     return faults + (
         [("header", header)] if screen == PHONE["viewport"] and header > 0.12 * screen["height"] else []

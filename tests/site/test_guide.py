@@ -17,15 +17,13 @@ import httpx
 import pypdfium2
 import pytest
 import requests
-import zxingcpp
-from PIL import Image
 from playwright.sync_api import Browser, Route, expect
 
 from evote.board.record_folder import RecordFolder
 from evote.record.attendance_note import AttendanceNote
 from support import tour
 from support.asgi import AsgiTransport
-from support.browsing import LARGE, PEOPLE, PHONE, Person, VotingSite, voting_site
+from support.browsing import LARGE, PEOPLE, PHONE, Person, VotingSite, scan, voting_site
 from support.local_site import LocalSite
 from support.site_commands import evote_site, requests_answered_by
 from support.stranger import Stranger, signed_in
@@ -84,7 +82,7 @@ def test_a_voter_is_told_what_to_do_with_a_receipt_of_another_ballot(
 
 
 @pytest.mark.e2e
-def test_three_voters_walk_the_whole_guide(own_site: VotingSite, browser: Browser, tmp_path: Path) -> None:
+def test_three_voters_walk_the_whole_guide(own_site: VotingSite, browser: Browser) -> None:
     site = own_site
     anna = Person(browser.new_context(**PHONE), site, "anna", "fr")
     hugo = Person(browser.new_context(**LARGE), site, "hugo", "en")
@@ -101,7 +99,7 @@ def test_three_voters_walk_the_whole_guide(own_site: VotingSite, browser: Browse
         person.click("Vote")
         for place, contest in enumerate(contests.split()):
             expect(person.page).to_have_url(re.compile(f"/{contest}/$"))
-            references.append(vote(person, tmp_path, blank=person is hugo and contest == "csn"))
+            references.append(vote(person, blank=person is hugo and contest == "csn"))
             codes.append(person.text("#receipt .code"))
             shapes[person, contest] = shape_without_choice(person, contest)
             states[place] = "voted"
@@ -162,7 +160,7 @@ def recovered_identifier(person: Person) -> str:
     return person.mail(before, "Your voter ID").partition(".")[0].split()[-1]
 
 
-def vote(person: Person, folder: Path, *, blank: bool) -> str:
+def vote(person: Person, *, blank: bool) -> str:
     """The three steps; back from the recap once, and from another page. Return the reference, as scanned off the screen."""
     lists = person.page.locator("#choice input")
     first, second = lists.nth(0).get_attribute("value"), lists.nth(1).get_attribute("value")
@@ -187,16 +185,8 @@ def vote(person: Person, folder: Path, *, blank: bool) -> str:
     assert reference in kept
     assert person.text("#receipt .code") in kept
     assert person.identity["name"] not in kept
-    assert scan(person, folder) == f"{person.site.url}/r#{reference}"
+    assert scan(person) == f"{person.site.url}/r#{reference}"
     return reference
-
-
-def scan(person: Person, folder: Path) -> str:
-    """Read the QR code off the screen."""
-    picture = folder / "qr.png"
-    person.page.locator(".qr svg").screenshot(path=picture)
-    with Image.open(picture) as image:
-        return zxingcpp.read_barcodes(image, formats=zxingcpp.BarcodeFormat.QRCode)[0].text
 
 
 def ask_for_proof_of_attendance(person: Person, contest: str) -> None:

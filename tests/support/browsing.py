@@ -27,7 +27,9 @@ from typing import Any
 
 import httpx
 import pytest
+import zxingcpp
 from babel.messages.mofile import read_mo
+from PIL import Image
 from playwright.sync_api import (
     Browser,
     BrowserContext,
@@ -62,6 +64,11 @@ from django.contrib.auth.hashers import PBKDF2PasswordHasher
 PBKDF2PasswordHasher.iterations = 1000
 runpy.run_module("{}", run_name="__main__")"""
 """Runs a module as `python -m` does, without half a second for every password."""
+SPILLING = """return [...document.querySelectorAll("body *")]
+  .filter((one) => one.checkVisibility() && !one.closest(".unseen, .skip, svg"))
+  .filter((one) => one.getBoundingClientRect().right > arguments[0] + 1)
+  .map((one) => one.outerHTML.slice(0, 80));"""
+"""For `Person.run`: returns what reaches beyond a width."""
 expect.set_options(timeout=PATIENCE * 1000)
 
 
@@ -433,3 +440,9 @@ class Person:
         return "\n".join(
             part.get_content() for part in message.walk() if part.get_content_maintype() == "text"
         )
+
+
+def scan(person: Person) -> str:
+    """Read a receipt's QR code off the screen."""
+    with Image.open(io.BytesIO(person.page.locator(".qr svg").screenshot())) as image:
+        return zxingcpp.read_barcodes(image, formats=zxingcpp.BarcodeFormat.QRCode)[0].text
