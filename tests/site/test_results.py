@@ -136,7 +136,10 @@ def test_a_saved_page_checks_references_without_a_network(
         {"name": "proof.pdf", "mimeType": "application/pdf", "buffer": b"%PDF-1.7"}
     )
     expect(page.locator("#reference-error")).to_contain_text("This is a PDF")
-    assert_verdict(page, kept.code, "A ballot with this tracking code is in the ballot box")
+    assert_verdict(
+        page, kept.code, "A ballot with this tracking code is in the ballot box", "CSPM, collège 1"
+    )
+    assert_verdict(page, reference, "Personnels enseignants et hospitaliers", "France entière")
     assert_verdict(page, lost.code, "No ballot in the public ballot box has this tracking code")
 
 
