@@ -54,7 +54,10 @@ def is_small(data: bytes) -> bool:
 
 
 def read_in_pieces(kind: type[BaseModel], data: bytes) -> Any:
-    """Parse untrusted JSON of any layout as `kind`; raise `WrongPiece` at the first fault."""
+    """Parse untrusted JSON of any layout as `kind`; raise `WrongPiece` at the first fault.
+
+    Of a repeated key the last value counts, as in pydantic; the caller refuses such input afterwards.
+    """
     reader = _Reader(data)
     value = reader.value(_shape_of(kind), ())
     if reader.peek():
@@ -213,8 +216,6 @@ class _Reader:
             name = self._piece(_shape_of(str), place, self._scalar(), start)
             if name not in fields:
                 raise _problem((*place, name[:_LONGEST_KEY]), "extra_forbidden")
-            if name in found:
-                raise _problem((), "json_invalid", error=f"the key '{name}' appears twice")
             self._expect(b":")
             found[name] = self.value(fields[name], (*place, name))
         return found
