@@ -249,6 +249,12 @@ def test_results_for_programs(record, tmp_path) -> None:
     assert (tmp_path / "results.csv").read_bytes().startswith(b"\xef\xbb\xbfelection;")
 
 
+def test_results_for_people(record) -> None:
+    lines = succeed("--lang", "en", "results", record, "--table").lstrip("\ufeff").splitlines()
+    assert lines[0].startswith('"Contest","College","Question","Registered","Voters","Blank votes"')
+    assert lines[1].startswith('"Contest one",')
+
+
 def test_results_of_a_wrong_record(record) -> None:
     (record / layout.README).write_bytes(b"")
     result = run("results", record)

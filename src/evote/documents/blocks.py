@@ -9,7 +9,7 @@ from __future__ import annotations
 import fractions
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import LiteralString, TypeAlias
+from typing import Literal, LiteralString, TypeAlias
 
 from evote.phrases import Phrase
 from evote.record.turnout import TurnoutCell
@@ -119,12 +119,10 @@ class TurnoutByDay:
 
 @dataclass(frozen=True, slots=True)
 class Paragraph:
-    """A paragraph; `note` marks an aside, `strong` a verdict, and `warning` what no reader may miss."""
+    """A paragraph: ordinary, an aside, a verdict, a text that is voted on, or what no reader may miss."""
 
     text: Value
-    note: bool = False
-    strong: bool = False
-    warning: bool = False
+    kind: Literal["paragraph", "note", "strong", "quote", "warning"] = "paragraph"
 
 
 @dataclass(frozen=True, slots=True)
@@ -197,13 +195,17 @@ class Section:
 
 @dataclass(frozen=True, slots=True)
 class Chapter:
-    """A part that starts on a new page. `kind` appears above the title, and `lead` before the first section."""
+    """A part that starts on a new page.
+
+    `kind` appears above the title, `lead` before the first section, and `header`, or else the title, on every page.
+    """
 
     kind: Phrase
     title: Value
     subtitle: tuple[str, ...]
     lead: Sequence[Block]
     sections: Sequence[Section]
+    header: Value = ""
 
 
 @dataclass(frozen=True, slots=True)

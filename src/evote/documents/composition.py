@@ -82,6 +82,7 @@ class _Composition:
         return {
             "kind": self.write(chapter.kind),
             "title": title,
+            "header": self.write(chapter.header) or title,
             "subtitle": [line for line in dict.fromkeys(chapter.subtitle) if line != title],
             "lead": self.blocks(chapter.lead),
             "sections": [self.section(number, one) for number, one in enumerate(chapter.sections, 1)],
@@ -104,8 +105,7 @@ class _Composition:
             case TurnoutByDay():
                 return {"type": "panels", "tables": self.days(block)}
             case Paragraph():
-                kind = "warning" if block.warning else "note" if block.note else "paragraph"
-                return {"type": kind, "text": self.write(block.text), "strong": block.strong}
+                return {"type": block.kind, "text": self.write(block.text)}
             case Items():
                 return {
                     "type": "items",

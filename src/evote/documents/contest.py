@@ -29,7 +29,7 @@ from evote.documents.councils import elected_twice, passed_over
 from evote.documents.list_votes import list_sections
 from evote.documents.questions import question_blocks
 from evote.documents.reading import ContestReading, Reading
-from evote.documents.telling import in_sentences
+from evote.documents.telling import contest_name, in_sentences
 from evote.documents.verdicts import thresholds, verdict
 from evote.documents.words import MACHINES, ROLES, word
 from evote.manifest import QuestionContest, SeatsRule
@@ -63,6 +63,7 @@ def contest_chapter(reading: Reading, one: ContestReading) -> Chapter:
         (minutes.body, minutes.college),
         (Paragraph(_what_was_done(one)),) if stood else (),
         tuple(sections),
+        header=contest_name(reading.election.manifest, one.contest.id),
     )
 
 
@@ -74,7 +75,7 @@ def _nobody_stood(one: ContestReading) -> Iterator[Block]:
         (Phrase("Candidates"), 0),
     )
     yield Table(Phrase("Result"), _FIGURES, rows)
-    yield Paragraph(in_sentences(verdict(each.question, each.outcome, each.registered)), strong=True)
+    yield Paragraph(in_sentences(verdict(each.question, each.outcome, each.registered)), kind="strong")
 
 
 def _results(reading: Reading, one: ContestReading) -> Iterator[Section]:
@@ -85,7 +86,7 @@ def _results(reading: Reading, one: ContestReading) -> Iterator[Section]:
     )
     mandates = [
         *map(Paragraph, passed_over(one.contest, one.outcome)),
-        *(Paragraph(sentence, warning=True) for sentence in twice),
+        *(Paragraph(sentence, kind="warning") for sentence in twice),
     ]
     for each in questions:
         rule, title = each.question.result, each.question.title
@@ -192,7 +193,7 @@ def _why_withheld(few: bool) -> Phrase:
 def _hours(one: ContestReading) -> Iterator[Block]:
     yield Paragraph(
         Phrase("Hours with few voters are merged with the following ones, so that nobody can be identified."),
-        note=True,
+        kind="note",
     )
     yield TurnoutByDay(one.minutes.turnout)
 

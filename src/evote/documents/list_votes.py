@@ -134,7 +134,8 @@ def _elected(one: QuestionReading, mandates: Sequence[Block]) -> Iterator[Block]
     )
     yield Table(Phrase("Elected"), columns, rows) if rows else prose("Nobody is elected.")
     yield from mandates
-    yield _seat_chart(one)
+    if rows:
+        yield _seat_chart(one)
     if one.outcome.vacant:
         yield Paragraph(vacancies(one.question, one.outcome.vacant))
 

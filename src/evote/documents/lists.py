@@ -105,7 +105,7 @@ def _chapter(contest: AnyContest) -> Chapter:
     first, *others = contest.questions
     lead: list[Block] = []
     if shares_seats(contest):
-        lead += [] if first.title == contest.title else [Paragraph(first.title, strong=True)]
+        lead += [] if first.title == contest.title else [Paragraph(first.title, kind="strong")]
         lead += [*text_blocks(first), _rules(contest, first)]
         sections = [Section(one.name, tuple(_candidates(one))) for one in first.options]
     elif not others and first.title == contest.title:

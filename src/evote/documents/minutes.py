@@ -79,7 +79,7 @@ def cautions(reading: Reading) -> Iterator[Caution]:
 
 def _lead(reading: Reading) -> Iterator[Block]:
     manifest = reading.election.manifest
-    yield from (Paragraph(one, warning=True) for one in elected_twice(manifest, reading.outcomes))
+    yield from (Paragraph(one, kind="warning") for one in elected_twice(manifest, reading.outcomes))
     yield _contests(reading)
     struck = any(one.strike for one in manifest.questions.values())
     if elected := _elected_rows(reading):
@@ -99,11 +99,6 @@ def _lead(reading: Reading) -> Iterator[Block]:
         columns = (Column(subject, width=2), Column(Phrase("Result"), width=3))
         yield Table(Phrase("Other results" if elected else "What was decided"), columns, decided)
     yield from _audience(reading)
-    yield fingerprint_table(
-        Phrase("To compare aloud"),
-        (Phrase("Election"), reading.election.id),
-        (Phrase("Ballot box at the closing"), reading.checkpoint.root),
-    )
     yield Paragraph(
         Phrase(
             "This document follows from the public record of the election alone: anybody who has a copy can "
@@ -111,7 +106,12 @@ def _lead(reading: Reading) -> Iterator[Block]:
             "'≈'. Encryption parameters: {parameters}.",
             parameters=reading.election.manifest.parameters,
         ),
-        note=True,
+        kind="note",
+    )
+    yield fingerprint_table(
+        Phrase("To compare aloud"),
+        (Phrase("Election"), reading.election.id),
+        (Phrase("Ballot box at the closing"), reading.checkpoint.root),
     )
 
 
@@ -137,7 +137,10 @@ def _contest_row(reading: Reading, one: ContestReading) -> tuple[Cell, ...]:
     stood = one.contest.has_candidates
     seats = sum(each.question.seats for each in questions)
     filled = seats - sum(each.outcome.vacant for each in questions)
-    places = places_in_words(first.question) if not others and is_of_pairs(first.question) else seats
+    pairs = [each.question for each in questions if is_of_pairs(each.question)]
+    places = (
+        places_in_words(pairs[0], seats) if pairs and sum(each.seats for each in pairs) == seats else seats
+    )
     return (
         contest_name(reading.election.manifest, one.contest.id),
         one.minutes.registered,

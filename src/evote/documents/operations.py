@@ -39,7 +39,7 @@ def operations_chapter(reading: Reading) -> Chapter:
         Phrase("Minutes of the operations"),
         manifest.title,
         (manifest.event,),
-        (Paragraph(Phrase("All times are in {zone}.", zone=Zone()), note=True),),
+        (Paragraph(Phrase("All times are in {zone}.", zone=Zone()), kind="note"),),
         (
             Section(Phrase("Bureau and key"), tuple(_bureau(reading))),
             Section(Phrase("Sealing, opening, closing"), tuple(_course(reading))),
@@ -49,6 +49,7 @@ def operations_chapter(reading: Reading) -> Chapter:
             Section(Phrase("Observations and complaints"), tuple(observations(reading))),
             Section(Phrase("Signatures of the bureau"), tuple(signature_places(reading))),
         ),
+        header=Phrase("Minutes of the operations"),
     )
 
 
@@ -126,7 +127,7 @@ def _log(reading: Reading) -> Iterator[Block]:
     if not reading.events:
         yield prose("The log of operations is empty.")
         return
-    yield Paragraph(Phrase("Every operation on the system, in the order of the public log."), note=True)
+    yield Paragraph(Phrase("Every operation on the system, in the order of the public log."), kind="note")
     rows = tuple(
         (
             str(event.number),

@@ -119,4 +119,4 @@ def _found(reading: Reading) -> Iterator[Block]:
                 sentence=sentence,
             )
     for remark in report.remarks:
-        yield Paragraph(remark, note=True)
+        yield Paragraph(remark, kind="note")

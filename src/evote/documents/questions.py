@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from itertools import accumulate
+from typing import Final
 
 from evote.documents.blocks import (
     Aid,
@@ -16,12 +17,13 @@ from evote.documents.blocks import (
     Block,
     Cell,
     Column,
+    Fingerprint,
     Fraction,
     Lines,
     Paragraph,
+    Ratio,
     Strong,
     Table,
-    fingerprint_table,
     prose,
 )
 from evote.documents.reading import QuestionReading
@@ -38,15 +40,20 @@ from evote.documents.verdicts import (
 from evote.documents.words import joined
 from evote.manifest import AnswerRule, CountsRule, MostVotesRule, Question
 from evote.phrases import Phrase
-from evote.seats.majority import counted_apart
+from evote.seats.majority import counted_apart, majority_of
+
+_OTHER_BASES: Final = {"voters": Phrase("% of the voters"), "registered": Phrase("% of the electorate")}
 
 
 def text_blocks(question: Question) -> Iterator[Block]:
     """Yield the text that is voted on, and what identifies an attached one."""
-    yield from map(Paragraph, question.details or ())
-    if question.attachment:
-        label = Phrase("Attached text: {file}", file=question.attachment.file)
-        yield fingerprint_table(Phrase("Sealed with the question"), (label, question.attachment.digest))
+    yield from (Paragraph(one, kind="quote") for one in question.details or ())
+    if text := question.attachment:
+        yield prose(
+            "Attached text: {file}. Its fingerprint (SHA-256): {digest}",
+            file=text.file,
+            digest=Fingerprint(text.digest),
+        )
 
 
 def question_blocks(one: QuestionReading, *, weighted: bool) -> Iterator[Block]:
@@ -68,7 +75,7 @@ def question_blocks(one: QuestionReading, *, weighted: bool) -> Iterator[Block]:
             lots_blocks(one, one.drawing) if one.drawing else [prose("The oldest candidate goes first.")]
         )
     if decided := tuple(verdict(one.question, one.outcome, one.registered)):
-        yield Paragraph(Lines(decided), strong=True)
+        yield Paragraph(Lines(decided), kind="strong")
 
 
 def _figures(one: QuestionReading, *, weighted: bool) -> Iterator[tuple[Cell, Cell]]:
@@ -95,35 +102,34 @@ def _figures(one: QuestionReading, *, weighted: bool) -> Iterator[tuple[Cell, Ce
 
 def _votes(one: QuestionReading) -> Iterator[Block]:
     question, outcome, total = one.question, one.outcome, one.outcome.votes_cast
-    grades = isinstance(question.result, CountsRule) and question.result.grades
+    rule, limits = question.result, thresholds(question)
+    grades = isinstance(rule, CountsRule) and rule.grades
+    # A share of the valid votes alone would look like a majority that was not reached.
+    other = _OTHER_BASES.get(rule.of) if isinstance(rule, AnswerRule | MostVotesRule) and one.needed else None
+    base = majority_of(question, outcome, one.registered).base
     rows: list[tuple[Cell, ...]] = []
     bars = []
     figures = zip(question.options, outcome.votes, accumulate(outcome.votes), strict=True)
     for number, (option, votes, reached) in enumerate(figures, 1):
-        if not one.is_valid_vote(option.id):
-            rows.append((str(number), option.name, votes, "–", "–"))
-            continue
-        name, share = (
-            with_candidates(option),
-            Aid(votes, total, percent=True, thresholds=thresholds(question)),
-        )
+        name, share = with_candidates(option), Aid(votes, total, percent=True, thresholds=limits)
         shown = Strong(name) if option.id in (*winners(question, outcome), *outcome.median) else name
-        last = Aid(reached, total, percent=True) if grades else Fraction(votes, total)
-        rows.append((str(number), shown, votes, *((share, last) if grades else (last, share))))
-        bars.append(Bar(number, option.name, votes, share))
-    titles = (
-        (Phrase("Percentage"), Phrase("This grade or better"))
-        if grades
-        else (Phrase("Exact share"), Phrase("Percentage"))
-    )
+        shares: list[Cell] = ["–", "–"]
+        if one.is_valid_vote(option.id):
+            shares = [share, Aid(reached, total, percent=True)] if grades else [Fraction(votes, total), share]
+            bars.append(Bar(number, option.name, votes, share))
+        if other:
+            shares.append(Ratio(votes, base, percent=True, thresholds=limits))
+        rows.append((str(number), shown, votes, *shares))
+    of_valid = Phrase("% of the valid votes")
+    titles = [of_valid, Phrase("This grade or better")] if grades else [Phrase("Exact share"), of_valid]
     columns = (
         Column(Phrase("No.")),
         Column(Phrase("Choice"), width=1),
-        *(Column(title, number=True) for title in (Phrase("Votes"), *titles)),
+        *(Column(title, number=True) for title in (Phrase("Votes"), *titles, other) if title),
     )
     yield Table(Phrase("Votes, in the order of the ballot"), columns, rows)
     if question.most > 1:
         yield Paragraph(
-            Phrase("Voters could mark several choices, so the shares do not add up to 100%."), note=True
+            Phrase("Voters could mark several choices, so the shares do not add up to 100%."), kind="note"
         )
-    yield BarChart(Phrase("Votes"), tuple(bars))
+    yield BarChart(Phrase("Shares of the valid votes"), tuple(bars))

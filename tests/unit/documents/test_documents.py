@@ -56,7 +56,7 @@ def texts(value) -> list[str]:
         return [
             text
             for key, one in value.items()
-            if key not in ("type", "language", "colours")
+            if key not in ("type", "language", "colours", "header")
             for text in texts(one)
         ]
     return [text for one in value for text in texts(one)] if isinstance(value, list) else []

@@ -100,6 +100,7 @@ def test_each_base_is_named_and_gives_its_own_majority(assembly) -> None:
         "at least two thirds of the electorate.",
         "Rejected: 7 for, 3 against, 1 abstention, 8 needed.",
         "at least four fifths of all who vote, including blank votes and abstentions.",
+        "Oui 8 8/9 ≈ 88.89% 8/11 ≈ 72.73%",
         "Rejected: 8 for, 1 against, 9 needed.",
         "Nothing is decided, as the quorum is not reached: a turnout of 11 votes, 12 needed.",
     ):
@@ -141,7 +142,7 @@ def test_pairs_are_counted_as_pairs_one_per_line() -> None:
 def test_text_of_a_motion_is_printed_with_the_digest_of_its_attachment(assembly) -> None:
     for text in (minutes(assembly), words(lists_paper(assembly.election))):
         assert "L’article 4 est remplacé par le texte joint. Le siège est transféré" in text
-        assert "Attached text: statuts.pdf 7374 6174" in text
+        assert "Attached text: statuts.pdf. Its fingerprint (SHA-256): 7374 6174" in text
 
 
 def test_printed_lists_give_affiliation_and_split() -> None:

@@ -39,7 +39,7 @@
   paper: "a4",
   margin: (x: 21mm, top: 24mm, bottom: 22mm),
   header-ascent: 8mm,
-  header: context {
+  header: context if here().page() > 1 {
     set text(size: 8.5pt, fill: soft)
     let here-page = here().page()
     let before = query(<chapter>).filter(one => one.location().page() <= here-page)
@@ -211,8 +211,10 @@
       ..one.tables.map(inner => data-table(inner, size: 8.5pt)),
     )
   }
-  else if one.type == "paragraph" { block(width: 100%, below: 1.1em, sticky: one.leads, par(justify: not one.strong, if one.strong { strong(one.text) } else { one.text })) }
-  else if one.type == "note" { block(width: 100%, sticky: true, text(size: 9.5pt, fill: soft, one.text)) }
+  else if one.type == "paragraph" { block(width: 100%, below: 1.1em, sticky: one.leads, par(one.text)) }
+  else if one.type == "strong" { block(width: 100%, above: 1.4em, below: 1.1em, par(justify: false, strong(one.text))) }
+  else if one.type == "quote" { block(width: 100%, below: 1.1em, inset: (left: 4mm), outset: (y: 0.55em), stroke: (left: 2pt + rgb(data.colours.track)), par(one.text)) }
+  else if one.type == "note" { block(width: 100%, below: 1.2em, sticky: true, text(size: 9.5pt, fill: soft, one.text)) }
   else if one.type == "warning" { block(width: 100%, stroke: 1pt + warn, inset: 3mm, above: 1.2em, below: 1.2em, text(fill: warn, par(justify: false, one.text))) }
   else if one.type == "bars" { bar-chart(one) }
   else if one.type == "seats" { seat-chart(one) }
@@ -222,7 +224,7 @@
   else if one.type == "signatures" { signature-places(one) }
 })
 #let set-blocks(list) = for (place, one) in list.enumerate() {
-  one.insert("leads", place + 1 < list.len()) // a text stays with what it introduces
+  one.insert("leads", place + 1 < list.len() and list.at(place + 1).type != "note") // a text stays with what it introduces
   if one.type == "items" { step-list(one.items) } else { set-block(one) }
 }
 
@@ -233,7 +235,7 @@
 #show heading: breaking
 #show title: breaking
 #if data.event != data.election { small-caps-line(data.event) }
-#align(center, block(below: 0.7em, title(text(size: 21pt, hyphenate: false, data.title))))
+#align(center, block(below: 1.1em, title(text(size: 21pt, hyphenate: false, data.title))))
 #align(center, breaking(data.election))
 #v(0.3em)
 #line(length: 100%, stroke: rule)
@@ -251,7 +253,7 @@
 #for chapter in data.chapters {
   pagebreak()
   small-caps-line(chapter.kind)
-  [#metadata(chapter.title) <chapter>]
+  [#metadata(chapter.header) <chapter>]
   heading(level: 1, chapter.title)
   for line in chapter.subtitle { align(center, block(above: 0.5em, below: 0.5em, breaking(line))) }
   v(0.9em)
