@@ -261,7 +261,7 @@ def test_an_absent_holders_key_cannot_vouch_as_an_observer() -> None:
     absent = [{"trustee": last.trustee, "signature": own.sign(Absence.statement(last.trustee))}]
 
     def observed_by(key: SigningKey) -> CircleRecord:
-        people = [*present, last.replace(trustee="", key=key.public)]
+        people = [*present, last.replace(name="Observer", trustee="", key=key.public)]
         circle = made.circle.replace(participants=people, absent=absent)
         signers = (attempt.keys[1], attempt.keys[2], attempt.keys[3], key)
         return circle.replace(

@@ -44,7 +44,8 @@ def values_seen(rule: str, report: Report, state: AuditState) -> Iterator[NamedV
 def _seal(state: AuditState, _subject: str) -> Iterator[NamedValue]:
     seal = state.election.seal
     yield "SHA-256 of seal.json, the election id", state.election.id
-    for name, sealed in zip(layout.SET_UP_FILES, (seal.manifest, seal.keys, seal.drill), strict=True):
+    digests = dict(zip(layout.SET_UP_FILES, (seal.manifest, seal.keys, seal.drill), strict=True))
+    for name, sealed in (digests | ({layout.CIRCLE: seal.circle} if seal.circle else {})).items():
         yield f"{name}, as sealed", sealed
         yield f"SHA-256 of {name}", file_digest(state.folder, name)
 
