@@ -67,6 +67,16 @@ def second_report(record: Path, until: str = "end") -> Any:
     return verifier
 
 
+def judged(manifest: Any) -> Judge:
+    """Return the judge of a manifest whose rules it has checked."""
+    judge = Judge(manifest=manifest)
+    judge.take_up("manifest")
+    judge.manifest_rules()
+    judge.contest_rules()
+    judge.policy_rules()
+    return judge
+
+
 def of_files(seal: Any, manifest: Any, keys: Any, **files: Any) -> Judge:
     """Return the judge of an election, with its manifest and keys checked. `refusal` then judges single ballots."""
     judge = Judge(seal=seal, manifest=manifest, keys=keys, **files)
@@ -122,11 +132,7 @@ def signatures(given: Given) -> None:
 
 
 def manifests(given: Given) -> None:
-    judge = Judge(**given)
-    judge.take_up("manifest")
-    judge.manifest_rules()
-    judge.contest_rules()
-    judge.policy_rules()
+    judged(given["manifest"])
 
 
 def key_records(given: Given) -> None:
@@ -259,9 +265,24 @@ def question_outcomes(given: Given) -> Gives:
     return {"outcome": json.loads(seats)["questions"][0]}
 
 
+def contest_outcomes(given: Given) -> Gives:
+    judge, seats = judged(given["manifest"]), {}
+    judge.election = bytes(32)
+    for contest in sorted(judge.manifest.contests, key=lambda one: "substitutes_of" in one):
+        contest.withheld = False
+        counts = question_counts(contest, given["counts"][contest.id])
+        seats[contest.id] = json.loads(seats_file(judge, contest, counts, {}))
+    audience = SECOND.audience(judge.manifest.contests)
+    return {"seats": seats, "audience": {name: list(map(str, both)) for name, both in audience.items()}}
+
+
+def sealed_circles(given: Given) -> None:
+    of_files(**given).circle()
+
+
 ANSWERS: Mapping[str, Callable[[Given], Gives | None]] = {
     one.__name__.replace("_", "-"): one
-    for one in (texts, documents, signatures, manifests, key_records, moduli, drills, note_keys, checkpoints, drawings, merges, seats_records, selections, ballots, ballot_plans, question_outcomes)
+    for one in (texts, documents, signatures, manifests, key_records, moduli, drills, note_keys, checkpoints, drawings, merges, seats_records, selections, ballots, ballot_plans, question_outcomes, contest_outcomes, sealed_circles)
 }  # fmt: skip
 """File name without `.json` -> what raises `SECOND.Refused` where a case must be refused."""
 

@@ -13,6 +13,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 from unittest.mock import patch
 
@@ -75,21 +76,23 @@ from evote.record.ballot import Ballot, Slot
 from evote.record.election import PublicElection
 from evote.record.events import ChainEnd, Event, withdrawal
 from evote.record.key_share import KeyShare, prove_share
-from evote.record.keys import Drill, KeyRecord, KeyShareFile, ProvenShare
+from evote.record.keys import CircleRecord, Drill, KeyRecord, KeyShareFile, ProvenShare
 from evote.record.reference import Receipt, Reference, parse_code, short_code, verify_reference
 from evote.record.statements import ShareCheck, ShareDestruction, verify_statement
 from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.record.turnout import merge_hours, turnout_span
 from evote.seats import ListTally, allocate_seats, votes_of_unions
+from evote.seats.audience import union_audience
 from evote.tally.opening import open_sum
 from evote.verify.acts import verify_closing_act, verify_closing_form, verify_opening_act, verify_seal
+from evote.verify.circle import verify_sealed_circle
 from evote.verify.claims.attendance import verify_attendance, verify_attendance_list
 from evote.verify.claims.place import verify_place
 from evote.verify.counts import ContestCount
 from evote.verify.drill import drill_contexts, drill_seed, verify_drill
 from evote.verify.keys import verify_key_record
 from evote.verify.minutes import Course, derive_minutes, key_holders
-from evote.verify.outcome import derive_outcome
+from evote.verify.outcome import counting_order, derive_outcome
 from evote.verify.sums import (
     ClosingPoint,
     expected_sums,
@@ -258,8 +261,11 @@ def elections(given: Given) -> Gives:
     return {
         "id": text_of(election.id),
         "contests": [
-            {"id": one.id, "options": one.options, "digit_bits": manifest.digit_bits(one.id)}
+            {"id": one.id}
+            | ({"options": one.options} if one.ballot == "list" else {})
+            | {"digit_bits": manifest.digit_bits(one.id)}
             for one in manifest.contests
+            if one.has_candidates
         ],
     }
 
@@ -695,6 +701,36 @@ def question_outcomes(given: Given) -> Gives:
     return {"outcome": plain(derive_outcome(election_of(given), counted, {}).questions[0])}
 
 
+def contest_outcomes(given: Given) -> Gives:
+    manifest, outcomes = read(Manifest, given["manifest"]), {}
+    verify_manifest(manifest)
+    election = SimpleNamespace(id=bytes(32), manifest=manifest)
+    counts = [
+        ContestCount(
+            one,
+            tuple(QuestionCount(**each) for each in given["counts"][one.id]),
+            manifest.weight_of(one.id),
+            False,
+        )
+        for one in manifest.contests
+    ]
+    for counted in counting_order(counts, outcomes):
+        outcomes[counted.contest.id] = derive_outcome(election, counted, {}, outcomes)
+    audience = union_audience(manifest, outcomes)
+    return {
+        "seats": {name: plain(one) for name, one in outcomes.items()},
+        "audience": {
+            one.union: [str(one.share), str(one.weight)] for one in (audience.unions if audience else ())
+        },
+    }
+
+
+def sealed_circles(given: Given) -> Gives:
+    election = read_election(given)
+    verify_sealed_circle(election, read(CircleRecord, given["circle"]))
+    return {"id": text_of(election.id)}
+
+
 def circles(given: Given) -> Gives:
     invitation = read(Invitation, given["invitation"])
     seats = [
@@ -733,7 +769,7 @@ ANSWERS: dict[str, Callable[[Given], Gives]] = {
         references, codes, qr_codes, receipts, note_keys, note_signatures, notes, checkpoints, cosigning, cosignatures,
         witness_requests, trees, inclusion, consistency, tile_names, tiles, logs, attendance, attendance_proofs, places, attendance_lists, merges,
         sums, decryption, decryption_proofs, decryption_shares, openings, results, seats, unions, seats_records, minutes, drawings,
-        ballot_plans, question_ballots, question_outcomes, circles,
+        ballot_plans, question_ballots, question_outcomes, contest_outcomes, circles, sealed_circles,
     )
 }  # fmt: skip
 """File name without `.json` -> what the library makes of a case."""

@@ -19,11 +19,23 @@ FOLDER = ROOT / "tests" / "vectors"
 def main(*arguments: str) -> int:
     """Write or compare the files; return the exit status."""
     sys.path[:0] = [str(ROOT / "tests")]
-    from vectors.cases import acts, ballots, circle, encoding, keys, log, questions, seats, source, tally
+    from vectors.cases import (
+        acts,
+        ballots,
+        circle,
+        encoding,
+        keys,
+        log,
+        questions,
+        seats,
+        source,
+        tally,
+        third_version,
+    )
 
     source.take_over()
     made = {}
-    for module in (keys, encoding, acts, ballots, log, tally, seats, questions, circle):
+    for module in (keys, encoding, acts, ballots, log, tally, seats, questions, circle, third_version):
         for one in module.files():
             made[FOLDER / f"{one.name}.json"] = one.to_text().encode()
     before = {path: path.read_bytes() for path in FOLDER.glob("*.json")}

@@ -93,9 +93,10 @@ const ANSWERS = {
   elections: async ({ seal, manifest, keys }) => {
     const files = { seal: canonicalBytes(seal), manifest: canonicalBytes(manifest), keys: canonicalBytes(keys) };
     const election = await Election.read(files);
-    const contests = election.manifest.contests.map(({ id }) => {
+    const withCandidates = election.manifest.contests.filter((one) => one.questions?.[0].options.length !== 0);
+    const contests = withCandidates.map(({ id, ballot }) => {
       const { options, digitBits } = election.counting(id);
-      return { id, options, digit_bits: digitBits };
+      return { id, ...(ballot === "list" && { options }), digit_bits: digitBits };
     });
     return { id: base64url(election.id), contests };
   },

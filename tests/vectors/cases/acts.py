@@ -59,6 +59,10 @@ def acts() -> VectorFile:
     file.reject("ACT-3", "units in another order", ["act"], _signed(swapped))
     crowd = closing.marks[0].replace(voters=5)
     file.reject("ACT-3", "more marks than voters", ["act"], _closing(marks=(crowd, *closing.marks[1:])))
+    heavy = closing.marks[0].replace(weight=TOY.manifest.roll[0].weight)
+    file.reject(
+        "ACT-3", "no weight is left for the absent", ["act"], _closing(marks=(heavy, *closing.marks[1:]))
+    )
     file.reject("ACT-9", "turnout without a contest", ["act"], _closing(turnout=closing.turnout[:1]))
     minutes = MinutesAct.make(
         election=TOY.election.id,

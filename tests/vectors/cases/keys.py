@@ -16,6 +16,7 @@ from evote.params import parameter_set
 from evote.proofs.modulus import ModulusCertificate, prove_modulus
 from evote.record.statements import ShareCheck, ShareDestruction, sign_statement
 from vectors.answers import ELECTIONS, plain, text_of
+from vectors.cases import third_version
 from vectors.cases.file import VectorFile
 from vectors.cases.source import SOURCE
 from vectors.cases.stage import CLOSES, OPENS, ORIGIN, STAGES, TOY
@@ -39,12 +40,12 @@ def files() -> Iterator[VectorFile]:
 
 
 def elections() -> VectorFile:
-    """What is public of the two elections."""
+    """What is public of each election."""
     file = VectorFile(
         "elections",
-        "Seal, manifest and keys of an election; its id, and how each contest is counted. Other files give an election "
-        "by its name here.",
-        ("ACT-1", "ACT-8", "PAR-4", "BRD-5"),
+        "Seal, manifest and keys of an election; its id, and how each contest with candidates is counted. "
+        "Other files give an election by its name here.",
+        ("ACT-1", "ACT-8", "PAR-4", "BRD-5", "ENC-5"),
     )
     for stage in reversed(STAGES):
         one = stage.election
@@ -68,6 +69,7 @@ def elections() -> VectorFile:
     file.reject("BRD-5", "a key with another key id", ["seal", "log_key"], _other_id(seal.log_key))
     file.reject("ACT-8", "a signature less than a quorum", ["seal", "signatures", 0])
     file.reject("ACT-8", "a seal that was changed after it was signed", ["seal", "drill"], text_of(bytes(32)))
+    third_version.add_elections(file)
     return file
 
 
@@ -81,7 +83,17 @@ def manifests() -> VectorFile:
     file = VectorFile(
         "manifests",
         "A manifest, its digest and the digest of its roll.",
-        (*(f"MAN-{number}" for number in range(1, 16)), "ATT-2", "WGT-1", "ENC-5"),
+        (
+            *(f"MAN-{number}" for number in (*range(1, 16), 17)),
+            "QST-1",
+            "QST-7",
+            "QST-9",
+            "QST-10",
+            "ATT-2",
+            "WGT-1",
+            "ENC-1",
+            "ENC-5",
+        ),
     )
     file.accept("toy-512", manifest=plain(TOY.manifest))
     council, groups = ["manifest", "contests", 0], ["manifest", "policy", "groups"]
@@ -98,6 +110,7 @@ def manifests() -> VectorFile:
     file.reject("MAN-10", "a tie rule that may not decide", [*council, "tie_rule", 1])
     file.reject("MAN-11", "a toy key in mode REAL", ["manifest", "mode"], "REAL")
     file.reject("MAN-12", "a unit without a roll", ["manifest", "roll", 1])
+    file.reject("MAN-12", "a roll of nobody that has weight", ["manifest", "roll", 1, "voters"], 0)
     file.reject("MAN-13", "a quorum of no witnesses", ["manifest", "witness_quorum"], 1)
     file.reject("MAN-15", "a common list of one union", [*council, "lists", 0, "unions", 1])
     drawn = plain(TOY.manifest)
@@ -128,6 +141,7 @@ def manifests() -> VectorFile:
     )
     file.accept("six options of 42 bits: 252 of 254", manifest=_full_manifest())
     file.reject("MAN-6", "one more: six options of 43 bits", ["manifest", "roll", 2, "weight"], 2**42)
+    third_version.add_manifests(file)
     return file
 
 
