@@ -6,15 +6,16 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import cached_property
+from pathlib import PurePath
 from typing import Literal
 
 from django import template
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from evote.documents.telling import in_sentences, who_wins
+from evote.documents.telling import backing, in_sentences, no_candidates, places_in_words, who_wins
 from evote.languages import say_in
-from evote.manifest import Contest, CountsRule, Option, Question, SeatsRule
+from evote.manifest import CountsRule, Option, Question, SeatsRule
 from evote.manifest.contests import AnyContest
 from voting_site.hours import language
 
@@ -101,15 +102,29 @@ def asked(contest: AnyContest) -> list[Asked]:
 
 @register.filter
 def at_stake(contest: AnyContest) -> str:
-    """Say how many seats a contest fills, or else how many questions it asks."""
-    if isinstance(contest, Contest):
-        seats = contest.seats
-    elif len(contest.questions) == 1 and contest.questions[0].seats:
-        seats = contest.questions[0].seats
-    else:
-        number = len(contest.questions)
-        return ngettext("%(number)s question", "%(number)s questions", number) % {"number": number}
-    return ngettext("%(seats)s seat", "%(seats)s seats", seats) % {"seats": seats}
+    """Say how many seats or pairs a contest fills, or else how many questions it asks."""
+    number = len(contest.questions)
+    if number == 1 and contest.questions[0].seats:
+        return say_in(language(), places_in_words(contest.questions[0]))
+    return ngettext("%(number)s question", "%(number)s questions", number) % {"number": number}
+
+
+@register.filter
+def backed_by(option: Option) -> str:
+    """Say an option's affiliation, and how the votes for a joint list are divided."""
+    return say_in(language(), in_sentences(backing(option)))
+
+
+@register.filter
+def without_candidates(contest: AnyContest) -> str:
+    """Say that nobody stands in a contest; nothing if somebody does."""
+    return "" if contest.has_candidates else say_in(language(), no_candidates())
+
+
+@register.filter
+def file_kind(file: str) -> str:
+    """Return the format of a sealed file; one without a suffix is taken for a PDF."""
+    return PurePath(file).suffix[1:].upper() or "PDF"
 
 
 @register.filter
@@ -124,5 +139,8 @@ def subject_of(contests: Iterable[AnyContest]) -> Subject:
     questions = [one for contest in contests for one in asked(contest)]
     if all(one.kind == "lists" for one in questions):
         return "lists"
-    people = {any(option.candidates for option in one.question.options) for one in questions}
+    people = {
+        not one.question.options or any(option.candidates for option in one.question.options)
+        for one in questions
+    }
     return "both" if len(people) > 1 else "candidates" if True in people else "questions"

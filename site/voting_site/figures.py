@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from fractions import Fraction
 
 from django import template
@@ -10,6 +11,7 @@ from django.utils.formats import number_format
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
+from evote.documents.percent import percent
 from voting_site.hours import language
 
 register = template.Library()
@@ -29,16 +31,16 @@ def hundredths(value: Fraction) -> str:
 
 
 @register.filter
-def percent_of(part: int, whole: int) -> str:
-    """Write a share to one decimal, with halves rounded up as in the minutes."""
-    units, tenths = divmod((2000 * part + whole) // (2 * whole) if whole else 0, 10)
-    return f"{units},{tenths}\u202f%" if language() == "fr" else f"{units}.{tenths}%"
+def percent_of(part: int, whole: int, thresholds: Iterable[Fraction] = ()) -> str:
+    """Write a share to one decimal, or to more where it would be rounded onto or across a threshold (SEA-21)."""
+    share = f"{percent(Fraction(part, whole) if whole else Fraction(0), thresholds, places=1):f}"
+    return f"{share.replace('.', ',')}\u202f%" if language() == "fr" else f"{share}%"
 
 
 @register.filter
-def bar_of(part: int, whole: int) -> SafeString:
+def bar_of(part: int | Fraction, whole: int) -> SafeString:
     """Draw a share as a bar, which repeats a figure beside it."""
-    width = f"{100 * part / whole if whole else 0:.1f}"
+    width = f"{100 * float(part) / whole if whole else 0:.1f}"
     return format_html('<svg class="bar" aria-hidden="true"><rect width="{}%" height="100%"/></svg>', width)
 
 

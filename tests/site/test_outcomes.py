@@ -4,10 +4,12 @@
 from __future__ import annotations
 
 from fractions import Fraction
-from types import SimpleNamespace
 
 import pytest
 
+from evote.documents.reading import QuestionReading
+from evote.manifest import Question
+from evote.record.tally import QuestionOutcome
 from support.every_kind import CONTESTS, OWN
 from voting_site.asking import Asked
 from voting_site.pages.outcomes import Shown
@@ -15,10 +17,13 @@ from voting_site.pages.outcomes import Shown
 pytestmark = pytest.mark.usefixtures("django_alone")
 
 
-def shown(question: object, *, registered: int = 0, **outcome: object) -> Shown:
-    figures = SimpleNamespace(**{"winners": (), "median": (), "tied": ()} | outcome)
-    reading = SimpleNamespace(question=question, outcome=figures, lists=(), registered=registered, needed=6)
-    return Shown(Asked(OWN, question), reading)
+def shown(
+    question: Question, *, registered: int = 0, votes: tuple[int, ...] = (), **outcome: object
+) -> Shown:
+    figures = QuestionOutcome.make(
+        question=question.id, blank=0, votes=votes, votes_cast=sum(votes), lots=(), drawing=(), **outcome
+    )
+    return Shown(Asked(OWN, question), QuestionReading(question, figures, None, registered))
 
 
 def test_candidates_stand_in_the_order_of_their_votes_and_a_winner_before_who_tied() -> None:
@@ -34,12 +39,19 @@ def test_candidates_stand_in_the_order_of_their_votes_and_a_winner_before_who_ti
 
 def test_answers_stay_in_the_order_of_the_ballot() -> None:
     question = CONTESTS["referendum"].questions[0]
-    found = shown(question, votes=tuple(range(len(question.options))))
+    found = shown(question, votes=(5, 5))
     assert [row.option.id for row in found.rows] == list(question.ids)
-    assert (found.decided, found.majority) == (False, 6)
+    assert (found.decided, found.majority) == (True, 6)
 
 
 def test_a_quorum_is_rounded_up() -> None:
     question = CONTESTS["titulaires"].questions[0]
     assert question.result.quorum.fraction == Fraction(1, 2)
     assert [shown(question, registered=one).quorum for one in (8, 9, 10)] == [4, 5, 5]
+
+
+def test_empty_ballots_of_an_earlier_record_are_not_passed_off_as_valid_votes() -> None:
+    question = CONTESTS["conseil"].questions[0].replace(least=0, blank=False)
+    found = shown(question, votes=(1,) * 7)
+    assert "empty ballots count as valid votes and raise the majority" in found.rules
+    assert found.valid_label == "Valid votes, including empty ballots"

@@ -92,7 +92,7 @@ def striking(person: Person, place: str) -> Iterator[str]:
         one.check()
     person.reads("You have struck out every name, so")
     yield "all-struck"
-    review(person, "Vous votez blanc.", "You are voting blank.")
+    review(person, "Vous votez blanc.", "You are casting a blank vote.")
     yield "all-struck-recap"
     confirm(person)
 
@@ -153,11 +153,11 @@ def answering(person: Person, place: str) -> Iterator[str]:
     confirm(person)
 
     ballot(person, "assemblee", place)
-    for answer in MEETING.replace("comite={}", "").split():
+    for answer in MEETING.format("blank").split():
         box(person, *answer.split("=")).check()
     yield "meeting"
     review(person, "Votre mention : Passable", "Your grade: Passable")
-    person.reads("You have ticked nothing.")
+    person.reads("You are casting a blank vote.")
     yield "meeting-recap"
     confirm(person)
 

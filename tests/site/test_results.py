@@ -48,9 +48,7 @@ def test_results_are_shown_after_the_end_of_the_record(start_site: Callable[...,
     visitor = Stranger(start_site("counted")).visit("/").follow("See the results")
     page = visitor.response.text
     first, third = (visitor.text.split(f"CSPM, collège {college} Conseil")[1] for college in (1, 3))
-    assert (
-        "Turnout 100.0% Registered 1 Ballots cast 1 Blank votes 1 Vacant seats 5 Votes for lists: 0" in first
-    )
+    assert "Turnout 100.0% Registered 1 Ballots cast 1 Blank votes 1 Vacant seats 5 Valid votes: 0" in first
     assert re.search(r"CMH – INPH – SNAM-HP 5 seats 1 vote, 100.0% Elected: ([^,]+, ){4}", third)
     assert 'aria-label="5 seats. CMH – INPH – SNAM-HP (5)"' in page
     assert all(f'id="{anchor}"' in page for anchor in re.findall('href="#([^"]+)"', page))

@@ -21,7 +21,7 @@ def plain(text: str) -> str:
 
 
 def test_shares_and_means_round_halves_up() -> None:
-    shares = {(0, 0): "0.0%", (1, 3): "33.3%", (2, 3): "66.7%", (1, 16): "6.3%", (1, 2001): "0.0%"}
+    shares = {(0, 0): "0.0%", (1, 3): "33.3%", (2, 3): "66.7%", (1, 16): "6.3%", (1, 2001): "0.05%"}
     assert {one: figures.percent_of(*one) for one in shares} == shares
     means = {Fraction(1, 8): "0.13", Fraction(1, 3): "0.33", Fraction(24_681, 20): "1,234.05"}
     assert {one: figures.hundredths(one) for one in means} == means
@@ -103,3 +103,17 @@ def test_candidates_are_named_unless_their_option_names_them_all() -> None:
     first, second = (one.name for one in candidates)
     for name, told in {f"{first} et {second}": "", first: f"{first}, {second}"}.items():
         assert asking.unnamed(Option.make(id="a", name=name, candidates=candidates)) == told
+
+
+def test_shares_are_never_rounded_onto_a_threshold() -> None:
+    assert [figures.percent_of(one, 100_000) for one in (9_999, 10_000, 50_001)] == [
+        "9.999%",
+        "10.0%",
+        "50.001%",
+    ]
+    assert figures.percent_of(66_660, 100_000, [Fraction(2, 3)]) == "66.66%"
+
+
+def test_pairs_are_counted_as_pairs() -> None:
+    with override("fr"):
+        assert plain(asking.at_stake(CONTESTS["ordre"])) == "4 binômes"

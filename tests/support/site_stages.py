@@ -11,6 +11,7 @@ import shutil
 from collections.abc import Callable
 from datetime import UTC, datetime
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 import time_machine
@@ -20,9 +21,10 @@ from django.utils import timezone
 from evote.box import BallotBox
 from evote.manifest import Section
 from evote.manifest.template import demonstration
+from evote.office.lists import attach_text
 from evote.record.reference import Receipt, Reference
 from evote.trial.bureau import hold_tally
-from support import every_kind, honest_server
+from support import every_kind, honest_server, verdicts
 from support.in_process import configured, site_environment
 from support.shared import built_once
 from voting_site.demo import VOTERS, make_election, make_from
@@ -144,6 +146,17 @@ def _with_questions(folder: Path) -> None:
     _make_accounts(folder)
 
 
+def _with_verdicts(folder: Path) -> None:
+    def bind_texts(election: Path, _draft: object) -> None:
+        for question, file in (("assemblee.statuts", "statuts.pdf"), ("assemblee.accord", "accord.html")):
+            (folder / file).write_bytes(b"%PDF the text")
+            attach_text(election, question, folder / file)
+
+    with patch("voting_site.demo.bind_professions", bind_texts):
+        make_from(folder, verdicts.draft(OPENS), verdicts.CROWD)
+    _make_accounts(folder)
+
+
 _STEPS: dict[str, tuple[str, Callable[[Path], object]]] = {  # the stage before, and what leads on from it
     "sealed": ("", _seal),
     "open": ("sealed", open_vote),
@@ -153,4 +166,6 @@ _STEPS: dict[str, tuple[str, Callable[[Path], object]]] = {  # the stage before,
     "public-log": ("", _with_public_log),
     "sections": ("", _with_sections),
     "questions": ("", _with_questions),
+    "verdicts": ("", _with_verdicts),
+    "verdicts-counted": ("verdicts", count),
 }

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from fractions import Fraction
 from functools import cached_property
@@ -13,19 +14,37 @@ from typing import Any
 from django.utils.translation import ngettext
 
 from evote.board.record_folder import RecordFolder
+from evote.documents.councils import audience_basis, audience_title, tell_mandates
 from evote.documents.reading import QuestionReading, read_contest
-from evote.documents.verdicts import verdict
+from evote.documents.telling import contest_name, in_sentences, percent_in_words
+from evote.documents.verdicts import (
+    counting_notes,
+    quorum_needed,
+    thresholds,
+    valid_votes_label,
+    verdict,
+    winners,
+)
 from evote.documents.words import TENTHS
 from evote.languages import say_in
-from evote.manifest import AnswerRule, MostVotesRule, Option, SeatsRule
+from evote.manifest import AnswerRule, Manifest, MostVotesRule, Option, SeatsRule
 from evote.manifest.contests import AnyContest
+from evote.manifest.pairs import shares_seats
+from evote.phrases import Phrase
 from evote.record.election import PublicElection
-from evote.record.tally import ListOutcome, QuestionOutcome
+from evote.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
+from evote.seats.audience import audience_contests, union_audience
+from evote.seats.motions import motion_result
 from voting_site.asking import Asked, asked
+from voting_site.figures import hundredths, number, percent_of
 from voting_site.hours import language
 from voting_site.pages.chamber import chamber
 
 SHADES = ("first", "second", "third", "fourth")
+
+
+def _said(sentences: Iterable[Phrase]) -> list[str]:
+    return [say_in(language(), one) for one in sentences]
 
 
 @dataclass(frozen=True)
@@ -40,10 +59,14 @@ class Name:
 
 @dataclass(frozen=True)
 class Row:
-    """An option and its votes. A list also has what it `won`, the `shade` of its seats, and perhaps `names`."""
+    """An option and its votes. A list also has what it `won`, the `shade` of its seats, and perhaps `names`.
+
+    `share` is that of the valid votes; an abstention has none.
+    """
 
     option: Option
     votes: int
+    share: str
     wins: bool = False
     won: ListOutcome | None = None
     shade: str = ""
@@ -57,7 +80,7 @@ class Row:
 
 @dataclass(frozen=True)
 class Shown:
-    """An opened question."""
+    """A question that was opened, or has no candidates."""
 
     asked: Asked
     reading: QuestionReading
@@ -75,37 +98,42 @@ class Shown:
     @property
     def verdict(self) -> list[str]:
         """What it has decided, sentence by sentence."""
-        return [
-            say_in(language(), one)
-            for one in verdict(self.reading.question, self.outcome, self.reading.registered)
-        ]
+        return _said(verdict(self.reading.question, self.outcome, self.reading.registered))
 
     @property
     def decided(self) -> bool:
-        """Whether it has decided anything."""
-        return any(row.wins for row in self.rows)
+        """Whether it has decided anything; a rejected motion has."""
+        motion = motion_result(self.reading.question, self.outcome, self.reading.registered)
+        return any(row.wins for row in self.rows) if motion is None else motion.quorum
 
     @property
     def rules(self) -> str:
         """How the verdict follows from the votes."""
+        question = self.reading.question
+        rule = question.result
+        more = [TENTHS[rule.struck]] if isinstance(rule, SeatsRule) and rule.struck else []
+        return f"{self.asked.rules} {say_in(language(), in_sentences([*more, *counting_notes(question)]))}".strip()
+
+    @property
+    def valid_label(self) -> str:
+        """What its valid votes are called, with anything that they unexpectedly include."""
+        return say_in(language(), valid_votes_label(self.reading.question))
+
+    @property
+    def has_other_base(self) -> bool:
+        """Whether its majority is a fraction of something else than the valid votes, which the shares are of."""
         rule = self.reading.question.result
-        if isinstance(rule, SeatsRule) and rule.struck:
-            return f"{self.asked.rules} {say_in(language(), TENTHS[rule.struck])}"
-        return self.asked.rules
+        return isinstance(rule, AnswerRule | MostVotesRule) and rule.of != "valid" and self.majority > 0
 
     @property
     def quorum(self) -> int:
         """The fewest votes that are a quorum; 0 if none is required."""
-        rule = self.reading.question.result
-        part = rule.quorum.fraction if isinstance(rule, SeatsRule | AnswerRule) else 0
-        return ceil(part * self.reading.registered)
+        return quorum_needed(self.reading.question, self.reading.registered)
 
     @property
     def majority(self) -> int:
         """The fewest votes that are a majority; 0 if none is required."""
-        rule = self.reading.question.result
-        required = isinstance(rule, MostVotesRule | AnswerRule) and rule.majority.numerator
-        return self.reading.needed if required else 0
+        return self.reading.needed
 
     @property
     def tied(self) -> str:
@@ -118,12 +146,21 @@ class Shown:
         if self.reading.lists:
             shades = cycle(SHADES)
             return [
-                Row(one, won.votes, won.seats > 0, won, next(shades) if won.seats else "", self._names(index))
+                Row(
+                    one,
+                    won.votes,
+                    self._share(one, won.votes),
+                    won.seats > 0,
+                    won,
+                    next(shades) if won.seats else "",
+                    self._names(index),
+                )
                 for index, (one, won) in enumerate(self.reading.lists)
             ]
-        question, winners = self.reading.question, (*self.outcome.winners, *self.outcome.median)
+        question = self.reading.question
+        marked = (*winners(question, self.outcome), *self.outcome.median)
         both = zip(question.options, self.outcome.votes, strict=True)
-        rows = [Row(one, votes, one.id in winners) for one, votes in both]
+        rows = [Row(one, votes, self._share(one, votes), one.id in marked) for one, votes in both]
         return sorted(rows, key=lambda row: (-row.votes, not row.wins)) if question.seats else rows
 
     @cached_property
@@ -132,11 +169,16 @@ class Shown:
         if not self.reading.lists or not self.outcome.quorum:
             return ""
         won = [(at, row, row.won.seats) for at, row in enumerate(self.rows, 1) if row.won and row.wins]
-        seats = [(str(at), row.shade) for at, row, number in won for _seat in range(number)]
+        seats = [(str(at), row.shade) for at, row, count in won for _seat in range(count)]
         seats += [("–", "vacant")] * self.outcome.vacant
         noun = ngettext("seat", "seats", len(seats))
-        parts = ", ".join(f"{row.option.name} ({number})" for _at, row, number in won)
+        parts = ", ".join(f"{row.option.name} ({count})" for _at, row, count in won)
         return chamber(seats, f"{len(seats)} {noun}. {parts}", noun)
+
+    def _share(self, option: Option, votes: int) -> str:
+        if not self.reading.is_valid_vote(option.id):
+            return ""
+        return percent_of(votes, self.outcome.votes_cast, thresholds(self.reading.question))
 
     def _names(self, index: int) -> tuple[Name, ...]:
         if not self.reading.question.strike:
@@ -154,10 +196,55 @@ def shown_contest(
 ) -> dict[str, Any]:
     """Return a contest's minutes and, if it was opened, its questions; `suffix` ends its anchor."""
     reading = read_contest(record, election, contest)
-    questions = [] if reading.outcome.withheld else list(map(Shown, asked(contest), reading.questions))
+    questions = [] if reading.is_withheld else list(map(Shown, asked(contest), reading.questions))
+    outcomes = _outcomes(record, election, _same_college(election.manifest, contest))
+    outcomes[contest.id] = reading.outcome
+    quorums = [each for one in contest.questions for each in thresholds(one)]
     return {
         "anchor": contest.id + suffix,
         "contest": contest,
+        "name": contest_name(election.manifest, contest.id),
         "minutes": reading.minutes,
+        "turnout": percent_of(reading.minutes.voters, reading.minutes.registered, quorums),
         "questions": questions,
+        "mandates": _said(tell_mandates(election.manifest, outcomes, contest.id)) if questions else [],
     }
+
+
+def _same_college(manifest: Manifest, contest: AnyContest) -> list[AnyContest]:
+    """Return the other contests in which somebody who is elected here could hold a second seat."""
+    paired = {one for pair in manifest.pairs.items() if contest.id in pair for one in pair}
+    return [
+        one
+        for one in manifest.contests
+        if one is not contest
+        and shares_seats(one)
+        and (one.id in paired or (one.body, one.college) == (contest.body, contest.college))
+    ]
+
+
+def _outcomes(
+    record: RecordFolder, election: PublicElection, contests: Iterable[AnyContest]
+) -> dict[str, AnyOutcome]:
+    return {one.id: read_contest(record, election, one).outcome for one in contests}
+
+
+def shown_audience(record: RecordFolder, election: PublicElection) -> dict[str, Any]:
+    """Return the unions' audience over all colleges; nothing unless this is a works council's first round."""
+    manifest = election.manifest
+    audience = union_audience(manifest, _outcomes(record, election, audience_contests(manifest)))
+    if audience is None:
+        return {}
+    title, basis = _said([audience_title(), audience_basis(manifest, audience)])
+    unions = [
+        {
+            "audience": one,
+            "votes": number(int(one.votes)) if one.votes.denominator == 1 else hundredths(one.votes),
+            "count": ceil(one.votes),  # for the plural
+            "share": say_in(language(), percent_in_words(one.share)),
+            "weight": say_in(language(), percent_in_words(one.weight)),
+        }
+        for one in audience.unions
+        if audience.valid
+    ]
+    return {"title": title, "basis": basis, "unions": unions}

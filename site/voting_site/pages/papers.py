@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What voters take away: lists to print, and professions de foi."""
+"""What voters take away: lists to print, professions de foi, and the texts of motions."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from evote.documents.pdf import render_pdf
 from evote.documents.wording import Wording
 from evote.errors import REFUSALS
 from evote.languages import Language, zone_of
+from voting_site.asking import file_kind
 from voting_site.box import Place, place_of
 from voting_site.hours import language
 
@@ -40,17 +41,11 @@ def lists_pdf(place: Place, contest: str, language: Language, amendments: int) -
 
 @require_GET
 def profession(request: HttpRequest, place: str, file: str) -> FileResponse:
-    """A profession de foi, as sealed."""
+    """A profession de foi or the text of a motion, as sealed. Only a PDF is shown; other formats are downloaded."""
     found = place_of(place)
-    sealed = {
-        one.file
-        for contest in found.box.public.manifest.contests
-        for question in contest.questions
-        for choice in question.options
-        for one in choice.professions
-    }
-    if file not in sealed:
+    if all(one.file != file for one in found.box.public.manifest.attachments):
         raise Http404
-    return FileResponse(
-        (found.folder / "record" / "professions" / file).open("rb"), content_type="application/pdf"
-    )
+    content = (found.folder / "record" / "professions" / file).open("rb")
+    if file_kind(file) == "PDF":
+        return FileResponse(content, content_type="application/pdf")
+    return FileResponse(content, as_attachment=True, content_type="application/octet-stream")

@@ -13,15 +13,17 @@ from evote.record.acts import MinutesAct
 from voting_site.box import places
 from voting_site.context import phase
 from voting_site.hours import moment
-from voting_site.pages.outcomes import shown_contest
+from voting_site.pages.outcomes import shown_audience, shown_contest
 
 FILES = {
     "minutes-fr.pdf": _("Minutes in French (PDF)"),
     "minutes-en.pdf": _("Minutes in English (PDF)"),
     "minutes-fr.html": _("Minutes in French (web page)"),
     "minutes-en.html": _("Minutes in English (web page)"),
-    "results.csv": _("Results for a spreadsheet (CSV)"),
+    "results-fr.csv": _("Results in French, for a spreadsheet (CSV)"),
+    "results-en.csv": _("Results in English, for a spreadsheet (CSV)"),
     "cerfa.csv": _("Figures for the works council’s Cerfa form (CSV)"),
+    "results.csv": _("Results for programs (CSV)"),
     "results.json": _("Results for programs (JSON)"),
     "record.tar": _("The public record, to verify everything"),
 }
@@ -38,6 +40,7 @@ def results(request: HttpRequest) -> HttpResponse:
                 shown_contest(place.record, place.box.public, one, f"-{place.name}")
                 for one in place.box.public.manifest.contests
             ],
+            "audience": shown_audience(place.record, place.box.public),
             "files": [(name, words) for name, words in FILES.items() if (place.published / name).is_file()],
         }
         for place in counted
