@@ -13,7 +13,6 @@ import dataclasses
 import io
 import json
 import lzma
-import shutil
 import sys
 import tarfile
 import tempfile
@@ -48,16 +47,12 @@ def pack(records: Path, index: list[dict[str, object]]) -> bytes:
 def main() -> None:
     """Make the missing records and write the archive."""
     sys.path[:0] = [str(ROOT / "tests")]
-    from evote.cli.verifying.selftest import INDEX, unpack
-    from evote.cli.verifying.specimens import SENTENCES
     from records.hostile import write_records
+    from records.packed import unpack_but
 
     with tempfile.TemporaryDirectory() as folder:
         records = Path(folder) / "records"
-        kept = {one.name: one for one in unpack(records)}
-        (records / INDEX).unlink()
-        for name in [one for one in kept if one in sys.argv[1:] or one not in SENTENCES]:
-            shutil.rmtree(records / kept.pop(name).name)
+        kept = unpack_but(records, sys.argv[1:])
         told = write_records(records, Path(folder) / "work", kept)
         data = pack(records, [dataclasses.asdict(one) for one in told])
     ARCHIVE.write_bytes(data)

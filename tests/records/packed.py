@@ -5,11 +5,13 @@ from __future__ import annotations
 
 import atexit
 import shutil
+from collections.abc import Container
 from functools import cache
 from pathlib import Path
 from tempfile import mkdtemp
 
-from evote.cli.verifying.selftest import Specimen, unpack
+from evote.cli.verifying.selftest import INDEX, Specimen, unpack
+from evote.cli.verifying.specimens import SENTENCES
 
 
 @cache
@@ -18,3 +20,12 @@ def unpacked() -> tuple[Path, dict[str, Specimen]]:
     folder = Path(mkdtemp(prefix="evote-packed-"))
     atexit.register(shutil.rmtree, folder)
     return folder, {one.name: one for one in unpack(folder)}
+
+
+def unpack_but(folder: Path, names: Container[str]) -> dict[str, Specimen]:
+    """Unpack the records without their index, except for these and for those that no longer have a sentence."""
+    kept = {one.name: one for one in unpack(folder)}
+    (folder / INDEX).unlink()
+    for name in [one for one in kept if one in names or one not in SENTENCES]:
+        shutil.rmtree(folder / kept.pop(name).name)
+    return kept
