@@ -26,7 +26,7 @@ class Ratio(Part):
 
 
 class ListShare(Part):
-    """A list's share of the votes cast."""
+    """A list's share of the valid votes."""
 
     list: Identifier
     name: Text

@@ -174,7 +174,7 @@ SHARED_FIELDS: Final = ("blank", "votes_cast", "lists", "steps", "vacant", "unio
 
 
 class SeatsRecord(Document):
-    """`seats/<contest>.json`: votes cast / seats is the quotient, never rounded.
+    """`seats/<contest>.json`: valid votes / seats is the quotient, never rounded.
 
     `lots` is the drawn order of the tied lists, and `drawing` is that drawing's digest.
     """
