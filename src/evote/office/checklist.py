@@ -140,7 +140,7 @@ class _Ceremony:
 
     def key(self) -> Phrase:
         keys = self._keys()
-        certified = Phrase("certified; {number} shares", number=len(keys.trustees))
+        certified = Phrase("certified; {number} share", "certified; {number} shares", len(keys.trustees))
         if circle := read_circle(self.directory, keys):
             certified = Phrase("{certified}; made without a dealer", certified=certified)
         if waived := waived_rules(self.draft.policy):
@@ -151,7 +151,11 @@ class _Ceremony:
     def drill(self) -> Phrase:
         keys = self._keys()
         verify_drill(keys, read_ceremony(self.directory, DRILL_FILE, Drill), trusting=True)
-        opens = Phrase("opens with {number} quorums", number=sum(1 for _ in required_quorums(keys)))
+        opens = Phrase(
+            "opens with {number} quorum",
+            "opens with {number} quorums",
+            sum(1 for _ in required_quorums(keys)),
+        )
         substitutes = [one.name for one in keys.trustees if one.role == "substitute"]
         if not substitutes:
             return opens
@@ -185,7 +189,12 @@ def _order(draft: Draft) -> Phrase:
     if not contests:
         return Phrase("nothing to draw")
     drawn = sum(bool(contest.drawing) for contest in contests)
-    return Phrase("drawn by lot in {drawn} of {number} contests", drawn=drawn, number=len(contests))
+    return Phrase(
+        "drawn by lot in {drawn} of {number} contest",
+        "drawn by lot in {drawn} of {number} contests",
+        len(contests),
+        drawn=drawn,
+    )
 
 
 def _roll(manifest: Manifest) -> Phrase:

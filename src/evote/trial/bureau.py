@@ -91,9 +91,10 @@ def _choose(draft: Draft, contest_id: str, source: Chance) -> str:
 
 
 def plan_answers(draft: Draft, voters: int, source: Chance) -> Plan:
-    """Let every voter answer the questions of all contests; one elector in five stays at home."""
+    """Let every voter answer the questions of all contests with candidates; one elector in five stays at home."""
     ids = [str(FIRST_VOTER + number) for number in range(voters + voters // 4)]
-    choices = {voter: {one.id: _ballot(one, source) for one in draft.contests} for voter in ids[:voters]}
+    held = [one for one in draft.contests if one.has_candidates]
+    choices = {voter: {one.id: _ballot(one, source) for one in held} for voter in ids[:voters]}
     return Plan(choices, dict.fromkeys(ids[voters:], tuple(one.id for one in draft.contests)))
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import hashlib
 from pathlib import Path
+from random import Random
 
 import pytest
 
@@ -15,6 +16,7 @@ from evote.manifest.template import small
 from evote.notices import gathered
 from evote.office import list_import, lists
 from evote.office.rehearsal import create_from_rehearsal
+from evote.trial.bureau import plan_answers
 from support.forgery import refused
 
 OPENS = 1_900_000_000
@@ -139,6 +141,7 @@ def test_contest_without_candidates_is_declared_and_undone(tmp_path: Path, templ
     empty, item = office.draft.contest(contest), office.check_list()[0]
     assert (empty.has_candidates, empty.questions[0].seats, item.right) == (False, 3, True)
     assert "has no candidates" in str(*item.doubts)
+    assert not plan_answers(office.draft, 4, Random(1)).ballots
     office.import_lists(table)
     assert office.draft.contest(contest).has_candidates
 
