@@ -34,6 +34,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable
 from concurrent.futures import ProcessPoolExecutor
 from fractions import Fraction
+from functools import lru_cache
 from itertools import accumulate, count, islice, pairwise, repeat
 from typing import Any, BinaryIO
 from unicodedata import ucd_3_2_0 as unicode
@@ -425,6 +426,13 @@ def shape(kind: str) -> str:
     return rf"\{{(?>{'|'.join(sort + '(?=})' for sort in sorts)})\}}" if sorts else SCALAR
 
 
+def share_texts(item: dict, first: Callable = lru_cache(4096)(str)) -> dict:
+    """ENC-6: the object, with one copy of equal texts in its lists. A short text takes 17 times its size."""
+    for values in [value for value in item.values() if type(value) is list]:
+        values[:] = [first(value) if type(value) is str else value for value in values]
+    return item
+
+
 def canonical(value: Any) -> bytes:
     """ENC-1: the one byte string of an object."""
     data = bytearray()
@@ -438,7 +446,7 @@ def parse(data: bytes, kind: str, bits: int, at: str) -> Object:
     small = len(data) <= 2**18  # arbitrary JSON can take 50 times its size, so more is parsed only if it has the shape
     check(small or re.fullmatch(shape(f"evote/{kind}").encode(), data), f"ENC-5 {at} (fields, or their number)")
     try:
-        plain = json.loads(data.decode())
+        plain = json.loads(data.decode(), object_hook=share_texts)
         is_canonical = canonical(plain) == data
     except (ValueError, RecursionError):
         raise Refused(f"ENC-5 {at}") from None

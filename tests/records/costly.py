@@ -60,9 +60,21 @@ def _nested(kind: str, size: int) -> bytes:
     )
 
 
+def _shortest_names(size: int) -> bytes:
+    names = [chr(0x100 + one) for one in range(1000)]
+    filled = {"list": "a", "votes": 0, "by_quotient": 0, "won": 0, "seats": 0, "elected": names}
+    empty = ("votes", "struck", "steps", "unions", "winners", "tied", "median", "lots", "drawing")
+    decided = {name: [] for name in empty} | {"question": "a", "blank": 0, "votes_cast": 0, "vacant": 0}
+    decided |= {"quorum": True, "lists": [filled | {"elected": [WIDE]}] + [filled] * (size // 50 // 5100)}
+    whole = {"type": "evote/seats", "version": 2, "election": DIGEST, "contest": "a", "withheld": False}
+    return canonical_json(whole | {"questions": [decided] * 50})
+
+
 def _densest(kind: str, size: int) -> bytes:
     """A well-formed file of the smallest objects that its kind has, with texts that all differ."""
     numbers = count(1)
+    if kind == "seats":
+        return _shortest_names(size)
     if kind == "close":
         weights = [{"voters": 1, "weight": one} for one in range(1, 10_000)]
         marks = {"unit": "a", "voters": 1, "weight": 1, "root": DIGEST, "weights": weights}

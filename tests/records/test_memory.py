@@ -44,7 +44,7 @@ def _cases() -> list:
         for kind in KINDS
         for reader in ("library", "second")[: 1 + (kind != "draft")]
         for name in FILES
-        if name != "well-formed" or kind in ("draft", "manifest", "close")
+        if name != "well-formed" or kind in ("draft", "manifest", "close", "seats")
         for case in [(reader, kind, name)]
     ]
 

@@ -156,7 +156,10 @@ def _look_at_stores(premises: Premises) -> Iterator[Alert]:
         premises.settle()
         if altered := census.read_published():
             yield make_alert(
-                AlertKind.BALLOT_ALTERED, "box", "{number} published ballots were altered.", number=altered
+                AlertKind.BALLOT_ALTERED,
+                "box",
+                "Published ballots that were altered: {number}.",
+                number=altered,
             )
             return
         yield from _compare_counts(premises, census)
@@ -179,7 +182,7 @@ def _compare_counts(premises: Premises, census: Census) -> Iterator[Alert]:
             yield make_alert(
                 AlertKind.BALLOTS_AND_MARKS_DIFFER,
                 unit,
-                "{marks} marks of weight {marks_weight}, {ballots} ballots of weight {weight}.",
+                "Marks: {marks}, of weight {marks_weight}. Ballots: {ballots}, of weight {weight}.",
                 marks=one.voters,
                 marks_weight=one.weight,
                 ballots=ballots.voters,
@@ -213,14 +216,14 @@ def _compare_log(premises: Premises, census: Census, most: int) -> Iterator[Aler
         yield make_alert(
             AlertKind.BALLOT_LOST,
             "box",
-            "The log holds {number} ballots that the box does not.",
+            "Ballots that are in the log, but not in the box: {number}.",
             number=len(lost),
         )
     elif most > (now := len(census.published | census.sealed)):
         yield make_alert(
             AlertKind.BALLOT_LOST,
             "box",
-            "There were {most} ballots, but now there are {now}.",
+            "The number of ballots has dropped from {most} to {now}.",
             most=most,
             now=now,
         )
@@ -228,7 +231,7 @@ def _compare_log(premises: Premises, census: Census, most: int) -> Iterator[Aler
         yield make_alert(
             AlertKind.BALLOT_ALTERED,
             "box",
-            "The box wrongly marks {number} ballots as published.",
+            "Ballots that the box wrongly marks as published: {number}.",
             number=len(strange),
         )
     if premises.phase in (Phase.OPEN, Phase.GRACE):

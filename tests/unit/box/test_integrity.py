@@ -260,7 +260,7 @@ def test_marks_of_another_weight_than_the_ballots(world: World) -> None:
     for weight in (2, 4):
         _execute(world, "register.db", "UPDATE entitlements SET weight = ? WHERE voter = 'bea'", weight)
         (alert,) = box.check_integrity().alerts
-        assert alert.detail == f"1 marks of weight {weight}, 1 ballots of weight 3."
+        assert alert.detail == f"Marks: 1, of weight {weight}. Ballots: 1, of weight 3."
 
 
 def test_missing_service_keys_are_named_and_their_kind_is_journalled_once(world: World) -> None:
