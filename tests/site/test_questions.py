@@ -163,7 +163,7 @@ def answering(person: Person, place: str) -> Iterator[str]:
 
 
 def reading(person: Person, place: str) -> Iterator[str]:
-    person.reads("To have your say:")
+    person.reads("What you are voting for")
     person.click("See the candidates and questions")
     person.heading("Candidates and questions")
     yield "contests"
