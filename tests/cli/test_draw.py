@@ -330,7 +330,7 @@ def test_a_drawing_of_a_tie_by_hand(tied: Path) -> None:
     waiting = run("tally", "finish", tied, "--signed")
     assert "[ACT-8]" in waiting.stderr
     share = ["--share", tied / "shares/moreau.share", "--code-file", tied / "shares/moreau.code"]
-    assert told in succeed("sign", tied, *share)
+    assert "drawn by hand: List c, List a. Drawn and witnessed by: Anne" in succeed("sign", tied, *share)
     for trustee in ("garnier", "petit"):
         share = ["--share", tied / f"shares/{trustee}.share", "--code-file", tied / f"shares/{trustee}.code"]
         succeed("sign", tied, *share)

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from django.utils import translation
 
-from desk import meeting
+from desk import council, meeting
 from support.browsing import browser  # noqa: F401 - a fixture
 from support.desk_tab import Laptop, laptop
 from support.in_process import start_django
@@ -40,10 +40,10 @@ def at(tmp_path: Path) -> Iterator[Laptop]:
 
 @pytest.fixture
 def stage(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Callable[[str], Path]:
-    """Return a function that copies a stage of `meeting.STAGES`. Call it while no desk runs."""
+    """Return a function that copies a stage of `meeting.STAGES`, or the counted `council`. Call it while no desk runs."""
 
     def built(name: str) -> Path:
-        before, go_on = meeting.STAGES[name]
+        before, go_on = (meeting.STAGES | {"council": ("", council.hold)})[name]
 
         def build(folder: Path) -> None:
             if before:

@@ -25,6 +25,14 @@ VOTES = [(2, 1), (2, 1), (0, 2), (1, 2), (0, 2, 0, 1)]
 """For each option of each question."""
 
 
+def hours_from_now() -> dict[str, str]:
+    hours = {"zone": "UTC"}
+    for name, seconds in (("opens", -60), ("closes", 36_000)):
+        moment = datetime.fromtimestamp(time.time() + seconds, UTC)
+        hours |= {f"{name}_day": f"{moment:%Y-%m-%d}", f"{name}_hour": f"{moment:%H:%M}"}
+    return hours
+
+
 def prepare(at: Desk) -> None:
     at.begin("association", TITLE)
     for button in ("Add a yes-or-no question", "Add an election of people", "Add something to grade"):
@@ -34,11 +42,7 @@ def prepare(at: Desk) -> None:
     at.save(
         {"b0-1-lines": "Ada Roy\nBo Duc", "b0-1-seats": 1, "b0-3-lines": "Cy Lys\nDi Val", "b0-3-seats": 1}
     )
-    hours = {"zone": "UTC"}
-    for name, seconds in (("opens", -60), ("closes", 36_000)):
-        moment = datetime.fromtimestamp(time.time() + seconds, UTC)
-        hours |= {f"{name}_day": f"{moment:%Y-%m-%d}", f"{name}_hour": f"{moment:%H:%M}"}
-    at.save(hours).read(electors_table("lists"))
+    at.save(hours_from_now()).read(electors_table("lists"))
     at.fill({"8-email": "e1005@example.org", "14-voter_id": "1010"}).press("Save the corrections")
     at.press("Continue").name_the_bureau().press("This is correct")
 

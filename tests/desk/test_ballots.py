@@ -28,6 +28,7 @@ EXAMPLES = {
 """The result rules of each ballot of a new election."""
 ADDED = {"answers": "answer", "names": "most-votes", "grades": "counts"}
 TEMPLATES = KINDS | {"lists": small}
+OPTIONAL = ("most", "other_majority", "other_quorum", "details", "affiliation", "unions")
 Shape = list[list[tuple[str, int]]]
 """For each question of each ballot, its rule and its number of options."""
 
@@ -54,12 +55,19 @@ def complete(at: Laptop) -> None:
     for year, field in enumerate(at.page.main.select("input[type=text]:not([value]), textarea"), 1940):
         key, _, kind = field["name"].rpartition("-")
         people = [f"{name} {key} ; {day}/01/{year}" for day, name in enumerate(("Ada", "Bo"), 1)]
-        texts = {"seats": "1", "most": "", "people": people[0], "lines": "\n".join(people)}
+        texts = {
+            "seats": "1",
+            "college": f"College {key[:1]}",
+            "people": people[0],
+            "lines": "\n".join(people),
+        }
+        if kind in OPTIONAL:
+            continue
         if not field.text.strip() or kind == "people":  # another list needs everybody's date of birth again
             at.fill({field["name"]: texts.get(kind, f"Text {key}")})
 
 
-def after(shape: Shape, order: str) -> Shape:
+def after(shape: Shape, order: str, copies: int) -> Shape:
     """Return what a button should make of a draft."""
     deed, key = order.split()
     ballot, *inner = map(int, key[1:].split("-"))
@@ -67,13 +75,18 @@ def after(shape: Shape, order: str) -> Shape:
     if deed in ADDED:
         shape[ballot].append((ADDED[deed], options.get(ADDED[deed], 2)))
     elif deed == "copy":
-        shape.append([(rule, options.get(rule, 2)) for rule, _ in shape[ballot]])
+        shape += copies * [[(rule, options.get(rule, 2)) for rule, _ in shape[ballot]]]
     elif deed == "add" or len(inner) == 2:
         rule, lists = shape[ballot][inner[0]]
         shape[ballot][inner[0]] = rule, lists + (1 if deed == "add" else -1)
     else:
         (shape[ballot] if inner else shape).pop(inner[0] if inner else ballot)
     return shape
+
+
+def saved(at: Laptop) -> Laptop:
+    """Save, and agree if somebody is taken off."""
+    return at.press("Take them off") if at.save().page.find(id="leaving") else at
 
 
 def do(at: Laptop, order: str) -> Laptop:
@@ -99,8 +112,8 @@ def test_every_button_leads_to_a_draft_that_saves(at: Laptop, kind: str, state: 
     last = {re.sub(r"\d", "", one): one for one in orders}
     for order in orders if parts == "all" else last.values():
         complete(do(at._show(form), order))
-        assert not at.save().alert, order
-        assert shape_of(office.draft) == after(before, order), order
+        assert not saved(at).alert, order
+        assert shape_of(office.draft) == after(before, order, 1 + (kind == "works-council")), order
         for path, data in files.items():
             path.write_bytes(data)
 
@@ -125,9 +138,9 @@ def test_added_questions_are_saved_as_typed_and_the_others_stay(at: Laptop) -> N
     assert (people.seats, people.least, people.most, people.tie_rule) == (2, 1, 3, ("oldest-candidate",))
     assert [one.candidates[0].age_rank for one in people.options] == [3, 1, 2]
     assert (grades.result.grades, grades.ids) == (True, ("very-good", "good", "fair", "poor"))
-    saved = office.draft
+    before = office.draft
     at.step("ballots/").save()
-    assert office.draft == saved
+    assert office.draft == before
 
 
 def test_an_added_election_that_is_left_alone_takes_the_ballots_title(at: Laptop) -> None:
@@ -231,7 +244,7 @@ def test_a_statement_is_attached_shown_and_removed(at: Laptop, kind: str) -> Non
     (statement,) = office.draft.options[1].professions
     assert statement.digest == hashlib.sha256(PDF).digest()
     assert at.step(f"preview/{statement.file}").response.content == PDF
-    at.step("ballots/").press("Remove the statement").save()
+    at.step("ballots/").press("Remove the file").save()
     assert office.draft == TEMPLATES[kind](NOW)
     assert at.step(f"preview/{statement.file}").response.status_code == 404
 
@@ -275,5 +288,5 @@ def test_dates_of_birth_become_ranks_and_somebody_can_withdraw(at: Laptop) -> No
     assert not re.search(rb"\b1964\b|19640531", kept)  # random ids may contain these digits
     at.step("ballots/").save({"b0-0-lines": "A Roy ; 3 + B Duc ; 2\nE Nez ; 1/1/1980 + F Pin ; 1/1/1981"})
     assert "Enter everybody’s again" in at.alert
-    at.save({"b0-0-lines": "A Roy ; 3 + B Duc ; 2"})
+    saved(at.fill({"b0-0-lines": "A Roy ; 3 + B Duc ; 2"}))
     assert [one.age_rank for one in at.office.draft.options[0].candidates] == [2, 1]

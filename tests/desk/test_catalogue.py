@@ -23,7 +23,7 @@ def test_the_librarys_texts_that_the_desk_uses_have_their_french() -> None:
     used = {
         one.args[0].value
         for one in calls
-        if getattr(one.func, "id", "") in ("Phrase", "Faults", "VerificationError")
+        if getattr(one.func, "id", "") in ("Phrase", "ModelFaults", "VerificationError")
         and isinstance(one.args[0], ast.Constant)
     }
     assert len(used) > 8

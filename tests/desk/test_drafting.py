@@ -198,7 +198,7 @@ def test_each_saved_page_leads_to_the_first_that_is_unfinished(at: Laptop) -> No
     assert "20 minutes" in at.text
     at.save({"opens_day": "2099-01-04", "closes_day": "2099-01-04", "zone": "Asia/Tokyo"})
     assert at.read(b"Nom;Mail\nA;a@example.org\n").press("Continue").path.endswith("/review/")
-    assert "however few people vote" in at.text
+    assert "What if very few people vote?" in at.text
     assert "Ready for the bureau" in at.press("This is correct").text
     assert at.step("hours/").field("zone").select_one("[selected]")["value"] == "Asia/Tokyo"
 

@@ -108,10 +108,10 @@ def test_every_voter_is_invited_once_and_signs_in_with_what_was_sent(site: Path)
     with server(site) as office:
         letters = office.follow(meeting.TITLE).download("Download them, for letters").decode("utf-8-sig")
         identifiers = {row[0]: row[3] for row in list(csv.reader(letters.splitlines(), delimiter=";"))[1:]}
-        assert "Sent: 0 of 12." in office.follow("Send the identifiers").text
+        assert "Sent: 0 of 12." in office.follow("Send the voter IDs").text
         assert "Sent: 12 of 12." in send_all(office).text
         office.post("invite/", again="")
-        sent = [(one.to[0], re.search(r"identifier is (\w+)\.", one.body)[1]) for one in mail.outbox]
+        sent = [(one.to[0], re.search(r"voter ID is (\w+)\.", one.body)[1]) for one in mail.outbox]
         assert sorted(sent) == [(f"e{voter}@example.org", one) for voter, one in identifiers.items()]
         assert len(set(identifiers.values())) == 12
         assert "also be asked for: Staff number." in mail.outbox[0].body
@@ -131,7 +131,7 @@ def send_all(office: Desk, button: str = "Send them") -> Desk:
 
 
 def test_only_the_invitations_that_failed_are_sent_again(office: Desk) -> None:
-    office.press("Put it online").follow("Send the identifiers")
+    office.press("Put it online").follow("Send the voter IDs")
     with patch("voting_site.desk.server._SECONDS_OF_MAIL", 0):
         assert office.press("Send them").page.select("button[data-at-once]")
     with patch("voting_site.desk.server.mail_now", lambda one: one.to != ["e1001@example.org"]):
@@ -221,7 +221,7 @@ def test_a_made_up_number_is_sent_with_the_identifier_and_letters_are_counted(of
     ada, bo, *_ = table.rows.values()
     rows = {"1": ada, "2": bo | {"email": "", "phone": "0612345678"}}
     shelf.write_json(dossier.own(electors.IMPORTED), vars(table) | {"rows": rows, "numbered": True})
-    send_all(office.press("Put it online").follow("Send the identifiers"))
+    send_all(office.press("Put it online").follow("Send the voter IDs"))
     assert all(one in office.text for one in ("Sent: 1 of 1.", "who need a letter: 1."))
     (sent,) = mail.outbox
     assert all(one in sent.body for one in (": 1001\n", "https://vote.example.org", meeting.TITLE))

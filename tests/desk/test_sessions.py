@@ -164,7 +164,7 @@ def test_lots_for_the_order_of_lists_are_committed_and_revealed(at: Laptop) -> N
     at.press("Pause the session")
     (drawing,) = office.draft.drawings
     assert at.step("ballots/").save({"b0-0-seats": 2}).office.draft.drawings == (drawing,)
-    assert not at.step("ballots/").press("Remove list 2").save().office.draft.drawings
+    assert not at.step("ballots/").press("Remove list 2").save().press("Take them off").office.draft.drawings
 
 
 def test_a_share_survives_a_download_that_is_abandoned(dealt: Laptop) -> None:
@@ -269,7 +269,7 @@ def test_the_bureau_is_warned_of_shares_left_together_and_its_own_copy_is_not_li
     warning = dealt.step().page.select_one(".notice.wait").text
     assert all(one.name in warning for _, one in dealt.office.draft.policy.members)
     assert len(dealt.go().page.select("article")) == 1
-    assert "For a holder of the key" not in dealt.text
+    assert "For a trustee" not in dealt.text
 
 
 def test_only_a_download_serves_a_share_and_only_the_listed_documents_are_served(stage) -> None:

@@ -10,10 +10,12 @@ import pytest
 from evote.errors import EvoteError
 from evote.manifest import Draft
 from evote.manifest.kinds import KINDS
-from evote.manifest.template import small
+from evote.manifest.template import made_up, small
 from support.desk_tab import NOW
 from voting_site.desk import sheet
-from voting_site.desk.ballots import keep_statement, with_ballots
+from voting_site.desk.attachments import keep_statement
+from voting_site.desk.ballots import with_ballots
+from voting_site.desk.candidates_table import fill_from_table
 from voting_site.desk.examples import EXAMPLES
 from voting_site.desk.sheet import Asked, Ballot, Entry
 from voting_site.desk.typed import Wrong
@@ -26,7 +28,9 @@ def page_of(draft: Draft) -> list[Ballot]:
 
 
 def read(ballots: list[Ballot], *rows: str) -> int:
-    return sheet.fill_from_table(ballots, "\n".join(rows).encode())
+    """Read a table into a template's page, whose candidates give way."""
+    invented = {one.name for one in made_up(1, 30)}
+    return len(fill_from_table(ballots, "\n".join(rows).encode(), invented).names)
 
 
 def lists_of(ballot: Ballot) -> list[tuple[str, list[str]]]:
@@ -60,6 +64,7 @@ def test_people_stand_alone_unless_a_list_joins_them() -> None:
     page = page_of(KINDS["order"](NOW))
     read(page, "Nom;Prénom", "Roy;Ada", "Duc;Bo")
     assert page[0].parts[0].lines == "Ada Roy\nBo Duc"
+    page[0].parts[0].lines = ""
     read(page, "Liste;Nom", "1;Roy", "2;Lys", "1;Duc", "2;Val")
     assert page[0].parts[0].lines == "Roy + Duc\nLys + Val"
 
@@ -93,6 +98,7 @@ def test_a_referendum_takes_no_candidates() -> None:
     ("line", "people"),
     [
         ("Roy\tAda\t31/05/1964", [("Roy Ada", "31/05/1964")]),
+        ("Ada Roy 31/05/1964 + Bo, 1970-01-02", [("Ada Roy", "31/05/1964"), ("Bo", "1970-01-02")]),
         ("Roy ; Ada", [("Roy Ada", "")]),
         ("Ada ; 2 + Bo ; 1", [("Ada", "2"), ("Bo", "1")]),
         ("3 Suisses", [("3 Suisses", "")]),

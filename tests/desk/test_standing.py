@@ -40,6 +40,7 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
             election=election,
             is_copy="copy" in words,
             was_opened=phase not in (Phase.DRAFT, Phase.SEALED),
+            has_votes_in_progress="voting" in words,
             rehearsal=SimpleNamespace(exists="tried" in words),
             office=SimpleNamespace(
                 election=election, agenda=lambda: SimpleNamespace(phase=phase, done=words)
@@ -164,6 +165,16 @@ def test_an_election_is_changed_deleted_or_taken_back_only_when_nothing_is_lost(
 
 def test_a_real_vote_is_opened_from_its_hour_on(judged) -> None:
     assert [judged("sealed seal real back", now).button for now in (NOW - 1, NOW)] == ["", "Open the vote"]
+
+
+@pytest.mark.parametrize("desk", ["laptop", "server online"])
+def test_the_count_waits_for_voters_in_the_grace_period_and_says_until_when(judged, desk: str) -> None:
+    hours = DRAFT.timetable
+    waiting = judged(f"{desk} real grace voting", hours.closes + 1)
+    assert (waiting.button, waiting.state) == ("", "Last votes")
+    assert "The count can start at 17:20." in waiting.text
+    assert judged(f"{desk} real grace voting", hours.grace_ends).button
+    assert judged(f"{desk} real grace", hours.closes + 1).button
 
 
 def test_a_running_session_comes_before_everything_else(judged) -> None:

@@ -86,7 +86,7 @@ def hold_election(
         office.press("Put it online")
         until_all_show(site, "/", TITLES[kind])
         office.look("online")
-        office.press("Send the identifiers by email")
+        office.press("Send the voter IDs by email")
         office.press("Send them")
         office.look("invited")
         for number, choice in (("1001", most), ("1005", most), ("1010", fewest)):

@@ -3,97 +3,84 @@
 
 from __future__ import annotations
 
-import hashlib
-import re
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
+from typing import Final
 
 from django.utils.translation import gettext as _
 
-from evote.board.record_folder import ElectionFolder
-from evote.disk import is_file
-from evote.errors import ParameterError
-from evote.files import read_bounded, write_durably
-from evote.manifest import (
-    AnswerRule,
-    Candidate,
-    CandidateList,
-    Contest,
-    CountsRule,
-    Draft,
-    MostVotesRule,
-    Option,
-    Profession,
-    Question,
-)
+from evote.encoding.characters import is_visible
+from evote.encoding.text import plain_words
+from evote.manifest import AnswerRule, Contest, CountsRule, Draft, MostVotesRule, Option, Question
+from evote.manifest.candidates import without_candidates
 from evote.manifest.contests import AnyContest
-from evote.manifest.questions import Threshold
-from evote.office.ages import Ages
-from evote.office.lists import MAX_PROFESSION_BYTES, in_drawn_order
-from evote.tables import whole_number
-from evote.tables.dates import holds_a_date
-from voting_site.desk.sheet import OLDEST, Asked, Ballot, Entry, candidates_in, kind_of, shown
+from evote.manifest.motions import abstentions
+from evote.office.lists import in_drawn_order
+from voting_site.desk import thresholds
+from voting_site.desk.attachments import sealed_file
+from voting_site.desk.options import Names, make_options, read_options
+from voting_site.desk.sheet import FULL, OLDEST, SUBSTITUTES, Asked, Ballot, kind_of, shown
 from voting_site.desk.shelf import slug, unique
-from voting_site.desk.typed import EveryFault, Wrong, number_of, said, text_of, tidy
+from voting_site.desk.typed import Wrong, every, number_of, text_of, tidy
+
+_MOST_SEATS: Final = 1000
+_MOST_PARAGRAPHS, _LONGEST_PARAGRAPH = 100, 1000
 
 
-def keep_statement(folder: Path, data: bytes, place: str) -> str:
-    """Put a list's statement into the election's folder, and return its name there."""
-    if b"%PDF-" not in data[:1024]:
-        raise Wrong(_("This file is not a PDF. Export the statement as a PDF, then add it again."), place)
-    name = f"{hashlib.sha256(data).hexdigest()[:16]}.pdf"
-    write_durably(ElectionFolder(folder).professions / name, data)
-    return name
-
-
-def with_ballots(folder: Path, draft: Draft, ballots: Sequence[Ballot]) -> Draft:
-    """Return the draft with the contests of a page; raise `Wrong` for the first field that cannot stay."""
+def with_ballots(folder: Path, draft: Draft, ballots: Sequence[Ballot], names: Names | None = None) -> Draft:
+    """Return the draft with the contests of a page; raise `Wrong` for all fields that cannot stay."""
     known = {one.id: one for one in draft.contests}
+    if any(one.like not in known or not one.parts for one in ballots):
+        raise _changed_elsewhere()
+    reader = _Reader(folder, names or Names())
+    read = every(*(partial(reader.contest, known[one.like], one) for one in ballots))
     taken = {one.was for one in ballots} | {one.id for one in draft.counting.units if one.id != one.contest}
     contests, units = [], list[object]()
-    for ballot in ballots:
-        if ballot.like not in known or not ballot.parts:
-            raise Wrong(_("The draft was changed elsewhere. Open this page again."))
-        contest = _contest(folder, known[ballot.like], ballot)
+    for ballot, contest in zip(ballots, read, strict=True):
         if ballot.was == contest.id:
+            contests.append(contest)
             units += draft.units_of(contest.id)
         else:
             name = unique(slug(contest.title).removeprefix("sign-") or "ballot", taken)
-            contest = _renamed(contest, name)
-            units += Draft.usual({"contests": [contest]})["counting"]["units"]
-        contests.append(contest)
-    return draft.replace(contests=contests, counting=draft.counting.replace(units=units))
+            contests.append(_renamed(contest, name))
+            units += Draft.usual({"contests": contests[-1:]})["counting"]["units"]
+    paired = _paired(draft, ballots, contests)
+    return draft.replace(contests=paired, counting=draft.counting.replace(units=units))
+
+
+def _changed_elsewhere() -> Wrong:
+    return Wrong(_("The draft was changed elsewhere. Open this page again."))
 
 
 def _renamed(contest: AnyContest, name: str) -> AnyContest:
     """Make a contest of its own from another's settings."""
     for question in contest.questions:
         contest = contest.with_question(question.replace(drawing=()))
-    return contest.replace(id=name, sections=[{"id": "all", "name": contest.college}])
+    return contest.replace(id=name, sections=[{"id": "all", "name": contest.college}], substitutes_of=None)
 
 
-def _contest(folder: Path, old: AnyContest, ballot: Ballot) -> AnyContest:
-    title = text_of(ballot.title, f"{ballot.key}-title", missing=_("Give this ballot a title."))
-    college = text_of(ballot.college, f"{ballot.key}-college", missing=_("Say who votes on this ballot."))
-    named = {"title": title, "college": college, "body": title if old.body == old.title else old.body}
-    before = {one.id: one for one in old.questions}
-    taken = {one.was for one in ballot.parts if ballot.was}
-    questions = []
-    for asked in ballot.parts:
-        was = before.get(asked.was) or _first_of(asked)
-        alone = len(ballot.parts) == 1 and asked.kind in ("lists", "names")
-        has_own_title = ballot.was and was.title != old.title and asked.title.strip()
-        typed = title if alone and not has_own_title else asked.title
-        missing = _("Say what is elected.") if asked.kind in ("lists", "names") else _("Write the question.")
-        heading = text_of(typed, f"{asked.key}-title", missing=missing)
-        name = was.id if ballot.was and asked.was else unique(slug(heading, 30) or "question", taken)
-        questions.append(_question(folder, was, asked).replace(id=name, title=heading))
-    if isinstance(old, Contest):
-        rules = {name: getattr(questions[0].result, name) for name in ("seats", "method", "tie_rule")}
-        return old.with_question(questions[0]).replace(**named, **rules)
-    return old.replace(**named, questions=questions)
+def _paired(old: Draft, ballots: Sequence[Ballot], contests: Sequence[AnyContest]) -> list[AnyContest]:
+    """Return the contests, each of substitutes tied to the full members of its college."""
+    rows, ids = list(zip(ballots, contests, strict=True)), {one.id for one in contests}
+    free = {one.id: plain_words(one.college) for ballot, one in rows if ballot.role == FULL}
+    found = []
+    for ballot, contest in rows:
+        full = contest.substitutes_of if not ballot.role and contest.substitutes_of in ids else None
+        if ballot.role == SUBSTITUTES and free:
+            before = old.pairs.get(ballot.was)
+            same = [one for one, college in free.items() if college == plain_words(contest.college)]
+            same = [before] if before in free and (before in same or not same) else same
+            if len(same) > 1:
+                words = _(
+                    "Several ballots elect full members for this college. Give each college its own name."
+                )
+                raise Wrong(words, f"{ballot.key}-college")
+            full = next(iter(same), None)
+            free.pop(full or "", None)
+        found.append(contest.replace(substitutes_of=full))
+    return found
 
 
 def _first_of(asked: Asked) -> Question:
@@ -103,162 +90,127 @@ def _first_of(asked: Asked) -> Question:
     return Question.make(id="new", title="?", options=options, result=rule or AnswerRule.make())
 
 
-def _question(folder: Path, old: Question, asked: Asked) -> Question:
-    if asked.kind != kind_of(old):
-        raise Wrong(_("The draft was changed elsewhere. Open this page again."))
-    before, rule = shown(old), old.result
-    changes: dict[str, object] = {}
-    if old.seats:
-        changes["seats"] = number_of(asked.seats, f"{asked.key}-seats", 1000, _("Seats to fill"))
-        if asked.tie != before.tie:
-            changes["tie_rule"] = (*(one for one in old.tie_rule if one not in ("lot", OLDEST)), asked.tie)
-    changes |= {name: getattr(asked, name) for name in ("method", "struck") if hasattr(rule, name)}
-    changes |= {
-        name: _threshold(getattr(asked, name)) for name in ("majority", "quorum") if hasattr(rule, name)
-    }
-    question = old.replace(result=rule.replace(**changes))
-    question = question.replace(options=_options(folder, question, asked, before), drawing=())
-    if asked.kind == "names":
-        most = number_of(asked.most, f"{asked.key}-most", len(question.options)) if asked.most.strip() else 0
-        most = most or min(question.seats, len(question.options))
-        question = question.replace(most=most, least=min(old.least, most))
-    for drawing in old.drawing:
-        if sorted(question.ids) == list(drawing.subject.items):
-            return in_drawn_order(question, drawing)
-    return question
-
-
-def _threshold(typed: str) -> Threshold:
-    found = re.fullmatch(r"([0-9]{1,4})/([0-9]{1,4})", typed)
-    return Threshold.make(numerator=int(found[1]) if found else 0, denominator=int(found[2]) if found else 1)
-
-
 @dataclass(frozen=True)
-class _Typed:
-    """An option as it was typed, and the field to correct."""
+class _Reader:
+    folder: Path
+    names: Names
 
-    name: str
-    people: list[tuple[str, str]]
-    entry: Entry
-    place: str
-
-
-def _typed(asked: Asked, old: Question) -> list[_Typed]:
-    if asked.kind == "lists":
-        return [_list(one) for one in asked.parts if one.name.strip() or one.people.strip()]
-    place, lines = f"{asked.key}-lines", list(filter(str.strip, asked.lines.splitlines()))
-    known = {tuple(each.name for each in one.candidates) or (one.name,): one for one in old.options}
-    entries, found = {one.was: one for one in asked.parts}, []
-    for line in lines:
-        people = candidates_in(line) if asked.kind == "names" else [(tidy(line), "")]
-        names = tuple(name for name, _age in people)
-        was = known.get(names)
-        name = was.name if was else f" {_('and')} ".join(names)
-        without = asked.kind != "names" or (was and not was.candidates and asked.tie != OLDEST)
-        entry = entries.get(was.id, Entry(was=was.id)) if was else Entry()
-        found.append(
-            _Typed(
-                text_of(name, place, missing=_("A line has no name.")),
-                [] if without else people,
-                entry,
-                place,
-            )
+    def contest(self, old: AnyContest, ballot: Ballot) -> AnyContest:
+        before = {one.id: one for one in old.questions}
+        olds = [before.get(one.was) or _first_of(one) for one in ballot.parts]
+        pairs = list(zip(olds, ballot.parts, strict=True))
+        title, college, *read = every(
+            partial(text_of, ballot.title, f"{ballot.key}-title", missing=_("Give this ballot a title.")),
+            partial(
+                text_of, ballot.college, f"{ballot.key}-college", missing=_("Say who votes on this ballot.")
+            ),
+            *(partial(self._titled, old, ballot, was, asked) for was, asked in pairs),
         )
+        named = {"title": title, "college": college, "body": title if old.body == old.title else old.body}
+        taken = {one.was for one in ballot.parts if ballot.was}
+        questions = []
+        for (heading, question), asked in zip(read, ballot.parts, strict=True):
+            is_known = ballot.was and asked.was
+            name = question.id if is_known else unique(slug(heading or title, 30) or "question", taken)
+            questions.append(question.replace(id=name, title=heading or title))
+        if not isinstance(old, Contest):
+            return old.replace(**named, questions=questions)
+        rules = {name: getattr(questions[0].result, name) for name in ("seats", "method", "tie_rule")}
+        contest = old.replace(**named, **rules)
+        return contest.with_question(questions[0]) if questions[0].options else without_candidates(contest)
+
+    def _titled(self, contest: AnyContest, ballot: Ballot, old: Question, asked: Asked) -> list[object]:
+        """Return a question's title, which is empty if it takes the ballot's, and the question."""
+        if asked.nobody and len(ballot.parts) > 1:
+            words = _(
+                "Seats without candidates need a ballot of their own. Remove the other questions from this one."
+            )
+            raise Wrong(words, f"{asked.key}-nobody")
+        has_own_title = ballot.was and old.title != contest.title and asked.title.strip()
+        missing = _("Say what is elected.") if asked.has_people else _("Write the question.")
+        heading = partial(text_of, asked.title, f"{asked.key}-title", missing=missing)
+        is_alone = len(ballot.parts) == 1 and asked.has_people
+        return every(str if is_alone and not has_own_title else heading, partial(self._question, old, asked))
+
+    def _question(self, old: Question, asked: Asked) -> Question:
+        if asked.kind != kind_of(old):
+            raise _changed_elsewhere()
+        details, seats, options, most, rules = every(
+            partial(_paragraphs, asked),
+            partial(_seats, old, asked),
+            lambda: make_options(self.folder, old, asked, read_options(asked, old, self.names)),
+            partial(_most, asked),
+            partial(_rules, old, asked),
+        )
+        question = old.replace(options=options, drawing=(), result=old.result.replace(**seats, **rules))
+        if not asked.has_people:
+            attachment = sealed_file(self.folder, asked.statement, [old.attachment])
+            question = _with_abstention(question.replace(details=details, attachment=attachment), asked)
+        if asked.kind == "names":
+            most = most or min(question.seats, len(options) or 1)
+            question = question.replace(most=most, least=min(old.least, most))
+        if question.empty_ballots_raise_majority or question.least >= len(options):
+            question = question.replace(least=question.least or 1, blank=True)
+        for drawing in old.drawing:
+            if sorted(question.ids) == list(drawing.subject.items):
+                return in_drawn_order(question, drawing)
+        return question
+
+
+def _paragraphs(asked: Asked) -> list[str] | None:
+    found = list(filter(None, map(tidy, asked.details.splitlines())))
+    if len(found) > _MOST_PARAGRAPHS or any(
+        len(one) > _LONGEST_PARAGRAPH or not is_visible(one) for one in found
+    ):
+        words = _(
+            "At most 100 paragraphs of 1,000 characters, none invisible. Attach a longer text as a PDF."
+        )
+        raise Wrong(words, f"{asked.key}-details")
+    return found or None
+
+
+def _seats(old: Question, asked: Asked) -> dict[str, object]:
+    if not old.seats:
+        return {}
+    found: dict[str, object] = {
+        "seats": number_of(asked.seats, f"{asked.key}-seats", _MOST_SEATS, _("Seats to fill"))
+    }
+    if asked.tie != shown(old).tie:
+        found["tie_rule"] = (*(one for one in old.tie_rule if one not in ("lot", OLDEST)), asked.tie)
     return found
 
 
-def _list(entry: Entry) -> _Typed:
-    name = text_of(entry.name, f"{entry.key}-name", missing=_("Give this list a name."))
-    people = [one for line in entry.people.splitlines() for one in candidates_in(line)]
-    if not people:
-        raise Wrong(_("Enter the candidates of this list."), f"{entry.key}-people")
-    return _Typed(name, people, entry, f"{entry.key}-people")
+def _most(asked: Asked) -> int:
+    """Return how many names may be ticked, or 0 for as many as there are seats."""
+    names = len(list(filter(str.strip, asked.lines.splitlines())))
+    return number_of(asked.most, f"{asked.key}-most", names) if asked.most.strip() and names else 0
 
 
-def _options(folder: Path, question: Question, asked: Asked, before: Asked) -> list[Option]:
-    typed = _typed(asked, question)
-    first = f"{asked.key}-0-name" if asked.kind == "lists" else f"{asked.key}-lines"
-    if len(typed) < (1 if question.seats else 2):
-        raise Wrong(_("Enter the candidates.") if question.seats else _("Enter at least two answers."), first)
-    seen: set[str] = set()
-    for one in typed:
-        if one.name.casefold() in seen:
-            raise Wrong(_("%(name)s appears twice.") % {"name": one.name}, one.place)
-        seen.add(one.name.casefold())
-    old = {one.id: one for one in question.options}
-    unchanged = (asked.lines, [one.people for one in asked.parts]) == (
-        before.lines,
-        [one.people for one in before.parts],
+def _rules(old: Question, asked: Asked) -> dict[str, object]:
+    names = [one for one in ("majority", "quorum") if hasattr(old.result, one)]
+    fractions = every(
+        *(
+            partial(
+                thresholds.read,
+                getattr(asked, one),
+                getattr(asked, f"other_{one}"),
+                f"{asked.key}-other_{one}",
+            )
+            for one in names
+        )
     )
-    kept = [each.age_rank for one in question.options for each in one.candidates]
-    ranks = iter(kept if unchanged and asked.tie == before.tie else _ranks(question, typed))
-    taken = {"blank", *(one.entry.was for one in typed)}
-    options = []
-    for one in typed:
-        people = [
-            Candidate.make(name=_person(name, one.place), age_rank=next(ranks)) for name, _age in one.people
-        ]
-        was = old.get(one.entry.was)
-        if was is None:
-            was = Option.make(id=unique(slug(one.name) or "option", taken), name=one.name)
-        affiliation = one.name if was.affiliation == was.name else was.affiliation
-        changed = {"name": one.name, "affiliation": affiliation, "candidates": people}
-        kind = CandidateList if isinstance(was, CandidateList) else Option
-        options.append(
-            kind.make(**dict(was) | changed | {"professions": _statements(folder, one.entry, was)})
-        )
-    return options
+    chosen = {one: getattr(asked, one) for one in ("method", "struck", "of") if hasattr(old.result, one)}
+    return chosen | dict(zip(names, fractions, strict=True))
 
 
-def _person(name: str, place: str) -> str:
-    if holds_a_date(name):
-        raise Wrong(
-            _("“%(name)s” contains a date. Put a semicolon between the name and the date.") % {"name": name},
-            place,
-        )
-    return text_of(name, place, missing=_("A line has no name."))
-
-
-def _ranks(question: Question, typed: Sequence[_Typed]) -> list[int]:
-    """Rank all candidates by age. Dates of birth go no further."""
-    people = dict(enumerate(((one.place, *person) for one in typed for person in one.people), 1))
-    if OLDEST not in question.tie_rule or not people:
-        return list(people)
-    for place, name, age in people.values():
-        if not age:
-            words = _("Add the date of birth, as in “%(name)s ; 31/05/1964”, or settle ties by lot.")
-            raise Wrong(words % {"name": name}, place)
-    ranks = {line: whole_number(one[2]) or 0 for line, one in people.items()}
-    if set(ranks.values()) <= {one.age_rank for each in question.options for one in each.candidates} and len(
-        set(ranks.values())
-    ) == len(ranks):
-        order = {
-            rank: place for place, rank in enumerate(sorted(ranks.values()), 1)
-        }  # somebody may have withdrawn
-        return [order[one] for one in ranks.values()]
-    if any(ranks.values()) and not all(ranks.values()):
-        words = _(
-            "Earlier dates of birth were not kept. Enter everybody’s again, or read the spreadsheet again."
-        )
-        raise Wrong(words, next(people[line][0] for line in ranks if not ranks[line]))
-    faults = EveryFault("{reason}", "", "")
-    with suppress(ParameterError):  # the first is named below
-        ranks = Ages({line: one[2] for line, one in people.items()}, faults).ranks(
-            question.title, question, list(people)
-        )
-        return [ranks[line] for line in people]
-    line = min(faults.lines)
-    raise Wrong(
-        _("%(name)s: %(fault)s.") % {"name": people[line][1], "fault": said(faults.lines[line].phrase)},
-        people[line][0],
-    )
-
-
-def _statements(folder: Path, entry: Entry, old: Option) -> tuple[Profession, ...]:
-    if not entry.statement or entry.statement in (one.file for one in old.professions):
-        return old.professions if entry.statement else ()
-    path = ElectionFolder(folder).professions / Path(entry.statement).name
-    if not is_file(path):
-        return ()
-    digest = hashlib.sha256(read_bounded(path, MAX_PROFESSION_BYTES)).digest()
-    return (Profession.make(file=path.name, digest=digest),)
+def _with_abstention(question: Question, asked: Asked) -> Question:
+    """Declare the answer that is an abstention: the one added by the box, or one that is named or known as such."""
+    rule = question.result
+    if not isinstance(rule, AnswerRule):
+        return question
+    named = abstentions(question.replace(result=rule.replace(abstention=None)))
+    known = [one for one in question.ids if one == rule.abstention]
+    found = list(dict.fromkeys([*named, *known, *(question.ids[-1:] if asked.abstention else ())]))
+    if len(found) > 1:
+        raise Wrong(_("Only one answer can be an abstention."), f"{asked.key}-lines")
+    return question.replace(result=rule.replace(abstention=next(iter(found), None)))

@@ -68,6 +68,7 @@ class Conversation:
     Attributes:
         lines: What was said since the last answer.
         earlier: What was said before, in this step.
+        warning: What every page of the session repeats.
         onward: The election and page to go to once it has ended.
     """
 
@@ -76,6 +77,7 @@ class Conversation:
         self.dossier, self.language, self.title = dossier, language, title
         self.does: object = ""
         self.steps: list[object] = []
+        self.warning = ""
         self.who: object = ""
         self.lines: list[Line] = []
         self.earlier: list[Line] = []

@@ -3,62 +3,41 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from functools import wraps
-from typing import Any, Final
+from collections.abc import Mapping
+from functools import partial
+from typing import Any
 
 from django.conf import settings
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
-from django.views.decorators.http import require_GET, require_http_methods
+from django.views.decorators.http import require_GET, require_POST
 
 from evote.board.record_folder import ElectionFolder
-from evote.disk import is_file
-from evote.documents.acts import describe_doubts
+from evote.encoding.characters import is_visible
 from evote.encoding.text import text_of as decoded
 from evote.files import read_bounded
 from evote.languages import in_zone
 from evote.manifest import Draft, verify_election
-from evote.manifest.candidates import namesakes
 from evote.manifest.draft import DRAFT_FILE
-from evote.notices import gathered
-from evote.office.list_import import MAX_LISTS_BYTES
 from evote.office.lists import MAX_PROFESSION_BYTES
 from evote.office.setup import count_roll
 from evote.record.quorum import role_name
 from evote.sessions.people import quorum_in_words
-from evote.tables import write_table
-from voting_site.desk import electors, holders, sheet, timetable
-from voting_site.desk.ballots import keep_statement, with_ballots
-from voting_site.desk.conversation import running
-from voting_site.desk.examples import EXAMPLES, as_real, first_draft
-from voting_site.desk.pages import TROUBLES, View, as_wrong, download, of_election, page
+from voting_site.desk import candidates_table, electors, holders, second_round, timetable
+from voting_site.desk.ballots_page import saved_page
+from voting_site.desk.examples import EXAMPLES, as_real, first_draft, titles_of
+from voting_site.desk.headings import OF_ELECTORS
+from voting_site.desk.pages import TROUBLES, as_wrong, download, of_election, page
 from voting_site.desk.parcel import discard
+from voting_site.desk.revisions import Stale, revision, verify_current
 from voting_site.desk.shelf import STEPS, Dossier, create, dossiers
 from voting_site.desk.standing import Standing
-from voting_site.desk.typed import Wrong, bytes_of, text_of, tidy
+from voting_site.desk.steps import TITLES, get_or_post, step, verify_no_session
+from voting_site.desk.typed import Wrong, bytes_of, every, text_of, tidy
+from voting_site.publishing import is_published
 
-_TITLES: Final = {
-    "ballots": gettext_lazy("Ballots and candidates"),
-    "hours": gettext_lazy("Hours"),
-    "electors": gettext_lazy("Electors"),
-    "bureau": gettext_lazy("Election bureau"),
-    "review": gettext_lazy("Review"),
-}
-_COLUMNS: Final = {
-    "voter_id": gettext_lazy("Number"),
-    "name": gettext_lazy("Last name"),
-    "first_name": gettext_lazy("First name"),
-    "email": gettext_lazy("Email"),
-    "phone": gettext_lazy("Phone"),
-    "contests": gettext_lazy("College"),
-    "section": gettext_lazy("Section"),
-    "weight": gettext_lazy("Weight"),
-}
 _MENDED_AT_ONCE, _LISTED = 30, 300
-get_or_post = require_http_methods(["GET", "POST"])
 
 
 @get_or_post
@@ -70,7 +49,7 @@ def new(request: HttpRequest) -> HttpResponse:
             return redirect(_begin(request).page(STEPS[0]))
         except TROUBLES as error:
             wrong = as_wrong(error)
-    return page(request, "new", examples=EXAMPLES, typed=request.POST, wrong=wrong, titles=_TITLES.values())
+    return page(request, "new", examples=EXAMPLES, typed=request.POST, wrong=wrong, titles=TITLES.values())
 
 
 def _begin(request: HttpRequest) -> Dossier:
@@ -81,10 +60,8 @@ def _begin(request: HttpRequest) -> Dossier:
         draft = Draft.from_edited_text(decoded(data, DRAFT_FILE, "ENC-5").encode())
         verify_election(draft)
         return create(draft, to_do=["electors", "review"], zone=zone)
-    title = text_of(form.get("title", ""), "title", missing=_("Give the election a name."))
-    if (kind := form.get("example", "")) not in EXAMPLES:
-        raise Wrong(_("Choose a kind of vote."), "example")
-    organiser, example = _organiser(form), EXAMPLES[kind]
+    (title, organiser), kind = every(partial(_names, form), partial(_kind, form))
+    example = EXAMPLES[kind]
     draft = first_draft(example, title, real="trial" not in form).replace(title=organiser or title)
     for one in map(Standing, dossiers()):  # left behind by the browser's Back button
         if not one.trouble and one.notes.to_do == list(STEPS) and one.election.event == title:
@@ -99,116 +76,28 @@ def _organiser(form: Mapping[str, Any]) -> str:
     return text_of(typed, "organiser", missing="") if tidy(typed) else ""
 
 
-def _verify_no_session(dossier: Dossier) -> None:
-    if running(dossier):
-        raise Wrong(_("A session is under way. Pause it before you change the election."))
+def _names(form: Mapping[str, Any]) -> list[str]:
+    """Return the election's name and the organisation's."""
+    title = partial(text_of, form.get("title", ""), "title", missing=_("Give the election a name."))
+    return every(title, partial(_organiser, form))
 
 
-def step(view: Callable[[HttpRequest, Standing, dict[str, Any]], bool]) -> View:
-    """Make a page of the preparation from a function that fills in what it shows, and tells whether it has saved."""
-    name = view.__name__.removesuffix("_page")
-
-    @get_or_post
-    @of_election
-    @wraps(view)
-    def answer(request: HttpRequest, standing: Standing) -> HttpResponse:
-        dossier, shown = standing.dossier, dict[str, Any]()
-        if not standing.may_change:
-            return redirect(dossier.url)
-        _verify_no_session(dossier)
-        with gathered() as noticed:
-            try:
-                if view(request, standing, shown):
-                    dossier.mark(name, done=True)
-                    left = dossier.notes.to_do
-                    return redirect(
-                        dossier.url if name == "review" else dossier.page(left[0] if left else "review")
-                    )
-            except TROUBLES as error:
-                shown["wrong"] = as_wrong(error)
-        left = dossier.notes.to_do
-        steps = [(one, title, one not in left) for one, title in _TITLES.items()]
-        frame = {
-            "steps": steps,
-            "step": name,
-            "number": STEPS.index(name) + 2,
-            "notices": noticed.sentences.values(),
-        }
-        return page(request, name, standing=standing, **frame, **shown)
-
-    return answer
+def _kind(form: Mapping[str, Any]) -> str:
+    if form.get("example", "") not in EXAMPLES:
+        raise Wrong(_("Choose a kind of vote."), "example")
+    return str(form["example"])
 
 
-@step
-def ballots_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]) -> bool:
-    """What is voted on."""
-    dossier, draft, form = standing.dossier, standing.dossier.office.draft, request.POST
-    is_new = "ballots" in standing.notes.to_do and standing.notes.example in EXAMPLES
-    if form:
-        ballots = sheet.from_form(form)
-    else:
-        ballots = (
-            sheet.from_example(draft, EXAMPLES[standing.notes.example]) if is_new else sheet.from_draft(draft)
-        )
-    questions = [asked for one in sheet.numbered(ballots) for asked in one.parts]
-    shown |= {
-        "ballots": ballots,
-        "has_people": any(one.kind in ("lists", "names") for one in questions),
-        "of_lists": {one.id for one in draft.contests if one.ballot == "list"},
-        "pairs": standing.notes.example == "order",
-    }
-    _attach_statements(request, dossier, [one for asked in questions for one in asked.parts])
-    professions = ElectionFolder(dossier.folder).professions
-    entries = [one for asked in questions for one in asked.parts if one.statement]
-    shown["lost"] = {
-        one.statement for one in entries if not is_file(professions / one.statement.rpartition("/")[2])
-    }
-    if "table" in request.FILES or form.get("do") == "read":
-        try:
-            shown["read"] = sheet.fill_from_table(
-                ballots, bytes_of(request.FILES.get("table"), MAX_LISTS_BYTES, "table")
-            )
-        finally:
-            sheet.numbered(ballots)
-    elif form.get("do"):
-        shown["focus"] = sheet.rearrange(ballots, form["do"])
-        sheet.numbered(ballots)
-    elif form:
-        for one in (one for one in entries if one.statement in shown["lost"]):
-            raise Wrong(
-                _("This statement’s file is not here. Add it again, or remove it."), f"{one.key}-file"
-            )
-        _save_ballots(dossier, draft, with_ballots(dossier.folder, draft, ballots))
-        return True
-    return False
-
-
-def _attach_statements(request: HttpRequest, dossier: Dossier, entries: list[sheet.Entry]) -> None:
-    """Keep every good file before refusing a bad one: a browser empties the fields for files."""
-    refused = []
-    for entry in entries:
-        if file := request.FILES.get(place := f"{entry.key}-file"):
-            try:
-                data = bytes_of(file, MAX_PROFESSION_BYTES, place)
-                entry.statement = keep_statement(dossier.folder, data, place)
-            except Wrong as wrong:
-                refused.append(wrong)
-    if refused:
-        raise refused[0]
-
-
-def _save_ballots(dossier: Dossier, old: Draft, new: Draft) -> None:
-    """The roll names contests, so it is read again when they change."""
-    others = [(one.id, one.title, one.college) for one in old.contests] != [
-        (one.id, one.title, one.college) for one in new.contests
-    ]
-    table = others and (electors.waiting(dossier) or electors.imported(dossier))
-    verify_election(new)
-    if table:
-        dossier.mark("electors", done=False)
-    dossier.office.revise(new)
-    if table:
-        electors.take(dossier, table)
+@require_POST
+@of_election
+def begin_second_round(request: HttpRequest, standing: Standing) -> HttpResponse:
+    """Make the second round of a counted election, once."""
+    first = standing.dossier
+    if first.is_copy or not is_published(first.folder) or not second_round.vacant_seats(first):
+        return redirect(first.url)
+    if made := second_round.second_round_of(first):
+        return redirect(made.url)
+    return redirect(second_round.create(first).page("ballots"))
 
 
 @step
@@ -216,12 +105,15 @@ def hours_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]) 
     """When people vote."""
     dossier, draft = standing.dossier, standing.dossier.office.draft
     typed = timetable.shown(draft)
-    if "hours" in standing.notes.to_do:
+    if "hours" in standing.notes.to_do and standing.notes.example:
         typed = {"zone": typed["zone"], "opens_hour": "09:00", "closes_hour": "17:00"}
     grace = (draft.timetable.grace_ends - draft.timetable.closes) // 60
-    shown |= {"typed": request.POST or typed, "zones": timetable.zones(), "grace": grace}
+    count = timetable.minutes_after((request.POST or typed).get("closes_hour", ""), grace)
+    shown |= {"typed": request.POST or typed, "zones": timetable.zones(), "grace": grace, "count": count}
     if request.POST:
         changed = timetable.with_hours(draft, request.POST)
+        if changed != draft:
+            verify_current(request, dossier, "hours")
         with in_zone(request.POST["zone"]):
             dossier.office.revise(changed)
         dossier.note(zone=request.POST["zone"])
@@ -234,7 +126,12 @@ def electors_page(request: HttpRequest, standing: Standing, shown: dict[str, Any
     dossier, draft = standing.dossier, standing.dossier.office.draft
     table = electors.waiting(dossier)
     try:
-        if file := request.FILES.get("table"):
+        if request.POST and not request.FILES:
+            verify_current(request, dossier, "electors")
+        if table and "keep" in request.POST:
+            electors.abandon(dossier)
+            table = None
+        elif file := request.FILES.get("table"):
             table = electors.read_table(file.name or "", bytes_of(file, electors.MOST_BYTES, "table"))
         elif table and request.POST:
             electors.mend(table, request.POST)
@@ -242,22 +139,24 @@ def electors_page(request: HttpRequest, standing: Standing, shown: dict[str, Any
             if not count_roll(dossier.folder) or "read" in request.POST:
                 raise Wrong(_("First choose a file."), "table")
             return True
-        if table and request.POST and electors.take(dossier, table):
+        if table and request.POST and electors.take(dossier, table, agreed="agreed" in request.POST):
             table = None
         return False
     finally:
         shown["colleges"] = list(dict.fromkeys(one.college for one in draft.contests))
-        shown |= _to_mend(table, draft) if table else _on_the_roll(dossier)
+        shown |= _to_mend(dossier, table, draft) if table else _on_the_roll(dossier)
 
 
-def _to_mend(table: electors.Electors, draft: Draft) -> dict[str, Any]:
+def _to_mend(dossier: Dossier, table: electors.Electors, draft: Draft) -> dict[str, Any]:
     faults = list(electors.faults_of(table, draft))
+    if not faults and (leaving := electors.leaving(dossier, table)):
+        return {"table": table, "leaving": leaving[:_LISTED], "count": len(leaving)}
     cells = [
         (
             one,
             [
-                (name, title, one.row.get(name, ""))
-                for name, title in _COLUMNS.items()
+                (name, title, "".join(each for each in one.row.get(name, "") if is_visible(f"a{each}a")))
+                for name, title in OF_ELECTORS.items()
                 if name in (*one.row, one.column)
             ],
         )
@@ -273,6 +172,7 @@ def _on_the_roll(dossier: Dossier) -> dict[str, Any]:
         "by_ballot": electors.by_ballot(table, dossier.election) if table else [],
         "table": table,
         "first": list(table.rows.values())[:_LISTED] if table else [],
+        "no_account": electors.sign_in_warning(dossier),
         "remarks": list(electors.remarks_on(table)) if table else [],
     }
 
@@ -300,27 +200,11 @@ def bureau_page(request: HttpRequest, standing: Standing, shown: dict[str, Any])
         bureau.people.append(("", holders.usual(standing.notes.example).people[-1][1]))
         shown["focus"] = f"name-{len(bureau.people) - 1}"
     elif request.POST:
-        office.revise(office.draft.replace(policy=holders.policy_of(bureau, policy)))
+        if (changed := holders.policy_of(bureau, policy)) != policy:
+            verify_current(request, standing.dossier, "bureau")
+        office.revise(office.draft.replace(policy=changed))
         return True
     return False
-
-
-@step
-def review_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]) -> bool:
-    """Everything at once, before the bureau meets."""
-    dossier, draft = standing.dossier, standing.dossier.office.draft
-    left = [one for one in standing.notes.to_do if one != "review"]
-    shown |= {
-        "left": left,
-        "voters": count_roll(dossier.folder),
-        "people": [(one.name, role_name(one.role)) for _group, one in draft.policy.members],
-        "quorum": quorum_in_words(draft.policy),
-        "opens_small": any(one.accept_small for one in draft.contests),
-        "doubts": [] if "ballots" in left else list(describe_doubts(list(namesakes(draft.questions)))),
-    }
-    if request.POST and left:
-        raise Wrong(_("Some steps are not finished yet."))
-    return bool(request.POST)
 
 
 @get_or_post
@@ -330,23 +214,25 @@ def rename(request: HttpRequest, standing: Standing) -> HttpResponse:
     dossier, draft, form, wrong = standing.dossier, standing.dossier.office.draft, request.POST, None
     if not standing.may_change:
         return redirect(dossier.url)
-    _verify_no_session(dossier)
+    verify_no_session(dossier)
     if form:
         try:
-            title = text_of(form.get("title", ""), "title", missing=_("Give the election a name."))
-            organiser, own = _organiser(form), draft.title not in (draft.event, standing.notes.organiser)
+            (title, organiser), own = _names(form), draft.title not in (draft.event, standing.notes.organiser)
             changed = draft.replace(event=title, title=draft.title if own else organiser or title)
             if ("trial" in form) != standing.is_trial:
                 if "key" in standing.agenda.done:
                     raise Wrong(_("The key has been created, so this can no longer change."), "trial")
                 changed = changed.replace(mode="TEST") if "trial" in form else as_real(changed)
+            if (changed, organiser) != (draft, standing.notes.organiser):
+                verify_current(request, dossier, "rename")
             dossier.office.revise(changed)
             dossier.note(organiser=organiser)
             return redirect(dossier.page("review"))
         except TROUBLES as error:
             wrong = as_wrong(error)
     typed = form or {"title": draft.event, "organiser": standing.notes.organiser, "trial": standing.is_trial}
-    return page(request, "rename", standing=standing, typed=typed, wrong=wrong)
+    shown = {"revision": revision(request, dossier, "rename", wrong), "stale": isinstance(wrong, Stale)}
+    return page(request, "rename", standing=standing, typed=typed, wrong=wrong, **shown)
 
 
 @require_GET
@@ -355,14 +241,21 @@ def preview(request: HttpRequest, standing: Standing) -> HttpResponse:
     """The ballots as voters will see them, by the voting site's own templates."""
     contests = standing.election.contests
     contest = next((one for one in contests if one.id == request.GET.get("ballot")), contests[0])
-    return page(request, "preview", standing=standing, contest=contest, preview=True)
+    return page(
+        request,
+        "preview",
+        standing=standing,
+        contest=contest,
+        preview=True,
+        titles=titles_of(standing.election),
+    )
 
 
 @require_GET
 @of_election
 def statement(request: HttpRequest, standing: Standing, file: str) -> HttpResponse:
-    """A list's statement, from the preview."""
-    if not any(file == each.file for one in standing.election.options for each in one.professions):
+    """A list's statement or a motion's text, from the preview."""
+    if not any(file == each.file for each in standing.election.attachments):
         raise Http404
     path = ElectionFolder(standing.dossier.folder).professions / file
     return download(read_bounded(path, MAX_PROFESSION_BYTES), file)
@@ -374,14 +267,4 @@ def model(request: HttpRequest, standing: Standing, table: str) -> HttpResponse:
     """A spreadsheet to fill in."""
     if table == "electors":
         return download(electors.model_table(standing.election), "electors.csv", "text/csv")
-    example = EXAMPLES.get(standing.notes.example) if "ballots" in standing.notes.to_do else None
-    draft = standing.dossier.office.draft
-    rows = [[_("Contest"), _("List"), _("Last name"), _("First name"), _("Date of birth")]]
-    for ballot in sheet.from_example(draft, example) if example else sheet.from_draft(draft):
-        kinds = {one.kind for one in ballot.parts}
-        lists = (_("List A"), _("List A"), _("List B")) if "lists" in kinds else ("", "") * ("names" in kinds)
-        rows += [
-            [ballot.title, one, _("Example"), f"{chr(65 + at)}.", f"31/05/{1970 + at}"]
-            for at, one in enumerate(lists)
-        ]
-    return download(write_table(rows, separator=";", mark=True), "candidates.csv", "text/csv")
+    return download(candidates_table.model_table(saved_page(standing)), "candidates.csv", "text/csv")

@@ -14,20 +14,25 @@ from typing import Any, Final
 
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
 
 from evote.encoding.text import plain_words
 from evote.files import remove_file
 from evote.manifest import Election
+from evote.manifest.candidates import is_second_round, person
 from evote.office import roll_import
+from evote.office.setup import voter_ids
 from evote.record.attendance import MAX_VOTER
-from evote.tables import BadLine, Column, Faults, read_id, write_table
+from evote.tables import BadLine, Column, read_id, write_table
 from evote.tables.cells import tidy_cell
 from evote.tables.reading import read_cells
 from voting_site.accounts.contacts import mail_address, phone_number
 from voting_site.accounts.numbers import kind_of, plain_number
-from voting_site.desk.examples import LICENCES, MEMBERS, STAFF
+from voting_site.desk.examples import LICENCES, MEMBERS, STAFF, titles_of
+from voting_site.desk.headings import OF_ELECTORS, ModelFaults, with_headings
 from voting_site.desk.shelf import Dossier, read_json, write_json
 from voting_site.desk.typed import Wrong, sentence
+from voting_site.desk.weights import weights_of, withdraw_consent
 
 MOST_BYTES: Final = 64 << 20
 _NUMBER, _NAME, *_OTHERS = roll_import.COLUMNS
@@ -101,7 +106,7 @@ class Fault:
 
 def read_table(name: str, data: bytes) -> Electors:
     """Read a spreadsheet, keeping every line, right or wrong."""
-    faults = Faults("The roll was not imported: {reason}.", "", "")
+    faults = ModelFaults("The roll was not imported: {reason}.", "", "", headings=OF_ELECTORS)
     header, lines = read_cells(data, COLUMNS, faults, MOST_BYTES)
     if not {"email", "phone"} & set(header.places):
         raise Wrong(
@@ -114,11 +119,9 @@ def read_table(name: str, data: bytes) -> Electors:
     heading = _words(header.heading("voter_id"))
     found.number_name = next((_NUMBER_NAMES[word] for word in _NUMBER_NAMES if word in heading), "")
     for number, (line, cells) in enumerate(lines, 1001):
-        row = {
-            column: tidy_cell(cells[at]) if at < len(cells) else "" for column, at in header.places.items()
-        }
+        row = {column: _tidied(cells[at]) if at < len(cells) else "" for column, at in header.places.items()}
         try:
-            header.read(cells, 1)
+            header.read(["x" if _damage(one) else one for one in cells], 1)
         except BadLine:
             row["doubt"] = " ; ".join(cells)[:300]
         found.rows[str(line)] = {"voter_id": str(number)} | row
@@ -126,6 +129,20 @@ def read_table(name: str, data: bytes) -> Electors:
     if not found.rows:
         raise Wrong(_("This table names nobody."), "table")
     return found
+
+
+def _damage(cell: str) -> BadLine | None:
+    """Return what makes a cell unusable, such as a spreadsheet's error or garbled accents."""
+    try:
+        tidy_cell(cell)
+    except BadLine as fault:
+        return fault
+    return None
+
+
+def _tidied(cell: str) -> str:
+    """Return a cell's text; a damaged one stays as it is, to be corrected on the page."""
+    return cell.strip() if _damage(cell) else tidy_cell(cell)
 
 
 def waiting(dossier: Dossier) -> Electors | None:
@@ -143,47 +160,115 @@ def mend(table: Electors, form: Mapping[str, Any]) -> None:
     for line in [one for one in table.rows if f"{one}-name" in form]:
         row = table.rows[line]
         row.pop("doubt", None)
-        row |= {one.name: tidy_cell(form[key]) for one in COLUMNS if (key := f"{line}-{one.name}") in form}
+        row |= {one.name: _tidied(form[key]) for one in COLUMNS if (key := f"{line}-{one.name}") in form}
         if f"{line}-remove" in form:
             del table.rows[line]
 
 
-def take(dossier: Dossier, table: Electors) -> bool:
-    """Make a table the roll, or keep it to be mended; tell whether it is the roll now."""
+def take(dossier: Dossier, table: Electors, *, agreed: bool = False) -> bool:
+    """Make a table the roll, or keep it until it is mended and those `leaving` are `agreed`; tell which."""
     election = dossier.election
     dossier.mark("electors", done=False)
     write_json(dossier.own(_WAITING), vars(table))
-    if not table.rows or any(faults_of(table, election)):
+    if not table.rows or any(faults_of(table, election)) or (not agreed and leaving(dossier, table)):
         return False
+    weights = weights_of(dossier)
     dossier.office.import_roll([_on_the_roll(one, election) for one in table.rows.values()])
+    withdraw_consent(dossier, weights)
     write_json(dossier.own(IMPORTED), vars(table))
     remove_file(dossier.own(_WAITING))
     dossier.mark("electors", done=True)
     return True
 
 
+def _full_name(row: Row) -> str:
+    return f"{row.get('first_name', '')} {row['name']}".strip()
+
+
+def leaving(dossier: Dossier, table: Electors) -> list[str]:
+    """Return the electors whom a table no longer has, under their name or their number."""
+    before = imported(dossier) or Electors("")
+    has_numbers = not (table.numbered or before.numbered)
+    numbers = {one["voter_id"] for one in table.rows.values()} if has_numbers else set()
+    known = {one["voter_id"] for one in before.rows.values()} if has_numbers else set()
+    names = Counter(person(_full_name(one)) for one in table.rows.values() if one["voter_id"] not in known)
+    gone = []
+    for row in (one for one in before.rows.values() if one["voter_id"] not in numbers):
+        names[key := person(_full_name(row))] -= 1
+        gone += [_full_name(row)] * (names[key] < 0)
+    return gone
+
+
+def abandon(dossier: Dossier) -> None:
+    """Forget the table that waits, and return to the one before it."""
+    remove_file(dossier.own(_WAITING))
+    if table := imported(dossier):
+        take(dossier, table)
+
+
+def carry_over(first: Dossier, second: Dossier) -> None:
+    """Give a second round the addresses of those electors of the first who are on its roll."""
+    table = imported(first)
+    if table is None or imported(second):
+        return
+    before, after, voters = first.election, second.election, set(voter_ids(second.folder))
+    table.rows = {line: row for line, row in table.rows.items() if row["voter_id"] in voters}
+    ids = {one.id for one in after.contests}
+    for row in (one for one in table.rows.values() if one.get("contests")):
+        items = _contests(row["contests"], before).split(";")
+        kept = [one for one in items if roll_import.id_from(one.partition(":")[0]) in ids]
+        if _named(row["contests"], after) != kept:
+            row["contests"] = ";".join(kept)
+    write_json(second.own(IMPORTED), vars(table))
+
+
+def sign_in_warning(dossier: Dossier) -> str:
+    """Return a warning if the desk has no address for some electors on the roll, as after a terminal's import."""
+    table, voters = imported(dossier) or Electors(""), set(voter_ids(dossier.folder))
+    without = len(voters - {one["voter_id"] for one in table.rows.values()})
+    if not without:
+        return ""
+    advice = _(
+        "Read the electors’ spreadsheet on the page of electors, unless the site’s administrator loads the accounts."
+    )
+    if without == len(voters):
+        return (
+            _("Nobody can sign in to this election: the desk has no address for its electors.") + f" {advice}"
+        )
+    words = ngettext(
+        "%(count)s elector cannot sign in: the desk has no address for them.",
+        "%(count)s electors cannot sign in: the desk has no address for them.",
+        without,
+    )
+    return words % {"count": without} + f" {advice}"
+
+
 def faults_of(table: Electors, election: Election) -> Iterator[Fault]:
     """Yield the first fault of every wrong line."""
     doctors, lines = table.are_doctors, dict[object, str]()
     several = len({_words(one.get("contests", "")) for one in table.rows.values()} - {frozenset()}) > 1
+    needs_college = len(election.contests) > 1 or is_second_round(election)  # which may be for one college
     for line, row in table.rows.items():
         try:
+            for column in (one for one in OF_ELECTORS if one in row):
+                if damage := _damage(row[column]):
+                    raise Wrong(sentence(damage.phrase), column)
             if "doubt" in row:
                 words = _("This line has more cells than there are columns: “%(cells)s”. Check each field.")
                 raise Wrong(words % {"cells": row["doubt"]}, "name")
             number = _check(defaultdict(str, row), election, doctors=doctors)
-            if several and len(election.contests) > 1 and not _named(row.get("contests", ""), election):
+            if several and needs_college and not _named(row.get("contests", ""), election):
                 words = _(
                     "This college has no ballots of its own. Name it on the page of ballots, or remove this column "
                     "if everybody has the same ballots."
                 )
                 raise Wrong(words, "contests")
-            person = (
+            same = (
                 _words(f"{row['name']} {row.get('first_name', '')}"),
                 row.get("email", "").lower(),
                 row.get("phone"),
             )
-            if table.numbered and (first := lines.setdefault(person, line)) != line:
+            if table.numbered and (first := lines.setdefault(same, line)) != line:
                 raise Wrong(_("This person is already on line %(line)s.") % {"line": first}, "name")
             if (first := lines.setdefault(number, line)) != line:
                 raise Wrong(_("This number is already on line %(line)s.") % {"line": first}, "voter_id")
@@ -207,7 +292,7 @@ def _check(row: Row, election: Election, *, doctors: bool) -> str:
         column = "contests"
         roll_import.read_voter(_on_the_roll(row, election), election)
     except BadLine as fault:
-        raise Wrong(sentence(fault.phrase), column) from None
+        raise Wrong(sentence(with_headings(fault, OF_ELECTORS).phrase), column) from None
     except (ValueError, ValidationError):
         raise Wrong(_not_valid(column), column) from None
     return number
@@ -272,10 +357,10 @@ def remarks_on(table: Electors) -> Iterator[str]:
     """Yield what is allowed, but should be known."""
     by_address: dict[str, list[str]] = defaultdict(list)
     for row in table.rows.values():
-        by_address[row.get("email", "").lower()].append(f"{row.get('first_name', '')} {row['name']}".strip())
+        by_address[row.get("email", "").lower()].append(_full_name(row))
     if without := by_address.pop("", None):
         words = _(
-            "No email address, so they need their identifier by letter, and a site that sends text messages: %s."
+            "No email address, so they need their voter ID by letter, and a site that sends text messages: %s."
         )
         yield words % _some(without)
     if sharing := [name for names in by_address.values() if len(names) > 1 for name in names]:
@@ -294,7 +379,7 @@ def by_ballot(table: Electors, election: Election) -> list[tuple[str, int]]:
         for item in _contests(row.get("contests", ""), election).split(";")
     )
     voters = Counter(roll_import.id_from(one.partition(":")[0]) for one in items)
-    return [(one.title, voters[one.id]) for one in election.contests]
+    return [(title, voters[name]) for name, title in titles_of(election).items()]
 
 
 def accounts_of(dossier: Dossier) -> dict[str, dict[str, str]]:

@@ -6,6 +6,7 @@ from __future__ import annotations
 import os
 import secrets
 import time
+from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
@@ -13,10 +14,11 @@ from typing import TYPE_CHECKING, Final
 from django.conf import settings
 from django.utils.translation import gettext_lazy as _
 
-from evote.manifest import Draft, kinds
+from evote.manifest import Draft, Election, kinds
 from evote.manifest.template import small
 from evote.params import DEFAULT_PARAMETERS
 from voting_site.desk.shelf import slug
+from voting_site.hours import language
 
 if TYPE_CHECKING:
     from django.utils.functional import _StrOrPromise as Words
@@ -99,13 +101,21 @@ def new_origin(title: str) -> str:
 
 def first_draft(example: Example, title: str, *, real: bool) -> Draft:
     """Return a valid draft under a title; the pages of the preparation replace its made-up contents."""
-    return example.template(int(time.time())).replace(
+    template = example.template(int(time.time()))
+    return template.replace(
+        languages=sorted(template.languages, key=lambda one: one != language()),  # first that of the titles
         event=title,
         title=title,
         origin=new_origin(title),
         mode="REAL" if real else "TEST",
         parameters=DEFAULT_PARAMETERS if real else trial_parameters(),
     )
+
+
+def titles_of(election: Election) -> dict[str, str]:
+    """Return each contest's title by its id; with its college, if another has that title."""
+    times = Counter(one.title for one in election.contests)
+    return {one.id: one.title + f" ({one.college})" * (times[one.title] > 1) for one in election.contests}
 
 
 def as_real(draft: Draft) -> Draft:

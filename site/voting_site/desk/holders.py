@@ -5,16 +5,17 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from functools import partial
 from itertools import count, takewhile
 from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
-from evote.encoding.text import plain_words
 from evote.manifest import Group, KeyPolicy, Member
+from evote.manifest.candidates import person
 from evote.params import MAX_GROUP_SIZE
 from voting_site.desk.shelf import slug, unique
-from voting_site.desk.typed import Wrong, number_of, text_of
+from voting_site.desk.typed import Wrong, every, number_of, text_of, tidy
 
 ROLES: Final = ("president", "secretary", "delegate", "trustee", "substitute")
 _OFFICERS: Final = ROLES[:2]
@@ -74,6 +75,7 @@ def policy_of(bureau: Bureau, old: KeyPolicy) -> KeyPolicy:
         (bureau.rule, bureau.needed, bureau.rivals) == (before.rule, before.needed, before.rivals)
     ):
         return old
+    every(*(partial(_verify_name, bureau, at) for at, one in enumerate(bureau.people) if one[0].strip()))
     officers, others = _members(bureau, old)
     size = max((one.index for one in others), default=0)
     if not bureau.needed and size:
@@ -88,7 +90,7 @@ def policy_of(bureau: Bureau, old: KeyPolicy) -> KeyPolicy:
             "Two separate groups could each open the box. Enter %(least)s or more, or tick the box below."
         )
         raise Wrong(words % {"least": size // 2 + 1}, "needed")
-    name = _("Other members") if officers else _("Election bureau")
+    name = _("Other trustees") if officers else _("Election bureau")
     groups = [Group.make(id="members", name=name, threshold=needed, members=others)]
     if officers:
         groups.insert(
@@ -97,19 +99,22 @@ def policy_of(bureau: Bureau, old: KeyPolicy) -> KeyPolicy:
     return old.replace(groups=groups, accept_disjoint_quorums=bureau.rivals)
 
 
+def _verify_name(bureau: Bureau, at: int) -> None:
+    name = text_of(bureau.people[at][0], f"name-{at}", missing="")
+    if any(person(one) == person(name) for one, _role in bureau.people[:at] if one.strip()):
+        raise Wrong(_("%(name)s appears twice.") % {"name": name}, f"name-{at}")
+
+
 def _members(bureau: Bureau, old: KeyPolicy) -> tuple[list[Member], list[Member]]:
     ids = {one.name: one.id for _group, one in old.members}
-    taken, seen = set(ids.values()), set[tuple[str, ...]]()
+    taken = set(ids.values())
     officers: list[Member] = []
     others: list[Member] = []
     group: list[Member] = []
     for at, (typed, role) in enumerate(bureau.people):
         if not typed.strip():
             continue
-        name = text_of(typed, f"name-{at}", missing="")
-        if (person := tuple(sorted(plain_words(name)))) in seen:
-            raise Wrong(_("%(name)s appears twice.") % {"name": name}, f"name-{at}")
-        seen.add(person)
+        name = tidy(typed)
         if role != "substitute":
             group = officers if bureau.rule == "officer" and role in _OFFICERS else others
         elif not group:

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from functools import wraps
 from pathlib import Path
 from typing import Any, Final
@@ -13,6 +13,8 @@ from django.conf import settings
 from django.http import Http404, HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
 from django.utils.timezone import override
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
@@ -21,6 +23,7 @@ from evote.errors import EvoteError
 from evote.languages import in_zone, own_zone
 from evote.sessions.dialogue import failure_in_words
 from voting_site.desk.conversation import conversations, running
+from voting_site.desk.second_round import adopt
 from voting_site.desk.shelf import Dossier, dossier_named
 from voting_site.desk.standing import Standing
 from voting_site.desk.typed import Wrong, said
@@ -37,6 +40,24 @@ register.filter(said)
 def label(text: object) -> str:
     """Turn a terminal's prompt into a field's label."""
     return said(text).rstrip(": \u00a0")
+
+
+@register.filter
+def as_output(text: str) -> SafeString:
+    """Mark a value in a sentence, for the script to keep it up to date."""
+    return format_html("<output>{}</output>", text)
+
+
+@register.filter
+def fault_at(wrong: object, place: str) -> str:
+    """Return what is wrong with a field, if anything."""
+    return next((str(one) for one in getattr(wrong, "all", ()) if one.place == place), "")
+
+
+@register.filter
+def entry_of(mapping: Mapping[str, object] | None, key: str) -> object:
+    """Look up a key that is a variable."""
+    return mapping.get(key) if mapping else None
 
 
 @register.simple_tag
@@ -69,7 +90,8 @@ def of_election(view: View) -> View:
         dossier = None
         try:
             dossier = next((one for one in list(conversations) if one.name == name and running(one)), None)
-            dossier = dossier or dossier_named(name)
+            if dossier is None:
+                adopt(dossier := dossier_named(name))
             with in_zone(dossier.notes.zone), override(own_zone()):
                 return view(request, Standing(dossier), **more)
         except Http404:

@@ -13,6 +13,7 @@ from evote.box import Phase
 from evote.errors import StateError
 from evote.files import make_folder, remove_tree
 from evote.manifest import Draft, Timetable
+from evote.manifest.candidates import SECOND_ROUND, is_second_round
 from evote.manifest.template import made_up
 from evote.office.lists import profession_files
 from evote.office.setup import create_election_folder
@@ -44,12 +45,15 @@ def rehearse(talk: Conversation) -> Dossier:
     made.note(rehearsal=True, zone=notes.zone, organiser=notes.organiser, number_name=number_name)
     table = _electors(draft)
     electors.take(made, table)
-    with talk.working(_("Creating a key, which takes about a minute")):
+    with talk.working(_("Creating a key")):
         hold_ceremony(made.folder)
         made.office.seal()
         made.office.open_vote()
     crowd = [one["voter_id"] for one in table.rows.values()][FOR_PEOPLE:]
-    choices = plan_answers(draft, _CROWD, random.Random()).choices.values()  # noqa: S311 - a crowd
+    contested = draft.replace(
+        contests=[one for one in draft.contests if one.has_candidates] or draft.contests
+    )
+    choices = plan_answers(contested, _CROWD, random.Random()).choices.values()  # noqa: S311 - a crowd
     with talk.working(_("Made-up voters are voting")) as progress:
         cast_all(made.folder, Plan(dict(zip(crowd, choices, strict=True))), Engine(), progress)
     if real.rehearsal.exists and real.rehearsal.notes.rehearsal:
@@ -65,7 +69,7 @@ def _rehearsed(draft: Draft) -> Draft:
     now = int(time.time())
     return Draft.make(
         parameters=trial_parameters(),
-        origin=new_origin(draft.event),
+        origin=new_origin(draft.event) + SECOND_ROUND * is_second_round(draft),
         event=draft.event,
         title=draft.title,
         languages=draft.languages,

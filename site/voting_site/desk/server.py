@@ -113,7 +113,7 @@ def letters(request: HttpRequest, standing: Standing) -> HttpResponse:
         (voter, one["last_name"], one["first_name"], one["identifier"])
         for voter, one in electors.accounts_of(standing.dossier).items()
     ]
-    header = (_("Number"), _("Last name"), _("First name"), _("Voting identifier"))
+    header = (_("Number"), _("Last name"), _("First name"), _("Voter ID"))
     return download(write_table([header, *rows], separator=";", mark=True), "identifiers.csv", "text/csv")
 
 
@@ -164,11 +164,11 @@ def _invitation(standing: Standing, account: dict[str, str], number: str) -> Ema
         standing.election.event,
         _("You can vote from %(opens)s to %(closes)s (%(zone)s), at %(address)s")
         % (standing.hours | {"address": settings.SITE_ADDRESS}),
-        _("Your voting identifier is %(identifier)s.") % account,
+        _("Your voter ID is %(identifier)s.") % account,
         (_("%(name)s: %(number)s") if number else _("You will also be asked for: %(name)s."))
         % {"name": name, "number": number},
     ]
-    return EmailMessage(_("Your voting identifier"), signed("\n\n".join(lines)), to=[account["email"]])
+    return EmailMessage(_("Your voter ID"), signed("\n\n".join(lines)), to=[account["email"]])
 
 
 def _for_organisers(view: View) -> View:

@@ -11,35 +11,47 @@ from typing import Any, Final, Literal
 
 from django.utils.translation import gettext as _
 
-from evote.encoding.text import plain_words
 from evote.manifest import AnswerRule, Candidate, Draft, MostVotesRule, Option, Question, SeatsRule
 from evote.manifest.candidates import PLACEHOLDER
 from evote.manifest.contests import AnyContest
-from evote.manifest.questions import Threshold
-from evote.office.list_import import COLUMNS, MAX_LISTS_BYTES
-from evote.phrases import Phrase
-from evote.tables import BadLine, Faults, UnknownName, read_rows, whole_number
+from evote.manifest.motions import abstentions
+from evote.manifest.pairs import is_named_substitutes
+from voting_site.desk import thresholds
 from voting_site.desk.examples import Example
-from voting_site.desk.typed import Wrong, tidy
+from voting_site.desk.typed import tidy
 
 Kind = Literal["lists", "names", "answers", "grades"]
 OLDEST: Final = "oldest-candidate"
+FULL, SUBSTITUTES = "full", "substitutes"
+_FINAL_DATE: Final = re.compile(r"(.*?\S)[ ,]+([0-9]{1,4}[-/.][0-9]{1,2}[-/.][0-9]{2,4})")
 
 
 @dataclass
 class Entry:
-    """A list, or someone who stands alone. `was` is its id in the draft, and `statement` a file of the election."""
+    """A list, or someone who stands alone. `was` is its id in the draft, and `statement` a file of the election.
+
+    `unions` is the split of a joint list, one union to a line.
+    """
 
     key: str = ""
     was: str = ""
     name: str = ""
     people: str = ""
+    affiliation: str = ""
+    unions: str = ""
     statement: str = ""
 
 
 @dataclass
 class Asked:
-    """A question. `was` is its id in the draft; `lines` holds names or answers, one to a line."""
+    """A question. `was` is its id in the draft; `lines` holds names or answers, one to a line.
+
+    Attributes:
+        other_majority: A fraction that is not on offer; it overrides `majority`. Likewise `other_quorum`.
+        nobody: Not empty if nobody stands.
+        abstention: Not empty if abstaining is offered after the answers.
+        details: The text that is voted on, a paragraph to a line; `statement` is its file.
+    """
 
     key: str = ""
     was: str = ""
@@ -51,20 +63,36 @@ class Asked:
     struck: str = ""
     tie: str = "lot"
     majority: str = "0/1"
+    other_majority: str = ""
+    of: str = "valid"
     quorum: str = "0/1"
+    other_quorum: str = ""
     lines: str = ""
+    nobody: str = ""
+    abstention: str = ""
+    details: str = ""
+    statement: str = ""
     parts: list[Entry] = field(default_factory=list)
+
+    @property
+    def has_people(self) -> bool:
+        """Whether it elects people."""
+        return self.kind in ("lists", "names")
 
 
 @dataclass
 class Ballot:
-    """A contest. `was` is its id in the draft, and `like` the id of the contest whose other settings it has."""
+    """A contest. `was` is its id in the draft, and `like` the id of the contest whose other settings it has.
+
+    `role` is `FULL` or `SUBSTITUTES` in a works council, and otherwise empty.
+    """
 
     key: str = ""
     was: str = ""
     like: str = ""
     title: str = ""
     college: str = ""
+    role: str = ""
     parts: list[Asked] = field(default_factory=list)
 
 
@@ -79,6 +107,11 @@ def numbered(ballots: list[Ballot]) -> list[Ballot]:
     return ballots
 
 
+def with_files(ballots: list[Ballot]) -> list[Asked | Entry]:
+    """Return the parts to which a file can be attached."""
+    return [part for one in ballots for asked in one.parts for part in (asked, *asked.parts)]
+
+
 def kind_of(question: Question) -> Kind:
     """Return which fields a question has on the page."""
     rule = question.result
@@ -91,48 +124,65 @@ def _written(people: tuple[Candidate, ...], *, ages: bool) -> Iterator[str]:
     return (f"{one.name} ; {one.age_rank}" if ages else one.name for one in people)
 
 
-def _fraction(threshold: Threshold | None) -> str:
-    return f"{threshold.numerator}/{threshold.denominator}" if threshold else "0/1"
+def final_abstention(question: Question) -> Option | None:
+    """Return a question's last answer if it is the abstention, for which the page has a box to tick."""
+    return next((one for one in question.options[-1:] if [one.id] == abstentions(question)), None)
+
+
+def _entry(option: Option, *, is_list: bool, ages: bool) -> Entry:
+    entry = Entry(was=option.id, name=option.name, statement="".join(one.file for one in option.professions))
+    if is_list:
+        entry.people = "\n".join(_written(option.candidates, ages=ages))
+        entry.affiliation = "" if option.affiliation == option.name else option.affiliation
+        entry.unions = "\n".join(f"{one.name} ; {one.parts}" for one in option.unions)
+    return entry
 
 
 def shown(question: Question) -> Asked:
     """Return a question of the draft as the page shows it."""
     rule, kind, ages = question.result, kind_of(question), OLDEST in question.tie_rule
-    options = [one for one in question.options if one.id != PLACEHOLDER]
-
-    def entry(option: Option) -> Entry:
-        people = "\n".join(_written(option.candidates, ages=ages)) if kind == "lists" else ""
-        statement = "".join(one.file for one in option.professions)
-        return Entry(was=option.id, name=option.name, people=people, statement=statement)
-
+    abstention = final_abstention(question)
+    options = [one for one in question.options if one.id != PLACEHOLDER and one != abstention]
+    entries = [_entry(one, is_list=kind == "lists", ages=ages) for one in options]
     lines = (" + ".join(_written(one.candidates, ages=ages)) or one.name for one in options)
+    majority, other_majority = thresholds.shown(getattr(rule, "majority", None))
+    quorum, other_quorum = thresholds.shown(getattr(rule, "quorum", None))
+    is_usual = question.most == min(question.seats, len(question.options) or 1)
     return Asked(
         was=question.id,
         kind=kind,
         title=question.title,
         seats=str(question.seats or ""),
-        most=""
-        if kind != "names" or question.most == min(question.seats, len(question.options))
-        else str(question.most),
+        most="" if kind != "names" or is_usual else str(question.most),
         method=getattr(rule, "method", Asked.method),
         struck=getattr(rule, "struck", ""),
         tie=OLDEST if ages else "lot",
-        majority=_fraction(getattr(rule, "majority", None)),
-        quorum=_fraction(getattr(rule, "quorum", None)),
+        majority=majority,
+        other_majority=other_majority,
+        of=getattr(rule, "of", Asked.of),
+        quorum=quorum,
+        other_quorum=other_quorum,
         lines="" if kind == "lists" else "\n".join(lines),
-        parts=list(map(entry, options)) if kind in ("lists", "names") else [],
+        nobody="" if question.options else "on",
+        abstention="on" if abstention else "",
+        details="\n".join(question.details or ()),
+        statement=question.attachment.file if question.attachment else "",
+        parts={"lists": entries or [Entry()], "names": entries}.get(kind, []),
     )
 
 
 def from_draft(draft: Draft) -> list[Ballot]:
     """Return the page for a draft."""
-    return [_ballot(one, list(map(shown, one.questions))) for one in draft.contests]
+    return [_ballot(draft, one, list(map(shown, one.questions))) for one in draft.contests]
 
 
-def _ballot(contest: AnyContest, questions: list[Asked]) -> Ballot:
-    return Ballot(
+def _ballot(draft: Draft, contest: AnyContest, questions: list[Asked]) -> Ballot:
+    ballot = Ballot(
         was=contest.id, like=contest.id, title=contest.title, college=contest.college, parts=questions
     )
+    if len(questions) == 1 and questions[0].struck:
+        ballot.role = SUBSTITUTES if contest.id in draft.pairs or is_named_substitutes(contest) else FULL
+    return ballot
 
 
 def emptied(asked: Asked) -> Asked:
@@ -140,7 +190,8 @@ def emptied(asked: Asked) -> Asked:
     lines = {"answers": _("Yes\nNo"), "grades": _("Very good\nGood\nFair\nPoor")}.get(asked.kind, "")
     lists = [Entry(), Entry()] if asked.kind == "lists" else []
     tie = asked.tie if asked.struck else "lot"  # the law gives a works council's seat to the oldest
-    return replace(asked, title="", seats="", most="", tie=tie, lines=lines, parts=lists)
+    texts = dict.fromkeys(("title", "seats", "most", "nobody", "details", "statement"), "")
+    return replace(asked, tie=tie, lines=lines, parts=lists, **texts)
 
 
 def from_example(draft: Draft, example: Example) -> list[Ballot]:
@@ -148,7 +199,7 @@ def from_example(draft: Draft, example: Example) -> list[Ballot]:
     titles = example.contests or (draft.event,)
     return [
         replace(
-            _ballot(one, [emptied(shown(one.questions[at])) for at in example.questions]),
+            _ballot(draft, one, [emptied(shown(one.questions[at])) for at in example.questions]),
             was="",
             title=str(title),
             college=_("All voters"),
@@ -180,8 +231,10 @@ def rearrange(ballots: list[Ballot], order: str) -> str:
     deed, _space, key = order.partition(" ")
     for ballot in ballots:
         if deed == "copy" and key == ballot.key:
-            ballots.append(replace(ballot, was="", title="", parts=list(map(emptied, ballot.parts))))
-            return numbered(ballots)[-1].key
+            copies = _copies(ballot)
+            numbered([*ballots, *copies])
+            ballots += copies
+            return copies[0].key
         if deed in ("answers", "names", "grades") and key == ballot.key:
             ballot.parts.append(emptied(Asked(kind=deed, majority="1/2" if deed == "answers" else "0/1")))
             numbered(ballots)
@@ -191,10 +244,10 @@ def rearrange(ballots: list[Ballot], order: str) -> str:
                 asked.parts.append(Entry())
                 numbered(ballots)
                 return asked.parts[-1].key
-            for entry in asked.parts:
-                if deed == "detach" and key == entry.key:
-                    entry.statement = ""
-                    return key
+    for part in with_files(ballots):
+        if deed == "detach" and key == part.key:
+            part.statement = ""
+            return key
     if deed == "remove":
         groups: list[list[Any]] = [ballots, *(one.parts for one in ballots)]
         for parts in (*groups, *(asked.parts for one in ballots for asked in one.parts)):
@@ -204,69 +257,25 @@ def rearrange(ballots: list[Ballot], order: str) -> str:
     return ""
 
 
+def _copies(ballot: Ballot) -> list[Ballot]:
+    """Return an empty ballot with the same rules; for a works council, the two of another college."""
+    kinds = ((FULL, _("Full members")), (SUBSTITUTES, _("Substitutes"))) if ballot.role else (("", ""),)
+    college = "" if ballot.role else ballot.college
+    return [
+        replace(
+            ballot, was="", title=title, college=college, role=role, parts=list(map(emptied, ballot.parts))
+        )
+        for role, title in kinds
+    ]
+
+
 def candidates_in(line: str) -> list[tuple[str, str]]:
     """Return the name and age of everybody on a line. Cells pasted from a spreadsheet may split a name."""
     found = []
     for person in line.split(" + "):
         cells = [tidy(cell) for cell in re.split("[;\t]", person) if cell.strip()]
         age = cells.pop() if len(cells) > 1 and cells[-1][0].isdigit() else ""
+        if cells and not age and (dated := _FINAL_DATE.fullmatch(cells[-1])):
+            cells[-1], age = dated.groups()
         found += [(" ".join(cells), age)] if cells else []
     return found
-
-
-def fill_from_table(ballots: list[Ballot], table: bytes) -> int:
-    """Replace the candidates of the questions that a spreadsheet names; return how many it has."""
-    targets = [(one, asked) for one in ballots for asked in one.parts if asked.kind in ("lists", "names")]
-    if not targets:
-        raise Wrong(_("No question here has candidates."))
-    optional = {"contest": len(targets) == 1, "list": any(one.kind == "names" for _one, one in targets)}
-    columns = [
-        replace(one, optional=True, filled=False) if optional.get(one.name) else one for one in COLUMNS
-    ]
-    faults = Faults("The lists were not imported: {reason}.", "", "")
-    found: dict[int, dict[str, list[tuple[int, str]]]] = {}
-    for line, row in read_rows(table, columns, faults, MAX_LISTS_BYTES, least=1):
-        person = " ; ".join(
-            filter(None, (f"{row['first_name']} {row['candidate']}".strip(), row["born"] or row["age"]))
-        )
-        try:
-            at = _target_of(targets, row["contest"])
-        except BadLine as fault:
-            faults.add(line, fault)
-            continue
-        name = row["name"] or row["list"] or (person if targets[at][1].kind == "names" else "")
-        lists = found.setdefault(at, {})
-        name = next((one for one in lists if one.casefold() == name.casefold()), name)
-        lists.setdefault(name, []).append((whole_number(row["position"]) or line, person))
-    faults.refuse_if_any()
-    for at, lists in found.items():
-        _fill(
-            targets[at][1], {name: [one for _place, one in sorted(people)] for name, people in lists.items()}
-        )
-    return sum(len(people) for lists in found.values() for people in lists.values())
-
-
-def _target_of(targets: list[tuple[Ballot, Asked]], cell: str) -> int:
-    """Find the one question whose titles have all the words of a cell."""
-    if len(targets) == 1:
-        return 0
-    words = set(plain_words(cell))
-    names = [" ".join((one.title, one.college, asked.title, one.was or one.like)) for one, asked in targets]
-    exact = [at for at, (one, _asked) in enumerate(targets) if set(plain_words(one.title)) == words]
-    found = (
-        exact if len(exact) == 1 else [at for at, one in enumerate(names) if words <= set(plain_words(one))]
-    )
-    if len(found) != 1:
-        raise UnknownName(Phrase("contest"), cell, [one.title for one, _asked in targets])
-    return found[0]
-
-
-def _fill(asked: Asked, lists: Mapping[str, list[str]]) -> None:
-    if asked.kind == "names":
-        asked.lines = "\n".join(" + ".join(people) for people in lists.values())
-        return
-    before = {one.name.casefold(): one for one in asked.parts}
-    asked.parts = [
-        replace(before.get(name.casefold(), Entry()), name=name, people="\n".join(people))
-        for name, people in lists.items()
-    ]

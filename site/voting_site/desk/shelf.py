@@ -18,6 +18,7 @@ from django.urls import reverse
 
 from evote.board.log_state import LOG_KEY
 from evote.board.record_folder import ElectionFolder
+from evote.box.premises import Premises
 from evote.crypto.notes import NoteSigner
 from evote.disk import is_file, is_folder, paths_in, printable
 from evote.encoding.text import plain_words
@@ -110,6 +111,12 @@ class Dossier:
     def was_opened(self) -> bool:
         """Whether the vote has begun, so that the draft no longer counts."""
         return ElectionFolder(self.folder).record.has(layout.OPEN)
+
+    @property
+    def has_votes_in_progress(self) -> bool:
+        """Whether some voters have a ballot open, which prevents a closing in the grace period."""
+        with Premises.enter(self.folder) as premises:
+            return premises.register.connected() > 0
 
     @property
     def election(self) -> Election:

@@ -22,7 +22,7 @@ from evote.sessions.front import facing
 from evote.sessions.tally import TallySession
 from evote.sessions.trustee import hold_trustee_session
 from evote.sessions.visitors import Visitors
-from voting_site.desk import parcel, trial_site
+from voting_site.desk import electors, parcel, trial_site
 from voting_site.desk.conversation import Conversation, conversations, running
 from voting_site.desk.front import Pages
 from voting_site.desk.pages import download, of_election, page
@@ -38,6 +38,8 @@ _one_at_a_time: Final = Lock()
 
 
 def _ceremony(talk: Conversation) -> None:
+    if not talk.dossier.is_sealed:
+        talk.warning = electors.sign_in_warning(talk.dossier)
     CeremonySession(talk.dossier.office, Visitors(talk.dossier.folder)).run()
 
 
@@ -179,7 +181,7 @@ def progress(request: HttpRequest, standing: Standing) -> JsonResponse:
 @require_GET
 @of_election
 def share(request: HttpRequest, standing: Standing) -> HttpResponse:
-    """The share file that a holder is taking now. It is sealed by their code."""
+    """The share file that a trustee is taking now. It is sealed by their code."""
     question = (talk := running(standing.dossier)) and talk.question
     if not question or question.kind != "download":
         raise Http404

@@ -16,7 +16,7 @@ from django.utils.translation import gettext_lazy
 from evote.box import Phase
 from evote.errors import EvoteError
 from evote.languages import in_zone, own_zone, zone_in_words
-from evote.manifest import Election
+from evote.manifest import Election, Timetable
 from evote.office.agenda import Agenda
 from evote.sessions.dialogue import failure_in_words
 from voting_site.desk.conversation import running
@@ -138,18 +138,30 @@ class Standing:
             _("Voting over"),
             _("Count finished"),
         )
-        return words[self.stage]
+        return _("Last votes") if self.stage == 4 and self.is_in_grace else words[self.stage]
+
+    @cached_property
+    def _timetable(self) -> Timetable:
+        return (self.dossier.office.election if self.dossier.was_opened else self.election).timetable
+
+    @cached_property
+    def is_in_grace(self) -> bool:
+        """Whether a real vote cannot be closed yet, because voters may still finish (ACT-3)."""
+        if self.is_trial or self.agenda.phase != Phase.GRACE or time.time() >= self._timetable.grace_ends:
+            return False
+        return self.dossier.has_votes_in_progress
 
     @cached_property
     def hours(self) -> dict[str, str]:
         """Its hours in force, in its own zone."""
-        hours = (self.dossier.office.election if self.dossier.was_opened else self.election).timetable
+        hours = self._timetable
         with in_zone(self.notes.zone), override(own_zone()):
             found = {name: clock(moment(getattr(hours, name))) for name in ("opens", "closes", "grace_ends")}
             opens, closes = moment(hours.opens), moment(hours.closes)
             if day(opens) == day(closes):
                 found |= {"day": day(opens), "first": time_of_day(opens), "last": time_of_day(closes)}
-            return found | {"zone": said(zone_in_words(own_zone()))}
+            count = time_of_day(moment(hours.grace_ends + 59))  # never a minute that is too early
+            return found | {"count": count, "zone": said(zone_in_words(own_zone()))}
 
     @property
     def is_due(self) -> bool:
@@ -177,6 +189,11 @@ class Standing:
             return Next(
                 _("Finish preparing the election."), _("Continue preparing"), page=self.notes.to_do[0]
             )
+        if self.is_in_grace:
+            text = _(
+                "Voters who were signed in at the closing can still finish. The count can start at %(count)s."
+            )
+            return Next(text % self.hours)
         counted = self.stage == len(STAGES) - 1 and is_published(self.dossier.folder)
         if counted and (settings.DESK_IS_LOCAL or self.is_online):
             if self.notes.rehearsal:
@@ -247,5 +264,6 @@ class Standing:
                 deed="hand-over",
             )
         if self.stage == 3:
-            return Next(_("Nothing to do until the vote closes on %(closes)s.") % self.hours)
+            text = _("Nothing to do until the vote closes on %(closes)s. The count can start at %(count)s.")
+            return Next(text % self.hours)
         return Next(_("Voting is over. The bureau counts on its own laptop."), hand_back, deed="hand-over")

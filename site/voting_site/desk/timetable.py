@@ -5,8 +5,8 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping
-from datetime import datetime
-from functools import cache
+from datetime import datetime, timedelta
+from functools import cache, partial
 from typing import Any
 from zoneinfo import ZoneInfo, available_timezones
 
@@ -15,7 +15,8 @@ from django.utils.translation import gettext as _
 from evote.languages import own_zone, zone_of
 from evote.manifest import Draft
 from evote.manifest.template import daily_times
-from voting_site.desk.typed import Wrong
+from voting_site.desk.typed import Wrong, every
+from voting_site.hours import time_of_day
 
 _REGIONS = ("Africa/", "America/", "Asia/", "Atlantic/", "Australia/", "Europe/", "Indian/", "Pacific/")
 _YEAR = 366 * 86_400
@@ -41,10 +42,21 @@ def shown(draft: Draft) -> dict[str, str]:
     return found
 
 
+def minutes_after(typed: str, minutes: int) -> str:
+    """Return the time of day some minutes after a typed one; nothing if that is no time."""
+    try:
+        hour = datetime.strptime(f"2001-01-01 {typed[:5]}", "%Y-%m-%d %H:%M").replace(tzinfo=own_zone())
+    except ValueError:
+        return ""
+    return time_of_day(hour + timedelta(minutes=minutes))
+
+
 def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
     """Return the draft with other hours. The grace period keeps its length, and ballots are published daily."""
     zone, old = zone_of(form.get("zone", "")), draft.timetable
-    opens, closes = (_moment(form, name, zone, getattr(old, name)) for name in ("opens", "closes"))
+    opens, closes = every(
+        *(partial(_moment, form, one, zone, getattr(old, one)) for one in ("opens", "closes"))
+    )
     if closes <= opens:
         raise Wrong(_("The vote must close after it opens."), "closes_day")
     if closes <= time.time():

@@ -3,8 +3,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
-from typing import Final
+from typing import Any, Final
 
 from django.core.files.uploadedfile import UploadedFile
 from django.utils.translation import gettext as _
@@ -20,11 +21,37 @@ _LONGEST: Final = 200
 
 
 class Wrong(Exception):
-    """One sentence about a form, in the reader's language, and the id of the field that it concerns."""
+    """One sentence about a form, in the reader's language, and the id of the field that it concerns.
+
+    Attributes:
+        all: This one, and the form's other faults.
+    """
 
     def __init__(self, sentence: str, place: str = "") -> None:
         super().__init__(sentence)
-        self.place = place
+        self.place, self.all = place, [self]
+
+    @staticmethod
+    def of(wrongs: Sequence[Wrong]) -> Wrong:
+        """Return the first of several, which then carries them all: one for each field."""
+        by_place: dict[str, Wrong] = {}
+        for one in (each for wrong in wrongs for each in wrong.all):
+            by_place.setdefault(one.place or str(one), one)
+        wrongs[0].all = list(by_place.values())
+        return wrongs[0]
+
+
+def every(*readings: Callable[[], Any]) -> list[Any]:
+    """Read every field, so that one refusal names all that are wrong; return the values."""
+    values, wrongs = [], []
+    for read in readings:
+        try:
+            values.append(read())
+        except Wrong as wrong:
+            wrongs.append(wrong)
+    if wrongs:
+        raise Wrong.of(wrongs)
+    return values
 
 
 def said(text: object) -> str:

@@ -23,8 +23,9 @@ from evote.files import open_plain
 from evote.keys.handover import not_handed_over
 from evote.manifest.draft import DRAFT_FILE
 from voting_site.configuration import ONLINE
-from voting_site.desk import electors, parcel, trial_site
+from voting_site.desk import electors, parcel, second_round, trial_site
 from voting_site.desk.conversation import running
+from voting_site.desk.examples import titles_of
 from voting_site.desk.pages import TROUBLES, as_wrong, of_election, page
 from voting_site.desk.rehearsal import FOR_PEOPLE
 from voting_site.desk.shelf import Dossier, dossiers, online, slug
@@ -40,7 +41,9 @@ _DOCUMENTS: Final = {
     "minutes-en.pdf": gettext_lazy("Minutes in English (PDF)"),
     "minutes-fr.html": gettext_lazy("Minutes in French (web page)"),
     "minutes-en.html": gettext_lazy("Minutes in English (web page)"),
-    "results.csv": gettext_lazy("Results, for a spreadsheet"),
+    "results-fr.csv": gettext_lazy("Results in French, for a spreadsheet"),
+    "results-en.csv": gettext_lazy("Results in English, for a spreadsheet"),
+    "results.csv": gettext_lazy("Results, for programs (CSV)"),
     "cerfa.csv": gettext_lazy("Figures for the State’s works council form"),
     "record.tar": gettext_lazy("The public record, for anybody to verify"),
 }
@@ -105,7 +108,11 @@ def election(request: HttpRequest, standing: Standing) -> HttpResponse:
         record = ElectionFolder(dossier.folder).record
         public = record.election()
         shown["results"] = [shown_contest(record, public, one) for one in public.manifest.contests]
+        shown["vacant"] = vacant = second_round.vacant_seats(dossier)
+        shown["second_round"] = vacant and second_round.second_round_of(dossier)
         shown["minutes_file"] = f"minutes-{language()}.pdf"
+    if standing.stage in (1, 2) and not standing.notes.away:
+        shown["no_account"] = electors.sign_in_warning(dossier)
     if standing.notes.away:
         shown |= {"password": parcel.password_of(dossier), "at_once": "download" in request.GET}
     elif dossier.was_opened:
@@ -125,7 +132,12 @@ def election(request: HttpRequest, standing: Standing) -> HttpResponse:
 def _turnout(dossier: Dossier) -> list[tuple[str, int, int]]:
     with BallotBox.open(dossier.folder) as box:
         voted, manifest = box.turnout(), box.public.manifest
-    return [(one.title, voted[one.id], manifest.voters_of(one.id)) for one in manifest.contests]
+    titles = titles_of(manifest)
+    return [
+        (titles[one.id], voted[one.id], manifest.voters_of(one.id))
+        for one in manifest.contests
+        if one.has_candidates
+    ]
 
 
 @require_GET

@@ -13,12 +13,25 @@ addEventListener("pagehide", () => {
 addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 
 // The field to correct, or the part that was just added.
+for (const wrong of all("[aria-invalid]")) wrong.closest("details")?.toggleAttribute("open", true);
 const focused = document.getElementById(document.body.dataset.focus);
 if (focused) {
   focused.closest("details")?.toggleAttribute("open", true);
   (focused.querySelector("input:not([type=hidden])") ?? focused).focus({ preventScroll: true });
   focused.scrollIntoView({ block: "center" });
 }
+
+// Choosing a usual fraction clears the one that was typed instead.
+for (const pair of all(".fraction")) pair.querySelector("select").addEventListener("change", () => (pair.querySelector("input").value = ""));
+
+// When the count can start, as the closing time is typed.
+one("#closes_hour")?.addEventListener("input", ({ target }) => {
+  const count = one("#count");
+  count.hidden = !target.value;
+  if (count.hidden) return;
+  const [hours, minutes] = new Date(target.valueAsNumber + count.dataset.grace * 60_000).toISOString().slice(11, 16).split(":");
+  count.querySelector("output").textContent = document.documentElement.lang === "fr" ? `${Number(hours)}\u00a0h\u00a0${minutes}`.replace(/\s00$/, "") : `${hours}:${minutes}`;
+});
 
 // A file dropped near its field goes into it; elsewhere the browser would leave the page to show it.
 for (const event of ["dragover", "drop"]) addEventListener(event, (dragged) => dragged.dataTransfer.types.includes("Files") && dragged.preventDefault());

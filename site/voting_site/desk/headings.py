@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The headings of the desk's spreadsheets. Errors name a column as the model does, not as the commands do."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Final
+
+from django.utils.translation import gettext_lazy as _
+
+from evote.tables import BadLine, Faults
+
+OF_ELECTORS: Final = {
+    "voter_id": _("Number"),
+    "name": _("Last name"),
+    "first_name": _("First name"),
+    "email": _("Email"),
+    "phone": _("Phone"),
+    "contests": _("College"),
+    "section": _("Section"),
+    "weight": _("Weight"),
+}
+OF_CANDIDATES: Final = {
+    "contest": _("Contest"),
+    "list": _("List"),
+    "candidate": _("Last name"),
+    "first_name": _("First name"),
+    "born": _("Date of birth"),
+}
+
+
+def with_headings(fault: BadLine, headings: Mapping[str, object]) -> BadLine:
+    """Return a fault that calls its columns by these headings."""
+    if type(fault) is not BadLine:
+        return fault
+    phrase = fault.phrase
+    named = {
+        key: ", ".join(str(headings.get(one.partition(" / ")[0], one)) for one in str(value).split(", "))
+        for key, value in phrase.values.items()
+        if key in ("column", "columns")
+    }
+    return BadLine(phrase.template, **phrase.values | named)
+
+
+@dataclass(slots=True)
+class ModelFaults(Faults):
+    """The bad lines of a table, in the words of its model."""
+
+    headings: Mapping[str, object] = field(default_factory=dict)
+
+    def add(self, line: int, fault: BadLine) -> None:
+        """Record a bad line."""
+        Faults.add(self, line, with_headings(fault, self.headings))

@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Majorities and quorums on the page of ballots: the usual ones are offered, and any other can be typed."""
+
+from __future__ import annotations
+
+import re
+from fractions import Fraction
+from typing import Final
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from evote.manifest.questions import Threshold
+from voting_site.desk.typed import Wrong
+
+USUAL: Final = {
+    "0/1": gettext_lazy("none"),
+    "1/4": gettext_lazy("one quarter"),
+    "1/3": gettext_lazy("one third"),
+    "1/2": gettext_lazy("one half"),
+    "3/5": gettext_lazy("three fifths"),
+    "2/3": gettext_lazy("two thirds"),
+    "3/4": gettext_lazy("three quarters"),
+    "4/5": gettext_lazy("four fifths"),
+    "1/1": gettext_lazy("all"),
+}
+BASES: Final = {
+    "valid": gettext_lazy("the valid votes (without blank votes and abstentions)"),
+    "voters": gettext_lazy("all who voted (present or represented)"),
+    "registered": gettext_lazy("the whole electorate (all staff, all members)"),
+}
+_LARGEST: Final = 1000
+
+
+def shown(threshold: Threshold | None) -> tuple[str, str]:
+    """Return what is chosen among the usual fractions, and what is typed instead."""
+    text = f"{threshold.numerator}/{threshold.denominator}" if threshold else "0/1"
+    return (text, "") if text in USUAL else ("0/1", text)
+
+
+def read(chosen: str, typed: str, place: str) -> Threshold:
+    """Return the fraction or percentage that was typed, or else the one that was chosen."""
+    text, numerator, denominator = "".join(typed.split()) or chosen, 0, 0
+    if found := re.fullmatch(r"([0-9]{1,4})/([0-9]{1,4})", text):
+        numerator, denominator = int(found[1]), int(found[2])
+    elif found := re.fullmatch(r"([0-9]{1,3}([.,][0-9])?)%", text):
+        numerator, denominator = (Fraction(found[1].replace(",", ".")) / 100).as_integer_ratio()
+    if not 0 < denominator <= _LARGEST or numerator > denominator:
+        raise Wrong(_("Enter a fraction of at most 1, such as 7/10, or a percentage."), place)
+    return Threshold.make(numerator=numerator, denominator=denominator)

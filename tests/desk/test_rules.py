@@ -1,0 +1,140 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a question can say on the page of ballots: its text, its majority, abstentions, joint lists, no candidates."""
+
+from __future__ import annotations
+
+import hashlib
+
+import pytest
+
+from evote.manifest.kinds import KINDS
+from evote.manifest.template import small
+from support.desk_data import PDF
+from support.desk_tab import NOW, Laptop
+from support.forms import text_of
+
+
+def motion(at: Laptop, **fields: object):
+    """Save a new referendum with some fields of its question, and return the question."""
+    at.begin("referendum").save(
+        {"b0-0-title": "Oui ?"} | {f"b0-0-{name}": one for name, one in fields.items()}
+    )
+    assert not at.alert
+    draft = at.office.draft
+    assert at.step("ballots/").save().office.draft == draft
+    return draft.contests[0].questions[0]
+
+
+def test_a_motion_carries_its_text_and_a_file(at: Laptop) -> None:
+    question = motion(at, details="Article 1\n\n Article 2", file=("statuts.pdf", PDF))
+    assert question.details == ("Article 1", "Article 2")
+    assert question.attachment.digest == hashlib.sha256(PDF).digest()
+    assert at.step(f"preview/{question.attachment.file}").response.content == PDF
+    assert "a longer text as a PDF" in at.step("ballots/").save({"b0-0-details": "x" * 1001}).alert
+    (question,) = at.press("Remove the file").save({"b0-0-details": ""}).office.draft.questions.values()
+    assert (question.details, question.attachment) == (None, None)
+
+
+@pytest.mark.parametrize(
+    ("fields", "rule"),
+    [
+        ({"majority": "2/3", "of": "registered"}, ("2/3", "registered", "0")),
+        ({"majority": "4/5", "of": "voters", "quorum": "1/4"}, ("4/5", "voters", "1/4")),
+        ({"other_majority": "7 / 10", "other_quorum": "12,5 %"}, ("7/10", "valid", "1/8")),
+    ],
+)
+def test_a_majority_is_any_fraction_of_any_base(
+    at: Laptop, fields: dict[str, str], rule: tuple[str, ...]
+) -> None:
+    saved = motion(at, **fields).result
+    assert (str(saved.majority.fraction), saved.of, str(saved.quorum.fraction)) == rule
+
+
+@pytest.mark.parametrize("typed", ["3/2", "1/0", "101%", "half", "1/2000"])
+def test_what_is_no_fraction_is_refused(english, typed: str) -> None:
+    from voting_site.desk import thresholds
+    from voting_site.desk import typed as fields
+
+    with pytest.raises(fields.Wrong, match="Enter a fraction"):
+        thresholds.read("1/2", typed, "place")
+
+
+@pytest.mark.parametrize("fields", [{"abstention": True}, {"lines": "Yes\nAbstention\nNo"}])
+def test_an_abstention_is_declared(at: Laptop, fields: dict[str, object]) -> None:
+    question = motion(at, **fields)
+    assert (question.result.abstention, len(question.options)) == ("abstention", 3)
+
+
+def test_an_abstention_is_offered_once_and_can_be_withdrawn(at: Laptop) -> None:
+    motion(at, abstention=True)
+    assert "Only one answer" in at.step("ballots/").save({"b0-0-lines": "Yes\nNo\nNo opinion"}).alert
+    (question,) = at.save({"b0-0-lines": "Yes\nNo", "b0-0-abstention": False}).office.draft.questions.values()
+    assert (question.result.abstention, question.ids) == (None, ("yes", "no"))
+
+
+def test_an_answer_called_blank_is_refused(at: Laptop) -> None:
+    at.begin("referendum").save({"b0-0-title": "Oui ?", "b0-0-lines": "Oui\nNon\nBlank"})
+    assert "The blank vote is added for you, and counted apart." in at.alert
+
+
+@pytest.mark.parametrize("stored", [False, True])
+def test_an_empty_ballot_is_a_blank_vote_where_a_majority_is_needed(at: Laptop, stored: bool) -> None:
+    if stored:
+        name, question = (draft := KINDS["board"](NOW)).question("conseil")
+        at.open("old", draft.with_question(name, question.replace(least=0, blank=False)))
+        at.step("ballots/").save()
+    else:
+        committee = {"title": "Comité", "seats": 1, "lines": "Ada Roy\nBo Duc", "majority": "1/2"}
+        at.begin("association").save(
+            {"b0-0-title": "Oui ?"} | {f"b0-1-{k}": one for k, one in committee.items()}
+        )
+    question = at.office.draft.contests[0].questions[-1]
+    assert (question.least, question.blank) == (1, True)
+
+
+def test_a_lists_affiliation_and_split_are_entered_and_survive_later_saves(at: Laptop) -> None:
+    office = at.open("joint", small(NOW))
+    assert "each union and its share" in at.step("ballots/").save({"b0-0-0-unions": "Alpha 70"}).alert
+    assert "two unions or more" in at.save({"b0-0-0-unions": "Alpha ; 70"}).alert
+    at.save({"b0-0-0-unions": "Alpha ; 70 %\nBeta ; 30", "b0-0-0-affiliation": "Gamma"})
+    at.step("ballots/").read(b"Liste;Nom;Rang d'age\nLISTE A;Roy;1\n").save({"b0-0-0-name": "Avenir"})
+    (joint,) = office.draft.options
+    assert (joint.name, joint.affiliation) == ("Avenir", "Gamma")
+    assert [(one.name, one.parts) for one in joint.unions] == [("Alpha", 70), ("Beta", 30)]
+
+
+@pytest.mark.parametrize(
+    ("kind", "emptied"),
+    [("lists", {}), ("board", {}), ("works-council", {"b1-0-nobody": True, "b1-0-seats": 2})],
+)
+def test_a_ballot_can_have_no_candidates(at: Laptop, kind: str, emptied: dict[str, object]) -> None:
+    assert not at.begin(kind).save({"b0-0-nobody": True, "b0-0-seats": 2} | emptied).alert
+    draft = at.office.draft
+    assert [(one.has_candidates, one.questions[0].seats) for one in draft.contests[:1]] == [(False, 2)]
+    assert "Nobody stands" in at.step("review/").text
+    assert "Nobody stands" in at.step("preview/").text
+    assert at.step("ballots/").save().office.draft == draft
+    people = {"b0-0-lines": "A Roy"} if kind == "board" else {"b0-0-0-name": "A", "b0-0-0-people": "Roy ; 1"}
+    assert "untick this box" in at.step("ballots/").save(people).alert
+    assert at.save({"b0-0-nobody": False}).office.draft.contests[0].has_candidates
+
+
+def test_seats_without_candidates_need_a_ballot_of_their_own(at: Laptop) -> None:
+    at.begin("board").fill({"b0-0-nobody": True}).press("Add a yes-or-no question")
+    assert "a ballot of their own" in at.save().alert
+
+
+@pytest.mark.parametrize(
+    ("kind", "heading"),
+    [
+        ("association", "What is put to the vote?"),
+        ("referendum", "What are the questions?"),
+        ("board", "Who are the candidates?"),
+    ],
+)
+def test_the_heading_fits_the_ballot(at: Laptop, kind: str, heading: str) -> None:
+    assert text_of(at.begin(kind).page.h1) == heading
+
+
+def test_the_organisers_language_is_the_first_of_the_draft(at: Laptop) -> None:
+    assert at.begin("board").office.draft.languages == ("en", "fr")
