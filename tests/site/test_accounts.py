@@ -128,7 +128,7 @@ def test_accounts_read_alike_however_they_were_saved(site: LocalSite, tmp_path: 
         assert ("4 accounts." in said, "changed" in said) == (True, False), how
     site.manage("mail_merge", clean)
     letters = clean.read_text(encoding="utf-8")
-    assert letters.startswith("\ufeffvoter,")
+    assert letters.startswith("voter,name,identifier\n")
     assert ",Zoé Lefèvre," in letters
     assert ",'=1+1 Noël," in letters
 
@@ -353,6 +353,16 @@ def test_two_years_later_every_voter_is_forgotten(site: LocalSite) -> None:
     }
     assert not anna.is_signed_in()
     assert officer(site, "member").path == "/bureau/"
+
+
+@pytest.mark.parametrize(
+    ("options", "start"), [((), b"voter,"), (("--excel",), b"\xef\xbb\xbfvoter;")], ids=["plain", "excel"]
+)
+def test_letters_have_a_byte_order_mark_only_for_a_spreadsheet(
+    site: LocalSite, tmp_path: Path, options: tuple[str, ...], start: bytes
+) -> None:
+    site.manage("mail_merge", file := tmp_path / "letters.csv", *options)
+    assert file.read_bytes().startswith(start)
 
 
 def test_letters_are_in_the_order_of_last_names(site: LocalSite, tmp_path: Path) -> None:

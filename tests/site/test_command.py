@@ -254,6 +254,8 @@ def test_accounts_are_added_replaced_listed_for_letters_and_forgotten(copy: Path
         return evote_site("load-accounts", copy, table, *options, status=status)
 
     def listed() -> list[str]:
+        evote_site("mail-merge", copy, letters)
+        assert letters.read_bytes().startswith(b"\xef\xbb\xbfvoter,")
         evote_site("mail-merge", copy, letters, "--excel")
         return letters.read_text(encoding="utf-8-sig").splitlines()[1:]
 

@@ -231,7 +231,7 @@ def make_officer(folder: Path, name: str, role: str) -> None:
 @click.option("--excel", is_flag=True, help="Use semicolons, for a spreadsheet in French.")
 def mail_merge(folder: Path, table: Path, excel: bool) -> None:
     """Write the voters' identifiers to a secret table, for letters."""
-    manage(folder, "mail_merge", table, excel=excel)
+    manage(folder, "mail_merge", table, excel=excel, mark=True)
 
 
 @main.command()

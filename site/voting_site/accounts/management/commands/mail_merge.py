@@ -24,17 +24,20 @@ class Command(BaseCommand):
         """Take the file."""
         parser.add_argument("file", type=Path)
         parser.add_argument(
-            "--excel", action="store_true", help="with semicolons, for a spreadsheet in French"
+            "--excel", action="store_true", help="with semicolons and --mark, for a spreadsheet in French"
+        )
+        parser.add_argument(
+            "--mark", action="store_true", help="with a byte order mark, so that spreadsheets keep accents"
         )
 
-    def handle(self, *, file: Path, excel: bool, **_: object) -> None:
+    def handle(self, *, file: Path, excel: bool, mark: bool, **_: object) -> None:
         """Write all accounts; nobody else on this machine can read the file."""
         accounts = (
             Account.objects.exclude(identifier=None).select_related("user").order_by("user__last_name", "pk")
         )
         rows = [(one.user.get_username(), one.user.get_full_name(), one.identifier) for one in accounts]
         table = write_table(
-            [("voter", "name", "identifier"), *rows], separator=";" if excel else ",", mark=True
+            [("voter", "name", "identifier"), *rows], separator=";" if excel else ",", mark=mark or excel
         )
         try:
             write_durably(file, table, mode=0o600)
