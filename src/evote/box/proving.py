@@ -6,9 +6,12 @@ Spec: SEL, BAL-4
 
 from __future__ import annotations
 
+import os
+import time
+from collections.abc import Callable
 from concurrent.futures import BrokenExecutor, Executor, ProcessPoolExecutor
 from dataclasses import dataclass, field
-from functools import lru_cache
+from functools import lru_cache, partial
 from typing import Final
 
 from evote.board.record_folder import RecordFolder
@@ -28,32 +31,13 @@ from evote.record.election import PublicElection
 from evote.verify.work.ballots import square_digest
 from evote.verify.work.processes import Processes
 
-_PATIENCE: Final = 30.0  # seconds; a proof takes some milliseconds, a new process some seconds to start
-
-
-class ProofProcesses(Processes):
-    """A pool of processes that verify ballot proofs. A killed process is replaced without voters noticing.
-
-    Create the pool in each worker of a web server, after the fork. It ends with the worker.
-
-    Args:
-        count: The number of processes.
-        first: An existing pool to use first.
-    """
-
-    def __init__(self, count: int = 2, *, first: ProcessPoolExecutor | None = None) -> None:
-        super().__init__(count, lost=_tell_loss, first=first)
-
-
-def _tell_loss() -> None:
-    tell_operator("A process that verifies ballots was killed, and replaced. Is memory short?")
-
-
-def lasting(proofs: Executor | None) -> Executor | None:
-    """Wrap a `ProcessPoolExecutor` so that it survives the loss of a process; return other executors unchanged."""
-    if isinstance(proofs, ProcessPoolExecutor):
-        return ProofProcesses(getattr(proofs, "_max_workers", 2), first=proofs)
-    return proofs
+_PATIENCE: Final = 30.0  # seconds; a proof takes some milliseconds
+_START_UP: Final = 180.0  # seconds; loading the library and the election is slow on a busy machine
+_KILLED: Final = "A process that verifies ballots was killed, and replaced. Is memory short?"
+_HUNG: Final = "A process that verifies ballots stopped answering, and was replaced."
+_NOT_STARTED: Final = (
+    "A process that verifies ballots did not start in time, and was replaced. Is the machine overloaded?"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,6 +53,71 @@ class _Verdict:
     square: bytes = b""
     check: str = ""
     reason: Phrase = field(default_factory=lambda: Phrase(""))
+
+
+class ProofProcesses(Processes):
+    """A pool of processes that verify ballot proofs. A killed process is replaced without voters noticing.
+
+    Create the pool in each worker of a web server, after the fork. It ends with the worker. A process has three
+    minutes to start, and then 30 seconds for each answer.
+
+    Args:
+        count: The number of processes.
+        first: An existing pool to use first.
+    """
+
+    def __init__(self, count: int = 2, *, first: ProcessPoolExecutor | None = None) -> None:
+        self._spared_until: dict[int, float] = {}  # by process id
+        self._started: set[int] = set()
+        self._why_lost = _KILLED
+        super().__init__(count, lost=self._tell_loss, first=first)
+
+    def _tell_loss(self) -> None:
+        tell_operator(self._why_lost)
+        self._spared_until, self._started, self._why_lost = {}, set(), _KILLED
+
+    def _answer(self, call: Callable[[], _Verdict]) -> _Verdict:
+        """Wait for a call, and replace the processes if they hang."""
+        answer = self.submit(_with_process_id, call)
+        self._note_new_processes()
+        while True:
+            try:
+                process, verdict = answer.result(_PATIENCE)
+            except TimeoutError:
+                self._kill_unless_starting()
+            else:
+                self._note_started(process)
+                return verdict
+
+    def _note_new_processes(self) -> None:
+        with self._lock:
+            for process in self._running():
+                self._spared_until.setdefault(process, time.monotonic() + _START_UP)
+
+    def _note_started(self, process: int) -> None:
+        """Give a process that has answered for the first time the usual time for the calls that waited for it."""
+        with self._lock:
+            if process not in self._started and process in self._running():
+                self._started.add(process)
+                self._spared_until[process] = time.monotonic() + _PATIENCE
+
+    def _kill_unless_starting(self) -> None:
+        with self._lock:
+            self._note_new_processes()
+            if self._spared_until and time.monotonic() >= max(self._spared_until.values()):
+                self._why_lost = _HUNG if self._started else _NOT_STARTED
+                self.kill()
+
+
+def _with_process_id(call: Callable[[], _Verdict]) -> tuple[int, _Verdict]:
+    return os.getpid(), call()
+
+
+def lasting(proofs: Executor | None) -> Executor | None:
+    """Wrap a `ProcessPoolExecutor` so that it survives the loss of a process; return other executors unchanged."""
+    if isinstance(proofs, ProcessPoolExecutor):
+        return ProofProcesses(getattr(proofs, "_max_workers", 2), first=proofs)
+    return proofs
 
 
 def verify_proof(
@@ -88,7 +137,7 @@ def verify_proof(
     if processes is None:
         return _verify(election, data)
     try:
-        found = _ask(processes, str(record.path), election.id, data)
+        found = _ask(processes, partial(_verify_elsewhere, str(record.path), election.id, data))
     except (BrokenExecutor, OSError, RuntimeError):
         raise CouldNotCheck(
             "No process could verify the ballot; cast the same one again, or restart the service."
@@ -102,15 +151,11 @@ def verify_proof(
     return found.square
 
 
-def _ask(processes: Executor, path: str, identifier: bytes, data: bytes) -> _Verdict:
-    """Submit a ballot to a worker, killing a hung one if the pool allows it."""
-    answer = processes.submit(_verify_elsewhere, path, identifier, data)
-    while isinstance(processes, Processes):
-        try:
-            return answer.result(_PATIENCE)
-        except TimeoutError:
-            processes.kill(_PATIENCE)
-    return answer.result()
+def _ask(processes: Executor, call: Callable[[], _Verdict]) -> _Verdict:
+    """Submit a call to a worker, replacing a hung one if the pool allows it."""
+    if isinstance(processes, ProofProcesses):
+        return processes._answer(call)  # noqa: SLF001 - not for the pool's users
+    return processes.submit(call).result()
 
 
 def _verify(election: PublicElection, data: bytes) -> bytes:

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 from evote.board.record_folder import RecordFolder
-from evote.box import BallotBox, ProofProcesses
+from evote.box import BallotBox, ProofProcesses, proving
 from evote.box.proving import verify_proof
 from evote.box.stores import troubles
 from evote.errors import InvalidBallot, StorageError
@@ -150,3 +150,37 @@ def test_a_killed_process_is_replaced() -> None:
         assert proofs.submit(os.getpid).result() == first
         proofs.kill()
         assert proofs.submit(os.getpid).result() not in (first, os.getpid())
+
+
+@pytest.mark.smoke
+def test_a_process_that_is_still_starting_is_not_killed(
+    world: World, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """No process starts within the time that it is given here for an answer."""
+    monkeypatch.setattr(troubles, "_told", {})
+    monkeypatch.setattr(proving, "_PATIENCE", 0.01)
+    with (
+        ProofProcesses(1) as proofs,
+        BallotBox.open(world.directory, clock=world.clock, proofs=proofs) as box,
+    ):
+        ballot = encrypt(box, "bea", "board")
+        ballot.check_receipt(box.cast("bea", ballot.to_bytes()))
+    assert "A process" not in caplog.text
+
+
+@pytest.mark.smoke
+def test_a_process_that_does_not_start_in_time_is_reported_as_such(
+    world: World, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(troubles, "_told", {})
+    monkeypatch.setattr(proving, "_PATIENCE", 0.001)
+    monkeypatch.setattr(proving, "_START_UP", 0)
+    with (
+        ProofProcesses(1) as proofs,
+        BallotBox.open(world.directory, clock=world.clock, proofs=proofs) as box,
+    ):
+        with pytest.raises(StorageError):
+            box.cast("bea", encrypt(box, "bea", "board").to_bytes())
+        assert box.turnout()["board"] == 0
+    assert "did not start in time" in caplog.text
+    assert "memory" not in caplog.text

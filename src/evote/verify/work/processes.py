@@ -18,6 +18,7 @@ from concurrent.futures.process import BrokenProcessPool
 from contextlib import contextmanager, suppress
 from functools import partial
 from multiprocessing import get_context, parent_process
+from multiprocessing.process import BaseProcess
 from pathlib import Path
 from typing import Any, Final, ParamSpec, TypeVar
 
@@ -105,8 +106,12 @@ class Processes(Executor):
         with self._lock:
             if time.monotonic() - self._began < older:
                 return
-            for process in list((self._pool._processes or {}).values()):  # noqa: SLF001 - public from Python 3.14 on
+            for process in self._running().values():
                 process.kill()
+
+    def _running(self) -> dict[int, BaseProcess]:
+        """Return the pool's processes by their ids."""
+        return dict(self._pool._processes or {})  # noqa: SLF001 - the pool has no public way to reach them
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
         """End the processes; see `Executor.shutdown`."""
