@@ -5,6 +5,9 @@ A refusal says that the caller is at fault (`ParameterError`, `StateError`, `Wro
 errors), that a live counterpart is (`ProtocolError`), or that published evidence does not check (`VerificationError`).
 `CouldNotCheck` means that a machine failed, and blames nobody. `check` is the identifier of a specification rule,
 `subject` the file, entry or person concerned.
+
+`NoRecord`, `TooEarly`, `UnknownContest` and `InvalidProposal` are the caller's mistakes. Each also derives from the
+error that earlier releases raised in its place, so catch it first.
 """
 
 from __future__ import annotations
@@ -149,6 +152,34 @@ class TallyMismatch(VerificationError):
     """Sums, openings, counts or seats differ from those computed from the record."""
 
 
+class NoRecord(WrongFile, VerificationError):
+    """The path holds no record, so nothing was verified. Catch it before `VerificationError`: it is no verdict.
+
+    Spec: ANS-7
+    """
+
+
+class TooEarly(StateError, VerificationError):
+    """The election has not come that far yet. Catch it before `VerificationError`: nothing was found wrong.
+
+    Spec: ANS-7
+    """
+
+
+class UnknownContest(ParameterError, NotEligible):
+    """The election has no contest of this id. Catch it before `NotEligible`: it says nothing about the voter.
+
+    Spec: ANS-7
+    """
+
+
+class InvalidProposal(ParameterError, VerificationError):
+    """The amendment or drawing that the caller proposes breaks a rule. Nothing that is published is wrong.
+
+    Spec: ANS-7
+    """
+
+
 REFUSALS: Final = (
     ParameterError,
     StateError,
@@ -174,7 +205,7 @@ _ABOUT_THE_FILE: Final = (
 def verify_type(name: str, value: object, *kinds: type) -> None:
     """Raise `ParameterError` for an argument of another type, which would otherwise pass for bad evidence.
 
-    Spec: ANS-1
+    Spec: ANS-7
     """
     if not isinstance(value, kinds):
         raise ParameterError(
@@ -201,6 +232,15 @@ def concerning(subject: str, *kinds: type[EvoteError]) -> Iterator[None]:
     except kinds as error:
         error.subject = subject
         raise
+
+
+@contextmanager
+def proposing() -> Iterator[None]:
+    """Raise `InvalidProposal` if the block, which checks the caller's own values as a verifier would, refuses them."""
+    try:
+        yield
+    except VerificationError as error:
+        raise InvalidProposal(error.phrase, check=error.check, subject=error.subject) from None
 
 
 def storage_error(

@@ -240,7 +240,7 @@ def test_messages_name_the_file_and_what_to_do(before) -> None:
     before("close")
     assert "--until" not in Step("tally start e").run().err
     Path("record.zip").write_bytes(b"PK")
-    assert "unpack it" in command("verify record.zip").out
+    assert "unpack it" in command("verify record.zip").err
     Path("e/ceremony/keys.json").write_bytes(b"")
     assert re.search(r"e/ceremony/keys\.json.*empty", command("share status e").err)
 

@@ -37,9 +37,9 @@ def export(folder: Path) -> tuple[Path, str]:
     return out, succeed("attendance", "export", folder, "--out", out, *REASON)
 
 
-def refused(check: str, *arguments: object) -> None:
+def refused(check: str, *arguments: object, status: int = 1) -> None:
     result = run(*arguments)
-    assert result.exit_code == 1
+    assert result.exit_code == status
     assert isinstance(result.exception, SystemExit)
     assert len(result.stderr.splitlines()) == 1
     assert result.stderr.rstrip().endswith(f"[{check}]"), result.stderr
@@ -185,7 +185,7 @@ def test_what_is_too_early_is_refused_and_changes_nothing(at, stage, command, ch
 def test_a_proof_against_a_record_without_closing(at, stages) -> None:
     file = prove(at("closed"), "ada")
     result = run("attendance", "check", file, "--record", stages["opened"] / "record")
-    assert result.exit_code == 1
+    assert result.exit_code == 2
     assert "not closed, or this record is from another election" in result.stderr
     assert result.stderr.rstrip().endswith("[REC-2]")
 
@@ -206,7 +206,7 @@ def test_other_refusals(at) -> None:
     assert not (folder / "shares" / "private").exists()
     refused("ATT-7", "attendance", "export", folder, "--out", folder.parent / "x", "--reason", " ")
     file = prove(folder, "ada")
-    refused("ACT-1", "attendance", "check", file, "--record", folder)
+    refused("ACT-1", "attendance", "check", file, "--record", folder, status=2)
     file.write_bytes(file.read_bytes() + b" " * (64 << 10))
     result = run("attendance", "check", file, "--record", folder / "record")
     assert result.exit_code == 1

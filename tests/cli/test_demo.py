@@ -154,3 +154,11 @@ def test_command_to_verify_is_spelled_out_under_uvx(monkeypatch) -> None:
     monkeypatch.setenv("UV", "/usr/bin/uv")
     monkeypatch.setattr(sys, "argv", ["/cache/bin/evote"])
     assert demo._own_command() == "/cache/bin/evote"
+
+
+def test_one_voter_is_counted_in_the_singular(monkeypatch, without_typst) -> None:
+    plan_votes(monkeypatch, {one.id: [LISTS[0]] for one in demonstration(0, "toy-512", 10).contests})
+    said = run_demo().stdout
+    assert "A roll of 1 elector\n" in said
+    assert "1 voter casts " in said
+    assert "1 elector, 1 voter, " in said

@@ -68,7 +68,6 @@ CASES = {
     "a vote before sealing": ("ready", vote, "ACT-1"),
     "a vote after closing": ("closed", vote, "BOX-8"),
     "a vote after the count": ("ended", vote, "BOX-8"),
-    "check in no record": ("closed", lambda f: ["check", "x", "--record", f / "shares"], "ACT-1"),
     # set-up
     "new over an election": ("ready", lambda f: ["new", f], "BOX-12"),
     "a manifest with an unknown key": ("ready", lambda f: ["seal", edited(f, surprise=1)], "ENC-5"),
@@ -269,18 +268,6 @@ def test_publish_now_publishes_at_once_in_a_test_election(at) -> None:
     result = run("publish", folder, "--now", "--watch")
     assert result.exit_code == 2
     assert "Traceback" not in result.stderr
-
-
-@pytest.mark.parametrize("record", ["shares", "none", "manifest.json", "."])
-def test_verify_of_what_is_no_record_is_refused(at, record) -> None:
-    folder = at("closed")
-    before = contents(folder)
-    result = run("verify", folder / record)
-    assert result.exit_code == 1
-    assert isinstance(result.exception, SystemExit)
-    assert "NOT VERIFIED" in result.stdout
-    assert "FAILED ACT-1" in result.stdout
-    assert contents(folder) == before
 
 
 def test_a_share_that_served_another_box_is_refused(at, tmp_path) -> None:

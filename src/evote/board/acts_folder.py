@@ -108,7 +108,8 @@ class ActsFolder:
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
-        self.record = ElectionFolder(directory).record
+        self._home = ElectionFolder(directory)
+        self.record = self._home.record
         self._acts = directory / "acts"
         self._proposed = RecordFolder(self._acts / "proposed")
 
@@ -192,8 +193,13 @@ class ActsFolder:
             documents: For a seal, the documents it refers to that are not yet in the record, by file name.
         """
         for file, document in (documents or {}).items():
-            self._proposed.write(file, document)
-        write_durably(self.path(name), act.to_bytes())
+            self._write(self._proposed.path / file, document)
+        self._write(self.path(name), act)
+
+    def _write(self, path: Path, document: Document) -> None:
+        data = document.to_bytes()
+        self._home.keep_copy(path, data)
+        write_durably(path, data)
 
     def renew(self, name: str, make: Callable[[int], AnyAct], moment: int) -> AnyAct:
         """Call `make` with the first second from `moment` on at which the act differs from all withdrawn proposals.
@@ -267,7 +273,7 @@ class ActsFolder:
         """
         collected = self.look(name, keys)
         if collected.act != self.read_any(name):
-            write_durably(self.path(name), collected.act.to_bytes())
+            self._write(self.path(name), collected.act)
         return collected
 
     def require(self, name: str, keys: KeyRecord) -> SignedAct:
@@ -303,10 +309,10 @@ class ActsFolder:
         """Remove a proposal and its signatures once it is in force or withdrawn. Safe to repeat."""
         for folder in filter(is_folder, paths_in(self.directory / INBOX)):
             remove_file(folder / signature_file(name))
-        remove_file(self.path(name))
-        if name == SEAL:
-            for file in (*layout.SET_UP_FILES, layout.CIRCLE):
-                remove_file(self._proposed.path / file)
+        documents = (*layout.SET_UP_FILES, layout.CIRCLE) if name == SEAL else ()
+        for path in (self.path(name), *(self._proposed.path / file for file in documents)):
+            remove_file(self._home.copy_of(path))
+            remove_file(path)
 
     # The trustees
 

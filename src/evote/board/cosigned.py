@@ -19,13 +19,14 @@ from evote.encoding.text import decode_text
 from evote.errors import EncodingError, InvalidSignature, VerificationError
 from evote.files import checkpoint_lock, write_durably
 from evote.manifest import Manifest
+from evote.nouns import entries_in_words
 from evote.phrases import Joined, Phrase
 from evote.record import layout
 
 
 @dataclass(frozen=True, slots=True)
 class Cosigned:
-    """Who cosigned a checkpoint.
+    """Who cosigned a checkpoint; true only if it is `complete`.
 
     Attributes:
         present: Names of the manifest's witnesses that cosigned it, in order.
@@ -37,6 +38,9 @@ class Cosigned:
     present: tuple[str, ...]
     missing: tuple[str, ...]
     quorum: int
+
+    def __bool__(self) -> bool:
+        return self.complete
 
     @property
     def complete(self) -> bool:
@@ -167,4 +171,4 @@ def _selected(record: RecordFolder, manifest: Manifest, path: str, lines: list[s
 
 def _with_size(record: RecordFolder, path: str) -> Phrase:
     text, _ = split_note(record.bytes_of(path, MAX_NOTE_BYTES))
-    return Phrase("{path} ({size} entries)", path=path, size=Checkpoint.from_text(text).size)
+    return Phrase("{path} ({entries})", path=path, entries=entries_in_words(Checkpoint.from_text(text).size))

@@ -31,7 +31,7 @@ SECONDS: Final = 5.0
 
 @dataclass(frozen=True, slots=True)
 class CosignResult:
-    """The outcome of asking the manifest's witnesses.
+    """The outcome of asking the manifest's witnesses; true only if their quorum has cosigned.
 
     Attributes:
         cosigned: For `checkpoints/close` while it may be cosigned, otherwise for `checkpoint`.
@@ -42,6 +42,9 @@ class CosignResult:
     cosigned: Cosigned
     failures: tuple[Phrase, ...] = ()
     others: tuple[str, ...] = ()
+
+    def __bool__(self) -> bool:
+        return self.cosigned.complete
 
 
 def cosign_published(

@@ -80,6 +80,8 @@ _STOLEN: Final = Phrase(
 class ReferenceVerdict:
     """Two separate verdicts on a reference: its signature, and the presence of its ballot.
 
+    It is true only if the signature is valid and the ballot is found, or is pending and not overdue.
+
     Attributes:
         signature: Whether this election's reference key signed the reference.
         presence: "unknown" if the signature is invalid, or if a stolen key signed and the ballot is not found.
@@ -111,6 +113,9 @@ class ReferenceVerdict:
     index: int = -1
     withdrawn: bool = False
     overdue: bool = False
+
+    def __bool__(self) -> bool:
+        return self.signature and self.presence in ("found", "pending") and not self.overdue
 
     @property
     def signature_phrase(self) -> Phrase:

@@ -21,7 +21,9 @@ from evote.errors import (
     REFUSALS,
     CouldNotCheck,
     EncodingError,
+    NoRecord,
     StateError,
+    TooEarly,
     VerificationError,
     WrongFile,
     concerning,
@@ -37,6 +39,15 @@ from evote.record.keys import KeyRecord
 
 MAX_FILE_BYTES = 64 << 20
 _ATTEMPTS, _PAUSE = 4, 0.05  # seconds
+_COPIED = (
+    *layout.SET_UP_FILES,
+    layout.CIRCLE,
+    layout.SEAL,
+    layout.OPEN,
+    layout.CLOSE,
+    layout.MINUTES,
+    layout.END,
+)
 T = TypeVar("T")
 
 
@@ -59,11 +70,14 @@ class RecordFolder:
 
         Raises:
             VerificationError: It is missing, not a plain file or too long (REC-2).
+            NoRecord: There is no such folder (REC-2).
             CouldNotCheck: It cannot be read.
         """
         try:
             return read_bounded(self.path / name, limit)
         except WrongFile:
+            if not is_folder(self.path):
+                raise NoRecord(self._why_not_sealed(), check="REC-2", subject=name) from None
             raise VerificationError(
                 "{name} is missing, too long or not a regular file.",
                 name=printable(name),
@@ -160,6 +174,24 @@ class RecordFolder:
             tuple(self._amendments()),
         )
 
+    def verify_is_record(self) -> None:
+        """Refuse a path that nobody could take for a record. One that has only lost its seal passes.
+
+        Raises:
+            TooEarly: It is the record of an election that is not sealed yet (ACT-1).
+            NoRecord: It holds no seal, keys or checkpoint (ACT-1).
+
+        Spec: ANS-7
+        """
+        if not any(exists(self.path / name) for name in (layout.SEAL, layout.KEYS, CHECKPOINT)):
+            kind = TooEarly if self._is_of_an_election() else NoRecord
+            raise kind(self._why_not_sealed(), check="ACT-1")
+
+    def _is_of_an_election(self) -> bool:
+        """Tell whether this is where an election folder, or a trustee's copy of it, has its record."""
+        home = ElectionFolder(self.path.parent)
+        return home.record.path == self.path and (home.is_office or is_file(home.path / layout.MANIFEST))
+
     def _why_not_sealed(self) -> Phrase:
         where = printable(self.path)
         if is_file(self.path):
@@ -171,7 +203,7 @@ class RecordFolder:
             return Phrase(
                 "{folder} is an election folder; its record is {record}.", folder=where, record=record
             )
-        if ElectionFolder(self.path.parent).is_office:
+        if self._is_of_an_election():
             parent = printable(self.path.parent)
             return Phrase(
                 "The election is not sealed yet; evote status {folder} says what comes next.", folder=parent
@@ -203,13 +235,15 @@ class ElectionFolder:
 
     Attributes:
         private: Keys, stores and the state of the log; a copy has none.
+        copies: A second copy of each act and proposal, under its path in the election folder.
         professions: The lists' statements, until they are sealed.
     """
 
     def __init__(self, path: Path) -> None:
         self.path = path
-        self.record = RecordFolder(path / "record")
+        self.record: RecordFolder = _OwnRecord(path / "record")
         self.private = path / "private"
+        self.copies = self.private / "copies"
         self.professions = path / "professions"
 
     @property
@@ -225,6 +259,28 @@ class ElectionFolder:
     def election(self) -> PublicElection:
         """Read the sealed election; see `RecordFolder.election`."""
         return self.record.election()
+
+    def keep_copy(self, path: Path, data: bytes) -> None:
+        """At the office, keep a copy of a file that is about to be written and cannot be made again without the bureau.
+
+        Spec: ANS-4
+        """
+        if self.is_office:
+            write_durably(self.copy_of(path), data, mode=0o600)
+
+    def copy_of(self, path: Path) -> Path:
+        """Return where the copy of a file of this folder is kept."""
+        return self.copies / path.relative_to(self.path)
+
+
+class _OwnRecord(RecordFolder):
+    """The record in an election folder."""
+
+    def write(self, name: str, document: Document) -> bytes:
+        """Write a published object durably and return its bytes; keep a copy of an act, or of what it seals."""
+        if name in _COPIED or name.startswith(f"{layout.AMENDMENTS}/"):
+            ElectionFolder(self.path.parent).keep_copy(self.path / name, document.to_bytes())
+        return super().write(name, document)
 
 
 def counted_beside(directory: Path, manifest: Manifest) -> RecordFolder | None:

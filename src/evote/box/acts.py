@@ -26,7 +26,9 @@ from evote.box.publication import publish_rest
 from evote.box.roll_place import keep_trees, sealed_trees
 from evote.box.service_keys import REGISTER_KEY
 from evote.errors import REFUSALS, NotOpen, StateError, StorageError
+from evote.languages import hour_in_words
 from evote.manifest.commitment import total_weight
+from evote.nouns import ballots_in_words, marks_in_words
 from evote.record import layout
 from evote.record.acts import Closing, Opening, UnitMarks
 from evote.record.attendance import UnitTrees
@@ -133,8 +135,8 @@ def verify_empty(premises: Premises) -> None:
     marked, ballots = not premises.register.untouched(), premises.urn.store.count()
     if marked or ballots:
         raise StateError(
-            "The box and attendance list are not empty ({ballots} ballots): the vote cannot open.",
-            ballots=ballots,
+            "The box and attendance list are not empty ({ballots}): the vote cannot open.",
+            ballots=ballots_in_words(ballots),
             check="ACT-2",
         )
 
@@ -253,8 +255,9 @@ def _verify_closing_hour(premises: Premises) -> None:
         raise NotOpen("It is not yet closing time.", check="ACT-3")
     if now < hours.grace_ends and (waiting := premises.register.connected()):
         raise StateError(
-            "Votes still in progress: {waiting}; close after the grace period.",
+            "Votes still in progress: {waiting}; close after the grace period, which ends {time}.",
             waiting=waiting,
+            time=hour_in_words(hours.grace_ends),
             check="ACT-3",
         )
 
@@ -268,12 +271,12 @@ def _verify_counts(premises: Premises, trees: Mapping[str, UnitTrees], census: C
         marked, weights = trees[unit].marked, census.of_unit(unit)
         if marked != weights:
             raise StateError(
-                "{unit}: {voters} attendance marks of weight {their_weight}, but {count} ballots of weight "
+                "{unit}: {marks} of weight {their_weight}, but {ballots} of weight "
                 "{weight}; the vote stays open until this is explained.",
                 unit=unit,
-                voters=marked.total(),
+                marks=marks_in_words(marked.total()),
                 their_weight=total_weight(marked),
-                count=weights.total(),
+                ballots=ballots_in_words(weights.total()),
                 weight=total_weight(weights),
                 check="ACT-4",
                 subject=unit,

@@ -72,13 +72,20 @@ def log_alert(alert: Alert) -> None:
 
 @dataclass(frozen=True, slots=True)
 class IntegrityReport:
-    """The result of an integrity check: its start time in POSIX seconds, and the alerts in the order found.
+    """The result of an integrity check; true only if it is `sound`.
+
+    Attributes:
+        time: Its start, in POSIX seconds.
+        alerts: In the order found.
 
     Spec: BOX-13
     """
 
     time: int
     alerts: tuple[Alert, ...] = ()
+
+    def __bool__(self) -> bool:
+        return self.sound
 
     @property
     def sound(self) -> bool:

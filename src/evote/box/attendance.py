@@ -87,7 +87,8 @@ def verify_roll_file(lines: Iterable[AttendanceLine], roll: Roll) -> None:
     }
     if listed != kept:
         raise VerificationError(
-            "{lost} lines of the list are not in the roll file, and {strange} lines of the file are not in the list.",
+            "Lines of the list that are not in the roll file: {lost}. Lines of the file that are not in the "
+            "list: {strange}.",
             lost=len(listed - kept),
             strange=len(kept - listed),
             check="ATT-10",

@@ -20,13 +20,14 @@ from evote.box.premises import Premises
 from evote.box.stores.high_water import restored, verify_not_fewer
 from evote.box.stores.ports import CopiedStore, SnapshotStore
 from evote.box.stores.urn import Urn
-from evote.disk import is_file
+from evote.disk import is_file, printable
 from evote.errors import StateError
 from evote.keys.ceremony import is_dealt_anew
 from evote.manifest import Draft, Manifest
 from evote.manifest.completion import complete_draft
 from evote.manifest.draft import DRAFT_FILE, read_draft
 from evote.manifest.plan import keeps_plan
+from evote.nouns import ballots_in_words, marks_in_words
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
 from evote.software import software
@@ -117,9 +118,9 @@ def verify_stores(premises: Premises, *, beside_casts: bool = False) -> None:
     if numbers.marks != ballots:
         raise restored(
             Phrase(
-                "the register holds {marks} marks, the box {ballots} ballots",
-                marks=numbers.marks,
-                ballots=ballots,
+                "the register holds {marks}, the box {ballots}",
+                marks=marks_in_words(numbers.marks),
+                ballots=ballots_in_words(ballots),
             )
         )
     verify_not_fewer(numbers.most, ballots)
@@ -146,7 +147,9 @@ def _compare_newest(urn: Urn, log: LogWriter) -> tuple[int, int]:
 
 
 def _lost(ballots: int) -> StateError:
-    return restored(Phrase("the log holds {lost} ballots that the box does not", lost=ballots))
+    return restored(
+        Phrase("the log holds {ballots} that the box does not", ballots=ballots_in_words(ballots))
+    )
 
 
 def _has_fields_of(manifest: Manifest, draft: Draft) -> bool:
@@ -161,7 +164,9 @@ def verify_as_sealed(directory: Path, sealed: PublicElection) -> None:
     """
     if software() != sealed.software:
         raise StateError(
-            "The software here is not the one that was sealed; install that one, or seal again with --reason.",
+            "The software here is not the one that was sealed; install that one, seal again with --reason, or "
+            "have the bureau accept this one: evote amend software {directory} --reason TEXT",
+            directory=printable(directory),
             check="ACT-2",
             subject="software",
         )

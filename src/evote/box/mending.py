@@ -12,6 +12,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from evote.board import Entry, Kind, LogWriter
+from evote.board.act_repair import mend_acts
 from evote.board.checkpoint import Checkpoint
 from evote.board.damage import damaged, sound_ballots, sound_entries, write_again
 from evote.board.entries import LogPhase
@@ -52,10 +53,11 @@ def mend_end(log: LogWriter, urn: Urn) -> None:
 
 
 def mend_all(log: LogWriter, urn: Urn) -> None:
-    """Repair every tile, bundle and operation; raise `StateError` if a bundle cannot be recovered (ANS-4)."""
+    """Repair every tile, bundle, act and operation; raise `StateError` if a bundle cannot be recovered (ANS-4)."""
     mend_tree(log.folder, log.signer)
     for number, _ in tile_widths(log.size):
         _mend(log, urn, number)
+    mend_acts(log.folder.parent)
     logged = {entry.digest for entry in log.acts()}
     with suppress(*REFUSALS):  # a damaged journal is reported at the next operation
         for event, data in read_chain(ElectionFolder(log.folder.parent).private / layout.EVENTS):

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Self, cast
 
 from evote.board import LogWriter
+from evote.board.act_repair import mend_acts
 from evote.board.acts_folder import ActsFolder
 from evote.board.cosigned import count_cosignatures
 from evote.board.cosigning import CosignResult, cosign_published, verify_newest
@@ -39,7 +40,15 @@ from evote.box.stores.slot_key import SlotKeyFiles, mark_spare
 from evote.box.stores.urn import Urn
 from evote.clock import Clock, system_clock
 from evote.crypto.notes import NoteSigner
-from evote.errors import REFUSALS, BoardInconsistency, NotEligible, ParameterError, StateError, StorageError
+from evote.errors import (
+    REFUSALS,
+    BoardInconsistency,
+    NotEligible,
+    ParameterError,
+    StateError,
+    StorageError,
+    UnknownContest,
+)
 from evote.manifest import Election, Manifest
 from evote.phrases import Phrase
 from evote.record import layout
@@ -94,6 +103,7 @@ class Premises:
         from evote.box.stores.opening import open_box, open_register, read_places  # loads SQLAlchemy
 
         private = private_folder(directory)
+        mend_acts(directory)
         known = read_places(private, places or Places())
         create = log_phase(private) == LogPhase.EMPTY
         if known.spare and create:
@@ -293,9 +303,13 @@ class Premises:
         return {} if _is_hostile(voter) else self.register.rights(voter)
 
     def entitlement(self, voter: str, contest: str) -> Entitlement:
-        """Return a voter's entitlement in a contest, or raise `NotEligible` (BOX-7)."""
+        """Return a voter's entitlement in a contest, or raise `NotEligible` or `UnknownContest` (BOX-7)."""
         found = self.rights(voter).get(contest)
         if found is None:
+            try:
+                self.manifest.contest(contest)
+            except ParameterError as error:
+                raise UnknownContest(error.phrase, check="BOX-7", subject=contest) from None
             raise NotEligible(
                 "This voter is not on the roll of {contest!r}.",
                 contest=contest,

@@ -30,13 +30,13 @@ from evote.box.stores.places import Places
 from evote.box.stores.ports import Attendance, BoxStore, RegisterStore
 from evote.box.stores.urn import sharing_python
 from evote.clock import Clock, system_clock
-from evote.errors import EvoteError, NotEligible, StateError
+from evote.errors import EvoteError, NotEligible, StateError, verify_type
 from evote.record.acts import Closing, Opening
 from evote.record.attendance import AttendanceProof
 from evote.record.attendance_note import AttendanceNote
 from evote.record.ballot import Slot
 from evote.record.election import PublicElection
-from evote.record.reference import Receipt
+from evote.record.reference import Receipt, Reference
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine
@@ -57,8 +57,15 @@ class BallotBox:
     """
 
     def __init__(self, premises: Premises) -> None:
-        self._premises = premises
+        self._opened = premises
+        self._is_closed = False
         self._known_log = KnownLog()
+
+    @property
+    def _premises(self) -> Premises:
+        if self._is_closed:  # the databases would silently reconnect, and never be closed again
+            raise StateError("This BallotBox was closed; open another with BallotBox.open.", check="BOX-12")
+        return self._opened
 
     @classmethod
     def open(
@@ -111,8 +118,12 @@ class BallotBox:
         self.close()
 
     def close(self) -> None:
-        """Close the databases. To end the vote, use `close_vote`."""
-        self._premises.close()
+        """Close the databases. To end the vote, use `close_vote`.
+
+        Afterwards `public`, `phase` and `cosigned` can still be read; everything else raises `StateError`.
+        """
+        self._is_closed = True
+        self._opened.close()
 
     # Public information
 
@@ -123,12 +134,12 @@ class BallotBox:
         Raises:
             StateError: The election is not sealed (ACT-1).
         """
-        return self._premises.election
+        return self._opened.election
 
     @property
     def phase(self) -> Phase:
         """The current phase of the election."""
-        return self._premises.phase
+        return self._opened.phase
 
     @property
     def cosigned(self) -> CosignResult | None:
@@ -136,7 +147,7 @@ class BallotBox:
 
         Spec: WIT-7
         """
-        return self._premises.cosigned
+        return self._opened.cosigned
 
     # Voters
 
@@ -150,6 +161,7 @@ class BallotBox:
             contest: Contest id.
 
         Raises:
+            UnknownContest: The election has no such contest (BOX-7).
             NotEligible: Not on the roll of this contest (BOX-7).
             NotOpen: The bureau has suspended this contest (BOX-16), or it has no candidates (BOX-7).
             StateError: The voter's entry differs from the sealed roll (ATT-3).
@@ -194,6 +206,7 @@ class BallotBox:
 
         Spec: BOX-6
         """
+        verify_type("ballot", ballot, bytes, bytearray, memoryview)
         return casting.find_receipt(self._premises, ballot)
 
     def status(self, voter: str) -> dict[str, VoterStatus]:
@@ -231,6 +244,7 @@ class BallotBox:
         """Return a note, signed by the register, stating that a voter has voted. It reveals nothing about the ballot.
 
         Raises:
+            UnknownContest: The election has no such contest (BOX-7).
             NotEligible: Not on the roll of this contest (BOX-7).
             StateError: They have not voted (BOX-7).
 
@@ -250,17 +264,18 @@ class BallotBox:
 
     # Looking up ballots
 
-    def check_reference(self, text: str) -> ReferenceVerdict:
+    def check_reference(self, text: str | Reference) -> ReferenceVerdict:
         """Check a ballot reference against the published log.
 
         Args:
-            text: As pasted; untrusted.
+            text: As pasted, or a receipt's `reference`; untrusted.
 
         Spec: REF-4
         """
+        verify_type("text", text, str, Reference)
         here = self._premises
         return here.record.while_still(
-            lambda: check_reference_in(here.record, self.public, text, here.clock(), self._known_log)
+            lambda: check_reference_in(here.record, self.public, str(text), here.clock(), self._known_log)
         )
 
     def find(self, code: str) -> tuple[FoundBallot, ...]:
@@ -323,6 +338,7 @@ class BallotBox:
         """Return a proof that the closing records a voter as having voted, or not. Give it only to that voter.
 
         Raises:
+            UnknownContest: The election has no such contest (BOX-7).
             NotEligible: Not on the roll of this contest (BOX-7).
             StateError: The vote is not closed (ATT-11), or the register's roll is not the sealed one (ATT-3).
             VerificationError: The register was changed since the closing (ATT-6).

@@ -10,7 +10,7 @@ import click
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say
 from evote.cli.terminal.hour import Hour
-from evote.cli.terminal.options import Commands, actor_option, folder_argument
+from evote.cli.terminal.options import Commands, actor_option, folder_argument, signed_option
 from evote.documents.acts import describe_act, hour_everywhere, name_contests
 from evote.office.office import Office
 from evote.record.amendments import Amendment
@@ -41,7 +41,7 @@ def _say_proposed(directory: Path, act: Amendment) -> None:
     record = ElectionFolder(directory).record
     election = record.election()
     read_out(describe_act(act, election, record))
-    if election.manifest.mode == "TEST":
+    if election.manifest.mode == "TEST" and not election.seal.signatures:
         say("In TEST mode no signature is needed: evote amend apply {directory}", directory=directory)
     say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
 
@@ -118,13 +118,14 @@ def resume(directory: Path, contests: tuple[str, ...], reason: str) -> None:
 
 @amend.command(name="apply", short_help="Put a signed amendment into force.")
 @folder_argument
+@signed_option
 @actor_option
-def apply_(directory: Path, actor: str) -> None:
+def apply_(directory: Path, actor: str, *, signed: bool) -> None:
     """Put the pending amendment into force once a lawful quorum has signed it.
 
     Example: evote amend apply election
     """
-    act = Office(directory, actor).amend()
+    act = Office(directory, actor, signed).amend()
     say("Amendment {amendment} is in force and in the log.", amendment=act.number)
     _say_result(ElectionFolder(directory).election(), act.change)
 

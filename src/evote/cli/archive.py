@@ -24,6 +24,7 @@ from evote.cli.terminal.options import (
     json_option,
     workers_option,
 )
+from evote.cli.terminal.paths import verify_exist
 from evote.cli.terminal.reading import ask_code, ask_unseen, read_codes
 from evote.cli.terminal.voice import sentence_of, spoken_text
 from evote.disk import is_file, is_folder, printable
@@ -128,6 +129,7 @@ def verify(bundle: Path) -> None:
 
     Example: evote archive verify /media/archive/cspm-2024.tar
     """
+    verify_exist(bundle)
     with open_bundle(bundle) as opened:
         found, wrong = audit_bundle(opened)
     for error in wrong:

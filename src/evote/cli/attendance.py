@@ -8,7 +8,7 @@ from pathlib import Path
 
 import click
 
-from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.board.record_folder import ElectionFolder
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
 from evote.box.premises import Premises
 from evote.cli.terminal.console import moment, say, say_digest, say_json
@@ -18,10 +18,11 @@ from evote.cli.terminal.options import (
     actor_option,
     folder_argument,
     json_option,
-    record_option,
 )
+from evote.cli.terminal.paths import given_record, record_option, verify_exist
+from evote.cli.terminal.voice import Misuse
 from evote.disk import printable
-from evote.errors import REFUSALS, VerificationError
+from evote.errors import REFUSALS, TooEarly
 from evote.files import read_bounded, write_durably
 from evote.manifest import verify_manifest
 from evote.manifest.model import Manifest
@@ -83,8 +84,9 @@ def check(file: Path, record: Path, *, as_json: bool) -> None:
 
     Example: evote attendance check 1003.json --record election/record
     """
+    verify_exist(file)
     data = read_bounded(file, AttendanceProof.max_bytes)
-    folder = RecordFolder(record)
+    folder = given_record(record)
     election = folder.election()
     if data.startswith(FIRST_LINE.encode()):
         note = AttendanceNote.from_note(data.replace(b"\r\n", b"\n"), election)  # saved from a mail
@@ -92,10 +94,11 @@ def check(file: Path, record: Path, *, as_json: bool) -> None:
         return
     proof = AttendanceProof.from_bytes(data)
     if not folder.has(layout.CLOSE):
-        raise VerificationError(
+        early = TooEarly(
             "The vote is not closed, or this record is from another election: it holds no closing.",
             check="REC-2",
         )
+        raise Misuse(early)
     verify_attendance(election, read_closing(folder, election), proof)
     _tell(election, proof.contest, proof.voter, present=proof.present, as_json=as_json)
 
@@ -161,16 +164,17 @@ def check_list(file: Path, record: Path, roll_file: Path | None) -> None:
 
     Example: evote attendance check-list attendance.csv --record election/record --roll voters.csv
     """
+    verify_exist(file, roll_file)
     lines = read_attendance_list(read_bounded(file, MAX_LIST_BYTES))
-    folder = RecordFolder(record)
+    folder = given_record(record)
     election = folder.election()
     verify_manifest(election.manifest)
     if folder.has(layout.CLOSE):
         verify_attendance_list(election, read_closing(folder, election), lines)
-        marked = "The marks are those of the closing"
+        marked = Phrase("The marks are those of the closing")
     else:
         verify_roll(election.manifest, lines)
-        marked = "The vote is not closed, so no mark was checked"
+        marked = Phrase("The vote is not closed, so no mark was checked")
     if roll_file is not None:
         _compare_with_file(lines, read_bounded(roll_file, MAX_ROLL_BYTES), election.manifest)
     say("Election:")

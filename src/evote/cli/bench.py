@@ -125,7 +125,10 @@ def _batch_names(sizes: tuple[int, ...]) -> dict[str, int]:
 def _print(results: _Results, parameters: str, lists: int) -> None:
     table = Table(
         title=spoken_text(
-            "{parameters}, {lists} lists and blank, one core", parameters=parameters, lists=lists
+            "{parameters}, {number} list and blank, one core",
+            "{parameters}, {number} lists and blank, one core",
+            lists,
+            parameters=parameters,
         ),
         title_justify="left",
     )

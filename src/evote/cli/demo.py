@@ -57,8 +57,8 @@ CSPM college 3, of the CSN and of the CD. The candidates' names are invented, an
 
 
 @contextmanager
-def _chapter(title: LiteralString, **values: object) -> Iterator[None]:
-    say("── {title}", title=Phrase(title, **values))
+def _chapter(title: LiteralString | Phrase, **values: object) -> Iterator[None]:
+    say("── {title}", title=Phrase(title, **values) if isinstance(title, str) else title)
     start = time.monotonic()
     yield
     say("   {seconds:.1f} s", seconds=time.monotonic() - start)
@@ -139,10 +139,13 @@ def demo(
 def _run(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, replay: bool) -> bool:
     """Run the election and return whether all its checks pass."""
     start = time.monotonic()
+    electors = Phrase("{number:,} elector", "{number:,} electors", plan.electors)
+    ballots = Phrase("{number:,} ballot", "{number:,} ballots", plan.ballots)
+    voters = len(plan.choices)
     with _chapter("Key ceremony: (president or secretary) and two of four delegates"):
         office = Office.create(folder, draft)
         hold_ceremony(folder, draft)
-    with _chapter("A roll of {electors:,} electors", electors=plan.electors), waiting("Importing the roll"):
+    with _chapter("A roll of {electors}", electors=electors), waiting("Importing the roll"):
         office.import_roll(plan.roll())
     with _chapter("Seal and open"):
         with waiting("Checking the set-up"):
@@ -151,7 +154,12 @@ def _run(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, replay: bool
         office.open_vote()
     with (
         _chapter(
-            "{voters:,} voters cast {ballots:,} ballots", voters=len(plan.choices), ballots=plan.ballots
+            Phrase(
+                "{number:,} voter casts {ballots}",
+                "{number:,} voters cast {ballots}",
+                voters,
+                ballots=ballots,
+            )
         ),
         progress_bar("Voting") as bar,
     ):
@@ -180,10 +188,10 @@ def _run(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, replay: bool
     say()
     say("VERIFIED")
     say(
-        "{electors:,} electors, {voters:,} voters, {ballots:,} ballots. {seconds:.0f} s in all.",
-        electors=plan.electors,
-        voters=len(plan.choices),
-        ballots=plan.ballots,
+        "{electors}, {voters}, {ballots}. {seconds:.0f} s in all.",
+        electors=electors,
+        voters=Phrase("{number:,} voter", "{number:,} voters", voters),
+        ballots=ballots,
         seconds=time.monotonic() - start,
     )
     say("Minutes: {file}", file=minutes)

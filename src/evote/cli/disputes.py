@@ -22,7 +22,13 @@ from evote.verify.claims.dispute import SENTENCES, settle_dispute
 
 
 def complain(
-    folder: RecordFolder, election: PublicElection, text: str, ballot_file: Path | None, out: Path
+    folder: RecordFolder,
+    election: PublicElection,
+    text: str,
+    ballot_file: Path | None,
+    out: Path,
+    *,
+    as_json: bool,
 ) -> None:
     """Write a dispute file from a reference, the ballot saved by `evote vote --ballot` and the record's checkpoints.
 
@@ -39,10 +45,11 @@ def complain(
         ),
     )
     write_durably(out, dispute.to_bytes(), mode=0o600)
-    say(
-        "{path} holds the reference, encrypted ballot and checkpoints: hand it to the bureau or an expert.",
-        path=out,
-    )
+    if not as_json:
+        say(
+            "{path} holds the reference, encrypted ballot and checkpoints: hand it to the bureau or an expert.",
+            path=out,
+        )
 
 
 def settle(folder: RecordFolder, election: PublicElection, path: Path, *, as_json: bool) -> int:
@@ -60,4 +67,4 @@ def settle(folder: RecordFolder, election: PublicElection, path: Path, *, as_jso
         for reason in found.reasons:
             say(reason)
         say(SENTENCES[found.finding])
-    return int(found.finding not in ("unfounded", "early"))
+    return 0 if found else 1

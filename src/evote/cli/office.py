@@ -16,6 +16,7 @@ from evote.cli.service import say_cosigned
 from evote.cli.terminal.console import moment, say, say_digest
 from evote.cli.terminal.describing import saying_what_waits
 from evote.cli.terminal.options import A_FOLDER, actor_option, folder_argument, signed_option
+from evote.cli.terminal.paths import verify_is_election
 from evote.cli.terminal.voice import spoken_text
 from evote.documents.acts import describe_doubts, describe_hours, describe_minimum
 from evote.documents.telling import seats_in_words
@@ -132,9 +133,10 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
     Example: evote seal election
     """
     if only_check:
+        verify_is_election(directory)
         items = Office(directory).check_list()
         say_check_list(items)
-        raise SystemExit(0 if all(item.right for item in items) else 1)
+        raise SystemExit(0 if items else 1)
     read_out(describe_doubts(odd_hours(directory)))
     with saying_what_waits(directory, SEAL):
         election = Office(directory, actor, signed).seal(reason=reason)

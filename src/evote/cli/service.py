@@ -12,6 +12,7 @@ from evote.box import BallotBox, Phase
 from evote.box.stores.troubles import ClockWatch
 from evote.cli.terminal.console import say, say_json
 from evote.cli.terminal.options import actor_option, folder_argument, json_option
+from evote.cli.terminal.paths import verify_is_election
 from evote.cli.terminal.voice import spoken_text
 from evote.errors import StateError, StorageError
 
@@ -99,6 +100,7 @@ def integrity(directory: Path, *, reason: str, actor: str, as_json: bool) -> Non
 
     Example: evote integrity election --reason "before the opening"
     """
+    verify_is_election(directory, sealed=True)
     with BallotBox.open(directory) as box:
         report = box.check_integrity(actor=actor, reason=reason)
     if as_json:

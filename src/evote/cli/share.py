@@ -22,6 +22,7 @@ from evote.cli.terminal.options import (
     share_option,
     workers_option,
 )
+from evote.cli.terminal.paths import verify_is_election
 from evote.cli.terminal.reading import ask_code, ask_unseen
 from evote.crypto.sealing import TOY_COST
 from evote.disk import is_file
@@ -155,6 +156,7 @@ def status(directory: Path, *, as_json: bool) -> None:
 
     Example: evote share status election
     """
+    verify_is_election(directory, sealed=True)
     election, found = read_statements(directory)
     keys = election.keys
     if as_json:

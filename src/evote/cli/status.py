@@ -140,7 +140,7 @@ def status(directory: Path, *, as_json: bool) -> None:
         )
     folder = ElectionFolder(directory)
     _settle(folder)
-    agenda = Office(directory).agenda()
+    agenda = Office.open(directory).agenda()
     state = _state(folder, agenda)
     left = not_handed_over(directory)
     if as_json:

@@ -21,9 +21,10 @@ from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase
 from evote.cli.disputes import complain, settle
 from evote.cli.terminal.console import moment, say, say_json
-from evote.cli.terminal.options import A_FILE, folder_argument, json_option, record_option
+from evote.cli.terminal.options import A_FILE, folder_argument, json_option
+from evote.cli.terminal.paths import given_record, record_option, verify_exist
 from evote.cli.terminal.reading import ask_unseen
-from evote.cli.terminal.voice import Unchecked, spoken_text
+from evote.cli.terminal.voice import Misuse, Unchecked, spoken_text
 from evote.disk import exists
 from evote.documents.telling import how_to_vote, with_candidates
 from evote.encoding.text import decode_text
@@ -283,13 +284,14 @@ def check(
 
     Example: evote check --record election/record
     """
-    folder = RecordFolder(record)
+    folder = given_record(record)
+    verify_exist(ballot_file, dispute_file)
     election = folder.election()
     if dispute_file is not None:
         raise SystemExit(settle(folder, election, dispute_file, as_json=as_json))
     text = text or _ask_reference()
     if out is not None:
-        complain(folder, election, text, ballot_file, out)
+        complain(folder, election, text, ballot_file, out, as_json=as_json)
     look = _check_reference if _OF_A_REFERENCE.search(text) else _look_up
     answer, lines, status = folder.while_still(partial(look, folder, election, text))
     if as_json:
@@ -317,7 +319,10 @@ _Answer = tuple[dict[str, object], list[Phrase], int]
 
 
 def _look_up(folder: RecordFolder, election: PublicElection, text: str) -> _Answer:
-    code = parse_code(text)
+    try:
+        code = parse_code(text)
+    except ParameterError as error:
+        raise Misuse(error) from error
     matches = find_code_in(folder, election, code)
     lines = [Phrase("Ballots with this code in the published log: {number}.", number=len(matches))]
     lines += [_describe(election, one) for one in matches]
@@ -377,4 +382,4 @@ def _check_reference(folder: RecordFolder, election: PublicElection, text: str) 
             lines,
             Unchecked.exit_code,
         )
-    return verdict.to_dict(), lines, int(verdict.presence not in ("found", "pending"))
+    return verdict.to_dict(), lines, 0 if verdict else 1

@@ -17,7 +17,7 @@ from evote.crypto.shuffle import derived_order
 from evote.crypto.transcript import framed_digest, u32
 from evote.encoding import Bytes, Digest, Document, Field, Identifier, Part, Remark, Text
 from evote.encoding.fields import DottedName
-from evote.errors import VerificationError
+from evote.errors import VerificationError, proposing
 from evote.params import MAX_OPTIONS
 from evote.phrases import Phrase
 
@@ -182,23 +182,24 @@ def drawn_by_hand(
         void: Earlier commit-reveal attempts in which a secret was not revealed.
 
     Raises:
-        VerificationError: The order does not name every list once (LOT-1), or there is no witness (LOT-5).
+        InvalidProposal: The order does not name every list once (LOT-1), or there is no witness (LOT-5).
 
     Spec: LOT-5
     """
     names = tuple(order)
-    if sorted(names) != list(subject.items):
-        raise _refuse("LOT-1", subject, Phrase("its order does not name every list exactly once"))
-    drawing = Drawing.make(
-        version=subject.drawing_version,
-        subject=subject,
-        method="by-hand",
-        attempts=void,
-        witnesses=tuple(witnesses),
-        remark=remark,
-        order=names,
-    )
-    verify_drawing(drawing, subject)
+    with proposing():
+        if sorted(names) != list(subject.items):
+            raise _refuse("LOT-1", subject, Phrase("its order does not name every list exactly once"))
+        drawing = Drawing.make(
+            version=subject.drawing_version,
+            subject=subject,
+            method="by-hand",
+            attempts=void,
+            witnesses=tuple(witnesses),
+            remark=remark,
+            order=names,
+        )
+        verify_drawing(drawing, subject)
     return drawing
 
 

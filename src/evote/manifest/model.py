@@ -101,6 +101,7 @@ class Election(Document):
 
     max_bytes: ClassVar[int] = 16 << 20
 
+    version: Literal[1, 2, 3] = 1
     mode: Mode
     parameters: str
     origin: Origin
@@ -300,12 +301,12 @@ class Manifest(Election):
 
     def weight_of(self, contest_id: str) -> int:
         """Return the total weight of a contest's roll."""
-        units = {unit.id for unit in self.units_of(contest_id)}
+        units = {unit.id for unit in self.units_of(self.contest(contest_id).id)}
         return sum(entry.weight for entry in self.roll if entry.unit in units)
 
     def voters_of(self, contest_id: str) -> int:
         """Return the number of voters on a contest's roll."""
-        units = {unit.id for unit in self.units_of(contest_id)}
+        units = {unit.id for unit in self.units_of(self.contest(contest_id).id)}
         return sum(entry.voters for entry in self.roll if entry.unit in units)
 
     def digit_bits(self, contest_id: str) -> int:

@@ -117,7 +117,7 @@ class Agenda:
         return tuple(trustee for one in self.waits if one.kind == kind for trustee in one.missing)
 
 
-def read_agenda(directory: Path, *, clock: Clock = system_clock) -> Agenda:
+def read_agenda(directory: Path, *, signed: bool = False, clock: Clock = system_clock) -> Agenda:
     """Read the agenda of an election folder, or of a copy; see `Office.agenda`."""
     folder = ElectionFolder(directory)
     phase = _phase(folder, clock())
@@ -127,9 +127,8 @@ def read_agenda(directory: Path, *, clock: Clock = system_clock) -> Agenda:
     found = _next(folder, phase)
     guided = found.step not in ("verify", "write_minutes")
     command = found.command if found.command.values else found.command.filled(directory=directory)
-    return _with_acts(
-        directory, replace(found, command=command, phase=phase, session=session if guided else None)
-    )
+    found = replace(found, command=command, phase=phase, session=session if guided else None)
+    return _with_acts(directory, found, signed=signed)
 
 
 def is_without_service(folder: ElectionFolder) -> bool:
@@ -316,7 +315,7 @@ def has_posted(directory: Path, trustee: str, wanted: Sequence[Sum]) -> bool:
     return bool(posted) and all((one.election, one.unit) in posted for one in wanted)
 
 
-def _with_acts(directory: Path, agenda: Agenda) -> Agenda:
+def _with_acts(directory: Path, agenda: Agenda, *, signed: bool) -> Agenda:
     """Put first the acts that are proposed and not in force (ACT-8)."""
     folder = ActsFolder(directory)
     names = folder.proposed()
@@ -325,7 +324,7 @@ def _with_acts(directory: Path, agenda: Agenda) -> Agenda:
     pending = {}
     for name in names:
         try:
-            pending[name] = _waiting_act(folder, name)
+            pending[name] = _waiting_act(folder, name, signed=signed)
         except REFUSALS as error:  # it must not block the steps that can do without it
             text = Phrase("a readable proposal for {act}. {reason}", act=act_name(name), reason=error)
             agenda = replace(agenda, waits=(*agenda.waits, Wait("proposal", text)))
@@ -341,12 +340,12 @@ def _with_acts(directory: Path, agenda: Agenda) -> Agenda:
     return replace(agenda, step=step, command=found[0][1], waits=waits, session=session)
 
 
-def _waiting_act(folder: ActsFolder, name: str) -> tuple[Wait, Phrase]:
+def _waiting_act(folder: ActsFolder, name: str, *, signed: bool) -> tuple[Wait, Phrase]:
     """Return what an act waits for, and the command that comes next."""
     election = folder.election_of(name)
     keys, signing, what = election.keys, folder.look(name, election.keys), act_name(name)
     given, need = signing.act.signers, signing.need
-    free = election.manifest.mode == "TEST" and bool(amendment_number(name)) and not given
+    free = election.manifest.mode == "TEST" and not signed and bool(amendment_number(name)) and not given
     if need and not free:
         text = Phrase("signatures of {act}: {need}", act=what, need=need)
         command = Phrase("evote sign {directory} --share FILE", directory=folder.directory)

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.board import Entry, Kind
+from evote.board.act_repair import mend_acts
 from evote.board.acts_folder import CLOSE, ActsFolder, amendment_name
 from evote.board.entries import LogPhase
 from evote.board.journal import Journal, publish_events
@@ -21,9 +22,10 @@ from evote.board.writer import open_log
 from evote.box import locks
 from evote.box.phase import log_phase
 from evote.box.service_keys import REFERENCE_KEY
+from evote.box.stores.places import private_folder
 from evote.crypto.notes import NoteSigner
 from evote.disk import exists, storing
-from evote.errors import EncodingError, StateError, VerificationError
+from evote.errors import EncodingError, StateError, VerificationError, proposing
 from evote.files import sync_folder
 from evote.phrases import Phrase
 from evote.record import layout
@@ -71,7 +73,7 @@ def propose_change(directory: Path, change: Change, *, reason: str, now: float) 
 
     Raises:
         StateError: It is too early or too late (ACT-7, AMD-1, AMD-4), or another amendment is pending (ACT-7).
-        VerificationError: The change conflicts with the terms in force (AMD-1 to AMD-3).
+        InvalidProposal: The change conflicts with the terms in force (AMD-1 to AMD-3).
 
     Spec: BOX-14, AMD
     """
@@ -79,9 +81,10 @@ def propose_change(directory: Path, change: Change, *, reason: str, now: float) 
 
 
 def _propose(directory: Path, make: Callable[[PublicElection], Change], reason: str, now: float) -> Amendment:
-    private, record = ElectionFolder(directory).private, ElectionFolder(directory).record
+    private, record = private_folder(directory), ElectionFolder(directory).record
     with locks.sequencing(private):
         _verify_amendable(private)
+        mend_acts(directory)
         election = record.election()
         _ = election.in_force
         with open_log(directory) as log:
@@ -102,7 +105,8 @@ def _propose(directory: Path, make: Callable[[PublicElection], Change], reason: 
         )
         act = folder.renew(name, lambda time: act.replace(time=time), int(now))
         _verify_in_time(folder, election, act.change, now)
-        election.verify_proposed(act)
+        with proposing():
+            election.verify_proposed(act)
         if folder.has(name):
             waiting = folder.read(name, Amendment)
             if waiting.replace(time=act.time, signatures=()) == act:
@@ -154,8 +158,10 @@ def _new_key(private: Path, election: PublicElection) -> str:
     return NoteSigner.load(path).note_key.to_text()
 
 
-def apply_amendment(directory: Path, *, actor: str, now: float) -> Amendment:
+def apply_amendment(directory: Path, *, actor: str, now: float, signed: bool = False) -> Amendment:
     """Put the pending amendment into force: write the record, then the log, then install any new key.
+
+    With `signed`, the bureau must sign in mode TEST too.
 
     Raises:
         StateError: No amendment is pending, it is too late (ACT-7, AMD-1, AMD-4), the new key is missing (ACT-7), or no
@@ -164,9 +170,10 @@ def apply_amendment(directory: Path, *, actor: str, now: float) -> Amendment:
 
     Spec: BOX-14, ACT-7, ACT-8, AMD
     """
-    private, folder = ElectionFolder(directory).private, ActsFolder(directory)
+    private, folder = private_folder(directory), ActsFolder(directory)
     with locks.sequencing(private):
         _verify_amendable(private)
+        mend_acts(directory)
         election, record = folder.record.election(), folder.record
         with open_log(directory) as log:
             publish_events(record, Journal(private), log)  # raises if the journal is damaged
@@ -180,7 +187,9 @@ def apply_amendment(directory: Path, *, actor: str, now: float) -> Amendment:
                 raise StateError("No amendment is pending; propose one first.", check="ACT-7")
             act = None
             if number > logged:
-                act = election.amendments[logged] if begun else _signed(folder, election, number)
+                act = (
+                    election.amendments[logged] if begun else _signed(folder, election, number, signed=signed)
+                )
                 before = replace(election, amendments=election.amendments[:logged])
                 _verify_appliable(private, before, act)
                 if not begun:  # an interrupted amendment may be finished at any time
@@ -196,11 +205,11 @@ def apply_amendment(directory: Path, *, actor: str, now: float) -> Amendment:
         return record.election().amendments[number - 1]
 
 
-def _signed(folder: ActsFolder, election: PublicElection, number: int) -> Amendment:
-    """Return the pending amendment if a quorum has signed it or, in TEST mode, if nobody has."""
+def _signed(folder: ActsFolder, election: PublicElection, number: int, *, signed: bool) -> Amendment:
+    """Return the pending amendment if a quorum has signed it or, in TEST mode without `signed`, if nobody has."""
     name = amendment_name(number)
     folder.verify_not_withdrawn(name)
-    if election.manifest.mode == "REAL" or folder.is_signed(name, election.keys):
+    if election.manifest.mode == "REAL" or signed or folder.is_signed(name, election.keys):
         folder.require(name, election.keys)
     return folder.read(name, Amendment)
 

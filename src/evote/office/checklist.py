@@ -47,7 +47,7 @@ Look = Callable[[], Phrase]
 
 @dataclass(frozen=True, slots=True)
 class CheckItem:
-    """One line of the check list.
+    """One line of the check list; true only if it is `right`.
 
     Attributes:
         name: The item checked.
@@ -60,6 +60,9 @@ class CheckItem:
     found: Phrase | None = None
     failure: EvoteError | None = None
     doubts: tuple[Phrase, ...] = ()
+
+    def __bool__(self) -> bool:
+        return self.right
 
     @property
     def right(self) -> bool:

@@ -52,7 +52,7 @@ _MOST_NAMES: Final = 10_000
 
 @dataclass(slots=True)
 class Collected:
-    """The result of collecting files from a medium.
+    """The result of collecting files from a medium; true only if none was refused.
 
     Attributes:
         brought: (trustee's name, file) for each imported file.
@@ -63,6 +63,9 @@ class Collected:
     brought: list[tuple[str, str]] = field(default_factory=list)
     kept: list[tuple[str, str]] = field(default_factory=list)
     refused: list[tuple[str, EvoteError]] = field(default_factory=list)
+
+    def __bool__(self) -> bool:
+        return not self.refused
 
 
 @dataclass(frozen=True, slots=True)

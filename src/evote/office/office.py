@@ -9,18 +9,21 @@ from datetime import datetime
 from pathlib import Path
 from typing import Self, TypedDict, Unpack
 
+from evote.board.act_repair import mend_acts
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
+from evote.box.stores.places import private_folder
 from evote.box.stores.roll import Roll
 from evote.clock import Clock, system_clock
 from evote.crypto.sealing import STANDARD_COST, TOY_COST
-from evote.errors import ParameterError
+from evote.disk import is_file
+from evote.errors import ParameterError, verify_type
 from evote.keys.ceremony import deal_sealed, dealing, hold_drill, read_verified_keys, verify_code_of
 from evote.keys.codes import verify_new_code
 from evote.keys.handover import hand_out_together, verify_free
 from evote.languages import Language
 from evote.manifest import Draft, Profession, Question
-from evote.manifest.draft import read_draft, write_draft
+from evote.manifest.draft import DRAFT_FILE, read_draft, write_draft
 from evote.manifest.drawing import Drawing
 from evote.manifest.rules import verify_election
 from evote.office import amending
@@ -28,7 +31,7 @@ from evote.office.agenda import (
     Agenda,
     read_agenda,
 )
-from evote.office.checklist import CheckItem, check_set_up
+from evote.office.checklist import check_set_up
 from evote.office.exchange import Collected, Exported, collect_posts, export_election
 from evote.office.list_import import MAX_LISTS_BYTES, ImportedLists, declare_no_candidates, import_lists
 from evote.office.lists import (
@@ -39,6 +42,7 @@ from evote.office.lists import (
     verify_lists_open,
 )
 from evote.office.proposals import withdraw_act
+from evote.office.reports import Archived, CheckList
 from evote.office.sealing import seal_election
 from evote.office.setup import Table, configure_stores, create_election_folder, import_roll, table_bytes
 from evote.office.trustee import Trustee
@@ -46,7 +50,6 @@ from evote.phrases import Phrase
 from evote.record import changes, layout
 from evote.record.acts import Closing, Opening, Seal
 from evote.record.amendments import Amendment
-from evote.record.archive import Archive
 from evote.record.election import PublicElection
 from evote.software import software
 from evote.tally.draws import DrawingTable
@@ -55,7 +58,7 @@ from evote.tally.session import Outcome, finish_tally, start_tally
 from evote.verify.audit import VerifiedClosing, audit_record
 from evote.verify.local import local_engine, trusting_means
 from evote.verify.log import Progress
-from evote.verify.report import Report, silent
+from evote.verify.report import Report, Stage, silent
 from evote.verify.state import Means
 
 Codes = Mapping[str, str]
@@ -98,14 +101,17 @@ class Office:
     @classmethod
     def create(cls, folder: Path | str, draft: Draft, **settings: Unpack[Settings]) -> Self:
         """Create the folder of a new election. `settings` are `actor`, `signed`, `workers` and `clock`."""
+        office = cls(Path(folder), **settings)
+        verify_type("draft", draft, Draft)
         verify_election(draft)
         create_election_folder(folder, draft)
-        return cls(Path(folder), **settings)
+        return office
 
     @classmethod
     def open(cls, folder: Path | str, **settings: Unpack[Settings]) -> Self:
         """Continue with an existing election. By default, a bureau that signed the seal goes on signing."""
         found = ElectionFolder(Path(folder))
+        mend_acts(found.path)
         if found.is_sealed:
             settings.setdefault("signed", bool(found.record.read(layout.SEAL, Seal).signatures))
         else:
@@ -129,11 +135,13 @@ class Office:
 
     def agenda(self) -> Agenda:
         """Say what is done, what comes next, and whom the election waits for (BOX-18)."""
-        return read_agenda(self.folder, clock=self.clock)
+        return read_agenda(self.folder, signed=self.signed, clock=self.clock)
 
     def revise(self, draft: Draft) -> None:
         """Replace the draft, until the vote opens. A sealed election must then be sealed again."""
         verify_lists_open(self.folder)
+        if not is_file(self.folder / DRAFT_FILE):
+            private_folder(self.folder)  # refuses a mistyped path
         verify_election(draft)
         write_draft(self.folder, draft)
 
@@ -242,9 +250,9 @@ class Office:
             self.folder, read_verified_keys(self.folder, self.draft), actor=self.actor, clock=self.clock
         )
 
-    def check_list(self) -> tuple[CheckItem, ...]:
+    def check_list(self) -> CheckList:
         """Check the whole set-up, item by item, and change nothing."""
-        return check_set_up(self.folder, clock=self.clock)
+        return CheckList(check_set_up(self.folder, clock=self.clock))
 
     def seal(self, *, reason: str = "") -> PublicElection:
         """Check the set-up and seal it. Sealing again after a change needs a reason."""
@@ -295,11 +303,13 @@ class Office:
         return tuple(one.id for one in manifest.contests if one.id in named)
 
     def amend(self) -> Amendment:
-        """Put the proposed amendment into force; in mode REAL, once a quorum has signed it."""
-        return amending.apply_amendment(self.folder, actor=self.actor, now=self.clock())
+        """Put the proposed amendment into force; where the bureau signs, once a quorum has signed it."""
+        return amending.apply_amendment(self.folder, actor=self.actor, now=self.clock(), signed=self.signed)
 
     def withdraw(self, act: str, *, reason: str = "") -> None:
         """Withdraw a proposal that no quorum has signed: `seal`, `open`, `amend-1`, `close` or `minutes`."""
+        private_folder(self.folder)  # refuses a mistyped path
+        mend_acts(self.folder)
         withdraw_act(self.folder, act, actor=self.actor, reason=reason, now=self.clock())
 
     def export(self, stick: Path | str) -> Exported:
@@ -312,6 +322,7 @@ class Office:
 
     def start_count(self, *, progress: Progress = silent) -> VerifiedClosing:
         """Verify the record and publish the encrypted sums. Announce the result's `root` to the trustees."""
+        mend_acts(self.folder)
         with trusting_means(self.workers) as means:
             return start_tally(self.folder, progress, means, actor=self.actor, clock=self.clock)
 
@@ -322,8 +333,10 @@ class Office:
         the next call ends the log. `remarks` are observations and complaints; None keeps those given before.
 
         Raises:
+            TooEarly: The vote is not closed (ACT-1, END-1).
             StateError: No quorum has decrypted yet (RES-3), or a tie needs `draw_by_hand` first (SEA-6).
         """
+        mend_acts(self.folder)
         remarks = Remarks(self.folder).changed_to(remarks)
         with trusting_means(self.workers) as means:
             return finish_tally(
@@ -336,10 +349,10 @@ class Office:
                 clock=self.clock,
             )
 
-    def verify(self, *, progress: Progress = silent) -> Report:
-        """Audit the finished record from its files alone, as anybody can."""
+    def verify(self, *, until: Stage = "end", progress: Progress = silent) -> Report:
+        """Audit the record from its files alone, as anybody can; `until` is as in `audit_record`."""
         with local_engine(self.workers) as engine:
-            return audit_record(self.record, progress=progress, means=Means(engine))
+            return audit_record(self.record, until=until, progress=progress, means=Means(engine))
 
     def write_minutes(
         self, file: Path | str, *, language: Language | None = None, progress: Progress = silent
@@ -361,7 +374,7 @@ class Office:
 
     def archive(
         self, out: Path | str, keepers: Codes, *, reason: str = "", progress: Progress = silent
-    ) -> tuple[Archive, bool]:
+    ) -> Archived:
         """Write the bundle to keep, as a folder or `.tar` file. Return its contents and whether the record verifies.
 
         `keepers` maps at least two names to secret codes, each of which opens the sealed roll in the bundle.
@@ -381,7 +394,7 @@ class Office:
         locks = tuple(Lock(name, code) for name, code in keepers.items())
         cost = TOY_COST if manifest.sizes.toy else STANDARD_COST
         order = ArchiveOrder(self.actor, reason or "archive", self.clock(), locks, cost, documents)
-        return make_archive(self.folder, Path(out), order), verified
+        return Archived(make_archive(self.folder, Path(out), order), verified)
 
 
 def _seconds(moment: datetime | int) -> int:

@@ -67,6 +67,7 @@ class Proposal:
         clock: Clock = system_clock,
     ) -> Self:
         """Read and verify one act, and check its date against `clock`; this needs no share."""
+        _verify_is_election(Path(folder))
         acts = ActsFolder(Path(folder))
         with trusting_means(workers) as means:
             act, election = verify_waiting(acts, name, clock(), means=means, progress=progress)
@@ -248,6 +249,13 @@ def duties_of(directory: Path, keys: KeyRecord, trustee: str) -> Iterator[Duty]:
         yield Duty("destroy", Phrase("to destroy your share, which is no longer needed"))
 
 
+def _verify_is_election(directory: Path) -> None:
+    """Raise `StateError` for a mistyped folder, so that neither the share nor the bureau is blamed (BOX-12)."""
+    has_election = ElectionFolder(directory).is_sealed or ActsFolder(directory).has(SEAL)
+    if not has_election and not is_key_dealt(directory):
+        read_draft(directory)
+
+
 def keys_of_share(directory: Path, file: KeyShareFile) -> KeyRecord:
     """Return the key record that a share file belongs to: the sealed, the proposed or the dealt one.
 
@@ -255,6 +263,7 @@ def keys_of_share(directory: Path, file: KeyShareFile) -> KeyRecord:
         StateError: None of them (KEY-8).
     """
     record, folder = ElectionFolder(directory).record, ActsFolder(directory)
+    _verify_is_election(directory)
     found: list[KeyRecord] = []
     if record.has(layout.SEAL):
         found.append(record.election().keys)

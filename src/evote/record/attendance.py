@@ -84,7 +84,7 @@ TreePath = Annotated[tuple[Digest, ...], Field(max_length=53)]
 class AttendanceProof(Document):
     """A voter's offline proof of whether the closing records them as having voted. Private; never published.
 
-    Both paths refer to the same leaf index, `place`.
+    Both paths refer to the same leaf index, `place`. The proof is true in an `if` only if the voter is `present`.
 
     Spec: ATT-4 to ATT-6
     """
@@ -103,6 +103,9 @@ class AttendanceProof(Document):
     place: Count
     roll_path: TreePath
     attendance_path: TreePath
+
+    def __bool__(self) -> bool:
+        return self.present
 
 
 class UnitTrees:

@@ -7,13 +7,14 @@ Spec: ACT-1, ACT-7, AMD, BAL-2, BAL-3
 from __future__ import annotations
 
 import re
-from collections.abc import Container, Iterator
+from collections.abc import Container, Iterable, Iterator
 from dataclasses import dataclass
 from functools import cached_property
+from typing import Self
 
 from evote.crypto.group import PublicKey
 from evote.crypto.integers import mpz
-from evote.errors import ParameterError, VerificationError
+from evote.errors import ParameterError, VerificationError, verify_type
 from evote.manifest import Manifest, Software, Timetable
 from evote.manifest.ballot_plan import BallotPlan
 from evote.proofs.selection import SelectionItem, SelectionStatement
@@ -46,6 +47,39 @@ class PublicElection:
     def __post_init__(self) -> None:
         if self.seal.manifest != self.manifest.digest() or self.seal.keys != self.keys.digest():
             raise VerificationError("The seal names another manifest or other keys.", check="ACT-1")
+
+    @classmethod
+    def from_bytes(
+        cls,
+        seal: bytes,
+        manifest: bytes,
+        keys: bytes,
+        amendments: Iterable[bytes] = (),
+        *,
+        election: bytes | str = b"",
+    ) -> Self:
+        """Parse a record's files, for example as fetched by a voter's device.
+
+        This checks that they belong together; `verify_record` checks the manifest's rules and the key.
+
+        Args:
+            seal: `seal.json`; untrusted, like the others.
+            manifest: `manifest.json`.
+            keys: `keys.json`.
+            amendments: `amendments/<n>.json`, in order.
+            election: The election id that the bureau announced, as bytes or hex; b"" accepts any.
+
+        Raises:
+            EncodingError: A file is not canonical (ENC).
+            VerificationError: The files do not belong together or are from another election (ACT-1), or an
+                amendment is invalid (ACT-7).
+        """
+        expected, acts = election_id(election), tuple(map(Amendment.from_bytes, amendments))
+        found = cls(Seal.from_bytes(seal), Manifest.from_bytes(manifest), KeyRecord.from_bytes(keys), acts)
+        if expected and found.id != expected:
+            raise VerificationError("The record is not from the expected election.", check="ACT-1")
+        _ = found.in_force
+        return found
 
     @cached_property
     def id(self) -> bytes:
@@ -132,8 +166,8 @@ class PublicElection:
         return self.in_force.software
 
     def is_suspended(self, contest: str) -> bool:
-        """Tell whether voting in a contest is suspended; raises as `in_force`."""
-        return contest in self.in_force.suspended
+        """Tell whether voting in a contest is suspended; raises as `in_force` and `Election.contest`."""
+        return self.manifest.contest(contest).id in self.in_force.suspended
 
     @cached_property
     def _plans(self) -> dict[str, BallotPlan]:
@@ -202,9 +236,8 @@ class PublicElection:
 
 def election_id(given: bytes | str) -> bytes:
     """Parse an election id given as bytes, 64 hexadecimal digits or ""; otherwise raise ParameterError (ACT-1)."""
-    if not isinstance(given, str):
-        return given
-    digits = "".join(given.split())
+    verify_type("election", given, bytes, str)
+    digits = "".join(given.split()) if isinstance(given, str) else given.hex()
     if given and not re.fullmatch("[0-9a-fA-F]{64}", digits):
         raise ParameterError("Give the election id as 32 bytes or as 64 hexadecimal digits.", check="ACT-1")
     return bytes.fromhex(digits)

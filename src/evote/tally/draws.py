@@ -225,7 +225,7 @@ class DrawingTable:
 
         Raises:
             StateError: A different drawing exists, or commitments are announced (LOT-6).
-            VerificationError: The order does not name every list once (LOT-1), or there is no witness (LOT-5).
+            InvalidProposal: The order does not name every list once (LOT-1), or there is no witness (LOT-5).
 
         Spec: LOT-5, LOT-6
         """

@@ -53,7 +53,7 @@ from evote.verify.sums import needs_opening
 
 @dataclass(slots=True)
 class Outcome:
-    """The result of a count.
+    """The result of a count; true only once it has `ended`.
 
     Attributes:
         seats: Votes, seats and elected candidates, by contest id; see their `questions`.
@@ -72,6 +72,9 @@ class Outcome:
     seats: dict[str, AnyOutcome] = field(default_factory=dict)
     refused: list[Phrase] = field(default_factory=list)
     unlogged: EvoteError | None = None
+
+    def __bool__(self) -> bool:
+        return self.ended
 
 
 class _Stages:

@@ -13,6 +13,7 @@ from evote.board.entries import Kind
 from evote.crypto.notes import NoteKey
 from evote.crypto.signing import verify_signature
 from evote.errors import BoardInconsistency, TallyMismatch, VerificationError
+from evote.nouns import ballots_in_words, marks_in_words
 from evote.record import layout
 from evote.record.acts import BallotsHead, Closing, Opening, RegisterAct
 from evote.record.amendments import Amendment
@@ -133,11 +134,11 @@ def verify_closing_act(
         tally = tallies[marks.unit]
         if (marks.voters, marks.weight) != (tally.ballots, tally.weight):
             raise TallyMismatch(
-                "{unit}: {marks} attendance marks of weight {marks_weight}, but {ballots} ballots of weight {weight}.",
+                "{unit}: {marks} of weight {marks_weight}, but {ballots} of weight {weight}.",
                 unit=marks.unit,
-                marks=marks.voters,
+                marks=marks_in_words(marks.voters),
                 marks_weight=marks.weight,
-                ballots=tally.ballots,
+                ballots=ballots_in_words(tally.ballots),
                 weight=tally.weight,
                 check="ACT-4",
                 subject=marks.unit,

@@ -20,6 +20,8 @@ from evote.board.record_folder import RecordFolder
 from evote.errors import (
     CouldNotCheck,
     EvoteError,
+    ParameterError,
+    TooEarly,
     VerificationError,
     reason_of,
 )
@@ -108,9 +110,12 @@ def audit_record(
         means: Workers, a cluster or earlier verifications to use; by default this process does everything.
 
     Returns:
-        The report; `verified` only if the stage was reached and nothing is wrong.
+        The report; true, and `verified`, only if the stage was reached and nothing is wrong.
 
     Raises:
+        NoRecord: The path holds no record (ACT-1).
+        TooEarly: The election is not sealed yet (ACT-1).
+        ParameterError: `until` is no stage, or `election` no election id.
         CouldNotCheck: The machine failed; this says nothing about the record.
 
     Spec: the catalogue of checks in record.md
@@ -130,8 +135,9 @@ def verify_record(
     """Verify a record, raising an error if it is invalid.
 
     Raises:
-        VerificationError: The first finding, or the record has not reached the stage (END-1).
-        CouldNotCheck: As in `audit_record`.
+        VerificationError: The first finding.
+        TooEarly: The record has not reached the stage (ACT-1, END-1).
+        NoRecord, ParameterError, CouldNotCheck: As in `audit_record`.
     """
     raise_first(audit_record(path, until=until, election=election, progress=progress))
 
@@ -147,7 +153,9 @@ def verify_closing(
         means: As in `audit_record`.
 
     Raises:
-        VerificationError: The first finding, or the vote is not closed (END-1).
+        VerificationError: The first finding.
+        TooEarly: The vote is not closed (ACT-1, END-1).
+        NoRecord: As in `audit_record`.
         BoardInconsistency: This user has verified another history of this log before (BRD-15).
 
     Spec: SUM-1, SUM-2
@@ -155,7 +163,7 @@ def verify_closing(
     report, state = examine(path, "closed", means or Means(), progress)
     raise_first(report)
     if state is None or state.point is None or state.opening is None or state.closing is None:
-        raise VerificationError("The vote is not closed.", check="END-1")
+        raise TooEarly("The vote is not closed.", check="END-1")
     state.verify_one_history()
     sums = expected_sums(state.election, state.point, state.tallies)
     return VerifiedClosing(state.election, state.point, state.opening, state.closing, sums)
@@ -166,9 +174,14 @@ def examine(
 ) -> tuple[Report, AuditState | None]:
     """Verify an untrusted record; return the report and the audit state, or None if it stopped before the log.
 
-    Spec: ANS-1
+    Spec: ANS-1, ANS-7
     """
+    if until not in STAGES:
+        raise ParameterError(
+            "There is no stage {stage!r}; choose one of {stages}.", stage=until, stages=", ".join(STAGES[1:])
+        )
     report, folder = Report(until), RecordFolder(path)
+    folder.verify_is_record()
     head = folder.head()
     try:
         with gathered() as noticed:

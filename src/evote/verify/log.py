@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from evote.board.entries import Kind
 from evote.board.reader import Bundle, LogPrefix, LogReader
 from evote.errors import REFUSALS, CouldNotCheck, EncodingError, VerificationError
+from evote.phrases import Phrase
 from evote.record.election import PublicElection
 from evote.verify.report import Report, Step
 from evote.verify.work.ballots import BallotFinding, Squares, Tallies, empty_tallies
@@ -107,13 +108,19 @@ class LogAudit:
             report.note("It could not be checked against what you verified before: {error}", error=error)
         if self.resumed:
             report.note(
-                "{parts} parts were verified by an interrupted run; their bytes were compared again.",
-                parts=self.resumed,
+                Phrase(
+                    "{number} part was verified by an interrupted run; its bytes were compared again.",
+                    "{number} parts were verified by an interrupted run; their bytes were compared again.",
+                    self.resumed,
+                )
             )
         if self.redone:
             report.note(
-                "{parts} parts were verified here: workers were lost, cannot read them, or run other software.",
-                parts=self.redone,
+                Phrase(
+                    "{number} part was verified here: workers were lost, cannot read it, or run other software.",
+                    "{number} parts were verified here: workers were lost, cannot read them, or run other software.",
+                    self.redone,
+                )
             )
 
     def _take_up(self, certificate: Certificate) -> None:

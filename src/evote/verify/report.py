@@ -14,7 +14,7 @@ from time import monotonic
 from typing import Final, Literal, LiteralString
 
 from evote.disk import printable
-from evote.errors import REFUSALS, EvoteError, VerificationError
+from evote.errors import REFUSALS, EvoteError, TooEarly, VerificationError
 from evote.phrases import Phrase
 
 Stage = Literal["nothing", "sealed", "open", "closed", "end"]
@@ -45,7 +45,7 @@ class Finding:
 
 @dataclass(slots=True)
 class Step:
-    """One step of a verification.
+    """One step of a verification; true only if it found nothing.
 
     Attributes:
         number: Its place, from 1.
@@ -62,6 +62,9 @@ class Step:
     count: int = 0
     seconds: float = 0.0
     failures: list[Finding] = field(default_factory=list)
+
+    def __bool__(self) -> bool:
+        return not self.failures
 
     @contextmanager
     def finding(self, subject: str, check: str = "") -> Iterator[None]:
@@ -98,7 +101,7 @@ class Step:
 
 @dataclass(slots=True)
 class Report:
-    """The result of verifying a record.
+    """The result of verifying a record; true only if it is `verified`.
 
     Attributes:
         until: The stage up to which the record was to be verified.
@@ -115,6 +118,9 @@ class Report:
     steps: list[Step] = field(default_factory=list)
     remarks: list[Phrase] = field(default_factory=list)
     left_alone: list[str] = field(default_factory=list)
+
+    def __bool__(self) -> bool:
+        return self.verified
 
     def note(self, sentence: LiteralString | Phrase, **values: object) -> None:
         """Add a remark.
@@ -153,7 +159,7 @@ class Report:
 
 
 def raise_first(report: Report) -> None:
-    """Raise VerificationError for a report's first finding, or if the stage was not reached (END-1)."""
+    """Raise VerificationError for a report's first finding, or TooEarly if the stage was not reached (END-1)."""
     if report.failures and report.steps[-1].checks != "END-1":  # its advice only suits `evote verify`
         first = report.failures[0]
         raise VerificationError(
@@ -164,7 +170,7 @@ def raise_first(report: Report) -> None:
             subject=first.subject,
         )
     if not report.verified:
-        raise VerificationError(
+        raise TooEarly(
             "The record has reached '{stage}', not '{until}'.",
             stage=report.stage,
             until=report.until,

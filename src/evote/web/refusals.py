@@ -141,15 +141,17 @@ def answer(error: EvoteError) -> JSONResponse:
     Spec: WEB-6
     """
     if isinstance(error, RequestRefused):
-        return _response(error, error.status, error.headers)
+        return _response(error, type(error), error.status, error.headers)
     for kind, status in _STATUSES:
         if isinstance(error, kind):
-            return _response(error, status, {})
+            return _response(error, kind, status, {})  # clients do not know the names of subclasses
     return answer(ServiceFailed())
 
 
-def _response(error: EvoteError, status: int, headers: dict[str, str]) -> JSONResponse:
-    content = {"error": type(error).__name__, "check": error.check, "message": str(error)}
+def _response(
+    error: EvoteError, kind: type[EvoteError], status: int, headers: dict[str, str]
+) -> JSONResponse:
+    content = {"error": kind.__name__, "check": error.check, "message": str(error)}
     return JSONResponse(content, status, headers)
 
 

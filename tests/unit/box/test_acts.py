@@ -219,11 +219,11 @@ def test_marks_and_ballots_must_agree(world: World, fault: str) -> None:
     if fault == "mark":
         assert premises.register.reserve("dan", "council", b"t", OPENS)
         premises.register.confirm("dan", "council", b"t")
-        numbers = ("2 attendance marks of weight 3", "1 ballots of weight 2")
+        numbers = ("2 attendance marks of weight 3", "1 ballot of weight 2")
     else:
         body = encrypt(box, "dan", "council").to_bytes()
         assert put(premises.urn, body, b"s" * 32, 1) == "stored"
-        numbers = ("1 attendance marks of weight 2", "2 ballots of weight 3")
+        numbers = ("1 attendance mark of weight 2", "2 ballots of weight 3")
     before = world.files()
     sentence = _refused(box, "close_vote", StateError, "ACT-4")
     assert all(number in sentence for number in numbers)
@@ -372,7 +372,7 @@ def test_a_box_with_another_ballot_in_place_of_a_logged_one_does_not_close(world
     other = encrypt(box, "ada-lovelace", "board").to_bytes()
     with closing(sqlite3.connect(world.directory / "private" / "box.db")) as database, database:
         database.execute("UPDATE ballots SET digest = ?, body = ?", (hashlib.sha256(other).digest(), other))
-    assert "the log holds 1 ballots" in _refused(box, "close_vote", StateError, "BOX-4")
+    assert "the log holds 1 ballot that" in _refused(box, "close_vote", StateError, "BOX-4")
     assert box.phase == Phase.OPEN
 
 

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from evote import Office
 from evote.box import BallotBox
 from evote.box.alerts import AlertKind
 from evote.errors import StateError
@@ -60,3 +61,39 @@ def test_a_bundle_is_not_rebuilt_from_an_altered_ballot(world: World, box: Ballo
     with pytest.raises(StateError, match=r"ballots/000\.p/"):
         box.close_vote()
     assert path.read_bytes() == b""
+
+
+@pytest.mark.parametrize("name", ["seal.json", "manifest.json", "keys.json", "open.json"])
+@pytest.mark.parametrize("length", [0, 50])
+def test_an_emptied_or_truncated_act_is_restored(world: World, name: str, length: int) -> None:
+    whole = (world.record / name).read_bytes()
+    (world.record / name).write_bytes(whole[:length])
+    assert world.enter().check_integrity().sound
+    assert (world.record / name).read_bytes() == whole
+
+
+def test_a_running_service_restores_an_emptied_amendment(world: World) -> None:
+    office = Office(world.directory, clock=world.clock)
+    office.suspend("board", reason="A mistake")
+    office.amend()
+    box, path = world.enter(), world.record / "amendments" / "1.json"
+    whole = path.read_bytes()
+    assert box.public.is_suspended("board")
+    path.write_bytes(b"")
+    assert box.check_integrity().sound
+    assert path.read_bytes() == whole
+
+
+def test_an_emptied_proposal_is_restored_and_keeps_its_signatures(world: World) -> None:
+    proposed = world.enter().propose_closing()
+    world.sign("close")
+    (world.directory / "acts" / "close.json").write_bytes(b"")
+    assert world.enter().close_vote().replace(signatures=()) == proposed
+
+
+def test_an_act_is_not_restored_from_a_copy_that_the_log_did_not_sign(world: World) -> None:
+    copy = world.directory / "private" / "copies" / "record" / "open.json"
+    copy.write_bytes(copy.read_bytes().replace(b'"early":false', b'"early":true'))
+    (world.record / "open.json").write_bytes(b"")
+    assert [one.subject for one in world.enter().check_integrity().alerts] == ["open.json"]
+    assert (world.record / "open.json").read_bytes() == b""

@@ -209,7 +209,7 @@ def test_a_service_does_not_start_if_the_box_lacks_a_newly_logged_ballot(world) 
     body = encrypt(world.enter(), "bea", "council").to_bytes()
     with world.premises().log() as log:
         log.append([(Entry.of(Kind.BALLOT, body), body)])
-    with pytest.raises(StateError, match="the log holds 1 ballots that the box does not"):
+    with pytest.raises(StateError, match="the log holds 1 ballot that the box does not"):
         world.enter()
 
 

@@ -88,7 +88,7 @@ def test_but_not_if_ballots_are_gone(world: World, full: BallotBox, monkeypatch)
     world.premises().high_water.add()
     with (
         locks.sequencing(world.directory / "private"),
-        pytest.raises(StateError, match="there were 5 ballots"),
+        pytest.raises(StateError, match="held 5 ballots"),
     ):
         world.enter()
 

@@ -11,7 +11,7 @@ from evote.board.journal import Journal
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase, integrity
 from evote.box.alerts import AlertKind
-from evote.errors import AlreadyVoted, FaultyBoard, NotOpen, StateError, StorageError, VerificationError
+from evote.errors import AlreadyVoted, FaultyBoard, InvalidProposal, NotOpen, StateError, StorageError
 from evote.manifest import Software
 from evote.office.amending import apply_amendment, propose_change, propose_reference_key
 from evote.office.proposals import withdraw_act
@@ -297,9 +297,9 @@ def test_after_the_closing_neither_hours_nor_suspensions_change(world, change) -
 
 def test_what_makes_no_sense_is_not_proposed(world) -> None:
     for change in (resume(), suspend("nothing"), SuspendChange.make(contests=("board", "board"))):
-        with refused(VerificationError, "AMD-3"):
+        with refused(InvalidProposal, "AMD-3"):
             propose_change(world.directory, change, reason="r", now=OPENS + 120)
-    with refused(VerificationError, "AMD-1"):
+    with refused(InvalidProposal, "AMD-1"):
         propose_change(world.directory, hours(CLOSES, GRACE_ENDS), reason="r", now=OPENS + 120)
     assert not (world.directory / "acts").exists()
 

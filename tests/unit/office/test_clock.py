@@ -88,7 +88,7 @@ def test_signed_election_is_dated_by_the_given_clock(tmp_path, start) -> None:
         Proposal.read(office.folder, "amend-1", clock=ManualClock(start))
     office.withdraw("amend-1")
     office.extend_vote(start + 3 * HOUR, reason="An outage")
-    office.amend()
+    signed(office.amend)
     with BallotBox.open(office.folder, clock=clock) as box:
         for voter in map(str, range(10)):
             box.cast(

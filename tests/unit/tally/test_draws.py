@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.errors import EncodingError, ParameterError, StateError, VerificationError
+from evote.errors import EncodingError, InvalidProposal, ParameterError, StateError
 from evote.manifest import DrawingSubject, verify_drawing
 from evote.manifest.drawing import MAX_ATTEMPTS, MAX_PARTICIPANTS, DrawingSecret
 from evote.tally import draws
@@ -180,9 +180,9 @@ def test_after_twenty_void_attempts_the_bureau_draws_by_hand(table: DrawingTable
 
 
 def test_by_hand(table: DrawingTable) -> None:
-    with refused(VerificationError, "LOT-1", "one"):
+    with refused(InvalidProposal, "LOT-1", "one"):
         table.draw_by_hand(("c", "a"), ("Anne",), "")
-    with refused(VerificationError, "LOT-5", "one"):
+    with refused(InvalidProposal, "LOT-5", "one"):
         table.draw_by_hand(("c", "a", "b"), (), "")
     drawing = table.draw_by_hand(("c", "a", "b"), ("Anne",), "")
     assert table.draw_by_hand(("c", "a", "b"), ("Anne",), "") == drawing

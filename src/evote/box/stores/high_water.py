@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.errors import StateError, StorageError, WrongFile, storage_error
+from evote.nouns import ballots_in_words
 from evote.owner import open_owned
 from evote.phrases import Phrase
 
@@ -91,7 +92,9 @@ class HighWater:
 def verify_not_fewer(most: int, now: int) -> None:
     """Raise `StateError` if there are fewer ballots than there once were (BOX-4)."""
     if now < most:
-        raise restored(Phrase("there were {most} ballots, but now there are {now}", most=most, now=now))
+        raise restored(
+            Phrase("the box held {most}, but now holds {now}", most=ballots_in_words(most), now=now)
+        )
 
 
 def restored(reason: Phrase) -> StateError:

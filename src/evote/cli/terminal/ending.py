@@ -19,13 +19,12 @@ import click
 
 from evote.cli.terminal.voice import Refusal, Unchecked, spoken_text, visible
 from evote.disk import printable
-from evote.errors import REFUSALS, EvoteError, storage_error
+from evote.errors import REFUSALS, EvoteError, NoRecord, TooEarly, VerificationError, storage_error
 from evote.interrupts import interrupts
 from evote.notices import Notices, gathered
 from evote.phrases import Phrase
 
 _INTERRUPTED: Final = Phrase("Interrupted; run the command again to resume.")
-WANTS_JSON: Final = "evote.json"
 _MOST_NAMED: Final = 1000
 
 
@@ -62,7 +61,8 @@ def _answer(error: BaseException) -> Refusal | None:
 
 @contextmanager
 def answering(context: click.Context) -> Iterator[None]:
-    """Run a command and print its notices; also report `Unchecked` as JSON if JSON was requested."""
+    """Run a command and print its notices; under `--json`, also print as JSON why it gave no answer."""
+    wants_json = "--json" in context.args  # a usage error comes before the option is parsed
     with gathered() as noticed:
         try:
             with in_one_sentence(), interrupts:
@@ -71,13 +71,27 @@ def answering(context: click.Context) -> Iterator[None]:
 
                 with facing(Terminal()):
                     yield
-        except Unchecked as answer:
-            if context.meta.get(WANTS_JSON):
+        except click.ClickException as answer:
+            if wants_json:
                 with suppress(OSError):  # standard output may be what failed
-                    click.echo(json.dumps({"unchecked": answer.reason, "verified": None}, ensure_ascii=False))
+                    click.echo(json.dumps(_as_data(answer), ensure_ascii=False))
             raise
         finally:
             _tell(noticed)
+
+
+def _as_data(answer: click.ClickException) -> dict[str, object]:
+    """Describe a command's failure. `verified` is false only where evidence was examined and found wrong."""
+    if isinstance(answer, Unchecked):
+        return {"unchecked": answer.reason, "verified": None}
+    error = answer.error if isinstance(answer, Refusal) else None
+    is_verdict = isinstance(error, VerificationError) and not isinstance(error, NoRecord | TooEarly)
+    return {
+        "refused": answer.reason if isinstance(answer, Refusal) else answer.format_message(),
+        "check": error.check if error else "",
+        "subject": printable(error.subject) if error else "",
+        "verified": False if is_verdict else None,
+    }
 
 
 def _tell(noticed: Notices) -> None:

@@ -9,17 +9,11 @@ from typing import ClassVar
 
 import click
 
-from evote.cli.terminal.ending import WANTS_JSON
 from evote.cli.terminal.keyboard import keyboard
 from evote.disk import printable
 
 A_FILE = click.Path(dir_okay=False, path_type=Path)
 A_FOLDER = click.Path(file_okay=False, path_type=Path)
-
-
-def _note_json(context: click.Context, _option: click.Parameter, wanted: bool) -> bool:
-    context.meta[WANTS_JSON] = wanted
-    return wanted
 
 
 def _silence_keys(context: click.Context, _option: click.Parameter, code_file: Path | None) -> Path | None:
@@ -32,9 +26,7 @@ def _silence_keys(context: click.Context, _option: click.Parameter, code_file: P
 folder_argument = click.argument("directory", metavar="DIR", type=A_FOLDER)
 
 
-json_option = click.option(
-    "--json", "as_json", is_flag=True, callback=_note_json, help="Print one JSON object."
-)
+json_option = click.option("--json", "as_json", is_flag=True, help="Print one JSON object.")
 
 
 share_option = click.option(
@@ -117,4 +109,3 @@ out_option = click.option(
     type=A_FOLDER,
     help="Post to FOLDER/inbox instead, for evote collect, if DIR is read-only.",
 )
-record_option = click.option("--record", required=True, type=A_FOLDER, help="The record's folder.")

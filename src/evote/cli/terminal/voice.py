@@ -20,20 +20,31 @@ _language: Language | None = None
 
 
 class Refusal(click.ClickException):
-    """A refusal: one sentence on standard error, exit status 1."""
+    """A refusal: one sentence on standard error, exit status 1. `reason` holds it in English, for programs."""
 
     exit_code = 1
 
     def __init__(self, text: LiteralString | Phrase | EvoteError, **values: object) -> None:
         super().__init__(sentence_of(text) if isinstance(text, EvoteError) else spoken_text(text, **values))
+        self.reason = str(Phrase(text, **values) if isinstance(text, str) else text)
+        self.error = text if isinstance(text, EvoteError) else None
 
     def show(self, file: Any = None) -> None:
         """Print the sentence."""
         click.echo(f"evote: {visible(self.message)}", file=file or sys.stderr)
 
 
+class Misuse(Refusal):
+    """A mistake in the arguments of a command whose exit status 1 is a verdict: exit status 2.
+
+    Spec: ANS-7
+    """
+
+    exit_code = 2
+
+
 class Unchecked(Refusal):
-    """The "could not check" answer: exit status 3. `reason` holds the message in English, for programs.
+    """The "could not check" answer: exit status 3.
 
     Spec: ANS-2
     """
@@ -41,10 +52,8 @@ class Unchecked(Refusal):
     exit_code = 3
 
     def __init__(self, text: LiteralString | Phrase | EvoteError, **values: object) -> None:
-        super().__init__(
-            Phrase("Could not be checked or finished: {reason}", reason=Refusal(text, **values).message)
-        )
-        self.reason = str(Phrase(text, **values) if isinstance(text, str) else text)
+        super().__init__(text, **values)
+        self.message = spoken_text("Could not be checked or finished: {reason}", reason=self.message)
 
 
 def sentence_of(error: EvoteError) -> str:

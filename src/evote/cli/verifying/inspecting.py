@@ -29,6 +29,7 @@ from evote.crypto.notes import parse_signature, split_note
 from evote.encoding import decode_base64url
 from evote.errors import EncodingError, ParameterError
 from evote.files import read_bounded
+from evote.nouns import entries_in_words
 from evote.phrases import Phrase
 
 _KINDS: Final = {
@@ -161,7 +162,10 @@ def _note(_file: Path, data: bytes, _most: int) -> Iterator[str]:
 def _hashes(file: Path, data: bytes, most: int) -> Iterator[str]:
     level, number, width = place_of(file.as_posix())
     yield spoken_text(
-        "A tile: {width} hashes of level {level} of the log's tree (BRD-10).", width=width, level=level
+        "A tile: {number} hash of level {level} of the log's tree (BRD-10).",
+        "A tile: {number} hashes of level {level} of the log's tree (BRD-10).",
+        width,
+        level=level,
     )
     for place, one in enumerate(split_hashes(data)[:most], number * TILE_WIDTH):
         yield f"{place}: {spoken(one)}"
@@ -170,7 +174,7 @@ def _hashes(file: Path, data: bytes, most: int) -> Iterator[str]:
 
 def _entries(file: Path, data: bytes, most: int) -> Iterator[str]:
     _, number, width = place_of(file.as_posix())
-    yield spoken_text("A bundle of {width} entries of the log (BRD-11).", width=width)
+    yield spoken_text("A bundle of {entries} of the log (BRD-11).", entries=entries_in_words(width))
     for place, line in enumerate(unpack_entries(data, width)[:most], number * TILE_WIDTH):
         entry = Entry.from_bytes(line)
         yield f"{place}: {entry.kind} {spoken(entry.digest)}"
@@ -179,7 +183,9 @@ def _entries(file: Path, data: bytes, most: int) -> Iterator[str]:
 
 def _ballots(file: Path, data: bytes, most: int) -> Iterator[str]:
     _, number, width = place_of(file.as_posix())
-    yield spoken_text("A bundle of the ballots that {width} entries name (BRD-12).", width=width)
+    yield spoken_text(
+        "A bundle of the ballots named in {entries} of the log (BRD-12).", entries=entries_in_words(width)
+    )
     position, shown = 0, 0
     for place in range(number * TILE_WIDTH, number * TILE_WIDTH + width):
         start = position + BALLOT_LENGTH_BYTES

@@ -12,6 +12,7 @@ import click
 from evote.cli.terminal.console import progress_bar, say_json
 from evote.cli.terminal.findings import print_report, report_data
 from evote.cli.terminal.options import json_option, workers_option
+from evote.cli.terminal.paths import given_record, verify_exist
 from evote.cli.terminal.voice import spoken_text
 from evote.cli.verifying.cluster import cluster_engine
 from evote.cli.verifying.explaining import explain
@@ -70,7 +71,7 @@ def verify(
     *,
     as_json: bool,
 ) -> None:
-    """Verify a record from its files alone. Exit status 0: valid; 1: invalid; 3: could not be checked.
+    """Verify a record from its files alone. Exit status 0: valid; 1: invalid; 2: no record; 3: could not be checked.
 
     An interrupted run resumes where it stopped. Only --since relies on earlier verifications, and only on your own: an
     older record that you have not verified on this machine is verified first.
@@ -80,6 +81,8 @@ def verify(
     if rule is not None:
         if expected is not None or cluster or since is not None:
             raise _misuse("--explain only works with --until, --workers and --json.")
+        if record is not None:
+            given_record(record)
         raise SystemExit(explain(rule, record, until, workers, as_json=as_json))
     if record is None:
         raise _misuse("Specify the record folder.")
@@ -92,6 +95,8 @@ def verify(
         raise _misuse("--since relies on what this machine has verified itself: use it without --dask.")
     if source and not cluster:
         raise _misuse("--bundles-from is for cluster workers: add --dask.")
+    given_record(record)
+    verify_exist(since)
     chosen = cluster_engine(cluster, source or str(record.resolve())) if cluster else local_engine(workers)
     certificates = None if cluster else Certificates.of_user()  # a cluster's results are not kept
     audit = partial(audit_record, record) if since is None else partial(audit_since, record, since)

@@ -18,6 +18,7 @@ from evote.crypto.merkle import leaf_hash, verify_inclusion
 from evote.errors import BoardInconsistency, ParameterError, VerificationError
 from evote.manifest import Manifest, UnitCommitment, verify_manifest
 from evote.manifest.commitment import total_weight
+from evote.nouns import voters_in_words
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Closing
@@ -153,9 +154,9 @@ def verify_attendance_list(
         marked = trees.marked
         if (marks.voters, marks.weight) != (marked.total(), total_weight(marked)):
             raise VerificationError(
-                "The list marks {voters} voters of weight {weight}; the closing has {their_voters} of weight "
+                "The list marks {voters} of weight {weight}; the closing has {their_voters} of weight "
                 "{their_weight}.",
-                voters=marked.total(),
+                voters=voters_in_words(marked.total()),
                 weight=total_weight(marked),
                 their_voters=marks.voters,
                 their_weight=marks.weight,
@@ -203,9 +204,9 @@ def _sealed_trees(manifest: Manifest, lines: tuple[AttendanceLine, ...]) -> dict
         weights = trees.weights
         if (roll.voters, roll.weight) != (weights.total(), total_weight(weights)):
             raise VerificationError(
-                "The list has {voters} voters of weight {weight}; the sealed roll has {their_voters} of weight "
+                "The list has {voters} of weight {weight}; the sealed roll has {their_voters} of weight "
                 "{their_weight}.",
-                voters=weights.total(),
+                voters=voters_in_words(weights.total()),
                 weight=total_weight(weights),
                 their_voters=roll.voters,
                 their_weight=roll.weight,

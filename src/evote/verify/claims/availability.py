@@ -14,7 +14,7 @@ from evote.record.keys import KeyRecord
 
 @dataclass(frozen=True, slots=True)
 class Availability:
-    """The state of the key shares, according to the trustees' statements.
+    """The state of the key shares, according to the trustees' statements; true only if the tally is `possible`.
 
     Attributes:
         checked: Trustee id -> POSIX seconds of their last statement that their share opens.
@@ -27,6 +27,9 @@ class Availability:
     destroyed: Collection[str]
     unshown: Mapping[str, int]
     missing: Mapping[str, int]
+
+    def __bool__(self) -> bool:
+        return self.possible
 
     @property
     def possible(self) -> bool:

@@ -37,11 +37,17 @@ SENTENCES: Final[dict[Ruling, Phrase]] = {
 
 @dataclass(frozen=True, slots=True)
 class Settlement:
-    """The ruling on a complaint, its reasons, and the verdict on the reference alone."""
+    """The ruling on a complaint, its reasons, and the verdict on the reference alone.
+
+    It is true only if the ballot is in the box or not yet due.
+    """
 
     finding: Ruling
     reasons: tuple[Phrase, ...]
     reference: ReferenceVerdict
+
+    def __bool__(self) -> bool:
+        return self.finding in ("unfounded", "early")
 
 
 def settle_dispute(

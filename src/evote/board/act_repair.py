@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Restoring emptied or truncated acts and proposals from the office's copies.
+
+Spec: ANS-4
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from evote.board.damage import write_again
+from evote.board.entries import Kind
+from evote.board.log_state import LOG_KEY
+from evote.board.reader import LogReader
+from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder, RecordFolder
+from evote.crypto.notes import NoteSigner
+from evote.disk import name_below, printable, storing, walk_files
+from evote.errors import REFUSALS, WrongFile
+from evote.files import read_bounded, write_durably
+from evote.notices import notice
+from evote.record import layout
+from evote.record.acts import End, Seal
+
+
+def mend_acts(directory: Path) -> None:
+    """Restore each file that is only the beginning of its copy; in the record, only if the log vouches for the copy.
+
+    An altered file is left as it is, for the verifier to report.
+    """
+    home = ElectionFolder(directory)
+    for path, data in _truncated(home):
+        if not path.is_relative_to(home.record.path):
+            write_durably(path, data)
+            notice(
+                "{path} was incomplete; it has been restored from the office's copy.", path=printable(path)
+            )
+            continue
+        with suppress(*REFUSALS):  # the step that needs the file names it
+            if hashlib.sha256(data).digest() in _signed_digests(home):
+                write_again(home.record.path, name_below(home.record.path, path), data)
+
+
+def _truncated(home: ElectionFolder) -> Iterator[tuple[Path, bytes]]:
+    """Yield each emptied or truncated file, with its copy's bytes."""
+    copies = []
+    with suppress(OSError):  # another user may read the record, but not the private folder
+        copies = list(walk_files(home.copies, leftovers=True))
+    for copy in copies:
+        path = home.path / name_below(home.copies, copy)
+        with suppress(WrongFile):  # the step that needs the file reports that it is missing
+            with storing(path):
+                is_shorter = path.stat().st_size < copy.stat().st_size
+            data = read_bounded(Path(copy.path), MAX_FILE_BYTES) if is_shorter else b""
+            if data and data.startswith(read_bounded(path, MAX_FILE_BYTES)):
+                yield path, data
+
+
+def _signed_digests(home: ElectionFolder) -> set[bytes]:
+    """Return the digests that the log has signed: its own entries, and what its seal and its end name."""
+    log = LogReader(home.record.path, NoteSigner.load(home.private / LOG_KEY).note_key)
+    digests = {entry.digest for _, entry in log.entries() if entry.kind != Kind.BALLOT}
+    for folder in (home.record, RecordFolder(home.copy_of(home.record.path))):
+        with suppress(*REFUSALS):
+            if (seal := folder.read(layout.SEAL, Seal)).digest() in digests:
+                digests |= {seal.manifest, seal.keys, seal.drill, seal.circle or b""}
+        with suppress(*REFUSALS):
+            if (end := folder.read(layout.END, End)).digest() in digests:
+                digests |= {file.digest for file in end.files}
+    return digests

@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Numbers with their nouns, in the singular or plural, for messages that hold several counts."""
+
+from __future__ import annotations
+
+from evote.phrases import Phrase
+
+
+def ballots_in_words(number: int) -> Phrase:
+    """Return «1 ballot» or «2 ballots»."""
+    return Phrase("{number} ballot", "{number} ballots", number)
+
+
+def marks_in_words(number: int) -> Phrase:
+    """Return «1 attendance mark» or «2 attendance marks»."""
+    return Phrase("{number} attendance mark", "{number} attendance marks", number)
+
+
+def voters_in_words(number: int) -> Phrase:
+    """Return «1 voter» or «2 voters»."""
+    return Phrase("{number} voter", "{number} voters", number)
+
+
+def entries_in_words(number: int) -> Phrase:
+    """Return «1 entry» or «2 entries»."""
+    return Phrase("{number} entry", "{number} entries", number)

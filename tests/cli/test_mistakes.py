@@ -1,0 +1,107 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""ANS-7: a mistyped path is never a verdict. ANS-2: under --json, a command that refuses prints an object too."""
+
+from __future__ import annotations
+
+import json
+import shlex
+from collections.abc import Iterator
+from contextlib import chdir
+
+import click
+import pytest
+
+from evote.cli import main
+
+from .conftest import contents, run, share_options, succeed
+
+MISTYPED = (
+    "verify recrod",
+    "verify shares",
+    "verify manifest.json",
+    "verify .",
+    "verify recrod --explain SEL",
+    "verify record --since oldre",
+    "check 4Z38-PVJZ-0000 --record recrod",
+    "check zz --record record",
+    "check --dispute dsipute.json --record record",
+    "attendance check prof.json --record record",
+    "attendance check manifest.json --record recrod",
+    "attendance check-list lsit.csv --record record",
+    "archive verify bundel.tar",
+    "integrity elcetion",
+    "integrity record",
+    "seal elcetion --check",
+    "share status elcetion",
+)
+
+
+def test_a_mistyped_argument_does_not_get_the_status_of_a_verdict(at) -> None:
+    folder = at("closed")
+    before = contents(folder)
+    with chdir(folder):
+        results = {line: run(*shlex.split(line)) for line in MISTYPED}
+    assert {line: (one.exit_code, one.stdout, one.stderr.count("\n")) for line, one in results.items()} == (
+        dict.fromkeys(MISTYPED, (2, "", 1))
+    )
+    assert "its record is record" in results["verify ."].stderr
+    assert contents(folder) == before
+
+
+def test_a_mistyped_folder_does_not_blame_the_share(stages, tmp_path) -> None:
+    result = run("share", "check", tmp_path / "elcetion", *share_options(stages["sealed"], "moreau"))
+    assert result.exit_code == 1
+    assert "elcetion" in result.stderr
+
+
+def commands_with_json(command: click.Command = main, *path: str) -> Iterator[tuple[str, ...]]:
+    if any("--json" in option.opts for option in command.params):
+        yield path
+    if isinstance(command, click.Group):
+        context = click.Context(command)
+        for name in command.list_commands(context):
+            yield from commands_with_json(command.get_command(context, name), *path, name)
+
+
+def test_every_command_prints_a_usage_error_as_json() -> None:
+    paths = list(commands_with_json())
+    assert {("verify",), ("results",), ("share", "status")} < set(paths)
+    for path in paths:
+        result = run(*path, "--no-such-option", "--json")
+        answer = json.loads(result.stdout)
+        assert (result.exit_code, answer["verified"]) == (2, None), path
+        assert "--no-such-option" in answer["refused"]
+
+
+@pytest.mark.parametrize(
+    "command", ["status", "events", "roll show", "results", "purge", "integrity", "share status", "verify"]
+)
+def test_a_refusal_is_printed_as_json_in_english(command, tmp_path) -> None:
+    english, french = (run(*command.split(), tmp_path, "--json", "--lang", one) for one in ("en", "fr"))
+    answer = json.loads(english.stdout)
+    assert english.exit_code in (1, 2)
+    assert (set(answer), answer["verified"]) == ({"refused", "check", "subject", "verified"}, None)
+    assert answer["refused"] in english.stderr
+    assert french.stdout == english.stdout
+
+
+def test_wrong_evidence_is_printed_as_json_with_its_verdict(at, tmp_path) -> None:
+    folder, proof = at("closed"), tmp_path / "proof.json"
+    succeed("attendance", "prove", folder, "--voter", "cyd", "--contest", "one", "--out", proof)
+    proof.write_bytes(proof.read_bytes().replace(b'"present":false', b'"present":true'))
+    result = run("attendance", "check", proof, "--record", folder / "record", "--json")
+    answer = json.loads(result.stdout)
+    assert (result.exit_code, answer["verified"], answer["check"]) == (1, False, "ATT-6")
+
+
+def test_amend_apply_asks_for_signatures_on_request(at) -> None:
+    folder = at("opened")
+    succeed("suspend", folder, "--reason", "A mistake")
+    assert "[ACT-8]" in run("amend", "apply", folder, "--signed").stderr
+
+
+@pytest.mark.parametrize("name", ["close.json", "minutes.json", "end.json"])
+def test_an_emptied_act_of_a_finished_record_is_restored(at, name) -> None:
+    folder = at("ended")
+    (folder / "record" / name).write_bytes(b"")
+    assert "\nVERIFIED" in succeed("tally", "finish", folder)
