@@ -369,6 +369,7 @@ PATTERNS = {
                  "tally-finished|share-destroyed|act-withdrawn|settled|attendance-exported|integrity-checked|"
                  "alert"}
 SCALAR = r'(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|\w++)'
+first_copy = lru_cache(4096)(str)  # of a text that was seen lately
 PATTERNS["dotted"] = rf"{PATTERNS['id']}(\.{PATTERNS['id']})?"
 
 
@@ -426,10 +427,10 @@ def shape(kind: str) -> str:
     return rf"\{{(?>{'|'.join(sort + '(?=})' for sort in sorts)})\}}" if sorts else SCALAR
 
 
-def share_texts(item: dict, first: Callable = lru_cache(4096)(str)) -> dict:
+def share_texts(item: dict) -> dict:
     """ENC-6: the object, with one copy of equal texts in its lists. A short text takes 17 times its size."""
     for values in [value for value in item.values() if type(value) is list]:
-        values[:] = [first(value) if type(value) is str else value for value in values]
+        values[:] = [first_copy(value) if type(value) is str else value for value in values]
     return item
 
 
@@ -779,19 +780,35 @@ def elected(c: Object) -> set[str]:
     return {name for found in c.decided for item in found.lists for name in item.elected}
 
 
+FULL = {"titulaire", "titulaires", "full"}
+SUBSTITUTE = {word + plural for word in ("suppleant", "suppleante", "substitute") for plural in ("", "s")}
+
+
+def named_for(c: Object) -> list[set[str]]:
+    """MAN-18: the kinds of word that a contest's id or title has: none, FULL, SUBSTITUTE or both."""
+    return [kind for kind in (FULL, SUBSTITUTE) if kind & {*person(f"{c.id} {c.title}")}]
+
+
+def pairs(contests: list[Object]) -> dict[str, str]:
+    """MAN-18: the id of the full members' contest by that of their substitutes', declared or not."""
+    found = {c.id: c.substitutes_of for c in contests if "substitutes_of" in c}
+    ignored = FULL | SUBSTITUTE | {"membre", "membres", "member", "members"}
+    for fields in (("body", "college"), ("body", "college", "title")):
+        groups, taken = {}, {*found, *found.values()}
+        for c in [c for c in contests if is_of_seats(c) and c.id not in taken]:
+            words = tuple(tuple(word for word in person(c[field]) if word not in ignored) for field in fields)
+            groups.setdefault(words, []).append(c)
+        for group in groups.values():
+            full, others = ([c.id for c in group if named_for(c) == [kind]] for kind in (FULL, SUBSTITUTE))
+            found |= {others[0]: full[0]} if len(full) == len(others) == 1 else {}
+    return found
+
+
 def audience(contests: list[Object]) -> dict[str, tuple[Fraction, Fraction]]:
     """SEA-21: share and weight of each union in a works council's first round; the weight is 0 below a tenth."""
-
-    def for_substitutes(c: Object) -> bool:
-        words = person(f"{c.id} {c.title}")
-        return "substitutes_of" in c or any(word.startswith(("suppleant", "substitute")) for word in words)
-
-    def has_substitutes(c: Object) -> bool:
-        return any(x.substitutes_of == c.id if "substitutes_of" in x else (x.body, x.college) == (c.body, c.college)
-                   for x in contests if for_substitutes(x))
-
-    counted = [c for c in contests if is_of_seats(c) and c.questions[0].result.quorum.numerator
-               and not for_substitutes(c) and (c.questions[0].strike or has_substitutes(c))]
+    full = {*pairs(contests).values()}
+    counted = [c for c in contests if is_of_seats(c) and c.questions[0].result.quorum.numerator and (
+        c.id in full or c.questions[0].strike and "substitutes_of" not in c and named_for(c) != [SUBSTITUTE])]
     votes = Counter()
     for c in counted:
         votes.update(union_votes(c.questions[0], c.decided[0].votes, 3))

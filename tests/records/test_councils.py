@@ -24,6 +24,7 @@ from evote.manifest import Draft, Drawing, Manifest, drawn_by_hand, verify_manif
 from evote.manifest.ballot_plan import QuestionCount
 from evote.manifest.candidates import PLACEHOLDER, without_candidates
 from evote.manifest.completion import complete_draft, format_version
+from evote.manifest.pairs import find_pairs
 from evote.office.second_round import second_draft
 from evote.record import layout
 from evote.record.tally import AnyOutcome
@@ -36,8 +37,10 @@ from records import plain_council
 from records.councils import TRUSTEE, Ballots, Json, random_ballots, random_council
 from records.crooked import Count
 from records.plain_council import question, votes_for
+from support import second_verifier
 from support.second_verifier import SECOND, judged, question_counts, seats_file, second_report
 from support.simulator import World
+from support.simulator import contest as of_lists
 
 NOTES = {"is elected in both": "is elected twice", "adds up the votes of separate": "are added up"}
 """Words of the library's note -> of the second verifier's."""
@@ -233,6 +236,34 @@ def test_both_verifiers_and_a_third_program_agree_on_random_works_councils(numbe
         seen.update(found)
     print(json.dumps(dict(sorted(seen.items())), indent=1))
     assert {name for name in EXPECTED if seen[name] < number // 100} == set()
+
+
+def test_both_verifiers_recognise_the_same_pairs_by_their_titles() -> None:
+    """MAN-18"""
+    source, found = random.Random(0), Counter()
+    kinds = (
+        "Titulaires",
+        "Membres suppléants",
+        "SUPPLÉANTES",
+        "Full members",
+        "Titulaires et suppléants",
+        "Autres",
+    )
+    lists = of_lists("one", lists=1, seats=1)
+    for _ in range(300):
+        contests = [
+            lists.replace(
+                id=f"c{place}",
+                title=f"{source.choice(kinds)}, {source.choice(('Nord', 'Sud'))}",
+                college=source.choice(("Cadres", "Cadres (titulaires)", "cadres", "Ouvriers")),
+            )
+            for place in range(source.randint(2, 6))
+        ]
+        second = [second_verifier.asked(json.loads(one.to_bytes())) for one in contests]
+        pairs = find_pairs(contests)
+        assert SECOND.pairs(second) == pairs
+        found[len(pairs)] += 1
+    assert min(found[0], found[1], found[2]) > 0
 
 
 def verify_encrypted(folder: Path, one: Round) -> dict[str, AnyOutcome]:

@@ -75,7 +75,7 @@ def write_in_pieces(whole: BaseModel) -> bytes:
 
 def _texts(value: Any) -> Iterator[str]:
     if not isinstance(value, tuple):
-        nested = _nested_fields(type(value))
+        nested = _nested_fields(value.__class__)
         plain = _plain(value, nested) | {name: getattr(value, name) for name in nested}
         for index, name in enumerate(sorted(name for name in plain if plain[name] is not None)):
             yield f'{"," if index else "{"}"{name}":'
@@ -98,7 +98,7 @@ def _plain(value: BaseModel, without: set[str] | None = None) -> dict[str, Any]:
 
 
 @cache
-def _nested_fields(kind: type[BaseModel]) -> set[str]:
+def _nested_fields(kind: type) -> set[str]:
     """Return the names of the fields that hold an object, or a list of objects."""
     fields = _shape_of(kind).fields
     return {name for name, one in fields.items() if one.fields or (one.items and one.items[0].fields)}
@@ -274,5 +274,5 @@ class _Reader:
                 return
             shared = self._name_sets.setdefault(frozenset(names), names)
             object.__setattr__(one, "__pydantic_fields_set__", shared)
-            for name in _nested_fields(type(one)):
+            for name in _nested_fields(one.__class__):
                 self._share_name_sets(getattr(one, name))
