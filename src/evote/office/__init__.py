@@ -29,7 +29,7 @@ __all__ = [
     "import_roll",
     "seal_election",
 ]
-_HOMES = {"Wait": "agenda", "Duty": "trustee", "Proposal": "trustee"}
+_HOMES = {"CheckItem": "checklist", "Wait": "agenda", "Duty": "trustee", "Proposal": "trustee"}
 
 
 def __getattr__(name: str) -> Any:
