@@ -156,6 +156,7 @@ def second_draft(
     if not contests:
         return None
     changes = {
+        "version": 1,  # of every draft; the sealing chooses that of the manifest
         "origin": sealed.origin[:198] + SECOND_ROUND,
         **{
             name: say_in(language, Phrase("{title}, second round", title=getattr(sealed, name)[:900]))
