@@ -10,12 +10,13 @@ import textwrap
 from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
-from pkgutil import iter_modules, resolve_name
+from pkgutil import iter_modules
 
 import click
 from click.testing import CliRunner
 
 import evote
+from evote import opaque
 from evote.cli import main
 
 FOLDER = Path(__file__).parents[2] / "docs" / "reference"
@@ -29,13 +30,6 @@ FIRST = (
     "audit_record",
     "Draft",
 )
-RETURNED = (
-    "evote.tally.draws:DrawingTable",
-    "evote.record.tally:SeatsRecord",
-    "evote.record.tally:ListOutcome",
-    "evote.board.lookup:ReferenceVerdict",
-    "evote.box.stores.roll:Roll",
-)
 INTRODUCTION = """# Python reference
 
 Start with [an election in Python](../tutorial/python.md). Names that are not on this page may change in any release;
@@ -43,7 +37,8 @@ Start with [an election in Python](../tutorial/python.md). Names that are not on
 Ids such as BOX-7 are rules of the [specification](../spec/README.md); an error carries its rule in `check`.
 
 Published objects, such as a `Draft` or a `Contest`, are frozen: build one with `make(field=…)` and derive another with
-`replace(field=…)`. Whole documents also have `to_bytes()`, `from_bytes()` and `digest()`."""
+`replace(field=…)`. Whole documents also have `to_bytes()`, `from_bytes()` and `digest()`.
+A report or verdict is [true only on success](../spec/answers.md#ans-2-how-answers-are-reported)."""
 
 
 def commands(command: click.Command = main, *path: str) -> Iterator[str]:
@@ -76,14 +71,14 @@ def python() -> Iterator[str]:
         for name in names:
             yield f"### {name}"
             yield from _described(name, getattr(import_module(door), name))
-    yield "## Returned objects"
-    yield "Methods return these; there is no need to import them."
-    for kind in map(resolve_name, RETURNED):
-        yield f"### {kind.__name__}"
-        yield from _class(kind)
+    yield "## evote.opaque"
+    yield inspect.getdoc(opaque).replace("\n\n", " ")
+    summaries = {name: inspect.getdoc(getattr(opaque, name)).partition("\n")[0] for name in opaque.__all__}
+    yield "\n".join(f"- `{name}`: {summary}" for name, summary in summaries.items())
 
 
 def _described(name: str, value: object) -> Iterator[str]:
+    value = inspect.unwrap(value)  # a cached function
     if inspect.isclass(value) and value.__module__.startswith("evote"):
         yield from _class(value)
     elif inspect.isfunction(value) and value.__module__.startswith("evote"):

@@ -30,7 +30,9 @@ if TYPE_CHECKING:
         FaultyTrustee,
         InvalidBallot,
         InvalidProof,
+        InvalidProposal,
         InvalidSignature,
+        NoRecord,
         NotEligible,
         NotOpen,
         ParameterError,
@@ -38,12 +40,16 @@ if TYPE_CHECKING:
         StateError,
         StorageError,
         TallyMismatch,
+        TooEarly,
+        UnknownContest,
         VerificationError,
+        WrongFile,
     )
     from evote.keys.dealer import Deal, deal_keys
     from evote.manifest import Draft, KeyPolicy, Manifest
     from evote.office.office import Office
     from evote.office.trustee import Trustee
+    from evote.phrases import Phrase
     from evote.record.ballot import Ballot, Slot
     from evote.record.election import PublicElection
     from evote.record.keys import KeyRecord
@@ -62,6 +68,7 @@ _HOMES: Final = {
     "evote.manifest": ("Draft", "KeyPolicy", "Manifest"),
     "evote.office.office": ("Office",),
     "evote.office.trustee": ("Trustee",),
+    "evote.phrases": ("Phrase",),
     "evote.record.ballot": ("Ballot", "Slot"),
     "evote.record.election": ("PublicElection",),
     "evote.record.keys": ("KeyRecord",),
@@ -90,16 +97,19 @@ __all__ = [
     "Finding",
     "InvalidBallot",
     "InvalidProof",
+    "InvalidProposal",
     "InvalidSignature",
     "KeyPolicy",
     "KeyRecord",
     "LogReader",
     "Manifest",
+    "NoRecord",
     "NotEligible",
     "NotOpen",
     "Office",
     "ParameterError",
     "Phase",
+    "Phrase",
     "ProtocolError",
     "PublicElection",
     "Receipt",
@@ -110,8 +120,11 @@ __all__ = [
     "StateError",
     "StorageError",
     "TallyMismatch",
+    "TooEarly",
     "Trustee",
+    "UnknownContest",
     "VerificationError",
+    "WrongFile",
     "allocate_seats",
     "audit_record",
     "deal_keys",

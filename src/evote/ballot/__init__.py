@@ -8,5 +8,6 @@ from __future__ import annotations
 
 from evote.ballot.choice import Choice
 from evote.ballot.encrypt import EncryptedBallot, encrypt_ballot
+from evote.crypto.fixed_base import base_table
 
-__all__ = ["Choice", "EncryptedBallot", "encrypt_ballot"]
+__all__ = ["Choice", "EncryptedBallot", "base_table", "encrypt_ballot"]

@@ -6,8 +6,9 @@ Spec: BOX
 
 from __future__ import annotations
 
+from evote.box.alerts import Alert, AlertKind, IntegrityReport
 from evote.box.phase import Phase
 from evote.box.proving import ProofProcesses
-from evote.box.service import BallotBox
+from evote.box.service import BallotBox, VoterStatus
 
-__all__ = ["BallotBox", "Phase", "ProofProcesses"]
+__all__ = ["Alert", "AlertKind", "BallotBox", "IntegrityReport", "Phase", "ProofProcesses", "VoterStatus"]

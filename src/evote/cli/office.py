@@ -90,6 +90,11 @@ def _second_round(directory: Path, first: Path) -> None:
                 "    Nobody is left to stand. Import candidates: evote lists import {directory} FILE",
                 directory=directory,
             )
+            say(
+                "    If there are none: evote lists none {directory} {contest}",
+                directory=directory,
+                contest=name.partition(".")[0],
+            )
     say(
         "Those who were not elected stand again, and the vote opens {time}. Edit the times and the candidates.",
         time=moment(draft.timetable.opens),

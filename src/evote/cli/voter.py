@@ -119,7 +119,7 @@ def _cast(
 ) -> tuple[EncryptedBallot, Receipt]:
     election = box.public
     offered, asking = election.manifest.contest(contest), not choice and sys.stdin.isatty()
-    if not asking:
+    if not asking and offered.has_candidates:  # otherwise the box says that nobody stands
         chosen = Choice.from_text(choice or sys.stdin.readline(), offered)
         chosen.answers_to(offered)  # before anything is marked
     slot = box.slot(voter=voter, contest=contest)

@@ -7,8 +7,16 @@ Spec: MAN
 from __future__ import annotations
 
 from evote.manifest.commitment import RollCommitment, UnitCommitment, WeightCount, count_weights, roll_digest
-from evote.manifest.contests import Contest, QuestionContest, Section
-from evote.manifest.drawing import Drawing, DrawingSubject, drawn_by_hand, verify_drawing
+from evote.manifest.completion import complete_draft
+from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
+from evote.manifest.drawing import (
+    Attempt,
+    Drawing,
+    DrawingSubject,
+    Participant,
+    drawn_by_hand,
+    verify_drawing,
+)
 from evote.manifest.lists import Candidate, CandidateList, Option, Partner, Profession
 from evote.manifest.model import (
     CountingPlan,
@@ -25,7 +33,9 @@ from evote.manifest.model import (
 from evote.manifest.plan import merge_small_units
 from evote.manifest.policy import Group, KeyPolicy, Member
 from evote.manifest.questions import (
+    Answer,
     AnswerRule,
+    Base,
     CountsRule,
     Method,
     MostVotesRule,
@@ -34,10 +44,15 @@ from evote.manifest.questions import (
     Threshold,
 )
 from evote.manifest.rules import MAX_GRACE, check_capacity, verify_drawn, verify_election, verify_manifest
+from evote.params import ParameterSet
 
 __all__ = [
     "MAX_GRACE",
+    "Answer",
     "AnswerRule",
+    "AnyContest",
+    "Attempt",
+    "Base",
     "Candidate",
     "CandidateList",
     "Contest",
@@ -55,6 +70,8 @@ __all__ = [
     "Mode",
     "MostVotesRule",
     "Option",
+    "ParameterSet",
+    "Participant",
     "Partner",
     "Profession",
     "Publication",
@@ -71,6 +88,7 @@ __all__ = [
     "WeightCount",
     "Witness",
     "check_capacity",
+    "complete_draft",
     "count_weights",
     "drawn_by_hand",
     "merge_small_units",

@@ -11,11 +11,10 @@ from itertools import count
 from typing import Annotated, Any, ClassVar, Literal, Self
 
 from evote.encoding import Field, Identifier, Part, Text
-from evote.encoding.text import plain_words
 from evote.errors import ParameterError
 from evote.manifest.drawing import Drawing, DrawingSubject
 from evote.manifest.lists import CandidateList, Option
-from evote.manifest.questions import Method, Question, Seats, SeatsRule, TieRule
+from evote.manifest.questions import Method, Question, Seats, SeatsRule, TieRule, id_of
 from evote.params import MAX_OPTIONS
 
 
@@ -24,10 +23,6 @@ class Section(Part):
 
     id: Identifier
     name: Text
-
-
-def _id_from(name: str) -> str:
-    return "-".join(filter(str.isascii, plain_words(name)))[:64].rstrip("-")
 
 
 def _usual(fields: Mapping[str, Any]) -> dict[str, Any]:
@@ -75,14 +70,14 @@ class Contest(Part):
         ranks = count(1)
         made = [
             CandidateList.make(
-                id=_id_from(name) or f"list-{number}",
+                id=id_of(name) or f"list-{number}",
                 name=name,
                 candidates=[{"name": one, "age_rank": next(ranks)} for one in people],
             )
             for number, (name, people) in enumerate(lists.items(), 1)
         ]
         rules = {"method": "highest-average", "tie_rule": ("most-votes", "lot"), "incomplete": "vacant"}
-        return cls.make(id=_id_from(title) or "contest", title=title, lists=made, seats=seats, **rules)
+        return cls.make(id=id_of(title) or "contest", title=title, lists=made, seats=seats, **rules)
 
     @property
     def has_candidates(self) -> bool:
@@ -167,6 +162,11 @@ class QuestionContest(Part):
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
         """Default to a single section."""
         return _usual(fields) | {"ballot": "questions"}
+
+    @classmethod
+    def of_questions(cls, title: str, questions: Sequence[Question]) -> Self:
+        """Make a contest that asks these questions; «General meeting» gets the id `general-meeting`."""
+        return cls.make(id=id_of(title) or "contest", title=title, questions=questions)
 
     @property
     def has_candidates(self) -> bool:

@@ -7,14 +7,15 @@ Spec: QST
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from fractions import Fraction
-from typing import Annotated, Any, ClassVar, Final, Literal
+from typing import Annotated, Any, ClassVar, Final, Literal, Self
 
 from evote.encoding import Count, Field, Identifier, Part, Text
 from evote.encoding.document import tagged, told_apart_by
-from evote.errors import ParameterError
+from evote.encoding.text import plain_words
+from evote.errors import ParameterError, verify_type
 from evote.manifest.drawing import Drawing, DrawingSubject
 from evote.manifest.lists import Option, Profession
 from evote.params import MAX_OPTIONS
@@ -40,6 +41,22 @@ class Threshold(Part):
 
 NOTHING: Final = Threshold(numerator=0, denominator=1)
 HALF: Final = Threshold(numerator=1, denominator=2)
+
+
+def id_of(name: str) -> str:
+    """Derive an id from a name: «List A» gives `list-a`, and a name without Latin letters or digits gives ""."""
+    return "-".join(filter(str.isascii, plain_words(name)))[:64].rstrip("-")
+
+
+def _threshold(name: str, value: Fraction | int) -> Threshold:
+    verify_type(name, value, Fraction, int)  # no float is exactly two thirds
+    return Threshold.make(numerator=value.numerator, denominator=value.denominator)
+
+
+def _options(names: Sequence[str]) -> list[Option]:
+    if isinstance(names, str):
+        raise ParameterError("Give the options as a list of names.")
+    return [Option.make(id=id_of(name) or f"option-{at}", name=name) for at, name in enumerate(names, 1)]
 
 
 class SeatsRule(Part):
@@ -153,6 +170,54 @@ class Question(Part):
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
         """Default to one mark or blank, without strike-outs."""
         return {"drawing": (), "least": 1, "most": 1, "blank": fields.get("least") != 0, "strike": False}
+
+    @classmethod
+    def of_motion(
+        cls,
+        title: str,
+        answers: Sequence[str] = ("Yes", "No"),
+        *,
+        majority: Fraction | int = HALF.fraction,
+        of: Base = "valid",
+        quorum: Fraction | int = 0,
+    ) -> Self:
+        """Make a motion. Ids derive from title and answers; `replace` sets another `id`, or adds `details`.
+
+        Args:
+            title: The question.
+            answers: Yes and no, in English or French, and «Abstention» if it is offered.
+            majority: More than one half is needed, or at least any other fraction.
+            of: Of the `valid` votes, of all `voters`, or of all who are `registered`.
+            quorum: The fraction of the roll that must vote.
+        """
+        rule = AnswerRule.make(
+            majority=_threshold("majority", majority), of=of, quorum=_threshold("quorum", quorum)
+        )
+        return cls._titled(title, options=_options(answers), result=rule)
+
+    @classmethod
+    def of_candidates(
+        cls, title: str, names: Sequence[str], *, seats: int, majority: Fraction | int = 0, of: Base = "valid"
+    ) -> Self:
+        """Make an election of people: a voter marks up to `seats` names, and those with the most votes win.
+
+        `majority` and `of` are as in `of_motion`; by default one vote is enough. Ties are broken by lot.
+        """
+        options = [
+            one.replace(candidates=[{"name": one.name, "age_rank": rank}])
+            for rank, one in enumerate(_options(names), 1)
+        ]
+        rule = MostVotesRule.make(seats=seats, majority=_threshold("majority", majority), of=of)
+        return cls._titled(title, options=options, most=max(1, min(seats, len(options))), result=rule)
+
+    @classmethod
+    def of_grades(cls, title: str, grades: Sequence[str]) -> Self:
+        """Make a question that voters answer with one of these grades, given best first; the median is stated."""
+        return cls._titled(title, options=_options(grades), result=CountsRule.make(grades=True))
+
+    @classmethod
+    def _titled(cls, title: str, **fields: Any) -> Self:
+        return cls.make(id=id_of(title) or "question", title=title, **fields)
 
     @property
     def ids(self) -> tuple[str, ...]:

@@ -3,37 +3,45 @@
 
 from __future__ import annotations
 
-from importlib import import_module
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
+
+from evote.lazy import lazy_names
 
 if TYPE_CHECKING:
+    from evote.clock import Clock
+    from evote.languages import Language
     from evote.office.agenda import Agenda, Wait
     from evote.office.checklist import CheckItem
     from evote.office.exchange import Collected, Exported
     from evote.office.list_import import ImportedLists
+    from evote.office.office import Settings
+    from evote.office.reports import Archived, CheckList
     from evote.office.sealing import seal_election
-    from evote.office.setup import import_roll
+    from evote.office.setup import Table, import_roll
     from evote.office.trustee import Duty, Proposal
+    from evote.tally.draws import DrawingTable
     from evote.tally.session import Outcome
 
 __all__ = [
     "Agenda",
+    "Archived",
     "CheckItem",
+    "CheckList",
+    "Clock",
     "Collected",
+    "DrawingTable",
     "Duty",
     "Exported",
     "ImportedLists",
+    "Language",
     "Outcome",
     "Proposal",
+    "Settings",
+    "Table",
     "Wait",
     "import_roll",
     "seal_election",
 ]
-_HOMES = {"CheckItem": "checklist", "Wait": "agenda", "Duty": "trustee", "Proposal": "trustee"}
-
-
-def __getattr__(name: str) -> Any:
-    """Load a public name on first use, so that a command loads only what it needs."""
-    if name not in __all__:
-        raise AttributeError(name)
-    return getattr(import_module(f"evote.office.{_HOMES.get(name, 'office')}"), name)
+__getattr__ = lazy_names(
+    __all__, "evote.office.office", "evote.office.agenda", "evote.office.checklist", "evote.office.trustee"
+)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Seats of a list ballot: quotient, highest average or largest remainder, ties and incomplete lists, all exact.
+"""From votes to seats, majorities, motions and the unions' audience, all exact.
 
 Spec: SEA
 """
@@ -18,6 +18,10 @@ from evote.seats.allocation import (
     Step,
     allocate_seats,
 )
+from evote.seats.audience import Audience, UnionAudience, union_audience
+from evote.seats.majority import Majority, majority_of
+from evote.seats.mandates import DoubleMandate, double_mandates, elected_places, passed_over_places
+from evote.seats.motions import MotionResult, motion_result
 from evote.seats.unions import votes_of_unions
 
 __all__ = [
@@ -27,9 +31,20 @@ __all__ = [
     "METHODS",
     "TIE_RULES",
     "Allocation",
+    "Audience",
     "Claim",
+    "DoubleMandate",
     "ListTally",
+    "Majority",
+    "MotionResult",
     "Step",
+    "UnionAudience",
     "allocate_seats",
+    "double_mandates",
+    "elected_places",
+    "majority_of",
+    "motion_result",
+    "passed_over_places",
+    "union_audience",
     "votes_of_unions",
 ]

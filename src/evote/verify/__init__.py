@@ -14,17 +14,22 @@ from evote.verify.claims.proposed import (
     verify_proposed_seal,
 )
 from evote.verify.growth import audit_since
-from evote.verify.report import Finding, Report, Step
+from evote.verify.log import Progress
+from evote.verify.report import Finding, Report, Stage, Step
 from evote.verify.state import Means
+from evote.verify.sums import ClosingPoint
 from evote.verify.work.certificate import Certificates
 from evote.verify.work.engine import Engine
 
 __all__ = [
     "Certificates",
+    "ClosingPoint",
     "Engine",
     "Finding",
     "Means",
+    "Progress",
     "Report",
+    "Stage",
     "Step",
     "VerifiedClosing",
     "audit_record",

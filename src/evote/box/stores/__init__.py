@@ -7,6 +7,34 @@ Spec: BOX-2
 from __future__ import annotations
 
 from evote.box.stores.places import Places
-from evote.box.stores.ports import BoxStore, RegisterStore
+from evote.box.stores.ports import (
+    Attendance,
+    Attendee,
+    BoxState,
+    BoxStore,
+    Entitlement,
+    InFlight,
+    MarkCount,
+    PublishedBallot,
+    RegisterStore,
+    SealedBallot,
+    SealedHead,
+)
+from evote.box.stores.roll import RegisteredVoter, Roll
 
-__all__ = ["BoxStore", "Places", "RegisterStore"]
+__all__ = [
+    "Attendance",
+    "Attendee",
+    "BoxState",
+    "BoxStore",
+    "Entitlement",
+    "InFlight",
+    "MarkCount",
+    "Places",
+    "PublishedBallot",
+    "RegisterStore",
+    "RegisteredVoter",
+    "Roll",
+    "SealedBallot",
+    "SealedHead",
+]

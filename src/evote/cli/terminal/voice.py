@@ -52,8 +52,9 @@ class Unchecked(Refusal):
     exit_code = 3
 
     def __init__(self, text: LiteralString | Phrase | EvoteError, **values: object) -> None:
-        super().__init__(text, **values)
-        self.message = spoken_text("Could not be checked or finished: {reason}", reason=self.message)
+        cause = Refusal(text, **values)
+        super().__init__(Phrase("Could not be checked or finished: {reason}", reason=cause.message))
+        self.reason = cause.reason
 
 
 def sentence_of(error: EvoteError) -> str:

@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whatever a public name takes, returns or raises is public too."""
+
+from __future__ import annotations
+
+import inspect
+import re
+import typing
+from collections.abc import Iterator
+from importlib import import_module
+from pathlib import Path
+from pkgutil import iter_modules
+
+import pytest
+from sqlalchemy import Engine
+
+import evote
+from evote import errors
+
+REFERENCE = Path(__file__).parents[2] / "docs" / "reference" / "python.md"
+PACKAGES = (
+    "evote",
+    *(one.name for one in iter_modules(evote.__path__, "evote.") if one.ispkg),
+    "evote.box.stores",
+)
+Use = tuple[str, object]
+
+
+def exported(*modules: str) -> list[object]:
+    return [getattr(one, name) for one in map(import_module, modules) for name in getattr(one, "__all__", ())]
+
+
+def is_ours(value: object) -> bool:
+    return getattr(value, "__module__", "").startswith("evote")
+
+
+def classes_in(annotation: object) -> Iterator[type]:
+    """Yield the library's classes in an annotation, however deep."""
+    if isinstance(annotation, typing.TypeVar):
+        yield from classes_in(annotation.__bound__)
+    elif isinstance(annotation, list | tuple):
+        for one in annotation:
+            yield from classes_in(one)
+    elif origin := typing.get_origin(annotation):
+        yield from classes_in((origin, *typing.get_args(annotation)))
+    elif inspect.isclass(annotation) and is_ours(annotation):
+        yield annotation
+
+
+def hints(value: object) -> dict[str, object]:
+    try:
+        return typing.get_type_hints(value)
+    except NameError:  # SQLAlchemy is imported only for the type checker
+        return typing.get_type_hints(value, localns={"Engine": Engine})
+
+
+def uses(value: object) -> Iterator[Use]:
+    """Yield the annotations of a function and the errors that it documents, or those of a class's public members."""
+    for attribute in ("__func__", "fget", "func", "__wrapped__"):
+        value = getattr(value, attribute, value) if not inspect.isclass(value) else value
+    if inspect.isfunction(value) and is_ours(value):
+        yield value.__qualname__, list(hints(value).values())
+        raised = (inspect.getdoc(value) or "").partition("Raises:\n")[2].partition("\n\n")[0]
+        for name in ", ".join(re.findall(r"(?m)^    ([\w, ]+):", raised)).split(", "):
+            yield value.__qualname__, getattr(errors, name, value.__globals__.get(name))
+    elif inspect.isclass(value):
+        for owner in filter(is_ours, value.__mro__):
+            fields = hints(owner)
+            for name in {*vars(owner), *inspect.get_annotations(owner)}:
+                if name == "__init__" or not name.startswith("_"):
+                    yield f"{owner.__name__}.{name}", fields.get(name)
+                    yield from uses(vars(owner).get(name))
+
+
+def hidden_types(names: list[object], public: list[object]) -> dict[str, str]:
+    """Return each type that these names use and that is not public, with one place where it is used."""
+    known = set(map(id, public))
+    return {
+        f"{kind.__module__}.{kind.__name__}": place
+        for value in names
+        for place, annotation in uses(value)
+        for kind in classes_in(annotation)
+        if id(kind) not in known
+    }
+
+
+def test_every_type_of_a_public_name_is_public() -> None:
+    names = exported(*PACKAGES)
+    assert hidden_types(names, names + exported("evote.opaque")) == {}
+
+
+def test_a_hidden_type_would_be_noticed() -> None:
+    found = hidden_types([evote.BallotBox], [])
+    assert found["evote.box.alerts.Alert"] == "BallotBox.open"
+    assert {"evote.record.acts.Closing", "evote.errors.AlreadyVoted", "evote.box.phase.Phase"} < set(found)
+
+
+def test_every_error_is_exported() -> None:
+    kinds = {
+        name for name, one in vars(errors).items() if inspect.isclass(one) and issubclass(one, Exception)
+    }
+    assert kinds <= set(evote.__all__)
+
+
+@pytest.mark.parametrize(
+    "name", ["QuestionOutcome", "Seal", "Opening", "Closing", "Amendment", "Phrase", "Alert", "WrongFile"]
+)
+def test_the_reference_describes_it(name: str) -> None:
+    assert f"\n### {name}\n\n```python\nclass {name}" in REFERENCE.read_text(encoding="utf-8")
+
+
+def test_names_for_annotations_can_be_imported() -> None:
+    from evote.ballot import base_table
+    from evote.box import AlertKind, VoterStatus
+    from evote.box.stores import Attendance
+    from evote.manifest import AnyContest, Base
+    from evote.office import Clock, Language, Settings, Table
+    from evote.record import AnyOutcome, Cause
+    from evote.verify import Progress, Stage
+
+    assert all((base_table, AlertKind, VoterStatus, Attendance, AnyContest, Base, Clock, Language, Settings))
+    assert all((Table, AnyOutcome, Cause, Progress, Stage))

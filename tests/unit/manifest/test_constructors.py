@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The short constructors of questions give contests that can be sealed and answered."""
+
+from __future__ import annotations
+
+from fractions import Fraction
+
+import pytest
+
+from evote import Choice, Draft, KeyPolicy, ParameterError
+from evote.manifest import Election, Question, QuestionContest, Timetable, verify_election
+from evote.manifest.completion import complete_draft
+from evote.manifest.motions import motion_answers
+
+
+def draft_of(*questions: Question) -> Draft:
+    draft = Draft.make(
+        title="Club",
+        origin="vote.example.org/club",
+        timetable=Timetable.make(opens=1_800_000_000, closes=1_800_003_600),
+        contests=[QuestionContest.of_questions("General meeting", questions)],
+        policy=KeyPolicy.of({"chair": "The chair", "clerk": "The clerk"}, threshold=2),
+    )
+    verify_election(draft)
+    return complete_draft(draft)
+
+
+def test_a_meeting_is_made_from_names_alone() -> None:
+    (meeting,) = draft_of(
+        Question.of_motion("New statutes"),
+        Question.of_candidates("Board", ["First", "Second", "Third"], seats=2),
+        Question.of_candidates("Auditors", ["Fourth"], seats=2),
+        Question.of_grades("New roof", ["Good", "Fair", "Poor"]),
+    ).contests
+    given = {"new-statutes": "yes", "board": ["first", "third"], "auditors": "fourth", "new-roof": "fair"}
+    answers = Choice.answers(given).answers_to(meeting)
+    assert meeting.id == "general-meeting"
+    assert [one.marked for one in answers] == [("yes",), ("first", "third"), ("fourth",), ("fair",)]
+    assert [(one.seats, one.most, one.blank) for one in meeting.questions[1:3]] == [
+        (2, 2, True),
+        (2, 1, True),
+    ]
+    assert meeting.questions[3].result.grades
+
+
+def test_a_motion_takes_its_majority_base_quorum_and_abstention() -> None:
+    motion = Question.of_motion(
+        "Statuts",
+        ["Pour", "Contre", "Abstention"],
+        majority=Fraction(2, 3),
+        of="voters",
+        quorum=Fraction(1, 4),
+    )
+    (sealed,) = draft_of(motion).questions.values()
+    rule = sealed.result
+    assert (rule.majority.fraction, rule.of, rule.quorum.fraction) == (
+        Fraction(2, 3),
+        "voters",
+        Fraction(1, 4),
+    )
+    assert (motion_answers(sealed), rule.abstention) == (("pour", "contre", "abstention"), "abstention")
+
+
+def test_names_without_latin_letters_are_numbered() -> None:
+    question = Question.of_grades("屋根", ["良", "可"])
+    assert (question.id, question.ids) == ("question", ("option-1", "option-2"))
+
+
+def test_a_float_and_a_single_text_are_refused() -> None:
+    with pytest.raises(ParameterError, match="as Fraction"):
+        Question.of_motion("New statutes", majority=2 / 3)
+    with pytest.raises(ParameterError, match="list of names"):
+        Question.of_candidates("Board", "First", seats=1)
+
+
+def test_every_election_has_a_version() -> None:
+    assert "version" in Election.model_fields

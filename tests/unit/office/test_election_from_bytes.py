@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A voter's device makes the election from the files that it fetched."""
+
+from __future__ import annotations
+
+import pytest
+
+from evote import Choice, EncodingError, Office, PublicElection, VerificationError, encrypt_ballot
+from support.small_election import World
+
+
+def fetched(world: World) -> list[bytes]:
+    return [(world.record / name).read_bytes() for name in ("seal.json", "manifest.json", "keys.json")]
+
+
+def test_it_encrypts_a_ballot_that_the_box_takes(world: World) -> None:
+    box = world.enter()
+    election = PublicElection.from_bytes(*fetched(world), election=box.public.id.hex())
+    ballot = encrypt_ballot(election, box.slot("bea", "board"), Choice.blank())
+    ballot.check_receipt(box.cast("bea", ballot.to_bytes()))
+
+
+def test_amendments_are_verified_and_in_force(world: World) -> None:
+    office = Office(world.directory, clock=world.clock)
+    office.suspend("board", reason="A mistake")
+    amendment = office.amend()
+    assert PublicElection.from_bytes(*fetched(world), [amendment.to_bytes()]).is_suspended("board")
+    with pytest.raises(VerificationError) as caught:
+        PublicElection.from_bytes(*fetched(world), [amendment.replace(number=2).to_bytes()])
+    assert caught.value.check == "ACT-7"
+
+
+def test_other_files_and_another_election_are_refused(world: World) -> None:
+    seal, manifest, keys = fetched(world)
+    with pytest.raises(EncodingError):
+        PublicElection.from_bytes(manifest, seal, keys)
+    with pytest.raises(VerificationError, match="another manifest"):
+        PublicElection.from_bytes(seal, manifest.replace(b'"Nord"', b'"Nort"'), keys)
+    with pytest.raises(VerificationError, match="expected election"):
+        PublicElection.from_bytes(seal, manifest, keys, election=bytes(32))
