@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from datetime import UTC, datetime
 from gettext import NullTranslations
 from typing import Final, LiteralString
@@ -44,6 +44,15 @@ class Phrase:
     def filled(self, **values: object) -> Phrase:
         """Return the same text with other values."""
         return Phrase(self.template, self.plural, self.number, **values)
+
+    def reworded(self, change: Callable[[str, str], str]) -> Phrase:
+        """Return the text with `change(name, value)` for each value that is a string, also in the texts within it.
+
+        A text that holds a command stays as it is.
+        """
+        if _COMMAND.search(self.template):
+            return self
+        return self.filled(**{name: _reworded(name, one, change) for name, one in self.values.items()})
 
     def render(self, translations: NullTranslations = ENGLISH) -> str:
         """Return the text in a language."""
@@ -105,10 +114,20 @@ class Joined(Phrase):
         self._separator = separator
         self._parts = tuple(map(_kept, parts))
 
+    def reworded(self, change: Callable[[str, str], str]) -> Phrase:
+        """Return the texts, each reworded."""
+        return Joined(self._separator, (_reworded("", one, change) for one in self._parts))
+
     def render(self, translations: NullTranslations = ENGLISH) -> str:
         """Return the texts in a language."""
         separator = Phrase(self._separator).render(translations)
         return separator.join(str(_rendered(part, translations)) for part in self._parts)
+
+
+def _reworded(name: str, value: object, change: Callable[[str, str], str]) -> object:
+    if isinstance(value, Phrase):
+        return value.reworded(change)
+    return change(name, value) if isinstance(value, str) else value
 
 
 def _kept(value: object) -> object:

@@ -13,8 +13,9 @@ from evote.manifest.draft import read_draft
 from evote.office.corrections import correct_drawing
 from evote.office.lists import drawing_tables
 from evote.office.setup import create_election_folder
-from evote.sessions.drawing import corrections, hold_drawings
+from evote.sessions.drawing import hold_drawings
 from evote.sessions.guide import Leave
+from evote.sessions.hat import corrections
 from evote.verify.lots import tell_drawings
 from support.simulator import contest, draft
 

@@ -27,9 +27,10 @@ from evote.sessions.carrying import carry, export_to_stick
 from evote.sessions.ceremony import CeremonySession
 from evote.sessions.dealing import deal_guided, hand_over_guided
 from evote.sessions.describing import describe_draft
-from evote.sessions.drawing import corrections, hold_drawings
+from evote.sessions.drawing import hold_drawings
 from evote.sessions.front import Back
 from evote.sessions.guide import GuidedStep, Leave
+from evote.sessions.hat import corrections
 from evote.sessions.results import say_result
 from evote.sessions.tally import TallySession
 from evote.sessions.trustee import hold_trustee_session
@@ -248,6 +249,24 @@ def test_the_tally_does_not_end_with_an_open_log_or_a_wrong_record(at, monkeypat
     with answering(), pytest.raises(StateError) as refused:
         last.perform()
     assert (refused.value.check, counted.verified) == ("END-1", False)
+
+
+def test_nobody_is_asked_for_a_share_once_all_are_destroyed(at) -> None:
+    session = tally_of(folder := at("ended"))
+    for one in session.election.keys.trustees:
+        assert not titled(session.counted.steps(ended=False), "destroyed").done
+        inbox_folder(folder, one.id).mkdir(parents=True, exist_ok=True)
+        (inbox_folder(folder, one.id) / "destroyed.json").touch()
+    assert titled(session.counted.steps(ended=False), "destroyed").done
+
+
+def test_a_works_council_destroys_its_shares_only_once_the_expert_agrees(at, monkeypatch) -> None:
+    monkeypatch.setattr("evote.sessions.outcome.keeps_shares", lambda _: True)
+    counted = tally_of(at("ended")).counted
+    for answers in (("Each trustee keeps", "no"), ("The expert has agreed",)):
+        with answering(*answers):
+            titled(counted.steps(ended=False), "kept under seal").perform()
+    assert not titled(counted.steps(ended=False), "destroyed").done
 
 
 def test_a_trustee_destroys_their_share_only_after_two_yeses(at, stick) -> None:

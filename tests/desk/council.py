@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A works council of two colleges on the desk's pages. Nobody stands for the managers' substitute seat."""
+"""A works council of two colleges on the desk's pages."""
 
 from __future__ import annotations
 
@@ -23,13 +23,18 @@ BALLOTS = {
     "b2-0-0-people": "Cy Lys ; 1/1/1962",
     "b3-college": "Cadres",
     "b3-0-seats": 1,
-    "b3-0-nobody": True,
+    "b2-title": "Full members",
+    "b3-title": "Substitutes",
 }
+LAST_LIST = {"b3-0-0-name": "Ensemble", "b3-0-0-people": "Eva Nez ; 1/1/1963"}
 ELECTORS = "Matricule;Nom;Mail;Collège\n1;A;a@example.org;Employés\n2;B;b@example.org;Cadres\n3;C;c@example.org;Cadres\n"
 
 
-def prepare(at: Desk) -> None:
-    at.begin("works-council", TITLE, organiser="Ateliers").press("Add another college").save(BALLOTS)
+def prepare(at: Desk, last: dict[str, object] = LAST_LIST) -> None:
+    at.begin("works-council", TITLE, organiser="Ateliers")
+    while not at.page.find(id="b3"):
+        at.press("Add another")
+    at.save(BALLOTS | last)
     at.save(meeting.hours_from_now()).read(ELECTORS.encode()).press("Continue")
     at.name_the_bureau({"name-1": "Samir Roux", "name-3": "", "name-4": ""}).press("This is correct")
 

@@ -4,9 +4,11 @@
 from __future__ import annotations
 
 from desk import council
+from evote.manifest.candidates import PLACEHOLDER
+from evote.manifest.kinds import KINDS
 from evote.office.second_round import create_second_round
 from evote.office.setup import voter_ids
-from support.desk_tab import Laptop, laptop
+from support.desk_tab import NOW, Laptop, laptop
 from voting_site.desk import electors
 from voting_site.desk.shelf import Dossier
 
@@ -22,16 +24,25 @@ def test_the_shares_are_kept_for_the_expert(stage) -> None:
     assert len(list(machine.rglob("*.share"))) == 3
 
 
+def test_sessions_show_titles_and_no_ids(stage) -> None:
+    heard = (stage("council") / "heard.txt").read_text()
+    assert "Full members (Cadres) (2 voters)" in heard
+    assert "full-members" not in heard
+
+
 def test_the_second_round_has_the_addresses_and_keeps_the_lists(stage) -> None:
     with laptop(stage("council")) as at:
         assert "2 seats are vacant." in at.go(council.PAGE).text
+        assert "Avenir" in at.page.select_one(".audience").text
         at.press("Prepare the second round")
         assert (at.office.draft.event, addresses(at)) == (
             "CSE 2027, second round",
             ["b@example.org", "c@example.org"],
         )
         at.read(b"Scrutin;Liste;Nom;Naissance\nFull members;Libres;Di Val;1/1/1950\n")
-        at.fill({"b0-0-0-people": "Cy Lys ; 1/1/1962", "b1-0-nobody": True}).save()
+        at.fill({"b0-0-0-people": "Cy Lys ; 1/1/1962", "b1-0-nobody": True})
+        assert "Eva Nez (Ensemble)" in at.save({"b1-0-0-name": "", "b1-0-0-people": ""}).alert
+        at.press("Take them off")
         assert [one.name for one in at.office.draft.options] == ["Ensemble", "Libres"]
         assert "Ready for the bureau" in at.save().press("This is correct").text
         assert "sign in" not in at.text
@@ -45,12 +56,19 @@ def test_the_second_round_has_the_addresses_and_keeps_the_lists(stage) -> None:
 def test_a_second_round_made_by_command_gets_the_addresses(stage) -> None:
     with laptop(stage("council")) as at:
         create_second_round(at.folder / "second", at.go(council.PAGE).office.folder)
-        assert "has no candidates yet. Enter them" in at.go("elections/second/review/").text
+        at.go("elections/second/")
         assert addresses(at) == ["b@example.org", "c@example.org"]
         assert Dossier(at.office.folder).notes.organiser == "Ateliers"
 
 
 def test_a_ballot_without_candidates_is_rehearsed(at: Laptop) -> None:
-    council.prepare(at)
+    council.prepare(at, {"b3-0-nobody": True})
     assert "The rehearsal is over" in at.press("Start a rehearsal").press("Close and count").text
     assert "Prepare the second round" not in at.text
+
+
+def test_the_review_asks_for_the_candidates_that_a_second_round_lacks(at: Laptop) -> None:
+    name, question = (draft := KINDS["board"](NOW)).question("conseil")
+    options = [question.options[0].replace(id=PLACEHOLDER)]
+    at.open("empty", draft.with_question(name, question.replace(options=options, most=1)))
+    assert "has no candidates yet. Enter them" in at.step("review/").text

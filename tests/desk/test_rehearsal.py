@@ -11,6 +11,7 @@ import time_machine
 from desk import meeting
 from evote.keys.ceremony import is_key_dealt
 from evote.manifest.kinds import KINDS
+from evote.sessions.guide import Leave
 from support.desk_tab import NOW, Laptop, laptop
 from support.forms import Tab
 from support.in_process import configured, site_application
@@ -34,6 +35,21 @@ def test_a_rehearsal_is_counted_in_a_copy_and_deleted_with_its_draft(at: Laptop)
     assert (office.draft, is_key_dealt(office.folder)) == (draft, False)
     assert len(at.go().page.select("article")) == 1
     assert not at.go("elections/licences/delete/").press("Delete this draft").elections
+
+
+def test_the_rehearsal_promises_no_duration_for_its_key(at: Laptop, monkeypatch) -> None:
+    from voting_site.desk.conversation import Conversation
+
+    titles = []
+
+    def note(_talk: Conversation, title: object) -> None:
+        titles.append(str(title))
+        raise Leave
+
+    monkeypatch.setattr(Conversation, "working", note)
+    at.open("board", KINDS["board"](NOW))
+    at.press("Start a rehearsal")
+    assert titles == ["Creating a key"]
 
 
 def test_there_is_no_rehearsal_of_an_examples_made_up_ballots(at: Laptop) -> None:

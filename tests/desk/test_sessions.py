@@ -12,6 +12,7 @@ from desk import meeting
 from evote import Office
 from evote.errors import StateError
 from evote.keys.ceremony import is_key_dealt
+from evote.manifest.kinds import KINDS
 from evote.manifest.template import small
 from support.candidates import renamed
 from support.desk_data import ABSENT, FORGETFUL, HOLDERS, OBSERVATION, STICKS, text_of_pdf
@@ -282,3 +283,16 @@ def test_only_a_download_serves_a_share_and_only_the_listed_documents_are_served
             assert at.step(f"files/{file}").response.headers["Content-Disposition"].startswith(shown)
         start_ceremony(at)
         assert at.step("session/share").response.status_code == 404
+
+
+def test_a_works_councils_lists_are_drawn_once_in_six_screens_and_by_name(at: Laptop) -> None:
+    office = at.open("council", renamed(KINDS["works-council"](NOW)).replace(mode="REAL"))
+    office.import_roll([{"voter_id": "1", "name": "Ada", "contests": "titulaires;suppleants"}])
+    at.press("Start the session").press("Yes")
+    assert "Syndicat A, Syndicat B, Syndicat C, in Membres titulaires, Membres suppléants." in at.text
+    at.press("Each participant types").reply(".button", text="Ada, Bo")
+    for name in ("Ada", "Bo"):
+        at.reply(".button", secret=name, again=name)
+    assert "The order drawn by lot" in at.reply(".button", secret="Ada").reply(".button", secret="Bo").text
+    full, substitutes = office.draft.drawings
+    assert full.order == substitutes.order

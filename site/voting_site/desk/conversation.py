@@ -23,6 +23,7 @@ from evote.manifest import Election
 from evote.sessions.dialogue import failure_in_words
 from evote.sessions.guide import KEPT, Leave
 from evote.verify.log import Progress
+from voting_site.desk.naming import with_names
 from voting_site.desk.shelf import Dossier
 
 Shape = Literal["text", "list", "digest", "command", "failure", "right", "wrong"]
@@ -130,7 +131,7 @@ class Conversation:
 
     def say(self, shape: Shape, content: object) -> None:
         """Add a line."""
-        self.lines.append(Line(shape, content))
+        self.lines.append(Line(shape, content if shape == "command" else with_names(content, self.election)))
 
     def ask(self, kind: str, text: object = "", **details: Any) -> Answer:
         """Wait for the form of a page; raise `Leave` if the session is paused instead."""

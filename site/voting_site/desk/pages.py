@@ -23,6 +23,7 @@ from evote.errors import EvoteError
 from evote.languages import in_zone, own_zone
 from evote.sessions.dialogue import failure_in_words
 from voting_site.desk.conversation import conversations, running
+from voting_site.desk.naming import with_names
 from voting_site.desk.second_round import adopt
 from voting_site.desk.shelf import Dossier, dossier_named
 from voting_site.desk.standing import Standing
@@ -34,6 +35,7 @@ TROUBLES: Final = (Wrong, EvoteError, OSError)
 _FILES: Final = {"desk.css": "text/css", "desk.js": "text/javascript"}
 register = template.Library()
 register.filter(said)
+register.filter(with_names)
 
 
 @register.filter

@@ -32,7 +32,7 @@ from voting_site.desk.shelf import Dossier, dossiers, online, slug
 from voting_site.desk.standing import STAGES, Standing
 from voting_site.desk.typed import Wrong
 from voting_site.hours import in_language, language
-from voting_site.pages.outcomes import shown_contest
+from voting_site.pages.outcomes import shown_audience, shown_contest
 from voting_site.policy import POLICY, PUBLISHED_POLICY
 from voting_site.publishing import is_published, published
 
@@ -108,6 +108,7 @@ def election(request: HttpRequest, standing: Standing) -> HttpResponse:
         record = ElectionFolder(dossier.folder).record
         public = record.election()
         shown["results"] = [shown_contest(record, public, one) for one in public.manifest.contests]
+        shown["audience"] = shown_audience(record, public)
         shown["vacant"] = vacant = second_round.vacant_seats(dossier)
         shown["second_round"] = vacant and second_round.second_round_of(dossier)
         shown["minutes_file"] = f"minutes-{language()}.pdf"

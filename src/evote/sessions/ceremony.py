@@ -50,7 +50,7 @@ from evote.sessions.dialogue import (
     waiting,
     worded,
 )
-from evote.sessions.drawing import corrections, hold_drawings
+from evote.sessions.drawing import hold_drawings
 from evote.sessions.front import front
 from evote.sessions.guide import (
     LATER,
@@ -60,6 +60,7 @@ from evote.sessions.guide import (
     leave,
     run_session,
 )
+from evote.sessions.hat import corrections
 from evote.sessions.holder import take_part
 from evote.sessions.people import quorum_in_words
 from evote.sessions.sealing import Sealing

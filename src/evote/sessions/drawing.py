@@ -17,7 +17,6 @@ from evote.sessions.dialogue import Way, ask, confirm, offer, read_aloud, tell, 
 from evote.sessions.front import front
 from evote.sessions.guide import LATER, leave
 from evote.sessions.hat import ask_names, election_of, enter_by_hand, titles_of
-from evote.sessions.hat import corrections as corrections  # noqa: PLC0414 - exported
 from evote.tally.draws import DrawingTable
 from evote.verify.lots import list_names, title_of
 

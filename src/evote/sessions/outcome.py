@@ -24,10 +24,12 @@ from evote.sessions.dialogue import (
     progress_bar,
     tell,
 )
-from evote.sessions.drawing import corrections, hold_drawings
+from evote.sessions.drawing import hold_drawings
 from evote.sessions.front import front
 from evote.sessions.guide import LATER, GuidedStep, leave
+from evote.sessions.hat import corrections
 from evote.sessions.holder import destroy_share
+from evote.sessions.keeping import KEEP, keeps_shares
 from evote.sessions.people import all_named
 from evote.sessions.results import say_results
 from evote.sessions.signing import HELP_SHARES, HERE, by_stick, sign_in_turn, turns
@@ -48,6 +50,7 @@ class Counted:
         shown: The result shown in this session.
         asked: Whether this session has asked for observations.
         destroyed: Whether the bureau has finished destroying shares for now.
+        expert_agrees: Whether the bureau says that a works council's shares may be destroyed.
         verified: Whether this session has verified the finished record.
     """
 
@@ -57,14 +60,16 @@ class Counted:
     shown: Outcome | None = None
     asked: bool = False
     destroyed: bool = False
+    expert_agrees: bool = False
     verified: bool = False
 
     def steps(self, *, ended: bool) -> tuple[GuidedStep, ...]:
         """Return the steps for the folder's current state."""
+        keeps = keeps_shares(self.election.manifest) and not self.expert_agrees and self._undestroyed()
         return (
             self._open(),
             self._sign(ended=ended),
-            self._destroy(ended=ended),
+            self._keep(ended=ended) if keeps else self._destroy(ended=ended),
             self._end(ended=ended),
             self._verify(),
         )
@@ -171,12 +176,33 @@ class Counted:
                 file=file,
             )
 
+    def _undestroyed(self) -> list[TrusteeRecord]:
+        trustees = self.election.keys.trustees
+        return [one for one in trustees if not is_file(inbox_folder(self.office.folder, one.id) / DESTROYED)]
+
+    def _keep(self, *, ended: bool) -> GuidedStep:
+        def keep() -> None:
+            self.destroyed = confirm("The public log will now be ended for good. Continue?")
+
+        def destroy() -> None:
+            self.expert_agrees = True
+
+        ways: list[Way] = [
+            (Phrase("Each trustee keeps their share under seal (recommended)"), keep),
+            (Phrase("The expert has agreed: destroy the shares"), destroy),
+            (LATER, leave),
+        ]
+        return GuidedStep(
+            title=Phrase("The key shares are kept under seal"),
+            does=KEEP,
+            done=ended or self.destroyed,
+            perform=lambda: offer("What becomes of the shares?", ways),
+            help=KEEP,
+        )
+
     def _destroy(self, *, ended: bool) -> GuidedStep:
         def destroy() -> None:
-            trustees = self.election.keys.trustees
-            left = [
-                one for one in trustees if not is_file(inbox_folder(self.office.folder, one.id) / DESTROYED)
-            ]
+            left = self._undestroyed()
             enough = Phrase("Destroy no more shares now; later ones are entered in the archive")
             ways: list[Way] = [
                 *turns(HERE, left, self._destroy_here, _HELP_DESTROY),
@@ -194,7 +220,7 @@ class Counted:
                 "The result can be verified without the key. Each trustee destroys their share in front of the bureau "
                 "and signs a statement for the record. Any share not destroyed is kept under seal by its trustee."
             ),
-            done=ended or self.destroyed,
+            done=ended or self.destroyed or not self._undestroyed(),
             perform=destroy,
             help=_HELP_DESTROY,
         )

@@ -8,13 +8,11 @@ from __future__ import annotations
 
 import time
 from collections.abc import Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import partial
 
 from evote.board.cosigned import count_cosignatures
-from evote.board.inbox import DESTROYED, inbox_folder
 from evote.board.record_folder import RecordFolder
-from evote.disk import is_file
 from evote.errors import StateError
 from evote.languages import hour_in_words
 from evote.office.agenda import Agenda
@@ -46,7 +44,6 @@ from evote.sessions.guide import (
     leave,
     run_session,
 )
-from evote.sessions.keeping import KEEP, keeps_shares
 from evote.sessions.outcome import Counted
 from evote.sessions.people import named
 from evote.sessions.signing import HELP_SHARES, HERE, OTHER, by_stick, with_signatures
@@ -64,7 +61,6 @@ class TallySession:
         closing: Set once this session has verified it.
         common: Whether the bureau chose to decrypt on this machine.
         lost: Trustees whose share or code was reported lost.
-        expert_agrees: Whether the bureau says that a works council's shares may be destroyed.
     """
 
     office: Office
@@ -73,7 +69,6 @@ class TallySession:
     closing: VerifiedClosing | None = None
     common: bool = False
     lost: set[str] = field(default_factory=set)
-    expert_agrees: bool = False
     counted: Counted = field(init=False)
 
     def __post_init__(self) -> None:
@@ -88,49 +83,18 @@ class TallySession:
     def plan(self, agenda: Agenda) -> SessionPlan:
         """Return the steps for this agenda."""
         manifest, done = self.election.manifest, agenda.done
-        opening, signing, destroying, *ending = self.counted.steps(ended="end" in done)
         return manifest, (
             self._close(done="closing" in done),
             *((self._ask_witnesses(done="witnesses" in done),) if manifest.witness_quorum else ()),
             self._start(done=self.closing is not None or "end" in done),
             self._decrypt(counted="decryption" in done),
-            opening,
-            signing,
-            self._settle_shares(destroying),
-            *ending,
-        )
-
-    def _settle_shares(self, destroying: GuidedStep) -> GuidedStep:
-        """Return the step that destroys the shares, or for a works council the one that keeps them."""
-        folder, trustees = self.office.folder, self.election.keys.trustees
-        if all(is_file(inbox_folder(folder, one.id) / DESTROYED) for one in trustees):
-            return replace(destroying, done=True)
-        if self.expert_agrees or not keeps_shares(self.election.manifest):
-            return destroying
-
-        def keep() -> None:
-            self.counted.destroyed = confirm("The public log will now be ended for good. Continue?")
-
-        def destroy() -> None:
-            self.expert_agrees = True
-
-        ways: list[Way] = [
-            (Phrase("Each trustee keeps their share under seal (recommended)"), keep),
-            (Phrase("The expert has agreed: destroy the shares"), destroy),
-            (LATER, leave),
-        ]
-        return GuidedStep(
-            title=Phrase("The key shares are kept under seal"),
-            does=KEEP,
-            done=destroying.done,
-            perform=partial(offer, "What becomes of the shares?", ways),
-            help=KEEP,
+            *self.counted.steps(ended="end" in done),
         )
 
     def _close(self, *, done: bool) -> GuidedStep:
         def close() -> None:
             early = self.election.manifest.mode == "TEST" and time.time() < self.election.timetable.closes
-            if early and not confirm("It is not yet closing time (mode TEST). Close the vote for good?"):
+            if early and not confirm("It is not yet closing time. Close this test election for good?"):
                 raise Leave
             with_signatures(self.office.folder, self.visitors, self._close_vote)
 
