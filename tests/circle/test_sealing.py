@@ -18,12 +18,13 @@ from evote.crypto.sealing import TOY_COST
 from evote.errors import EvoteError, StateError, VerificationError
 from evote.keys.ceremony import keep_deal
 from evote.keys.share_file import seal_key_share
+from evote.notices import gathered
 from evote.office.sealing import seal_election
 from evote.office.trustee import Proposal
 from evote.record.acts import Seal
 from evote.record.keys import CircleRecord, KeyShareSecret
 from evote.sessions.trustee import _ask_share_file
-from evote.verify import audit_record
+from evote.verify import audit_record, verify_proposed_seal
 from evote.verify.keys import verify_circle
 from records.circles import Made, made_in_a_circle
 from records.honest import small_bureau
@@ -108,6 +109,12 @@ def test_a_seal_is_not_signed_without_its_circle(proposed, made) -> None:
     put(PROPOSED, made.unsigned())
     proposed.propose("seal", proposed.read("seal", Seal).replace(circle=made.unsigned().digest()))
     assert check_of(lambda: Proposal.read(FOLDER, "seal")) == "DKG-9"
+
+
+def test_a_caller_who_gives_no_circle_is_told_that_it_was_not_checked(proposed) -> None:
+    with gathered() as notices:
+        verify_proposed_seal(*proposed.proposed_election())
+    assert ["could not be checked" in one for one in notices.sentences] == [True]
 
 
 def test_a_seal_that_leaves_the_circle_unbound_is_not_signed_and_is_proposed_anew(proposed) -> None:

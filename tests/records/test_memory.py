@@ -9,11 +9,15 @@ import tracemalloc
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
 
+from evote import Office
+from evote.cli import main
 from evote.errors import EncodingError
 from evote.manifest import Draft, Manifest
 from records.costly import FILES, KINDS
 from support.second_verifier import SECOND
+from support.simulator import PLAN
 
 MEBIBYTE = 1 << 20
 
@@ -35,6 +39,21 @@ def test_the_second_verifier_builds_nothing_of_a_file_of_another_shape(name: str
         assert tracemalloc.get_traced_memory()[1] < len(data)
     finally:
         tracemalloc.stop()
+
+
+@pytest.mark.parametrize("command", ["seal", "inspect"])
+def test_a_command_builds_nothing_of_a_malformed_draft(tmp_path, command: str) -> None:
+    draft = Office.create(tmp_path / "election", PLAN).folder / "manifest.json"
+    size = draft.write_bytes(FILES["empty objects"]("draft", MEBIBYTE))
+    arguments = [command, str(draft if command == "inspect" else draft.parent)]
+    CliRunner().invoke(main, arguments)  # imports are not counted
+    tracemalloc.start()
+    try:
+        result = CliRunner().invoke(main, arguments)
+        assert tracemalloc.get_traced_memory()[1] < 20 * size
+    finally:
+        tracemalloc.stop()
+    assert (result.exit_code, "ENC-" in result.output) == (1, True)
 
 
 def _cases() -> list:

@@ -21,6 +21,7 @@ from evote.record.key_share import KeyShare, verify_own_share
 from evote.record.keys import KeyRecord
 from evote.record.signatures import ActSignature, SignedAct
 from evote.verify.acts import verify_amendment_in_time
+from evote.verify.circle import verify_sealed_circle
 from evote.verify.claims.proposed import (
     verify_proposed_closing,
     verify_proposed_minutes,
@@ -98,7 +99,10 @@ def _logged(record: RecordFolder) -> set[Kind]:
 
 def _verify_waiting_seal(folder: ActsFolder) -> PublicElection:
     proposed, drill = folder.proposed_election()
-    verify_proposed_seal(proposed, drill, folder.proposed_circle())
+    circle = folder.proposed_circle()
+    if circle is None:
+        verify_sealed_circle(proposed, None)  # a missing file is a fault of the proposal
+    verify_proposed_seal(proposed, drill, circle)
     if not folder.record.has(layout.SEAL):
         return proposed
     if proposed.seal.supersedes != (folder.record.election().id,):

@@ -27,12 +27,14 @@ _HOURS: Final = ("opens", "closes", "grace_ends")
 def _written_hours(directory: Path) -> list[datetime]:
     """Return the draft's times with their offsets as written; none if it is missing or malformed."""
     try:
-        fields = json.loads(decode_text(read_bounded(directory / DRAFT_FILE, Draft.max_bytes)))
+        data = decode_text(read_bounded(directory / DRAFT_FILE, Draft.max_bytes)).encode()
+        Draft.from_edited_text(data)  # arbitrary JSON could take fifty times its size (ENC-6)
+        fields = json.loads(data)
         texts = [*(fields["timetable"][name] for name in _HOURS), *fields["publication"]["times"]]
         return [
             hour for one in texts if isinstance(one, str) and (hour := datetime.fromisoformat(one)).tzinfo
         ]
-    except (WrongFile, LookupError, RecursionError, TypeError, ValueError):
+    except (EncodingError, WrongFile, LookupError, RecursionError, TypeError, ValueError):
         return []
 
 
@@ -83,9 +85,9 @@ def read_draft(directory: Path | str) -> Draft:
             check="BOX-12",
             subject=DRAFT_FILE,
         )
-    text = text_of(read_bounded(path, Draft.max_bytes), printable(path), "ENC-5")
+    data = text_of(read_bounded(path, Draft.max_bytes), printable(path), "ENC-5").encode()
     try:
-        draft = Draft.from_edited_text(text.encode())
+        draft = Draft.from_edited_text(data)
     except EncodingError as error:
         raise EncodingError(
             "{path}: {error}", path=printable(path), error=error, check=error.check, subject=DRAFT_FILE

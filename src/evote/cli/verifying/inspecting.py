@@ -198,6 +198,12 @@ def _ballots(file: Path, data: bytes, most: int) -> Iterator[str]:
 
 
 def _json(file: Path, data: bytes) -> object:
+    if (
+        data.count(b"{") + data.count(b"[") > len(data) // 12 + 100_000
+    ):  # each takes up to 200 bytes of memory
+        raise EncodingError(
+            "{file} is no file of an election: it has too many parts.", file=file, check="ENC-6"
+        )
     try:
         return json.loads(data)
     except (ValueError, RecursionError):

@@ -11,6 +11,7 @@ from pathlib import Path
 from evote.board.entries import Kind
 from evote.errors import StateError, VerificationError
 from evote.manifest import verify_manifest
+from evote.notices import notice
 from evote.record.acts import Closing, MinutesAct, Opening
 from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord, Drill
@@ -32,7 +33,7 @@ def verify_proposed_seal(election: PublicElection, drill: Drill, circle: CircleR
     Args:
         election: Untrusted.
         drill: Untrusted.
-        circle: Untrusted; required if a circle made the key.
+        circle: Untrusted. Give it if a circle made the key: without it, a notice says that this was not checked.
 
     Raises:
         ParameterError: The manifest breaks a rule (MAN).
@@ -50,7 +51,12 @@ def verify_proposed_seal(election: PublicElection, drill: Drill, circle: CircleR
         )
     verify_manifest(election.manifest)
     verify_key_record(election.keys, election.manifest)
-    verify_sealed_circle(election, circle)
+    if circle is None and election.keys.is_distributed:
+        notice(
+            "circle.json was not given, so who made the key could not be checked; do not sign before it is."
+        )
+    else:
+        verify_sealed_circle(election, circle)
     if election.keys.is_distributed and election.seal.circle is None:
         raise VerificationError(
             "This seal does not fix who made the key, so that could be rewritten afterwards. The office must "
