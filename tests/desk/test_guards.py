@@ -133,6 +133,7 @@ def test_names_without_a_font_are_named_at_the_import_and_the_review(at: Laptop,
 
 
 def test_every_fault_of_a_page_is_shown_at_once(at: Laptop) -> None:
+    assert marked(at.begin("board").save()) == ["b0-0-seats", "b0-0-lines"]
     wrong = {
         "b0-title": "",
         "b0-0-seats": "x",

@@ -94,6 +94,7 @@ def test_a_draft_on_the_server_is_renamed_previewed_downloaded_and_deleted(tmp_p
             f"preview/{made.draft.options[0].professions[0].file}"
         ).response.content.startswith(PDF)
         assert json.loads(office.step("files/manifest.json").response.content)["event"] == "Autre"
+        assert office.post("second-round/").elections == ["small"]
         assert "Email" in office.step("model/electors.csv").response.text
         assert not office.step("delete/").press("Delete this draft").elections
         assert office.go("files/desk.css").response.headers["Content-Type"] == "text/css"
