@@ -145,7 +145,7 @@ def _people(asked: Asked, people: list[tuple[str, str]], place: str, names: Name
 
 
 def _unions(entry: Entry) -> list[Partner]:
-    place, found = f"{entry.key}-unions", []
+    place, found = f"{entry.key}-unions", list[Partner]()
     for line in filter(str.strip, entry.unions.splitlines()):
         name, _semicolon, share = line.replace("\t", ";").rpartition(";")
         parts = whole_number(share.replace("%", "").strip()) or 0
@@ -208,11 +208,11 @@ def _ranks(old: Question, asked: Asked, typed: Sequence[Typed]) -> list[int]:
     wrongs = []
     for line, fault in sorted(faults.lines.items()):
         place, name, _age = people[line]
-        if other := people.get(fault.phrase.values.get("line")):  # type: ignore[arg-type]  # the page has no line numbers
+        if isinstance(other := fault.phrase.values.get("line"), int):  # the page has no line numbers
             words = _(
                 "%(name)s: this age cannot be ranked beside that of %(other)s. Write all dates like 31/05/1964; if two "
                 "are the same, give everybody a rank instead, from 1 for the oldest."
-            ) % {"name": name, "other": other[1]}
+            ) % {"name": name, "other": people[other][1]}
         else:
             words = _("%(name)s: %(fault)s.") % {"name": name, "fault": said(fault.phrase)}
         wrongs.append(Wrong(words, place))

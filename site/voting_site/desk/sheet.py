@@ -109,7 +109,8 @@ def numbered(ballots: list[Ballot]) -> list[Ballot]:
 
 def with_files(ballots: list[Ballot]) -> list[Asked | Entry]:
     """Return the parts to which a file can be attached."""
-    return [part for one in ballots for asked in one.parts for part in (asked, *asked.parts)]
+    questions = [asked for one in ballots for asked in one.parts]
+    return [*questions, *(entry for asked in questions for entry in asked.parts)]
 
 
 def kind_of(question: Question) -> Kind:
