@@ -11,9 +11,10 @@ from contextlib import chdir
 import click
 import pytest
 
+from evote import StateError, Trustee
 from evote.cli import main
 
-from .conftest import contents, run, share_options, succeed
+from .conftest import code_of, contents, run, succeed
 
 MISTYPED = (
     "verify recrod",
@@ -49,9 +50,8 @@ def test_a_mistyped_argument_does_not_get_the_status_of_a_verdict(at) -> None:
 
 
 def test_a_mistyped_folder_does_not_blame_the_share(stages, tmp_path) -> None:
-    result = run("share", "check", tmp_path / "elcetion", *share_options(stages["sealed"], "moreau"))
-    assert result.exit_code == 1
-    assert "elcetion" in result.stderr
+    with pytest.raises(StateError, match="elcetion is not an election folder"):
+        Trustee.open(tmp_path / "elcetion", stages["sealed"] / "shares" / "moreau.share", code_of("moreau"))
 
 
 def commands_with_json(command: click.Command = main, *path: str) -> Iterator[tuple[str, ...]]:

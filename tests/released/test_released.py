@@ -16,6 +16,8 @@ from pathlib import Path
 import pytest
 import time_machine
 
+from evote.manifest import Election
+from evote.manifest.template import small
 from evote.software import client_folder
 from released import commands, names, routes, visiting
 from released.visiting import evote
@@ -66,6 +68,11 @@ def test_no_route_is_gone(tmp_path: Path) -> None:
     then = [line for release in RELEASES for line in lines(release / "routes.txt")]
     with configured(site_environment(tmp_path, ELECTIONS=str(election))):
         assert routes.gone(election, [*then, "site /nowhere GET"]) == ["site /nowhere GET"]
+
+
+def test_the_base_of_draft_and_manifest_has_a_version_as_in_025168e() -> None:
+    fields = {name: value for name, value in small(1_800_000_000) if name not in ("type", "version")}
+    assert Election.make(**fields).version == 1
 
 
 def test_a_break_would_be_noticed() -> None:

@@ -85,7 +85,7 @@ def _settled_right(premises: Premises, voter: str, contest: str) -> Entitlement:
 def certain_state(premises: Premises, voter: str, contest: str, right: Entitlement) -> Attendance:
     """Return the state of a voter's entitlement; a mark counts only once its ballot is known to be in the box."""
     if right.in_flight:
-        with suppress(StorageError):
+        with suppress(StorageError):  # unsettled, it reads as in progress and never as voted
             right = _settle(premises, voter, contest)
     return Attendance.IN_PROGRESS if right.in_flight else right.state
 

@@ -8,7 +8,7 @@ from fractions import Fraction
 import pytest
 
 from evote import Choice, Draft, KeyPolicy, ParameterError
-from evote.manifest import Election, Question, QuestionContest, Timetable, verify_election
+from evote.manifest import Question, QuestionContest, Timetable, verify_election
 from evote.manifest.completion import complete_draft
 from evote.manifest.motions import motion_answers
 
@@ -71,7 +71,3 @@ def test_a_float_and_a_single_text_are_refused() -> None:
         Question.of_motion("New statutes", majority=2 / 3)
     with pytest.raises(ParameterError, match="list of names"):
         Question.of_candidates("Board", "First", seats=1)
-
-
-def test_every_election_has_a_version() -> None:
-    assert "version" in Election.model_fields

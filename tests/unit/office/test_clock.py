@@ -105,7 +105,9 @@ def test_signed_election_is_dated_by_the_given_clock(tmp_path, start) -> None:
         trustee.decrypt(root)
     signed(office.count)
     trustees[0].destroy()
-    office.archive(tmp_path / "archive", CODES)
+    archived = office.archive(tmp_path / "archive", CODES)
+    assert archived
+    assert not archived._replace(verified=False)
 
     assert office.verify().verified
     found = {*dated(office.record), *dated(office.folder / "inbox")}

@@ -84,6 +84,7 @@ def test_the_first_finding_is_what_verify_raises(finished, tmp_path) -> None:
 
 
 def test_a_record_without_seal_has_one_step(tmp_path) -> None:
+    (tmp_path / "checkpoint").write_bytes(b"all that is left")
     report = audit_record(tmp_path)
     assert [one.check for one in report.failures] == ["ACT-1"]
     assert (len(report.steps), report.election, report.stage) == (1, "", "nothing")
