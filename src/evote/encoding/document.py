@@ -46,8 +46,8 @@ _WORDS: Final = {
     "string_pattern_mismatch": Phrase(
         "lower-case letters, digits and hyphens only (file names and origins: dots too)"
     ),
-    "too_long": Phrase("more than {max_length} items"),
-    "too_short": Phrase("fewer than {min_length} items"),
+    "too_long": Phrase("too many items (at most {max_length})"),
+    "too_short": Phrase("too few items (at least {min_length})"),
     "string_too_long": Phrase("more than {max_length} characters"),
     "string_too_short": Phrase("empty"),
     "int_type": Phrase("must be a whole number"),

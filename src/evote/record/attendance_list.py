@@ -14,6 +14,7 @@ from typing import Final, LiteralString
 
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import EncodingError, ParameterError
+from evote.phrases import Phrase
 from evote.record.attendance import MAX_VOTER, AttendanceLine
 
 MAX_LIST_BYTES: Final = 1 << 30
@@ -73,7 +74,14 @@ def _refuse(sentence: LiteralString, /, **values: object) -> EncodingError:
 def _read_row(row: list[str]) -> AttendanceLine:
     """Read one line; a ParameterError says what is wrong with it."""
     if len(row) != len(_COLUMNS):
-        raise ParameterError("{found} columns instead of {expected}", found=len(row), expected=len(_COLUMNS))
+        raise ParameterError(
+            Phrase(
+                "{number} column instead of {expected}",
+                "{number} columns instead of {expected}",
+                len(row),
+                expected=len(_COLUMNS),
+            )
+        )
     voter, name, contest, section, weight, minute, salt = row
     if not 0 < len(voter) <= MAX_VOTER:
         raise ParameterError("the voter id must have 1 to {limit} characters", limit=MAX_VOTER)

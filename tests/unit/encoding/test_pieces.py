@@ -67,7 +67,7 @@ def test_pieces_of_any_size_give_the_same_object_or_refusal(monkeypatch, read, d
         (b'"witness_quorum"', b'"witnes_quorum"', "'witnes_quorum': unknown key"),
         (b'"witnesses": []', b'"witnesses": [], "witnesses": []', "'witnesses' appears twice"),
         (b'"seats": ', b'"seats": 1, "seats": ', "'seats' appears twice"),
-        (b'"languages": [', b'"languages": [' + b'"fr",' * 20, "'languages': more than 2 items"),
+        (b'"languages": [', b'"languages": [' + b'"fr",' * 20, "'languages': too many items .at most 2"),
         (b'"liste-b",', b'"liste-b"', "line {next_line} column"),
         (b'"liste-b",', b'"liste-b,', "line {line} column"),
         (b'"eligibility":', b'"eligibility"', "line {line} column"),
