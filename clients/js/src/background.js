@@ -54,6 +54,8 @@ export class BackgroundClient {
   cast = (ballot, options) => this.#call("cast", [ballot], options);
   /** Fetch and verify the receipt of a ballot sent earlier. @type {Client["receipt"]} */
   receipt = (ballot, options) => this.#call("receipt", [ballot], options);
+  /** Find out whether the box holds a ballot sent earlier, also after the closing. @type {Client["outcome"]} */
+  outcome = (ballot, options) => this.#call("outcome", [ballot], options);
   /** Rebuild a ballot from its stored bytes. @type {Client["restore"]} */
   restore = (bytes) => this.#call("restore", [bytes]);
   /** Prepare and cast a ballot. @type {Client["vote"]} */

@@ -20,6 +20,7 @@ export { ServiceError }; // the first release exported it from here
 
 const MOST_AMENDMENTS = 100;
 const PRESENCES = ["found", "pending", "missing", "unknown"];
+const WITHOUT_RECEIPTS = ["closed", "tallied"];
 const MOVED = "The service changed the voter, counting unit or weight of this vote.";
 
 /**
@@ -42,6 +43,7 @@ const MOVED = "The service changed the voter, counting unit or weight of this vo
  * @property {string} contest
  * @property {number} publishBy
  * @property {number} index Position in the log, or -1.
+ * @property {string} [section] Where the ballot is counted, in the service's words; only if it read the log, and names one.
  */
 
 /** @typedef {import("./ballot.js").Prepared} Prepared */
@@ -216,7 +218,8 @@ export class Client {
    * @param {CallOptions} [options]
    * @returns {Promise<Receipt>}
    * @throws {ServiceError} The box does not hold this ballot; `check` BAL-4: somebody sent a copy of it, so prepare another.
-   *   Or there was no answer: send the same ballot again.
+   *   Or, if `passing`, the outcome is unknown: send the same ballot again. Or, with `kind` `NoReceipt`, this device found
+   *   the ballot in the log of a closed vote.
    * @throws {Refused} The receipt does not match this ballot; or, before anything is sent, ACT or BRD: the log is invalid.
    */
   async cast(ballot, { signal } = {}) {
@@ -228,9 +231,12 @@ export class Client {
       answer = await service.json("ballot", ballot.bytes, this.#voter ?? (ballot.voter || undefined));
     } catch (refused) {
       const told = refused instanceof ServiceError && !refused.passing && refused.check !== "BAL-4";
-      const receipt = told ? await this.receipt(ballot, { signal }) : undefined; // an earlier answer may be lost
+      if (!told) throw refused;
+      // An earlier answer may be lost. NotOpen is said only to those who have not voted, so the log need not be read.
+      const { receipt, recorded } =
+        refused.kind === "NotOpen" ? { receipt: await this.receipt(ballot, { signal }), recorded: false } : await this.outcome(ballot, { signal });
       if (receipt) return receipt;
-      throw refused;
+      throw recorded ? new ServiceError(410, "NoReceipt", "BOX-6", "The ballot is in the box, but the vote closed before its receipt arrived.") : refused;
     }
     return this.#believe(service, ballot, answer);
   }
@@ -241,7 +247,7 @@ export class Client {
    * @param {Prepared} ballot
    * @param {CallOptions} [options]
    * @returns {Promise<Receipt | undefined>} Undefined if the box does not hold this ballot, or no longer issues receipts because
-   *   the vote is closed: then `check` it.
+   *   the vote is closed. `outcome` tells these apart.
    * @throws {ServiceError} There was no answer.
    * @throws {Refused} The receipt does not match this ballot; or ACT or BRD, as for `cast`.
    */
@@ -254,6 +260,25 @@ export class Client {
       if (refused instanceof ServiceError && refused.kind === "NotFound") return undefined;
       throw refused;
     }
+  }
+
+  /**
+   * Find out whether the box holds a ballot that was sent: by its receipt or, once the vote is closed, in the log.
+   *
+   * @param {Prepared} ballot
+   * @param {CallOptions} [options]
+   * @returns {Promise<{ recorded: boolean, receipt?: Receipt }>}
+   * @throws {CouldNotCheck} There was no answer, or the log of a closed vote cannot be read.
+   * @throws {Refused} As for `receipt` and `check`.
+   */
+  async outcome(ballot, { signal } = {}) {
+    const receipt = await this.receipt(ballot, { signal });
+    if (receipt) return { recorded: true, receipt };
+    const { phase } = await this.#service.until(signal).json("election"); // afterwards: the vote may have closed in between
+    if (!WITHOUT_RECEIPTS.includes(phase)) return { recorded: false };
+    const { presence } = await this.check(ballot, { signal });
+    if (presence === "unread") throw new CouldNotCheck(503, "Unavailable", "WEB-5", "The vote is closed, and its log cannot be read.");
+    return { recorded: presence === "found" };
   }
 
   /**
@@ -354,11 +379,11 @@ export class Client {
     const known = { contest, publishBy };
     const late = Date.now() / 1000 > publishBy; // before the log is read, which may still grow
     const note = await this.#head(service);
-    const ask = async () => (text ? service.json("reference", { reference: text }) : { presence: "", index: -1 });
+    const ask = async () => (text ? service.json("reference", { reference: text }) : { presence: "", section: "", index: -1 });
     if (!note) {
-      const told = (await ask()).presence;
+      const { presence: told, section } = await ask();
       const presence = PRESENCES.includes(told) ? told : "unread";
-      return { ...known, presence, overdue: late && presence === "pending", by: "service", index: -1 };
+      return { ...known, ...(section && typeof section === "string" ? { section } : {}), presence, overdue: late && presence === "pending", by: "service", index: -1 };
     }
     this.#shown = note;
     const seen = this.#seen?.head;

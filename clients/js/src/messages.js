@@ -43,13 +43,18 @@ const ERRORS = {
     "Your ballot was not accepted. Vote again, and tell the election officials.",
     "Votre bulletin n’a pas été accepté. Votez à nouveau et prévenez le bureau de vote.",
   ],
+  NoReceipt: [
+    "Your ballot is in the ballot box: this device has found it there. Voting closed before the receipt arrived.",
+    "Votre bulletin est dans l’urne\u00a0: cet appareil l’y a trouvé. Le vote a été clos avant l’arrivée de l’accusé de réception.",
+  ],
+  unrecorded: ["This choice was not recorded.", "Ce choix n’a pas été enregistré."],
   unlawful: [
     "This choice is not allowed, so it was not sent. Check your answer to each question.",
     "Ce choix n’est pas autorisé et n’a pas été envoyé. Vérifiez votre réponse à chaque question.",
   ],
   unconfirmed: [
-    "Your vote is not confirmed yet. Keep this page open: your ballot counts only once, even if it is sent again.",
-    "Votre vote n’est pas encore confirmé. Gardez cette page ouverte\u00a0: même renvoyé, votre bulletin ne compte qu’une fois.",
+    "Your vote is not confirmed yet: it may or may not be recorded. Keep this page open: your ballot counts only once, even if it is sent again.",
+    "Votre vote n’est pas encore confirmé\u00a0: il a pu être enregistré ou non. Gardez cette page ouverte\u00a0: même renvoyé, votre bulletin ne compte qu’une fois.",
   ],
   altered: [
     "The election data failed a security check. Do not vote here, and tell the election officials.",
@@ -113,7 +118,8 @@ const columnOf = (language) => (/^fr\b/i.test(language) ? 1 : 0);
  */
 export function explainError(error, step, language = "en") {
   const text = (/** @type {string} */ name) => ERRORS[name][columnOf(language)];
-  if (error instanceof DeviceError) return error.kind === "Closed" ? "" : text(error.kind);
+  const inDoubt = (/** @type {string} */ cause) => (step === "cast" ? `${cause} ${text("unconfirmed")}` : cause);
+  if (error instanceof DeviceError) return error.kind === "Closed" ? "" : inDoubt(text(error.kind));
   if (error instanceof Refused) {
     if (error.check === "QST-8") return text("unlawful");
     const names = { open: "altered", cast: "unverified", check: error.check.startsWith("REF-") ? "mistyped" : "damaged" };
@@ -121,9 +127,10 @@ export function explainError(error, step, language = "en") {
   }
   if (error instanceof ServiceError) {
     const cause = text(Object.keys(ERRORS).includes(error.kind) ? error.kind : error.passing ? "Unavailable" : "other");
-    return error.passing && step === "cast" ? `${cause} ${text("unconfirmed")}` : cause;
+    if (error.passing) return inDoubt(cause);
+    return step === "cast" && error.kind !== "NoReceipt" ? `${cause} ${text("unrecorded")}` : cause;
   }
-  return error instanceof Error && error.name === "AbortError" ? "" : text("other");
+  return error instanceof Error && error.name === "AbortError" ? "" : inDoubt(text("other"));
 }
 
 /**

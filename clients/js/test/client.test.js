@@ -9,9 +9,10 @@ import { base64url, hex, utf8, writeNumber } from "../src/bytes.js";
 import { Client } from "../src/client.js";
 import { canonicalBytes } from "../src/documents.js";
 import { Election } from "../src/election.js";
-import { ServiceError } from "../src/errors.js";
+import { DeviceError, ServiceError } from "../src/errors.js";
 import { leafHash } from "../src/hashes.js";
 import { proveBallot } from "../src/log.js";
+import { explainError } from "../src/messages.js";
 import { SEALED, Service, Signer, damaged, refusal } from "./service.js";
 
 const PAST = { publish: -2 };
@@ -590,6 +591,35 @@ test("a ballot without a receipt is looked for in the log after the closing", as
   assert.equal(await client.receipt(taken), undefined);
   assert.equal((await client.check(taken)).presence, "found");
   assert.equal((await client.check(lost)).presence, "unknown"); // nobody has promised anything
+});
+
+for (const [status, kind] of [[401, "NotSignedIn"], [409, "AlreadyVoted"]]) // prettier-ignore
+  test(`a ballot that arrived before the closing is not said to be refused: ${kind}`, async () => {
+    const service = await Service.open();
+    const client = await visit(service);
+    const [taken, lost] = [await client.prepare("council", "together"), await client.prepare("committee", "red")];
+    await service.take(taken.bytes);
+    const { answer } = service;
+    let hidden = true;
+    service.answer = async (path, body) => {
+      if (path === "ballot") return refusal(status, kind);
+      return hidden && path === "record/checkpoint" ? refusal(403, "BureauOnly", "WEB-5") : answer.call(service, path, body);
+    };
+    service.phase = "closed";
+    await assert.rejects(client.cast(taken), { passing: true });
+    hidden = false;
+    service.entries.push(CLOSE);
+    await assert.rejects(client.cast(taken), { name: "ServiceError", kind: "NoReceipt", passing: false });
+    await assert.rejects(client.cast(lost), { kind });
+    assert.deepEqual([await client.outcome(taken), await client.outcome(lost)], [{ recorded: true }, { recorded: false }]);
+  });
+
+test("a failure to cast says whether the choice is recorded", () => {
+  const said = (error) => explainError(error, "cast");
+  assert.match(said(new ServiceError(409, "AlreadyVoted", "BOX-7", "")), /This choice was not recorded\.$/);
+  assert.doesNotMatch(said(new ServiceError(410, "NoReceipt", "BOX-6", "")), /not recorded/);
+  for (const error of [new ServiceError(503, "Unavailable", "", ""), new DeviceError("Unsupported", ""), new Error()])
+    assert.match(said(error), /may or may not be recorded/);
 });
 
 test("a browser that lacks something is told before anything is asked", async () => {

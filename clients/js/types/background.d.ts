@@ -23,6 +23,8 @@ export class BackgroundClient {
     cast: Client["cast"];
     /** Fetch and verify the receipt of a ballot sent earlier. @type {Client["receipt"]} */
     receipt: Client["receipt"];
+    /** Find out whether the box holds a ballot sent earlier, also after the closing. @type {Client["outcome"]} */
+    outcome: Client["outcome"];
     /** Rebuild a ballot from its stored bytes. @type {Client["restore"]} */
     restore: Client["restore"];
     /** Prepare and cast a ballot. @type {Client["vote"]} */

@@ -18,6 +18,7 @@ export { ServiceError };
  * @property {string} contest
  * @property {number} publishBy
  * @property {number} index Position in the log, or -1.
+ * @property {string} [section] Where the ballot is counted, in the service's words; only if it read the log, and names one.
  */
 /** @typedef {import("./ballot.js").Prepared} Prepared */
 /** @typedef {import("./cancel.js").CallOptions} CallOptions */
@@ -101,7 +102,8 @@ export class Client {
      * @param {CallOptions} [options]
      * @returns {Promise<Receipt>}
      * @throws {ServiceError} The box does not hold this ballot; `check` BAL-4: somebody sent a copy of it, so prepare another.
-     *   Or there was no answer: send the same ballot again.
+     *   Or, if `passing`, the outcome is unknown: send the same ballot again. Or, with `kind` `NoReceipt`, this device found
+     *   the ballot in the log of a closed vote.
      * @throws {Refused} The receipt does not match this ballot; or, before anything is sent, ACT or BRD: the log is invalid.
      */
     cast(ballot: Prepared, { signal }?: CallOptions): Promise<Receipt>;
@@ -111,11 +113,24 @@ export class Client {
      * @param {Prepared} ballot
      * @param {CallOptions} [options]
      * @returns {Promise<Receipt | undefined>} Undefined if the box does not hold this ballot, or no longer issues receipts because
-     *   the vote is closed: then `check` it.
+     *   the vote is closed. `outcome` tells these apart.
      * @throws {ServiceError} There was no answer.
      * @throws {Refused} The receipt does not match this ballot; or ACT or BRD, as for `cast`.
      */
     receipt(ballot: Prepared, { signal }?: CallOptions): Promise<Receipt | undefined>;
+    /**
+     * Find out whether the box holds a ballot that was sent: by its receipt or, once the vote is closed, in the log.
+     *
+     * @param {Prepared} ballot
+     * @param {CallOptions} [options]
+     * @returns {Promise<{ recorded: boolean, receipt?: Receipt }>}
+     * @throws {CouldNotCheck} There was no answer, or the log of a closed vote cannot be read.
+     * @throws {Refused} As for `receipt` and `check`.
+     */
+    outcome(ballot: Prepared, { signal }?: CallOptions): Promise<{
+        recorded: boolean;
+        receipt?: Receipt;
+    }>;
     /**
      * Read the bytes of a ballot that was sent, to ask for its receipt after the page was closed.
      *
@@ -199,6 +214,10 @@ export type Verdict = {
      * Position in the log, or -1.
      */
     index: number;
+    /**
+     * Where the ballot is counted, in the service's words; only if it read the log, and names one.
+     */
+    section?: string | undefined;
 };
 export type Prepared = import("./ballot.js").Prepared;
 export type CallOptions = import("./cancel.js").CallOptions;
