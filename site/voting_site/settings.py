@@ -135,6 +135,7 @@ TEMPLATES = [
                 "django.template.context_processors.i18n",
                 "django.contrib.auth.context_processors.auth",
                 "voting_site.context.everywhere",
+                "voting_site.pages.signing_out.page_context",
             ],
         },
     }

@@ -306,7 +306,7 @@ def test_nobody_fills_a_mailbox_with_proofs_of_attendance(
     assert [answer.status_code for answer in asked] == [200] * 20 + [429]
     assert ANNA["email"] in asked[0].text
     assert "Too many attempts." in asked[-1].text
-    assert [one.subject for one in site.mails_to(ANNA["email"])].count("Your proof of attendance") == 20
+    assert [one.subject for one in site.mails_to(ANNA["email"])].count("Your proof of voting") == 20
     assert [voter.http.get(f"{address}.pdf").status_code for _ in range(21)] == [200] * 20 + [429]
 
 

@@ -5,12 +5,15 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable
+from unittest.mock import Mock
 
 import pytest
 
 from evote import Office
 from evote.ballot import Choice, encrypt_ballot
 from evote.board.record_folder import RecordFolder
+from evote.box import BallotBox
+from evote.errors import StorageError
 from evote.record.ballot import Slot
 from evote.record.reference import Receipt
 from support.browsing import PEOPLE
@@ -51,10 +54,10 @@ def test_a_voter_casts_each_ballot_once_and_the_site_keeps_nothing_of_them(
     assert anna.follow("Vote – CSPM").page.select("#choice input")[-1]["value"] == "blank"
     assert anna.page.select_one("#receipt a.onward")["href"] == f"/scrutins/{site.place}/csn/"
     receipts = [vote(anna, "cspm-1", "jeunes-medecins")]
-    assert "Your vote is final." in anna.visit(anna.path).text
+    assert "Your vote counts, and is final." in anna.visit(anna.path).text
     assert not anna.page.select("#choice")
     assert states(anna) == ["Voted", "Not voted yet"]
-    assert "You have cast 1 ballot out of 2" in anna.text
+    assert "you have cast 1 ballot out of 2" in anna.text
     receipts.append(vote(anna, "csn"))
     assert "You have finished voting." in anna.visit("/scrutins/").text
     kept = caplog.text.encode() + b"".join(file.read_bytes() for file in site.folder.glob("site.db*"))
@@ -82,8 +85,8 @@ def test_a_ballot_page_is_for_its_own_voters(site: LocalSite) -> None:
     ("stage", "moment", "told", "state"),
     [
         ("sealed", OPENS - 1, "Voting opens on Tuesday 17 March 2026 at 10:00 (Paris time)", "Not open yet"),
-        ("sealed", OPENS, "The bureau will open it shortly.", "Not open yet"),
-        ("open", NOW, "Vote at any hour until Tuesday 17 March 2026 at 11:00 (Paris time)", "Not voted yet"),
+        ("sealed", OPENS, "The election committee will open it shortly.", "Not open yet"),
+        ("open", NOW, "Voting is open until Tuesday 17 March 2026 at 11:00 (Paris time)", "Not voted yet"),
         (
             "open",
             GRACE_ENDS,
@@ -114,14 +117,96 @@ def test_who_is_signed_in_shortly_before_the_closing_is_connected(site: LocalSit
     assert states(hugo) == ["Not voted yet"] * 3  # his session ends before the closing
     site.clock.shift(1)
     anna = signed_in(site, ANNA)
-    assert states(anna) == ["Started, not confirmed"] * 2
+    assert states(anna) == ["Not voted yet"] * 2
     site.clock.move_to(CLOSES + 1)
     anna, hugo = signed_in(site, ANNA), signed_in(site, HUGO)
     vote(anna, "csn")
-    assert states(anna) == ["Started, not confirmed", "Voted"]
+    assert states(anna) == ["Not voted yet", "Voted"]
     assert states(hugo) == ["Closed; you did not vote"] * 3
     site.clock.move_to(GRACE_ENDS + 1)
     assert states(signed_in(site, ANNA)) == ["Closed; you did not vote", "Voted"]
+
+
+def colours(voter: Stranger, path: str = "/scrutins/") -> list[str]:
+    return [one["class"][-1] for one in voter.visit(path).page.select("main li .state")]
+
+
+@pytest.mark.parametrize("moment", [NOW, CLOSES - 60], ids=["early", "last minutes"])
+def test_a_ballot_is_orange_once_it_is_opened_and_not_before(site: LocalSite, moment: int) -> None:
+    site.clock.move_to(moment)
+    anna = signed_in(site, ANNA)
+    assert colours(anna) == ["todo", "todo"]
+    assert colours(anna, f"/scrutins/{site.place}/csn/") == ["todo", "progress"]
+    assert colours(anna) == ["todo", "progress"]
+    assert colours(signed_in(site, ANNA))[0] == "todo"
+    if moment == NOW:
+        assert colours(signed_in(site, ANNA))[1] == "progress"
+
+
+def test_who_has_lost_the_receipt_reads_that_the_vote_counts_and_why_there_is_no_other(
+    site: LocalSite,
+) -> None:
+    anna = signed_in(site, ANNA)
+    vote(anna, "csn")
+    told = anna.visit(f"/scrutins/{site.place}/csn/").page.select_one("main .notice.good").text
+    assert "The attendance list shows that you have voted. Your vote counts" in told
+    assert "cannot be issued again: to keep your vote secret" in told
+
+
+def named_at_sign_out(voter: Stranger) -> dict[str, list[str]]:
+    assert "confirmed votes are recorded" not in voter.text
+    return {kind: [one.text for one in voter.page.select(f".{kind} li")] for kind in ("recorded", "missing")}
+
+
+@pytest.mark.parametrize("meanwhile", ["nothing", "the session expires", "somebody else signs in"])
+def test_a_sign_out_names_the_ballots_that_are_not_recorded(site: LocalSite, meanwhile: str) -> None:
+    anna = signed_in(site, ANNA).visit("/scrutins/")
+    vote(anna, "csn")
+    if meanwhile == "the session expires":
+        site.clock.shift(600)
+    elif meanwhile == "somebody else signs in":
+        assert anna.enters(anna.code_of(HUGO))
+    named = named_at_sign_out(anna.press("Sign out"))
+    assert named["recorded"] == ["CSN, Médecine"]
+    assert [title[:15] for title in named["missing"]] == ["CSPM, collège 1"]
+    assert "Lemaire" not in anna.response.text
+
+
+def test_a_sign_out_claims_nothing_that_the_register_has_not_said(
+    site: LocalSite, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    unknown = "This page cannot tell whether your votes were recorded."
+    assert unknown in Stranger(site).visit("/signed-out/").text
+    anna = signed_in(site, ANNA).visit("/scrutins/").press("Sign out")
+    assert anna.enters(anna.code_of(HUGO))
+    anna.visit("/scrutins/")
+    site.clock.shift(600)
+    assert unknown in words(anna.http.get("/signed-out/"))  # not the last voter's ballots
+    site.clock.shift(3001)
+    assert unknown in anna.press("Sign out").text  # the page is too old
+    assert unknown in words(signed_in(site, ANNA).post("/sign-out/", page_voter="1001"))
+    assert "recorded" not in words(officer(site, "member").post("/sign-out/"))
+    hugo = signed_in(site, HUGO).visit("/scrutins/")
+    monkeypatch.setattr(BallotBox, "status", Mock(side_effect=StorageError("The register is away.")))
+    assert unknown in hugo.press("Sign out").text
+    assert not hugo.is_signed_in()
+
+
+def test_a_sign_out_at_a_kiosk_names_them_too(start_site: Callable[..., LocalSite]) -> None:
+    anna = signed_in(start_site("voted", KIOSK="1"), ANNA).visit("/scrutins/")
+    assert named_at_sign_out(anna.press("Sign out"))["missing"] == ["CSN, Médecine"]
+    assert anna.response.headers["Clear-Site-Data"] == '"cache", "cookies", "storage"'
+    assert anna.press("Start again").path == "/"
+
+
+def test_pages_of_a_voter_use_the_words_of_voters(site: LocalSite) -> None:
+    lina = signed_in(site, LINA).visit("/scrutins/?lang=fr")
+    assert "Vous avez un vote à effectuer." in lina.text
+    assert "Le vote est ouvert jusqu’au" in lina.text
+    ballot = lina.follow("Voter").text
+    assert "Vous votez au nom de Lina Garcia" in ballot
+    assert "Enregistrer mon accusé de réception" in ballot
+    assert "Copier le code de vérification" in ballot
 
 
 def test_a_suspended_contest_takes_no_ballot_and_the_bureau_is_reminded(site: LocalSite) -> None:
@@ -130,7 +215,7 @@ def test_a_suspended_contest_takes_no_ballot_and_the_bureau_is_reminded(site: Lo
     office.amend()
     anna = signed_in(site, ANNA)
     assert states(anna) == ["Not voted yet", "Suspended"]
-    assert "Voting in this contest is suspended." in anna.visit(f"/scrutins/{site.place}/csn/").text
+    assert "This ballot is suspended." in anna.visit(f"/scrutins/{site.place}/csn/").text
     assert not anna.page.select("#choice")
     assert "Suspended: CSN, Médecine." in officer(site, "member").text
 
@@ -161,7 +246,7 @@ def test_a_session_cookie_ends_with_the_browser_and_is_hidden_from_programs(site
 @pytest.mark.parametrize(
     ("fields", "told", "erased"),
     [
-        ({}, "You are signed out Your confirmed votes", '"cache", "storage"'),
+        ({}, "You are signed out No vote of yours", '"cache", "storage"'),
         ({"idle": ""}, "without activity", '"cache"'),
     ],
 )

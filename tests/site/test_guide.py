@@ -134,7 +134,7 @@ def test_three_voters_walk_the_whole_guide(own_site: VotingSite, browser: Browse
 def read_before_voting(person: Person, contest: str) -> None:
     """Home, lists and candidates, advice."""
     person.visit()
-    person.reads("Vote at any hour")
+    person.reads("Voting is open until")
     person.click("Lists and candidates")
     person.open_ballot(contest)
     expect(person.page.get_by_role("heading", name="Jeunes Médecins")).to_be_visible()
@@ -192,10 +192,10 @@ def vote(person: Person, *, blank: bool) -> str:
 def ask_for_proof_of_attendance(person: Person, contest: str) -> None:
     """It comes by mail, signed, and says who voted and nothing of a ballot."""
     before = person.site.now()
-    person.click("Email me my proof of attendance")
-    person.reads("Your proof of attendance is on its way")
+    person.click("Send the proof")
+    person.reads("Your proof of voting was sent to")
     expect(person.page.locator("#receipt .reference")).to_be_visible()  # the page is shown once
-    mail = person.mail(before, "Your proof of attendance")
+    mail = person.mail(before, "Your proof of voting")
     assert person.identity["name"] in mail
     assert "evote/attendance/v1\n" in mail
     note = mail[mail.index("evote/attendance/v1") :].encode()

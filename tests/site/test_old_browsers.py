@@ -89,7 +89,7 @@ def test_who_could_get_no_acknowledgement_is_told_before_the_vote(
     hugo = Person(lacking(browser, f"delete {missing}"), served, "hugo", "en")
     hugo.sign_in()
     hugo.click("Vote")
-    hugo.reads("The voting program does not run here, and nothing was sent.")
+    hugo.reads("The voting program does not run here.")
     expect(hugo.page.locator("#choice")).to_be_hidden()
     with BallotBox.open(served.folder / "election") as box:
         assert "voted" not in box.status(hugo.identity["voter"]).values()

@@ -231,11 +231,11 @@ def test_a_refusal_after_the_sign_out_stays_to_be_read(served: LocalSite, browse
     anna = Person(browser.new_context(**LARGE), served, "anna", "en")
     at_the_recap(anna, "csn")
     expect(anna.page.locator(".as:visible")).to_have_text(
-        "The attendance list will show Anna Lemaire, no. 1001 on the roll. Your choice stays secret."
+        "You are voting as Anna Lemaire, no. 1001 on the roll. Your choice stays secret."
     )
     expect(anna.page.locator(".rare")).to_be_hidden()
     signed_out_while_sending(anna, arrives=False).continue_()
-    stays_to_be_read(anna, "Your session has ended, and your ballot is not in the box.")
+    stays_to_be_read(anna, "This choice was not recorded.")
 
 
 def test_an_acknowledgement_outlasts_sign_outs_a_closed_tab_and_a_print_dialog(
@@ -251,9 +251,10 @@ def test_an_acknowledgement_outlasts_sign_outs_a_closed_tab_and_a_print_dialog(
     expect(hugo.page).to_have_url(f"{served.url}/signed-out/?idle")
     hugo.sign_in()
     hugo.click("Get my receipt")
-    hugo.heading("You have voted!")
+    hugo.reads("The ballot sent earlier from this browser is recorded. This device has checked")
     with hugo.page.expect_response("**/sign-out/"):
         alone(hugo, 605)
+    hugo.reads("Your session has ended. This page stays open")
     hugo.page.evaluate("dispatchEvent(new Event('afterprint'))")  # as also when it is cancelled
     stays_to_be_read(hugo, "Keep it to find your ballot")
 
@@ -287,7 +288,7 @@ def test_the_page_says_what_the_client_found_and_no_more(
     paul.page.add_init_script(CLIENT % json.dumps(answers))
     at_the_recap(paul, "csn")
     expect(paul.page.locator(".as:visible")).to_have_text(
-        "The attendance list will show Paul Besson, no. 1004 on the roll, with 64 votes."
+        "You are voting as Paul Besson, no. 1004 on the roll, with 64 votes."
     )
     paul.reads("Few voters have the same voting weight as you")
     paul.click("Confirm my vote")
@@ -329,8 +330,8 @@ def test_a_receipt_on_paper_or_in_a_file_names_neither_voter_nor_minute(
     shown = paul.text("#receipt dl")
     assert paul.identity["name"] in shown
     assert re.search(r"[0-9]:[0-9]{2} \(Paris time", shown)
-    paul.click("Email me my proof of attendance")
-    paul.reads("Your proof of attendance is on its way")
+    paul.click("Send the proof")
+    paul.reads("Your proof of voting was sent to")
     with paul.page.expect_download() as saved:
         paul.click("Save my receipt")
     file = saved.value.path().read_text()

@@ -180,7 +180,7 @@ def test_a_proof_of_attendance_is_a_pdf_that_anybody_can_check(start_site: Calla
         text = page.get_textpage().get_text_range()
         (link,) = (found.text for found in zxingcpp.read_barcodes(page.render(scale=3).to_pil()))
     assert all(
-        told in text for told in ("Proof of attendance", "Anna Lemaire", "CSPM, collège 1", "Test election")
+        told in text for told in ("Proof of voting", "Anna Lemaire", "CSPM, collège 1", "Test election")
     )
     assert receipt_in(site.folder, "kept").code not in text
     with BallotBox.open(site.election) as box:
@@ -205,10 +205,10 @@ def test_a_proof_of_attendance_is_a_pdf_that_anybody_can_check(start_site: Calla
 def test_a_proof_of_attendance_is_mailed_with_its_signed_note(start_site: Callable[..., LocalSite]) -> None:
     site = start_site("voted")
     anna = signed_in(site, PEOPLE["anna"]).visit("/scrutins/")
-    assert "Your proof of attendance is on its way" in anna.press("Email me my proof of attendance").text
+    assert "Your proof of voting was sent to" in anna.press("Send the proof").text
     sent = site.mails_to("anna@example.org")[-1]
     (_, pdf, _), (_, note, _) = sent.attachments
-    assert (sent.subject, pdf[:4]) == ("Your proof of attendance", b"%PDF")
+    assert (sent.subject, pdf[:4]) == ("Your proof of voting", b"%PDF")
     found = AttendanceNote.from_note(note.encode(), RecordFolder(site.election / "record").election())
     assert (found.voter, found.contest, found.minute) == ("1001", "cspm-1", NOW)
     assert anna.post(f"/scrutins/{site.place}/csn/attendance/").status_code == 404

@@ -26,7 +26,7 @@ from support.senders import providers
 from support.waiting import wait_until
 from support.weather import LOST, Proxy, weather
 
-ON_THE_WAY = "There is no answer yet. Keep this page open"
+ON_THE_WAY = "There is no answer yet."
 
 
 @contextmanager
@@ -92,7 +92,7 @@ def test_an_answer_that_was_lost_comes_after_the_session_or_the_page(
     acknowledged(anna)
     anna.click("Copy the reference")
     anna.page.reload()
-    anna.reads("You have voted. Your vote is final.")
+    anna.reads("The attendance list shows that you have voted. Your vote counts")
     assert anna.page.evaluate("Object.keys(localStorage).filter((name) => name.length === 64)") == []
 
 
@@ -164,7 +164,7 @@ def test_whose_answer_comes_after_the_closing_reads_that_the_ballot_is_in_the_bo
     with BallotBox.open(site.folder / "election") as box:
         box.close_vote()
     proxy.late.clear()
-    hugo.reads("Your ballot is in the box: this device has found it there.")
+    hugo.reads("Your ballot is recorded. This device has found it")
 
 
 def at_the_recap(browser: Browser, site: VotingSite, name: str) -> Person:
@@ -250,7 +250,7 @@ def test_nobody_votes_twice_over_a_backup(tmp_path: Path, browser: Browser) -> N
             person.reads(ON_THE_WAY)
         site.wait_for("(Alert: ballot-lost)", 0)
         copy(tmp_path / "newest", private)
-        again.reads("A ballot has already been cast in your name.")
+        again.reads("The attendance list shows that you had already voted")
         acknowledged(paul)
         acknowledged(lina)
         holds(site, 2)
@@ -267,7 +267,7 @@ def test_who_is_refused_by_a_wrong_clock_votes_once_it_is_right(tmp_path: Path, 
         clock.set(86_400)
         site.wait_for(r"(clock has leapt by \+172800)", 0)
         lina.click("Confirm my vote")
-        lina.reads("Your session has ended, and your ballot is not in the box.")
+        lina.reads("This choice was not recorded.")
         assert status(site, lina) == {"cspm-3": "in progress"}
         clock.set(0)
         lina = at_the_recap(browser, site, "lina")

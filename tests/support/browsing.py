@@ -56,7 +56,7 @@ PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touc
 LARGE = {"viewport": {"width": 1440, "height": 900}, "locale": "en-GB"}
 PATIENCE = 300.0
 """Seconds after which a browser is taken to hang."""
-STATES = {"Not voted yet": "not voted", "Started, not confirmed": "in progress", "Voted": "voted"}
+STATES = {"Not voted yet": "not voted", "Started, not recorded": "in progress", "Voted": "voted"}
 MENU = ("Sign out", "Start again", "My ballots")
 QUICKLY = """import gc, runpy
 gc.set_threshold(20_000)

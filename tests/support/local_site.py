@@ -129,6 +129,7 @@ def _checks_in_process(election: Path) -> Iterator[None]:
     with (
         patch.multiple(watch, subprocess=processes, os=SimpleNamespace(utime=touch)),
         patch.object(bureau, "PATIENCE", DEADLINE),
+        patch("voting_site.pages.attendance.PATIENCE", DEADLINE),
     ):
         yield
 

@@ -27,7 +27,7 @@ from evote.trial.bureau import hold_tally
 from support import every_kind, honest_server, verdicts
 from support.in_process import configured, site_environment
 from support.shared import built_once
-from voting_site.demo import VOTERS, make_election, make_from
+from voting_site.demo import HEADER, VOTERS, make_election, make_from
 from voting_site.publishing import publish
 
 OPENS = int(datetime(2026, 3, 17, 9, tzinfo=UTC).timestamp())
@@ -35,6 +35,15 @@ NOW, CLOSES, DAY_BEFORE = OPENS + 60, OPENS + 3600, OPENS - 86_400
 CROWD = [f"v{number}" for number in range(20)]
 WITHOUT_ACCOUNT = ["0012", "1005", "1006", "member", *CROWD]
 """On the roll of the contest `cd`, beside the demonstration's four voters."""
+MANY = [
+    dict(zip(HEADER.split(","), row.split(","), strict=True))
+    for row in (
+        f"{2000 + n},VOTER{n:03},{50000 + n},Voter {n},+33 6 00 00 01 {n:02},,,cspm-1;csn,{20000000000 + n}"
+        for n in range(40)
+    )
+]
+"""The voters of the stage `many-voters`, whose grace period is `SHORT_GRACE` seconds: less than a session."""
+SHORT_GRACE = 120
 OFFICERS = {"member": "bureau", "cell": "supervision", "helper": "help-desk"}
 PASSWORD = "one that she chose herself"
 
@@ -141,6 +150,15 @@ def _with_sections(folder: Path) -> None:
     _make_accounts(folder)
 
 
+def _with_many_voters(folder: Path) -> None:
+    draft = demonstration(OPENS, "toy-512", 5)
+    draft = draft.replace(timetable=draft.timetable.replace(grace_ends=CLOSES + SHORT_GRACE))
+    voters = "\n".join([HEADER, *(",".join(one.values()) for one in MANY), ""])
+    make_election(folder / "election", "toy-512", voters, draft=draft)
+    (folder / "voters.csv").write_text(voters, encoding="utf-8")
+    _make_accounts(folder)
+
+
 def _with_questions(folder: Path) -> None:
     make_from(folder, every_kind.draft(OPENS), every_kind.CROWD)
     _make_accounts(folder)
@@ -165,6 +183,7 @@ _STEPS: dict[str, tuple[str, Callable[[Path], object]]] = {  # the stage before,
     "published": ("counted", lambda folder: publish(folder / "election")),
     "public-log": ("", _with_public_log),
     "sections": ("", _with_sections),
+    "many-voters": ("", _with_many_voters),
     "questions": ("", _with_questions),
     "verdicts": ("", _with_verdicts),
     "verdicts-counted": ("verdicts", count),

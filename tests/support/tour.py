@@ -87,10 +87,10 @@ def voting(person: Person, references: list[str]) -> Iterator[str]:
     person.click("Copy the reference")
     person.reads("Copied")
     person.visit(address)
-    person.reads("You have voted. Your vote is final.")
+    person.reads("The attendance list shows that you have voted. Your vote counts")
     yield "voted"
-    person.click("Email me my proof of attendance")
-    person.reads("Your proof of attendance is on its way")
+    person.click("Send the proof")
+    person.reads("Your proof of voting was sent to")
     yield "attendance"
     person.click("Back to my ballots")
     person.heading("You have finished voting.")

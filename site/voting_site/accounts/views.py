@@ -31,6 +31,7 @@ from voting_site.accounts.limits import (
 )
 from voting_site.accounts.models import Account, Code, accounts_with, sign_out_everywhere
 from voting_site.accounts.sending import send_code, send_identifier, send_notice
+from voting_site.pages.signing_out import naming_ballots
 from voting_site.wording import assistance
 
 LEAVE = "leave"  # in a session: where a browser is signed out of the identity provider
@@ -162,6 +163,7 @@ def recover(request: HttpRequest) -> HttpResponse:
 
 @csrf_exempt
 @require_POST
+@naming_ballots
 def sign_out(request: HttpRequest) -> HttpResponse:
     """Sign out. A page of this site always can, even if somebody else signed in meanwhile in another window."""
     ours = request.headers.get("Origin") == f"{request.scheme}://{request.get_host()}"
@@ -190,7 +192,7 @@ def _sign_out(request: HttpRequest) -> HttpResponse:
 
 @require_GET
 def signed_out(request: HttpRequest) -> HttpResponse:
-    """Say that confirmed votes are safe, and what to do next."""
+    """Say which ballots are recorded, and what to do next."""
     return redirect("home") if request.user.is_authenticated else render(request, "accounts/signed-out.html")
 
 

@@ -16,7 +16,9 @@ import typst
 from django.conf import settings
 from django.contrib.auth.decorators import login_required
 from django.contrib.auth.models import User
+from django.core.exceptions import ValidationError
 from django.core.mail import EmailMessage
+from django.core.validators import validate_email
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.template.loader import render_to_string
@@ -36,6 +38,12 @@ from voting_site.hours import language, moment, written
 from voting_site.pages.texts import emblem_file
 
 LINK = re.compile(rb"proof=([\w-]{100,4000})")
+PROOFS_TO_OTHERS = 10
+"""Emails an hour that a voter can have sent to other addresses than their own."""
+PATIENCE = 5.0
+"""Seconds for which a page waits for the mail server."""
+_PLAIN_ADDRESS = re.compile(r"[\w.'+&-]+@[\w-]+(\.[\w-]+)+")
+_STATUSES = {"sent": 200, "unsent": 202, "invalid": 400, "limit": 429}
 
 
 @dataclass(frozen=True)
@@ -64,7 +72,7 @@ class Attendance:
             (_("Name"), user.get_full_name() if user else ""),
             (_("Number on the roll"), self.note.voter),
             (_("Election"), self.place.box.public.manifest.event),
-            (_("Contest"), self.place.contest(self.note.contest).title),
+            (_("Ballot"), self.place.contest(self.note.contest).title),
             (_("Voted on"), written(moment(self.note.minute))),
         ]
         return [(label, value) for label, value in facts if value]
@@ -88,7 +96,7 @@ def as_pdf(proof: Attendance) -> bytes:
         "language": language(),
         "accent": settings.ACCENT,
         "organiser": settings.ORGANISER,
-        "title": _("Proof of attendance"),
+        "title": _("Proof of voting"),
         "test": _("Test election. Results are not binding.") if proof.is_test else "",
         "lead": _("The person named below has voted. This document says nothing about their choice."),
         "facts": proof.facts,
@@ -128,7 +136,7 @@ def download(request: HttpRequest, place: str, contest: str) -> HttpResponse:
     """The voter's proof as a PDF."""
     proof = _own(request, place, contest)
     if not within_limit(f"downloads of {proof.note.voter}", PROOFS_OF_ATTENDANCE):
-        return render(request, "attendance.html", {"limit": True}, status=429)
+        return _tell(request, "limit")
     saved = {"Content-Disposition": f'attachment; filename="{_file_name(proof)}"'}
     return HttpResponse(as_pdf(proof), content_type="application/pdf", headers=saved)
 
@@ -136,24 +144,45 @@ def download(request: HttpRequest, place: str, contest: str) -> HttpResponse:
 @require_POST
 @login_required
 def by_mail(request: HttpRequest, place: str, contest: str) -> HttpResponse:
-    """Email the voter their proof, as a PDF and as the bare note."""
+    """Email the proof, as a PDF and as the bare note, to an address that the voter types; by default their own."""
     proof = _own(request, place, contest)
+    own = getattr(request.user, "email", "")
+    recipient = request.POST.get("recipient", own).strip()
+    if not _is_address(recipient):
+        return _tell(request, "invalid", recipient)
     counted = f"proofs of {proof.note.voter}"
-    if not within_limit(counted, PROOFS_OF_ATTENDANCE):
-        return render(request, "attendance.html", {"limit": True}, status=429)
-    mail = EmailMessage(
-        _("Your proof of attendance"),
-        signed(render_to_string("attendance.txt", {"proof": proof})),
-        to=[getattr(request.user, "email", "")],
-    )
+    elsewhere = recipient.casefold() != own.casefold()  # what fails there still counts
+    if not within_limit(counted, PROOFS_OF_ATTENDANCE) or (
+        elsewhere and not within_limit(f"{counted} to others", PROOFS_TO_OTHERS)
+    ):
+        return _tell(request, "limit")
+    text = signed(render_to_string("attendance.txt", {"proof": proof}))
+    mail = EmailMessage(_("Your proof of voting"), text, to=[recipient])
     mail.attach(_file_name(proof), as_pdf(proof), "application/pdf")
     mail.attach("attendance.txt", proof.signed.decode(), "text/plain")
-    send_mail(mail, counted)
-    return render(request, "attendance.html")
+    try:
+        accepted = send_mail(mail, counted).result(PATIENCE)
+    except TimeoutError:
+        accepted = False
+    return _tell(request, "sent" if accepted else "unsent", recipient)
+
+
+def _is_address(typed: str) -> bool:
+    """Tell whether a text is one plain address: no name, no quotes, no host that is not a domain."""
+    try:
+        validate_email(typed)
+    except ValidationError:
+        return False
+    return len(typed) <= 254 and _PLAIN_ADDRESS.fullmatch(typed) is not None
+
+
+def _tell(request: HttpRequest, outcome: str, recipient: str = "") -> HttpResponse:
+    shown = {"outcome": outcome, "recipient": recipient[:254]}
+    return render(request, "attendance.html", shown, status=_STATUSES[outcome])
 
 
 def _file_name(proof: Attendance) -> str:
-    return _("attendance-%(contest)s.pdf") % {"contest": proof.note.contest}
+    return _("proof-of-voting-%(id)s.pdf") % {"id": proof.note.contest}
 
 
 @csrf_exempt  # it changes nothing, and reads no cookie

@@ -4,16 +4,18 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import suppress
 
 from django.conf import settings
 from django.contrib.auth.decorators import login_required
 from django.core.exceptions import MiddlewareNotUsed
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
+from django.utils.crypto import salted_hmac
 from django.views.decorators.http import require_GET, require_POST
 
-from evote.errors import REFUSALS
+from evote.errors import REFUSALS, NotEligible
 from evote.manifest.contests import AnyContest
 from voting_site.accounts.views import SIGNED_OUT
 from voting_site.asking import subject_of
@@ -21,6 +23,8 @@ from voting_site.box import Place, place_of, places
 from voting_site.context import scrutins
 from voting_site.hours import language
 from voting_site.pages.offline import page_settings
+from voting_site.pages.opened import note_opened, opened
+from voting_site.pages.signing_out import forget_marks
 from voting_site.pages.texts import text_of
 from voting_site.pages.units import has_whole_log
 
@@ -43,8 +47,22 @@ def home(request: HttpRequest) -> HttpResponse:
 @login_required
 def dashboard(request: HttpRequest) -> HttpResponse:
     """The voter's scrutins with their states."""
-    states = [one.state for one in scrutins(request)]
-    return render(request, "dashboard.html", {"done": states.count("voted"), "all": len(states)})
+    own = list(scrutins(request))
+    shown = {
+        "done": sum(one.state == "voted" for one in own),
+        "all": len(own),
+        "opened": opened(request, own),
+        "without_candidates": list(_without_candidates(request)),
+    }
+    response = render(request, "dashboard.html", shown)
+    forget_marks(response)  # every sign-in leads here
+    return response
+
+
+def _without_candidates(request: HttpRequest) -> Iterator[AnyContest]:
+    for place in () if getattr(request.user, "is_staff", False) else places():
+        with suppress(NotEligible):
+            yield from map(place.contest, place.box.without_candidates(request.user.get_username()))
 
 
 @require_GET
@@ -55,19 +73,27 @@ def vote(request: HttpRequest, place: str, contest: str) -> HttpResponse:
     scrutin = others.pop((place, contest), None)
     if scrutin is None:
         raise Http404
+    if scrutin.open:
+        note_opened(request, scrutin)
     settings = {
         "api": scrutin.place.api,
         "election": scrutin.place.box.public.id.hex(),
         "contest": scrutin.contest.id,
         "voter": request.user.get_username(),
+        "open": scrutin.open,
         "voted": scrutin.state == "voted",
         "place": scrutin.kept_place,
         "key": scrutin.kept("key"),
+        # Seals a choice while the language changes. It cannot be made again once the session is over.
+        "draftKey": salted_hmac(
+            scrutin.url, request.session.session_key or "", algorithm="sha256"
+        ).hexdigest(),
     }
     shown = {
         "scrutin": scrutin,
         "next": next((one for one in others.values() if one.open), None),
         "last": all(one.state == "voted" for one in others.values()),
+        "opened": opened(request, [scrutin, *others.values()]),
         "settings": settings,
     }
     return render(request, "vote.html", shown)

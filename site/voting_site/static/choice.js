@@ -13,6 +13,14 @@ const element = (tag, ...children) => {
 /** Watch a form. `check()` says whether it is complete, and shows what is not; `recap()` and `value()` read it. */
 export const choiceIn = (form) => (find(".question", form) ? new Answers(form) : new OneList(form));
 
+/** Return 1 or 0 for each box of a form: as many whatever is chosen. */
+export const ticksOf = (form) => all("input", form).map((box) => Number(box.checked));
+
+export function restoreTicks(form, ticks) {
+  for (const [place, box] of all("input", form).entries()) box.checked = Boolean(ticks[place]);
+  for (const box of all("input:checked", form)) box.dispatchEvent(new Event("change", { bubbles: true }));
+}
+
 class OneList {
   constructor(form) {
     this.form = form;

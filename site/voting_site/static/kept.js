@@ -1,39 +1,49 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
-// Ballots that were sent, until the voter has the acknowledgement: so that a page that was closed can ask for it.
-// Files of a browser hold for long what was erased. So the ballots lie there under a name that tells nobody whose they
-// are, and sealed: the site gives the key to this voter's page, and no file has it.
+// What a page keeps for a later one: ballots that were sent and have no receipt yet, or a choice while the language changes.
+// Files of a browser hold for long what was erased. So these lie there under a name that tells nobody whose they are, and
+// sealed: the site gives the key to this voter's page, and no file has it.
 
 import { base64url, concat, readBase64url, readHex } from "/static/client/bytes.js";
 
 const IV_BYTES = 12;
 
 export class Kept {
-  /** What this page has sent, sealed, whatever the browser keeps. @type {string[]} */
-  #sent = [];
+  /** What this page has added, sealed, whatever the browser keeps. @type {string[]} */
+  #added = [];
+  /** What this page knows of, sealed. Whatever another tab has added since is that tab's to forget. @type {Set<string>} */
+  #known;
 
   /**
-   * @param {string} name Of this voter's ballots for one contest; the site makes it.
+   * @param {Storage} storage
+   * @param {string} name Of this voter's items for one contest; the site makes it.
    * @param {string} key 32 bytes, likewise; secret.
    */
-  constructor(name, key) {
+  constructor(storage, name, key) {
+    this.storage = storage;
     this.name = name;
     this.key = key;
+    this.#known = new Set(this.#sealed);
   }
 
-  /** On a machine that voters share nothing outlives the window. */
-  get #place() {
-    return document.body.classList.contains("kiosk") ? sessionStorage : localStorage;
-  }
-
-  /** All ballots, sealed; the newest last. @returns {string[]} */
+  /** All items, sealed; the newest last. @returns {string[]} */
   get #sealed() {
     let stored = [];
     try {
-      stored = JSON.parse(this.#place.getItem(this.name) ?? "[]");
+      stored = JSON.parse(this.storage.getItem(this.name) ?? "[]");
     } catch {
       // this browser keeps nothing
     }
-    return [...new Set([...stored, ...this.#sent])];
+    return [...new Set([...stored, ...this.#added])];
+  }
+
+  /** @param {string[]} sealed */
+  #store(sealed) {
+    try {
+      if (sealed.length) this.storage.setItem(this.name, JSON.stringify(sealed));
+      else this.storage.removeItem(this.name);
+    } catch {
+      // the page still has what it added
+    }
   }
 
   /** Whether there are any. */
@@ -47,6 +57,7 @@ export class Kept {
   async read() {
     const key = await this.#cipher();
     const open = async (sealed) => {
+      this.#known.add(sealed);
       const bytes = readBase64url(sealed);
       const iv = bytes.slice(0, IV_BYTES);
       return new Uint8Array(await crypto.subtle.decrypt({ name: "AES-GCM", iv }, key, bytes.slice(IV_BYTES)));
@@ -55,25 +66,19 @@ export class Kept {
     return opened.filter(Boolean);
   }
 
-  /** @param {Uint8Array} ballot Keep it, if it is not kept already. */
-  async add(ballot) {
-    if ((await this.read()).some((one) => base64url(one) === base64url(ballot))) return;
+  /** @param {Uint8Array} item */
+  async add(item) {
     const iv = crypto.getRandomValues(new Uint8Array(IV_BYTES));
-    const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, await this.#cipher(), ballot);
-    this.#sent.push(base64url(concat(iv, new Uint8Array(sealed))));
-    try {
-      this.#place.setItem(this.name, JSON.stringify(this.#sealed));
-    } catch {
-      // the page still has it
-    }
+    const encrypted = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, await this.#cipher(), item);
+    const sealed = base64url(concat(iv, new Uint8Array(encrypted)));
+    this.#added.push(sealed);
+    this.#known.add(sealed);
+    this.#store(this.#sealed);
   }
 
+  /** Erase what this page has found, read or added. */
   forget() {
-    this.#sent = [];
-    try {
-      this.#place.removeItem(this.name);
-    } catch {
-      // nothing is kept
-    }
+    this.#added = [];
+    this.#store(this.#sealed.filter((one) => !this.#known.has(one)));
   }
 }

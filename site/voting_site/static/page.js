@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 // What every page does: hours, text size, countdown, and signing out after some minutes without anybody.
 
+import { IdleTimer } from "/static/site/session.js";
 import { now, zoneNote } from "/static/site/time.js";
 
 const { body } = document;
@@ -77,65 +78,33 @@ if (until) {
 
 if (session) stayOrLeave();
 
-/** Sign out once nobody has done anything for a while, in any tab. Programs, scrolling and reloading are nobody. */
+/** Sign out once nobody has done anything for a while. Programs, scrolling and reloading are nobody. */
 function stayOrLeave() {
-  const notice = find(".leaving");
   const button = find("#sign-out");
-  const { who } = body.dataset; // of this sign-in; it tells nobody's name
-  const active = () => kept.setItem("active", `${who} ${Date.now()}`);
-  const last = () => (kept.getItem("active") ?? "").split(" "); // nothing once another tab has signed out
-  const ended = () => last()[0] === who && kept.removeItem("active");
   const reloaded = performance.getEntriesByType("navigation")[0]?.type === "reload";
-  if (!reloaded || last()[0] !== who) active();
-  let told = Date.now(); // the server, which counts requests alone
-  let seen = 0; // what a page shows that has signed out
-  let exit; // where such a page goes in the end
-  let asked = 0; // to sign out, here: the answer erases the storage before the next page has come
-  addEventListener("submit", ({ target }) => target.action === button.form.action && (asked = Date.now()));
-  const renew = () => {
-    seen = Date.now();
-    if (!exit && last()[0] === who) active();
-  };
-  for (const event of ["pointerdown", "click", "keydown", "wheel", "input"])
-    addEventListener(event, ({ isTrusted }) => isTrusted && renew());
-  addEventListener("news", () => {
-    if (keeps()) look(); // timers may have slept
-    renew();
+  const timer = new IdleTimer({ who: body.dataset.who, length: session, reloaded }, kept, {
+    isHeld: keeps,
+    warn: (soon) => find(".leaving")?.toggleAttribute("hidden", !soon),
+    keepAlive: () => fetch("/").catch(() => {}),
+    signOut() {
+      button.name = "idle"; // nobody asked for it: ballots without a receipt stay
+      button.click();
+    },
+    signOutInPlace() {
+      const fields = new FormData(button.form);
+      fields.set("idle", "");
+      return fetch(button.form.action, { method: "POST", body: fields });
+    },
+    signedOut() { // what cannot be had again stays on the page: not who was there, nor their choice
+      body.classList.add("left");
+      for (const one of document.querySelectorAll(".named, .chosen > *, [name=page_voter]")) one.remove();
+      dispatchEvent(new Event("signedout"));
+    },
+    leave: (idle) => location.replace(!idle ? "/?left" : kiosk ? "/" : "/signed-out/?idle"),
   });
-  const timer = setInterval(look, 1000);
-
-  function look() {
-    const [latest, since] = last();
-    const idle = Date.now() - since;
-    const left = latest !== who; // perhaps somebody else has signed in
-    if (!left && idle < 0) return active(); // the clock was set
-    const over = Boolean(exit) || left || idle > session;
-    if (notice) notice.hidden = over || idle < session - Math.min(60_000, session / 2);
-    if (over) return keeps() ? stay(left) : leave(left);
-    if (idle < session / 4 && Date.now() - told > session / 4) {
-      told = Date.now();
-      fetch("/");
-    }
-  }
-
-  /** Sign out, and leave on the page what cannot be had again: not who was there, nor their choice. */
-  function stay(left) {
-    if (exit) return;
-    exit = left ? "/?left" : kiosk ? "/" : "/signed-out/?idle";
-    body.classList.add("left");
-    const fields = new FormData(button.form);
-    fields.set("idle", "");
-    if (!left) fetch(button.form.action, { method: "POST", body: fields }).then(({ ok }) => ok && ended());
-    for (const one of document.querySelectorAll(".named, .chosen > *")) one.remove();
-  }
-
-  function leave(left) {
-    if (exit && Math.abs(Date.now() - seen) <= session) return;
-    if (left && Math.abs(Date.now() - asked) < 30_000) return;
-    clearInterval(timer);
-    if (left) return location.replace(exit ?? "/?left");
-    ended();
-    button.name = "idle"; // nobody asked for it: ballots without a receipt stay
-    button.click();
-  }
+  addEventListener("submit", ({ target }) => target.action === button.form.action && timer.asked());
+  for (const event of ["pointerdown", "click", "keydown", "wheel", "input"])
+    addEventListener(event, ({ isTrusted }) => isTrusted && timer.renew());
+  addEventListener("news", () => timer.news());
+  setInterval(() => timer.look(), 1000);
 }

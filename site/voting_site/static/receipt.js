@@ -103,11 +103,12 @@ export function offer(done) {
   for (const one of document.querySelectorAll(".print")) one.addEventListener("click", () => print());
   addEventListener("afterprint", taken);
   find(".open").addEventListener("click", () => open("/proof/", find(".reference").textContent)); // its name: addresses stay in histories
-  find(".copy").addEventListener("click", async ({ target }) => {
-    const copied = await copy(find(".reference"));
-    target.textContent = copied ? target.dataset.done : target.dataset.failed;
-    if (copied) taken();
-  });
+  for (const [button, place] of [[".copy", ".reference"], [".copy-code", ".code"]])
+    find(button).addEventListener("click", async ({ target }) => {
+      const copied = await copy(find(place));
+      target.textContent = copied ? target.dataset.done : target.dataset.failed;
+      if (copied && place === ".reference") taken(); // the code alone proves nothing
+    });
   find(".attendance form")?.addEventListener("submit", sendAttendance);
 }
 
@@ -122,13 +123,21 @@ async function copy(place) {
   }
 }
 
-/** Ask for the proof of attendance without leaving the page, which is shown once. */
+/** Ask for the proof of voting without leaving the page, which is shown once; say what the server says of it. */
 async function sendAttendance(event) {
   event.preventDefault();
-  const asked = event.target;
-  const answer = await fetch(asked.action, { method: "POST", body: new FormData(asked) }).catch(() => ({ ok: false }));
-  const button = asked.querySelector("button");
-  if (!answer.ok || answer.redirected) return (button.textContent = button.dataset.failed);
-  asked.hidden = true;
-  asked.nextElementSibling.hidden = false;
+  const form = event.target;
+  const [button, status] = [form.querySelector("button"), form.querySelector("[role=status]")];
+  const text = (name) => form.querySelector("template").content.querySelector(name).cloneNode(true);
+  if (button.ariaDisabled) return;
+  button.ariaDisabled = "true";
+  status.replaceChildren(text(".sending"));
+  try {
+    const answer = await fetch(form.action, { method: "POST", body: new FormData(form) });
+    const page = new DOMParser().parseFromString(await answer.text(), "text/html");
+    status.replaceChildren(answer.redirected ? text(".ended") : (page.querySelector("#mailing") ?? text(".unknown")));
+  } catch {
+    status.replaceChildren(text(".unknown"));
+  }
+  button.ariaDisabled = null;
 }

@@ -268,7 +268,9 @@ def test_an_older_copy_that_is_none_gives_no_verdict(voting, own, tmp_path) -> N
 @pytest.fixture(scope="module")
 def long(tmp_path_factory) -> World:
     plan = draft((contest("one"),))
-    world = World(tmp_path_factory.mktemp("l") / "w", sealed_manifest(plan, {"one-all": (MANY + 1, MANY + 2)}))
+    world = World(
+        tmp_path_factory.mktemp("l") / "w", sealed_manifest(plan, {"one-all": (MANY + 1, MANY + 2)})
+    )
     world.open()
     world.publish([world.encrypt("one-all", "a") for _ in range(MANY)])
     return world

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: GPL-3.0-or-later
+// The state machine of one ballot page, and what the page says in each state. Pure: no DOM, no network, no clock.
+// docs/spec/site.md lists the states; vote.html has the text of every name used here.
+
+/**
+ * @typedef {object} State
+ * @property {keyof typeof TRANSITIONS} stage
+ * @property {boolean} confirmed The voter has confirmed a choice on this page.
+ * @property {boolean} earlier This browser had sent a ballot before this page was opened.
+ * @property {boolean} waiting A request has had no answer, and is being repeated.
+ * @property {boolean} signedOut
+ * @property {boolean} taken The voter has saved what cannot be had again, or has declined to.
+ * @property {"receipt" | "log"} [evidence] What shows that a ballot is in the box.
+ * @property {"only" | "last" | "older"} [which] Of the ballots that this browser has sent, the one in the box.
+ * @property {"missing" | "unread"} [sought] Why none of them was found.
+ * @property {{ name?: string, kind?: string, check?: string }} [error]
+ */
+
+const to = (stage) => (_, facts) => ({ stage, ...facts });
+const stop = to("stopped");
+const unsent = { failed: stop, signedOut: () => ({ stage: "stopped", error: { kind: "NotSignedIn" } }) };
+
+/** For each stage, the events that it heeds and what they change. */
+const TRANSITIONS = {
+  closed: {},
+  loading: { ready: to("choosing"), ...unsent },
+  choosing: { review: to("checking"), ...unsent },
+  checking: { placed: to("reviewing"), back: to("choosing"), ...unsent },
+  reviewing: { confirm: () => ({ stage: "encrypting", confirmed: true }), back: to("choosing"), ...unsent },
+  encrypting: { send: to("sending"), ...unsent },
+  sending: {
+    found: to("recorded"),
+    copied: to("encrypting"),
+    alreadyVoted: to("recalling"),
+    refused: to("refused"),
+    failed: to("unknown"),
+  },
+  recalling: { found: to("recalled"), notFound: to("voted") },
+  recorded: {},
+  recalled: {},
+  voted: {},
+  stopped: {},
+  refused: {},
+  unknown: {},
+};
+
+/**
+ * @param {{ open: boolean, voted: boolean, earlier: boolean }} known Whether the voter's ballot is taken now, whether the
+ *   register has their mark, and whether this browser keeps a ballot of theirs.
+ * @returns {State}
+ */
+export function initial({ open, voted, earlier }) {
+  const stage = voted ? (earlier ? "recalling" : "voted") : open ? "loading" : "closed";
+  return { stage, earlier, confirmed: false, waiting: false, signedOut: false, taken: false };
+}
+
+/**
+ * Return the state after an event; the same object if the stage does not heed it.
+ *
+ * @param {State} state
+ * @param {string} event
+ * @param {Partial<State>} [facts]
+ * @returns {State}
+ */
+export function next(state, event, facts) {
+  const change = TRANSITIONS[state.stage][event]?.(state, facts);
+  const moved = change ? { ...state, waiting: false, ...change } : state;
+  if (event === "signedOut") return { ...moved, signedOut: true };
+  if (event === "silence" && WAITS[state.stage]) return { ...state, waiting: true };
+  if (event === "taken" && hasKeepsake(state)) return { ...state, taken: true };
+  return moved;
+}
+
+/** What a stage says while a request has no answer. */
+const WAITS = {
+  choosing: ["Unreachable", "NothingSent"],
+  checking: ["Unreachable", "NothingSent", "Retrying"],
+  encrypting: ["Unreachable", "NotRecordedYet", "Retrying"],
+  sending: ["NoAnswer", "OutcomeUnknown", "Retrying", "CountsOnce"],
+  recalling: ["Unreachable", "Retrying"],
+};
+const PARTS = { loading: "starting", choosing: "choice", checking: "recap", reviewing: "recap", encrypting: "recap", sending: "sent" };
+const CAUSES = ["Unsupported", "NotSignedIn", "AnotherVoter", "NotOpen", "BAL-3", "WGT-4"];
+
+/** Whether the page has its last word on the ballot. @param {State} state */
+export const isSettled = ({ stage }) => Object.keys(TRANSITIONS[stage]).length === 0;
+
+const isRefused = (error) => error?.name === "Refused";
+/** Whether the page shows a receipt, or offers the ballot whose answer failed a check. */
+const hasKeepsake = ({ stage, evidence, error }) => evidence === "receipt" || (stage === "unknown" && isRefused(error));
+
+function causeOf({ name, kind, check }) {
+  const known = [check, kind].find((one) => CAUSES.includes(one));
+  return known ?? (name === "Refused" ? "Altered" : name === "ServiceError" ? "Other" : "Device");
+}
+
+/** Return the notice of a state: its tone, then its sentences. @param {State} state @returns {string[]} */
+function noticeOf({ stage, confirmed, earlier, waiting, evidence, which, sought, error }) {
+  switch (stage) {
+    case "recorded":
+      return evidence === "log" ? ["good", "InLog", "ClosedBeforeReceipt"] : [];
+    case "recalled": {
+      const shown = evidence === "log" ? ["EarlierInLog", "ClosedBeforeReceipt"] : [];
+      if (confirmed) return ["bad", earlier ? "EarlierArrived" : "OtherWindow", "NotRecorded", ...(shown.length ? shown : ["FirstReceipt"])];
+      if (which === "older") return ["bad", "LastNotRecorded", ...shown];
+      return ["good", ...shown, ...(which === "last" ? ["OnlyLastRecorded"] : [])];
+    }
+    case "recalling":
+      return ["wait", "ByRegister", ...(confirmed ? ["NotRecorded"] : []), "Recalling", ...(waiting ? WAITS[stage] : [])];
+    case "voted":
+      if (confirmed) return ["bad", "AlreadyVoted", "NotRecorded", "NotYou"];
+      if (sought === "missing") return ["bad", "AlreadyVoted", "EarlierDiscarded", "NotYou"];
+      return ["good", "ByRegister", sought === "unread" ? "ReceiptUnread" : "NoSecondReceipt"];
+    case "stopped":
+      return ["bad", confirmed ? "NotRecorded" : "NothingSent", causeOf(error)];
+    case "refused":
+      return ["bad", "NotRecorded", causeOf(error)];
+    case "unknown":
+      if (!isRefused(error)) return ["bad", "OutcomeUnknown", "Device"];
+      return ["bad", "OutcomeUnknown", error.check.startsWith("REF-") ? "WrongReceipt" : "Unverified", "SaveFile"];
+    default:
+      if (waiting) return ["wait", ...WAITS[stage]];
+      if (earlier && stage === "closed") return ["bad", "EarlierMissing"];
+      return earlier && stage === "choosing" ? ["bad", "EarlierMissing", "VoteAgain"] : [];
+  }
+}
+
+/**
+ * Return all that the page shows of a state.
+ *
+ * @param {State} state
+ */
+export function view(state) {
+  const { stage, evidence, error } = state;
+  const [tone = "", ...notice] = noticeOf(state);
+  const receipt = evidence === "receipt";
+  const inDoubt = ["sending", "unknown"].includes(stage);
+  const voted = ["recalling", "recorded", "recalled", "voted"].includes(stage);
+  return {
+    /** The id of the section that is shown. */
+    part: receipt ? "receipt" : (PARTS[stage] ?? "state"),
+    tone,
+    notice,
+    /** The rule that an answer has broken. */
+    check: isRefused(error) ? error.check : "",
+    /** Heading and first line of the receipt. */
+    headline: !receipt ? [] : stage === "recorded" ? ["Voted", "ByReceipt"] : ["VotedBefore", "ByEarlierReceipt"],
+    /** The ballot's state in the side panel; empty where the server's word stands. */
+    panel: voted ? "StateVoted" : inDoubt ? "StateUnknown" : stage === "closed" ? "" : "StateStarted",
+    offersFile: hasKeepsake(state) && !receipt,
+    saysSignedOut: state.signedOut && hasKeepsake(state),
+    /** The page must not be left unasked, nor by the idle time-out. */
+    held: (state.confirmed && !isSettled(state)) || (hasKeepsake(state) && !state.taken),
+  };
+}

@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The proof of voting goes to an address that the voter types, and is said to be sent only if it is."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from concurrent.futures import Future
+from unittest.mock import Mock
+
+import pytest
+from django.core import mail
+
+from support.browsing import PEOPLE
+from support.local_site import LocalSite
+from support.stranger import Stranger, signed_in, words
+
+OTHER = "personnel@hopital.example"
+
+
+@pytest.fixture
+def anna(start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch) -> Stranger:
+    site = start_site("voted")
+    monkeypatch.setattr("voting_site.pages.attendance.as_pdf", lambda _: b"%PDF")  # it is slow
+    return signed_in(site, PEOPLE["anna"])
+
+
+def send(voter: Stranger, recipient: str) -> str:
+    return words(voter.post(f"/scrutins/{voter.site.place}/cspm-1/attendance/", recipient=recipient))
+
+
+def test_the_proof_goes_to_a_typed_address_ten_times_an_hour(anna: Stranger) -> None:
+    send(anna, f" {OTHER} ")
+    (sent,) = anna.site.mails_to(OTHER)
+    assert sent.recipients() == [OTHER]
+    assert f"{anna.site.url}/attendance/?proof=" in sent.body
+    assert anna.visit("/scrutins/").field("Email address")["value"] == "anna@example.org"
+    assert f"was sent to {OTHER}." in anna.fill(recipient=OTHER).press("Send the proof").text
+    assert ["was sent" in send(anna, f"{n}@hopital.example") for n in range(9)] == [True] * 8 + [False]
+    assert "was sent" in send(anna, "Anna@example.org")
+
+
+def test_what_is_not_one_address_is_shown_as_text_and_gets_no_mail(anna: Stranger) -> None:
+    before = len(mail.outbox)
+    for typed in (
+        "",
+        "anna",
+        f"{OTHER}, anna@example.org",
+        f"{OTHER}\nBcc: anna@example.org",
+        f"Anna <{OTHER}>",
+        '"<b>"@hopital.example',
+        "anna@localhost",
+        f"{'a' * 250}@hopital.example",
+    ):
+        assert (
+            "Nothing was sent." in anna.visit("/scrutins/").fill(recipient=typed).press("Send the proof").text
+        )
+        assert not anna.page.select("main b")
+        assert anna.field("recipient")["value"] == typed[:254]
+    assert len(mail.outbox) == before
+
+
+@pytest.mark.parametrize("server", ["refuses", "hangs"])
+def test_a_proof_that_the_mail_server_has_not_accepted_is_not_said_to_be_sent(
+    anna: Stranger, monkeypatch: pytest.MonkeyPatch, server: str
+) -> None:
+    if server == "refuses":
+        monkeypatch.setattr(mail.EmailMessage, "send", Mock(side_effect=OSError))
+    else:
+        monkeypatch.setattr("voting_site.pages.attendance.send_mail", lambda *_: Future())
+        monkeypatch.setattr("voting_site.pages.attendance.PATIENCE", 0)
+    assert "The mail server has not accepted the email" in send(anna, "anna@example.org")
