@@ -28,7 +28,7 @@ YES_OR_NO = (
     "Deal a new key? All share files for the old one will become useless.",
     "Does the bureau agree to seal this?",
     "Open the vote now?",
-    "It is not yet closing time. Close this test election for good?",
+    "This test election has not reached its closing time. Close the vote for good?",
     "A common machine could record what is typed into it. Does the bureau want everyone to use this one?",
     "Are there observations or complaints to enter in the minutes?",
     "Destroy the share of {name} for good?",

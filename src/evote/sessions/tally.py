@@ -94,7 +94,9 @@ class TallySession:
     def _close(self, *, done: bool) -> GuidedStep:
         def close() -> None:
             early = self.election.manifest.mode == "TEST" and time.time() < self.election.timetable.closes
-            if early and not confirm("It is not yet closing time. Close this test election for good?"):
+            if early and not confirm(
+                "This test election has not reached its closing time. Close the vote for good?"
+            ):
                 raise Leave
             with_signatures(self.office.folder, self.visitors, self._close_vote)
 
