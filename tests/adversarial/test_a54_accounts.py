@@ -68,7 +68,7 @@ def test_answers_do_not_tell_who_exists(site: LocalSite) -> None:
     for identifier in (ANNA["identifier"], "NOBODY22"):
         stranger = Stranger(site)
         stranger.ask(identifier, ANNA["number"])
-        guesses.append(stranger.post("/sign-in/code/", code="no code"))
+        guesses.append(stranger.post("/sign-in/code/", code="00000000"))
     assert "This sign-in code is wrong" in guesses[0].text
     assert seen(guesses[0]) == seen(guesses[1])
 
@@ -98,7 +98,7 @@ def test_times_do_not_tell_who_exists(slow_site: VotingSite) -> None:
             moments = [time.perf_counter()]
             stranger.ask(identifier, HUGO["number"], follow=False)
             moments.append(time.perf_counter())
-            stranger.post("/sign-in/code/", code="no code")
+            stranger.post("/sign-in/code/", code="00000000")
             moments.append(time.perf_counter())
             for page, (start, end) in zip(("ask", "code"), pairwise(moments), strict=True):
                 quickest[page, identifier] = min(quickest[page, identifier], end - start)

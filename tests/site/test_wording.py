@@ -1,17 +1,20 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How pages write numbers, hours and questions."""
+"""How pages write numbers, hours and questions, and which wordings they avoid."""
 
 from __future__ import annotations
 
+import re
 from datetime import datetime
 from fractions import Fraction
 
 import pytest
+from babel.messages.pofile import read_po
 from django.utils.translation import override
 
 from evote.manifest import Option
 from support.every_kind import CONTESTS, NAMES, OWN
 from voting_site import asking, figures, hours
+from voting_site.digests import PACKAGE
 
 pytestmark = pytest.mark.usefixtures("django_alone")
 
@@ -117,3 +120,79 @@ def test_shares_are_never_rounded_onto_a_threshold() -> None:
 def test_pairs_are_counted_as_pairs() -> None:
     with override("fr"):
         assert plain(asking.at_stake(CONTESTS["ordre"])) == "4 binômes"
+
+
+AVOIDED = {  # a pattern in either language -> what to write instead
+    r"\baccusés?\b(?! de réception)": "accusé de réception",
+    r"^(Publié|Published)$|publication du bulletin": "Bulletin chiffré inscrit dans l’urne publique",
+    r"^Émargement :": "Vous votez au nom de …",
+    r"moitié des voix des inscrits|half of the registered votes": "la moitié des inscrits; half of the electorate",
+    r"Sont élus|Sièges? attribués? à|Siège obtenu|Seat won": "Élus, élu(e); Elected, elected",
+    r"Sur quoi vote-t-on|Pour vous prononcer|What (for|about)\?": "What you are voting for, then the questions",
+    r"Vous pouvez voter à": "Vous avez un vote à effectuer.",
+    r"ne sait pas qui vous êtes|does not know who you are": "Cette vérification est anonyme.",
+    r"logiciel publié \?|published program\?": "Vérifier le logiciel; Check the software",
+    r"déjà ce compte|have this account|identité professionnelle|professional identity": "the provider’s name",
+    r"(?-i:\bCES?T\b)": "the zone once, in words",
+    r"élections? d’essai|trial election": "élection de test; test election",
+    r"Vote at any hour|Votez à toute heure": "Voting is open until",
+    r"Identify yourself": "Sign in",
+    r"You are voting blank": "You are casting a blank vote",
+    r"voting identifier": "voter ID",
+    r"proofs? of attendance": "proof of voting",
+    r"\bholders?\b|porteurs? d": "trustee; détenteur",
+    r"votes cast": "valid votes, or ballots cast",
+    r"evote attendance check": "a link",
+}
+AVOIDED_WITH_VOTERS = {
+    r"\bbureau\b(?! de vote)": "election committee; bureau de vote",
+    r"\bcontests?\b": "ballot",
+    r"(?<!’)\bidentifiers?\b": "voter ID",
+    r"(ballots?|bulletins?) (\w+ ){0,3}(published|publiés?)\b|published ballot": "entered in the public ballot box",
+    r"help desk|l’assistance": "%(assistance)s, which is the organiser where there is no help desk",
+}
+FOR_STAFF = re.compile(r"/(desk|office)/|/models\.py$")
+EXCEPTED = {
+    "Election bureau",
+    "Help desk",
+    "Help desk: %(phone)s",
+    "the help desk",
+}  # menus of staff; with a number
+
+
+def wordings() -> list[tuple[str, bool]]:
+    """Return every text of the site in both languages, and whether voters read it."""
+    with (PACKAGE / "locale" / "fr" / "LC_MESSAGES" / "django.po").open("rb") as file:
+        messages = [one for one in read_po(file, "fr") if one.id]
+    found = []
+    for one in messages:
+        for_voters = one.id not in EXCEPTED and any(not FOR_STAFF.search(path) for path, _ in one.locations)
+        texts = (*one.id, *one.string) if one.pluralizable else (one.id, one.string)
+        found += [(re.sub(r"%\(\w+\)s", "…", text), for_voters) for text in texts]
+    for file in (*(PACKAGE / "texts").iterdir(), PACKAGE / "templates" / "attendance.txt"):
+        found.append((file.read_text(encoding="utf-8"), True))
+    return [(plain(text), for_voters) for text, for_voters in found]
+
+
+def advice_on(text: str, *, for_voters: bool) -> list[str]:
+    avoided = AVOIDED | (AVOIDED_WITH_VOTERS if for_voters else {})
+    return [better for pattern, better in avoided.items() if re.search(pattern, text, re.IGNORECASE)]
+
+
+def test_no_text_of_the_site_has_a_wording_that_misleads_its_readers() -> None:
+    found = {text: advice_on(text, for_voters=for_voters) for text, for_voters in wordings()}
+    assert {text: advice for text, advice in found.items() if advice} == {}
+
+
+@pytest.mark.parametrize(
+    ("wrong", "right"),
+    [
+        ("Enregistrer mon accusé", "Enregistrer mon accusé de réception"),
+        ("Les bulletins sont publiés par lots", "Les résultats sont publiés"),
+        ("The bureau is counting", "Le bureau de vote procède au dépouillement"),
+        ("Call the help desk.", "Contact …."),
+    ],
+)
+def test_an_avoided_wording_is_told_from_its_replacement(wrong: str, right: str) -> None:
+    assert advice_on(wrong, for_voters=True)
+    assert not advice_on(right, for_voters=True)
