@@ -117,6 +117,7 @@ function noticeOf({ stage, confirmed, earlier, waiting, evidence, which, sought,
       return ["bad", "NotRecorded", causeOf(error)];
     case "unknown":
       if (!isRefused(error)) return ["bad", "OutcomeUnknown", "Device"];
+      if (CAUSES.includes(error.check)) return ["bad", "OutcomeUnknown", error.check, "SaveFile"];
       return ["bad", "OutcomeUnknown", error.check.startsWith("REF-") ? "WrongReceipt" : "Unverified", "SaveFile"];
     default:
       if (waiting) return ["wait", ...WAITS[stage]];

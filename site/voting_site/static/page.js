@@ -100,7 +100,7 @@ function stayOrLeave() {
       for (const one of document.querySelectorAll(".named, .chosen > *, [name=page_voter]")) one.remove();
       dispatchEvent(new Event("signedout"));
     },
-    leave: (idle) => location.replace(!idle ? "/?left" : kiosk ? "/" : "/signed-out/?idle"),
+    leave: (idle) => location.replace(kiosk ? "/" : idle ? "/signed-out/?idle" : "/?left"),
   });
   addEventListener("submit", ({ target }) => target.action === button.form.action && timer.asked());
   for (const event of ["pointerdown", "click", "keydown", "wheel", "input"])
