@@ -18,7 +18,7 @@ class Help(models.Model):
     class Deed(models.TextChoices):
         """What it can do."""
 
-        SENT = "sent", _("identifier sent again")
+        SENT = "sent", _("voter ID sent again")
         STOPPED = "stopped", _("account blocked")
         OPENED = "opened", _("account unblocked")
 

@@ -67,8 +67,7 @@ class Walk:
         assert person.run(SPILLING, width) == [], page.url
         assert person.run("return document.documentElement.scrollWidth") <= width, page.url
         assert person.run("return document.documentElement.lang") == self.language
-        if page.url.startswith(self.site.url):
-            expect(page.locator("footer .help")).to_contain_text(re.compile(r"0 800 00 00 00.*\b18\b"))
+        expect(page.locator("footer .help")).to_contain_text(re.compile(r"0 800 00 00 00.*\b18\b"))
 
 
 @pytest.fixture(params=[PHONE, LARGE], ids=["390", "1440"])

@@ -139,7 +139,7 @@ def test_an_identifier_is_sent_again_to_the_address_that_is_known(
     (sent,) = site.mails_to("lina@example.org")
     assert "LINA8R3W" in sent.body
     noted = member.visit("/bureau/").response.text
-    assert "Lina Garcia, identifier sent again (helper)" in noted
+    assert "Lina Garcia, voter ID sent again (helper)" in noted
     assert "Help desk actions on accounts" in noted
     assert "LINA8R3W" not in page + answer + noted
 

@@ -97,9 +97,23 @@ def test_a_sign_in_code_of_the_wrong_length_is_named_and_uses_up_no_attempt(site
 def test_french_titles_on_english_pages_are_marked_as_french(start_site: StartSite) -> None:
     site = start_site("voted")
     anna = signed_in(site, ANNA)
-    for path in ("/", "/advice/", "/program/", "/profile/", "/proof/offline.html"):
+    ballots = (
+        f"/{page}/{site.place}/{contest}/" for page in ("lists", "scrutins") for contest in ("cspm-1", "csn")
+    )
+    for path in (
+        "/",
+        "/advice/",
+        "/program/",
+        "/profile/",
+        "/proof/offline.html",
+        "/lists/",
+        "/scrutins/",
+        *ballots,
+    ):
         main = anna.visit(path).page.main
-        titles = main.find_all(string=re.compile("Élections des|Démonstration|CSPM|Conseil|Commission"))
+        titles = main.find_all(
+            string=re.compile("Élections des|Démonstration|CSPM|CSN|Conseil|Commission|Praticiens|Jeunes")
+        )
         assert {one.find_parent(lang=True)["lang"] for one in titles} == {"fr"}, path
     assert not anna.visit("/?lang=fr").page.select("h1 [lang]")
 

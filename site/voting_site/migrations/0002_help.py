@@ -6,7 +6,7 @@ from __future__ import annotations
 from django.db import migrations, models
 
 DEEDS = [
-    ("sent", "identifier sent again"),
+    ("sent", "voter ID sent again"),
     ("stopped", "account stopped"),
     ("opened", "account opened again"),
 ]

@@ -42,7 +42,7 @@ class Migration(migrations.Migration):
             name="deed",
             field=models.CharField(
                 choices=[
-                    ("sent", "identifier sent again"),
+                    ("sent", "voter ID sent again"),
                     ("stopped", "account blocked"),
                     ("opened", "account unblocked"),
                 ],
