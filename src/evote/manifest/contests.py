@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from itertools import count
-from typing import Annotated, Any, ClassVar, Literal, Self
+from typing import Annotated, Any, ClassVar, Final, Literal, Self
 
 from evote.encoding import Field, Identifier, Part, Text
 from evote.errors import ParameterError
@@ -16,6 +16,9 @@ from evote.manifest.drawing import Drawing, DrawingSubject
 from evote.manifest.lists import CandidateList, Option
 from evote.manifest.questions import Method, Question, Seats, SeatsRule, TieRule, id_of
 from evote.params import MAX_OPTIONS
+
+LONGEST_NAME: Final = 95
+"""Of a question, `<contest>.<question>`; with ".json", this is what a tar archive holds."""
 
 
 class Section(Part):
@@ -165,8 +168,13 @@ class QuestionContest(Part):
 
     @classmethod
     def of_questions(cls, title: str, questions: Sequence[Question]) -> Self:
-        """Make a contest that asks these questions; «General meeting» gets the id `general-meeting`."""
-        return cls.make(id=id_of(title) or "contest", title=title, questions=questions)
+        """Make a contest that asks these questions; «General meeting» gets the id `general-meeting`.
+
+        The id is cut where it would be too long together with a question's (QST-1).
+        """
+        made = cls.make(id=id_of(title) or "contest", title=title, questions=questions)
+        room = LONGEST_NAME - max(len(f".{one.id}") for one in made.questions)
+        return made.replace(id=made.id[:room].rstrip("-"))
 
     @property
     def has_candidates(self) -> bool:

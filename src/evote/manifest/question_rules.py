@@ -12,13 +12,12 @@ from typing import Final
 
 from evote.errors import ParameterError
 from evote.manifest.ballot_plan import plan_ballot, too_large
-from evote.manifest.contests import QuestionContest
+from evote.manifest.contests import LONGEST_NAME, QuestionContest
 from evote.manifest.model import Election, Manifest
 from evote.manifest.questions import AnswerRule, CountsRule, Question, SeatsRule, Threshold
 from evote.phrases import Phrase
 
 _MOST_BYTES: Final = 750_000  # of numbers, which base64url keeps below 2^20
-_LONGEST_NAME: Final = 95  # with ".json", what a tar archive holds
 _Faults = Iterator[tuple[str, Phrase]]
 
 
@@ -63,7 +62,7 @@ def _of_contest(election: Election, contest: QuestionContest) -> _Faults:
     for twice, times in Counter(one.id for one in contest.questions).items():
         if times > 1:
             yield "QST-1", Phrase("two of its questions have the id {id!r}", id=twice)
-    if max(map(len, contest.by_name)) > _LONGEST_NAME:
+    if max(map(len, contest.by_name)) > LONGEST_NAME:
         yield "QST-1", Phrase("its id and a question's id have more than 94 characters together")
     if any(one.strike for one in contest.questions) and len(election.units_of(contest.id)) > 1:
         yield "QST-5", Phrase("where names can be struck out, all sections must be counted in one unit")

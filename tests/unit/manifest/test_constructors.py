@@ -71,3 +71,15 @@ def test_a_float_and_a_single_text_are_refused() -> None:
         Question.of_motion("New statutes", majority=2 / 3)
     with pytest.raises(ParameterError, match="list of names"):
         Question.of_candidates("Board", "First", seats=1)
+
+
+def test_long_titles_give_ids_that_fit_together() -> None:
+    motion = Question.of_motion(
+        "Do you approve the accounts of the financial year, as the treasurer presented them?"
+    )
+    contest = QuestionContest.of_questions("Ordinary general meeting of the co-owners", [motion])
+    draft = draft_of(motion)
+    verify_election(
+        Draft.make(**{name: value for name, value in draft if name != "counting"} | {"contests": [contest]})
+    )
+    assert contest.id == "ordinary-general-meeting-of-th"
