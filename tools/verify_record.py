@@ -1560,9 +1560,10 @@ class Verifier:
                 told = [f"{x.list} {x.votes} votes, {x.seats} seats" for x in found.lists]
                 told = told or [f"{x.id} {votes} votes" for x, votes in zip(q.options, found.votes)]
                 told += [f"{name}: {', '.join(found[name])}" for name in ("winners", "median") if found.get(name)]
-                told += filter(None, [motion(q, found, q.needed)] if "needed" in q and not c.withheld else [])
-                state = "withheld, " if c.withheld else "no quorum, " * (not found.get("quorum", True))
-                self.notes.append(f"{q.name}: {state}" + "; ".join([f"blank {found.blank}", *told]))
+                told += filter(None, [motion(q, found, q.needed)] if "needed" in q else [])
+                figures = "no quorum, " * (not found.get("quorum", True)) + "; ".join([f"blank {found.blank}", *told])
+                state = "no candidates" if not q.options else "withheld" if c.withheld else figures
+                self.notes.append(f"{q.name}: {state}")
         self.note_rules()
 
     def note_rules(self) -> None:

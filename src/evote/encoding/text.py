@@ -89,7 +89,17 @@ def without_marks(text: str) -> str:
 
 def plain_words(text: str) -> list[str]:
     """Return the words of a text in lower case and without accents, for comparing typed input."""
+    return re.findall(r"[^\W_]+", _plain(text))
+
+
+def name_key(name: str) -> tuple[str, ...]:
+    """Return the sorted `plain_words` of a name, but with vowel signs, which tell names apart in Indic scripts."""
+    letters = (one if one.isalnum() or unicodedata.category(one)[0] == "M" else " " for one in _plain(name))
+    return tuple(sorted("".join(letters).split()))
+
+
+def _plain(text: str) -> str:
     letters = unicodedata.normalize(
         "NFKD", without_marks(text).casefold().replace("œ", "oe").replace("æ", "ae")
     )
-    return re.findall(r"[^\W_]+", "".join(one for one in letters if not unicodedata.combining(one)))
+    return "".join(one for one in letters if not unicodedata.combining(one))

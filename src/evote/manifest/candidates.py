@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from typing import Final
 
-from evote.encoding.text import plain_words
+from evote.encoding.text import name_key
 from evote.errors import ParameterError
 from evote.manifest.contests import AnyContest, QuestionContest
 from evote.manifest.lists import Candidate, Option
@@ -27,13 +27,16 @@ SECOND_ROUND: Final = "/2"
 
 
 def is_second_round(election: Election) -> bool:
-    """Tell whether an election was made as a second round (BOX-21)."""
-    return election.origin.endswith(SECOND_ROUND)
+    """Tell whether an election has the form of a second round: such an origin, and no quorum for seats (BOX-21)."""
+    rules = (one.result for one in election.questions.values())
+    return election.origin.endswith(SECOND_ROUND) and not any(
+        isinstance(rule, SeatsRule) and rule.quorum.numerator for rule in rules
+    )
 
 
 def person(name: str) -> tuple[str, ...]:
     """Return what identifies a name, whatever its accents, letter case and word order."""
-    return tuple(sorted(plain_words(name)))
+    return name_key(name)
 
 
 def namesakes(questions: Mapping[str, Question]) -> Iterator[Phrase]:
@@ -57,6 +60,12 @@ def namesakes(questions: Mapping[str, Question]) -> Iterator[Phrase]:
 def is_invented(candidate: Candidate) -> bool:
     """Tell whether a candidate comes from a template, which derives the name from the age rank."""
     return made_up(candidate.age_rank, 1) == (candidate,)
+
+
+def is_stand_in(option: Option, *, second_round: bool) -> bool:
+    """Tell whether an option only waits to be replaced: the placeholder or, in a first round, a template's list."""
+    invented = bool(option.candidates) and all(map(is_invented, option.candidates))
+    return option.id == PLACEHOLDER or (invented and not second_round)
 
 
 def too_long(question: Question) -> list[Option]:

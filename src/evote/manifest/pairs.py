@@ -10,7 +10,7 @@ from collections import Counter, defaultdict
 from collections.abc import Sequence
 from typing import Final
 
-from evote.encoding.text import plain_words
+from evote.encoding.text import name_key, plain_words
 from evote.manifest.contests import AnyContest
 from evote.manifest.policy_rules import refuse
 from evote.manifest.questions import SeatsRule
@@ -45,8 +45,8 @@ def spelled_differently(full: AnyContest, substitutes: AnyContest) -> list[tuple
     """Return the names in the two contests that differ only in accents, letter case, punctuation or word order."""
     spellings = defaultdict(list)
     for name in candidate_names(full):
-        spellings[tuple(sorted(plain_words(name)))].append(name)
-    found = ((name, spellings.get(tuple(sorted(plain_words(name))))) for name in candidate_names(substitutes))
+        spellings[name_key(name)].append(name)
+    found = ((name, spellings.get(name_key(name))) for name in candidate_names(substitutes))
     return [(alike[0], name) for name, alike in found if alike and name not in alike]
 
 

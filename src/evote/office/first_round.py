@@ -12,9 +12,10 @@ from typing import Final, Literal
 
 from evote.disk import is_file
 from evote.encoding import Document, Part, Text
+from evote.encoding.text import plain_words
 from evote.files import read_document
 from evote.manifest import Election
-from evote.manifest.candidates import person
+from evote.manifest.candidates import is_second_round, person
 from evote.phrases import Phrase
 
 FIRST_ROUND_FILE: Final = "first-round.json"
@@ -34,6 +35,12 @@ class FirstRound(Document):
     type: Literal["evote/first-round"] = "evote/first-round"
     version: Literal[1] = 1
     seated: tuple[Seated, ...]
+
+
+def follows_first_round(directory: Path, election: Election) -> bool:
+    """Tell whether a folder was made from a first round. Earlier releases left only the origin and title to tell by."""
+    has_title = " ".join(plain_words(election.title)).endswith(("second round", "second tour"))
+    return is_file(directory / FIRST_ROUND_FILE) or (has_title and is_second_round(election))
 
 
 def already_elected(directory: Path, election: Election) -> list[Phrase]:

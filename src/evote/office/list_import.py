@@ -26,8 +26,7 @@ from evote.manifest import (
     verify_election,
 )
 from evote.manifest.candidates import (
-    PLACEHOLDER,
-    is_second_round,
+    is_stand_in,
     namesakes,
     say_too_long,
     taken_off,
@@ -39,7 +38,7 @@ from evote.manifest.draft import read_draft, write_draft
 from evote.manifest.lists import MAX_PARTS
 from evote.notices import notice
 from evote.office.ages import Ages, rank_together
-from evote.office.first_round import already_elected
+from evote.office.first_round import already_elected, follows_first_round
 from evote.office.lists import in_drawn_order, verify_lists_open
 from evote.office.roll_import import id_from
 from evote.phrases import Joined, Phrase
@@ -111,7 +110,7 @@ def import_lists(
         removing: Called with a sentence that names who would be taken off a ballot; returns whether to go on. Without
             it they are taken off, and named in a notice.
         add: Whether the lists that the file does not have stay. By default they do in a second round only, where the
-            first round's lists are deemed maintained.
+            first round's lists are deemed maintained. A template's invented lists never stay in a first round.
         clock: Dates of birth lie before its time.
 
     Raises:
@@ -126,12 +125,15 @@ def import_lists(
     draft = read_draft(directory)
     faults = Faults("The lists were not imported: {reason}.", "MAN-16", "lists")
     entered, ages = _read(data, draft, faults, clock)
-    add = is_second_round(draft) if add is None else add
+    second_round = follows_first_round(directory, draft)
+    add = second_round if add is None else add
     changed, contests, kept = draft, {}, {}
     for name, lists in entered.items():
         question = draft.questions[name]
         others = [
-            one for one in question.options if add and one.id != PLACEHOLDER and not _is_among(one, lists)
+            one
+            for one in question.options
+            if add and not is_stand_in(one, second_round=second_round) and not _is_among(one, lists)
         ]
         people = {line: who for one in lists.values() for line, who in one.people.items()}
         ranks = ages.ranks(name, question, list(people), sum(len(one.candidates) for one in others))
@@ -190,10 +192,11 @@ def _save(
     removing: Removing | None,
 ) -> dict[str, tuple[str, ...]]:
     """Write the changed draft once its removals are accepted; return them by the name of their question."""
+    second_round = follows_first_round(directory, draft)
     removed = {
         name: gone
         for name, question in questions.items()
-        if (gone := taken_off(draft.question(name)[1], question, invented=is_second_round(draft)))
+        if (gone := taken_off(draft.question(name)[1], question, invented=second_round))
     }
     who = Joined(
         "; ",

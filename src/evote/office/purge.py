@@ -20,6 +20,7 @@ from evote.errors import ParameterError, StateError, storage_error
 from evote.files import read_document, remove_file, write_durably
 from evote.manifest.draft import DRAFT_FILE
 from evote.office.bundle import PURGE_FILE, open_bundle, read_contents
+from evote.office.first_round import FIRST_ROUND_FILE
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Closing, Seal
@@ -42,6 +43,7 @@ _KEPT: Final = (
     CONTENTS,
     ARCHIVE_README,
     DRAFT_FILE,
+    FIRST_ROUND_FILE,
     PURGE_FILE,
 )
 

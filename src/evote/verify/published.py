@@ -107,21 +107,22 @@ def audit_outcomes(
 
     Spec: SEA-9, SEA-12, MIN-1
     """
-    ties: list[Drawing] = []
+    ties: dict[str, Drawing] = {}
     outcomes: dict[str, AnyOutcome] = {}
     for counted in counting_order(counts, outcomes):
         contest, seats = counted.contest, None
         with step.finding(layout.seats_path(contest.id)):
             drawings = read_ties(folder, contest)
             seats = outcomes[contest.id] = derive_outcome(election, counted, drawings, outcomes)
-            ties += drawings.values()
+            ties |= drawings
             if folder.read(layout.seats_path(contest.id), type(seats)) != seats:
                 raise TallyMismatch("The seats do not match the counts.", check="SEA-9")
         with step.finding(layout.minutes_path(contest.id)):
             minutes = folder.read(layout.minutes_path(contest.id), minutes_kind(contest))
             if seats is not None and minutes != derive_minutes(election, contest, course, seats):
                 raise TallyMismatch("The minutes do not match the record.", check="MIN-1")
-    return outcomes, tuple(ties)
+    # The digest that was read aloud for several drawings has them in the order of the contests (LOT-8).
+    return outcomes, tuple(ties[name] for name in election.manifest.questions if name in ties)
 
 
 def expected_minutes(folder: RecordFolder, election: PublicElection) -> tuple[ContestMinutes, ...]:

@@ -12,6 +12,7 @@ import pytest
 from evote import Office
 from evote.errors import ParameterError
 from evote.manifest.kinds import KINDS, association, board, referendum, works_council
+from evote.manifest.questions import NOTHING
 from evote.manifest.template import small
 from evote.notices import gathered
 from evote.office import list_import, lists
@@ -32,7 +33,13 @@ def council(tmp_path: Path, *, second: bool = False) -> Office:
     office = Office.create(tmp_path / "e", draft)
     office.import_lists(FIRST)
     if second:
-        office.revise(office.draft.replace(origin=f"{draft.origin}/2"))
+        name, question = office.draft.question("titulaires")
+        again = office.draft.with_question(
+            name, question.replace(result=question.result.replace(quorum=NOTHING))
+        )
+        names = {"origin": f"{draft.origin}/2", "title": "CSE, second tour"}
+        units = again.counting.replace(units=again.units_of("titulaires"))
+        office.revise(again.replace(contests=again.contests[:1], counting=units, **names))
     return office
 
 
@@ -78,6 +85,20 @@ def test_second_round_import_keeps_the_maintained_lists(tmp_path: Path) -> None:
     assert withdrawn.removed == {"titulaires.listes": ("Dan",)}
 
 
+def test_an_origin_that_ends_in_2_makes_no_second_round(tmp_path: Path) -> None:
+    office = Office.create(tmp_path / "e", small(OPENS).replace(origin="vote.example.org/college/2"))
+    assert office.import_lists(HEAD + "comite,Nord,Ada,1\n", removing=pytest.fail).kept == {}
+    assert office.import_lists(HEAD + "comite,Sud,Bea,1\n").removed == {"comite": ("Ada",)}
+
+
+def test_adding_a_list_keeps_none_of_the_templates(tmp_path: Path) -> None:
+    """They would get other age ranks, and so pass for real candidates."""
+    office = Office.create(tmp_path / "e", small(OPENS))
+    office.import_lists(HEAD + "comite,Nord,Ada,1\n", add=True)
+    office.import_lists(HEAD + "comite,Sud,Bea,1\n", add=True)
+    assert [one.name for one in office.draft.options] == ["Nord", "Sud"]
+
+
 def test_known_candidates_keep_their_age_rank_when_their_list_grows(tmp_path: Path) -> None:
     office = council(tmp_path, second=True)
     office.import_lists(HEAD + "titulaires,Sud,Cyd,1970-01-01\ntitulaires,Sud,Eve,1969-01-01\n")
@@ -101,8 +122,9 @@ def test_works_council_list_longer_than_its_seats_is_refused(tmp_path: Path) -> 
     assert other.check_list()[0].right
 
 
-def test_checklist_and_sealing_refuse_a_list_that_is_too_long(tmp_path: Path) -> None:
-    draft = works_council(OPENS)
+@pytest.mark.parametrize("origin", ["vote.example.org/cse", "vote.example.org/college/2"])
+def test_checklist_and_sealing_refuse_a_list_that_is_too_long(tmp_path: Path, origin: str) -> None:
+    draft = works_council(OPENS).replace(origin=origin)
     name, question = draft.question("suppleants")
     office = Office.create(
         tmp_path / "e", draft.with_question(name, question.replace(result=question.result.replace(seats=3)))
@@ -155,6 +177,13 @@ def test_checklist_refuses_one_name_in_two_spellings(tmp_path: Path) -> None:
     office = council(tmp_path)
     office.import_lists(HEAD + "suppleants,a,ADA,1\n")
     assert office.check_list()[0].failure.check == "MAN-18"
+
+
+def test_names_that_differ_in_a_vowel_sign_are_two_people(tmp_path: Path) -> None:
+    office = Office.create(tmp_path / "e", works_council(OPENS))
+    office.import_lists(HEAD + "titulaires,a,கமல்,1\nsuppleants,a,கமலா,1\n")
+    assert office.check_list()[0].right
+    assert office.import_lists(HEAD + "titulaires,a,கமலா,1\n").removed == {"titulaires.listes": ("கமல்",)}
 
 
 def test_text_of_a_motion_is_bound_by_its_digest(tmp_path: Path) -> None:

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+from concurrent.futures import ThreadPoolExecutor
+
 import pytest
 
 from evote import BallotBox, Choice, Draft, KeyPolicy, Office, Trustee, encrypt_ballot
@@ -17,26 +19,33 @@ from evote.manifest import (
     Threshold,
     Timetable,
 )
+from evote.manifest.candidates import without_candidates
+from evote.office.purge import read_purge, unknown_files
 from evote.verify import audit_record
+from support.second_verifier import SECOND
 
 CODE = "a long activation code for the tests"
 FAR = 4_000_000_000
 TWO_THIRDS = Threshold(numerator=2, denominator=3)
 
 
-def decrypted(folder, contests, ballots, voters=12):
+def decrypted(folder, contests, ballots, voters=12, *, accept_small=True):
     """Return the office of an election, ready to count; `ballots` has the choices for each contest id."""
     draft = Draft.make(
         title="Election",
         origin="vote.example.org/rules",
         parameters="toy-512",
         timetable=Timetable.make(opens=FAR, closes=FAR + 3600),
-        contests=[one.replace(accept_small=True) for one in contests],
+        contests=[one.replace(accept_small=accept_small) for one in contests],
         policy=KeyPolicy.of({"chair": "The chair"}, threshold=1),
     )
     office = Office.create(folder / "election", draft)
     everywhere = ";".join(one.id for one in contests)
     office.import_roll({"voter_id": n, "name": f"Voter {n}", "contests": everywhere} for n in range(voters))
+    return voted(office, folder, ballots)
+
+
+def voted(office, folder, ballots):
     chair = Trustee.open(office.folder, office.deal_keys({"chair": CODE}, folder / "shares")["chair"], CODE)
     office.drill([chair])
     office.seal()
@@ -125,3 +134,47 @@ def test_substitutes_wait_for_the_drawing_among_full_members(tmp_path) -> None:
         assert [one for one in ("titulaires", "suppleants") if f"in {one}" in str(caught.value)] == [contest]
         office.draw_by_hand(contest, ["a", "b"], witnesses=["First witness", "Second witness"])
     assert [one.elected for one in counted(office)["suppleants"].lists] == [("Next",), ()]
+
+
+def test_ties_are_told_in_the_order_of_the_contests(tmp_path) -> None:
+    """LOT-8: the digest that was read aloud for several drawings depends on their order."""
+    contests = [
+        Contest.of_lists("Titulaires", {"A": ["Both"]}, seats=1),
+        Contest.of_lists("Suppléants", {"A": ["Both", "Next"], "B": ["Last"]}, seats=1),
+        Contest.of_lists("Other", {"A": ["One"], "B": ["Two"]}, seats=1),
+    ]
+    tied = dict.fromkeys(("suppleants", "other"), (Choice.list("a"), Choice.list("b")))
+    office = decrypted(tmp_path, contests, tied)
+    with pytest.raises(StateError):
+        office.count()
+    for contest in tied:
+        office.draw_by_hand(contest, ["a", "b"], witnesses=["First witness", "Second witness"])
+    office.count()
+    told = [one for one in audit_record(office.record).notes if one.startswith("Lots for")]
+    assert [contest for one in told for contest in tied if contest in one] == list(tied)
+
+
+def test_a_renamed_second_round_keeps_its_lists_and_leaves_no_stray_file(tmp_path) -> None:
+    first = decrypted(tmp_path, [Contest.of_lists("Council", {"A": ["One"]}, seats=2)], {})
+    first.count()
+    second = first.second_round(tmp_path / "second" / "election")
+    second.revise(second.draft.replace(origin="vote.example.org/again", title="Again"))
+    assert second.import_lists("contest,list,candidate\ncouncil,B,Two\n").kept == {"council": ("A",)}
+    voted(second, tmp_path / "second", {})
+    assert unknown_files(second.folder, read_purge(second.folder)) == []
+
+
+def test_the_second_verifier_states_no_figures_where_nothing_was_counted(
+    tmp_path, monkeypatch, capsys
+) -> None:
+    few, empty = (Contest.of_lists(title, {"A": ["One"]}, seats=1) for title in ("Few", "Empty"))
+    office = decrypted(
+        tmp_path, [few, without_candidates(empty)], {"few": [Choice.list("a")]}, accept_small=False
+    )
+    office.count()
+    monkeypatch.setattr(SECOND, "ProcessPoolExecutor", lambda **_: ThreadPoolExecutor(1))
+    monkeypatch.setattr("sys.argv", ["verify_record.py", str(office.record)])
+    assert SECOND.main() == 0
+    assert {"Note: few: withheld", "Note: empty.lists: no candidates"} <= set(
+        capsys.readouterr().out.splitlines()
+    )
