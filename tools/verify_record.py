@@ -246,7 +246,7 @@ decision:seats  =seats rule; 1-1000 seats; =highest-average|largest-remainder me
     =vacant|second incomplete; ratio quorum; =behind|by-votes? struck
 decision:most-votes  =most-votes rule; 1-1000 seats; ratio majority; =valid|voters|registered of;
     =oldest-candidate|lot*1-1 tie_rule
-decision:answer  =answer rule; ratio majority quorum; =valid|voters|registered of; id abstention
+decision:answer  =answer rule; ratio majority quorum; =valid|voters|registered of; id*1-254 abstentions
 decision:counts  =counts rule; bool grades
 ratio  0-1000 numerator; 1-1000 denominator
 option  id id; text name affiliation; union*0-20 unions; candidate*0-1000 candidates; profession*0-1
@@ -355,7 +355,7 @@ for line in TABLE.strip().replace("\n    ", " ").split("\n"):
     fields = OBJECTS.get(f"{first}:2", OBJECTS[first]) | fields if sort.isdigit() else fields
     OBJECTS[title] = {field: kind for field, kind in fields.items() if kind != "-"}
 SORTS = {"change": "what", "contest": "ballot", "decision": "rule"}  # the field that tells the sort
-OPTIONAL = {"substitutes_of", "details", "attachment", "abstention"}  # ENC-5: only in version 3 of a manifest
+OPTIONAL = {"substitutes_of", "details", "attachment", "abstentions"}  # ENC-5: only in version 3 of a manifest
 LIMITS = {"manifest": 2**22, "drill": 2**26, "close": 2**25, "event": 2**14, "seats": 2**24, "minutes": 2**25,
           "end": 2**26}  # ENC-6; all others have 2^20
 NUMBERS = {"count": f"0-{MAX}", "positive": f"1-{MAX}", "time": "0-253118303999",
@@ -738,7 +738,7 @@ def needed(rule: Object, **bases: int) -> int:
 def winners(q: Object, found: Object, least: int) -> list[str]:
     """SEA-16, SEA-17: add the winners, and who was tied, to what was found; who drew lots."""
     rule = q.result
-    votes = {name: v for name, v in zip(ids(q.options), found.votes) if name != rule.get("abstention")}
+    votes = {name: v for name, v in zip(ids(q.options), found.votes) if name not in rule.get("abstentions", ())}
     able = [name for name, v in votes.items() if v >= least]
     ranked = sorted(able, key=lambda name: -votes[name])
     if rule.rule == "answer":
@@ -761,7 +761,7 @@ def motion(q: Object, found: Object, least: int) -> str:
     sides = {word: side for side, words in enumerate(("no non against contre", "yes oui for pour"))
              for word in words.split()}
     answers = sorted((sides.get(" ".join(person(x.name)), -1), v, x.id) for x, v in zip(q.options, found.votes)
-                     if x.id != q.result.get("abstention") and x.name.casefold() != "abstention")
+                     if x.id not in q.result.get("abstentions", ()) and x.name.casefold() != "abstention")
     if q.result.rule != "answer" or [side for side, _, _ in answers] != [0, 1]:
         return ""
     (_, against, _), (_, votes, yes) = answers
@@ -960,7 +960,8 @@ class Verifier:
         rule, size = q.result, len(q.options)
         check(q.least <= q.most <= max(1, size) and len(q.name) <= 95, f"QST-1 {q.name}")
         check(size or len(c.questions) == 1 and rule.rule in ("seats", "most-votes") and q.blank, f"QST-9 {q.name}")
-        check("abstention" not in rule or rule.abstention in ids(q.options) and size > 1, f"QST-10 {q.name}")
+        apart = rule.get("abstentions")
+        check(not apart or apart == [x for x in ids(q.options) if x in apart] and len(apart) < size, f"QST-10 {q.name}")
         check(q.least or not q.blank, f"QST-2 {q.name}")
         check(q.least < size or q.blank, f"QST-3 {q.name}")
         able = q.blank and rule.get("method") == "highest-average" and c.b * (size + 1) <= room
@@ -1507,7 +1508,7 @@ class Verifier:
         counts, rule, path, drew = self.counts[c.id], q.result, f"lots/{q.name}.json", []
         lots = [self.read(path, "drawing")] if path in self.files else []
         blank = counts[q.id, "blank"]
-        valid = counts["weight"] - blank - counts[q.id, rule.get("abstention")]
+        valid = counts["weight"] - blank - sum(counts[q.id, x] for x in rule.get("abstentions", ()))
         present = counts["weight"] if rule.rule == "answer" else valid  # SEA-15
         found = Object(
             question=q.id, blank=blank, votes_cast=valid, votes=[counts[q.id, x.id] for x in q.options],
@@ -1581,7 +1582,7 @@ class Verifier:
             earlier = {
                 "empty ballots raise the majority":
                     rule.rule == "most-votes" and not q.least and rule.majority.numerator and rule.of == "valid",
-                "abstentions are counted as an answer": rule.rule == "answer" and "abstention" not in rule
+                "abstentions are counted as an answer": rule.rule == "answer" and "abstentions" not in rule
                     and any(x.name.casefold() == "abstention" for x in q.options),
                 "separate lists of one affiliation are added up":
                     rule.rule == "seats" and m.version < 3 and separate_lists(q)}

@@ -62,14 +62,21 @@ def test_what_is_no_fraction_is_refused(english, typed: str) -> None:
 @pytest.mark.parametrize("fields", [{"abstention": True}, {"lines": "Yes\nAbstention\nNo"}])
 def test_an_abstention_is_declared(at: Laptop, fields: dict[str, object]) -> None:
     question = motion(at, **fields)
-    assert (question.result.abstention, len(question.options)) == ("abstention", 3)
+    assert (question.abstentions, len(question.options)) == (("abstention",), 3)
 
 
-def test_an_abstention_is_offered_once_and_can_be_withdrawn(at: Laptop) -> None:
+def test_an_abstention_is_offered_beside_another_and_can_be_withdrawn(at: Laptop) -> None:
     motion(at, abstention=True)
-    assert "Only one answer" in at.step("ballots/").save({"b0-0-lines": "Yes\nNo\nNo opinion"}).alert
-    (question,) = at.save({"b0-0-lines": "Yes\nNo", "b0-0-abstention": False}).office.draft.questions.values()
-    assert (question.result.abstention, question.ids) == (None, ("yes", "no"))
+    (question,) = (
+        at.step("ballots/").save({"b0-0-lines": "Yes\nNo\nNo opinion"}).office.draft.questions.values()
+    )
+    assert question.abstentions == ("no-opinion", "abstention")
+    (question,) = (
+        at.step("ballots/")
+        .save({"b0-0-lines": "Yes\nNo", "b0-0-abstention": False})
+        .office.draft.questions.values()
+    )
+    assert (question.abstentions, question.ids) == ((), ("yes", "no"))
 
 
 def test_an_answer_called_blank_is_refused(at: Laptop) -> None:

@@ -311,10 +311,12 @@ def paired(folder: Path) -> Election:
 
 def abstention(folder: Path) -> Election:
     """Most abstain, and a motion has a majority of the valid votes; another lacks two thirds of all who voted."""
-    first = named("Yes", "No", "Abstention", abstention="o3")
+    first = named("Yes", "No", "Abstention", abstentions=["o3"])
     second = first.replace(
         id="r",
-        result=AnswerRule.make(abstention="o3", majority=Threshold(numerator=2, denominator=3), of="voters"),
+        result=AnswerRule.make(
+            abstentions=["o3"], majority=Threshold(numerator=2, denominator=3), of="voters"
+        ),
     )
     world = sealed(folder, {"one-all": Counter({1: 9})}, (asking(first, second),))
     world.open()

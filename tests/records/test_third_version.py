@@ -42,7 +42,7 @@ def rules_broken(world: Election, until: str = "end") -> tuple[list[str], list[s
 
 
 def test_a_motion_is_stated_and_its_text_is_sealed(tmp_path) -> None:
-    asked = motion(abstention="o3", of="voters", majority=Threshold.make(numerator=2, denominator=3))
+    asked = motion(abstentions=["o3"], of="voters", majority=Threshold.make(numerator=2, denominator=3))
     text = Profession.make(file="motion.txt", digest=hashlib.sha256(TEXT).digest())
     world = held(tmp_path, ["o1", "o1", "o2", "o3"], contest(asked.replace(attachment=text)))
     world.write(layout.profession_path(text.file), TEXT)

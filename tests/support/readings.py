@@ -184,7 +184,7 @@ def pairs() -> tuple[Question, QuestionCount]:
 
 def general_meeting() -> Reading:
     """Return motions on each base, one with its text, and a vote for pairs; 11 of 12 have voted."""
-    three = {"majority": TWO_THIRDS, "abstention": "abstention"}
+    three = {"majority": TWO_THIRDS, "abstentions": ["abstention"]}
     answers = ("Pour", "Contre", "Abstention")
     statutes = motion(
         "Approuvez-vous les nouveaux statuts\u202f?", *answers, of="registered", **three

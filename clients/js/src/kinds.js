@@ -80,7 +80,7 @@ function question(third) {
     result: either(
       object({ rule: oneOf("seats"), ...SEATS, quorum: THRESHOLD, struck: oneOf("behind", "by-votes", "") }),
       object({ rule: oneOf("most-votes"), seats: SEATS.seats, ...majority, tie_rule: list(oneOf("oldest-candidate", "lot"), 1, 1) }),
-      object({ rule: oneOf("answer"), ...majority, quorum: THRESHOLD }, third ? { abstention: identifier } : {}),
+      object({ rule: oneOf("answer"), ...majority, quorum: THRESHOLD }, third ? { abstentions: list(identifier, 1, 254) } : {}),
       object({ rule: oneOf("counts"), grades: flag }),
     ),
   }, third ? { details: list(words, 1, 100), attachment: FILE } : {}); // prettier-ignore
@@ -131,7 +131,7 @@ const UNIT = object({
  *
  * @typedef {{ rule: "seats", seats: number, quorum: Threshold, struck: "behind" | "by-votes" | "" }
  *   | { rule: "most-votes", seats: number, majority: Threshold, of: Base }
- *   | { rule: "answer", majority: Threshold, of: Base, quorum: Threshold, abstention?: string }
+ *   | { rule: "answer", majority: Threshold, of: Base, quorum: Threshold, abstentions?: string[] }
  *   | { rule: "counts", grades: boolean }} Result
  */
 

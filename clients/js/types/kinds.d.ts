@@ -100,7 +100,7 @@ export type Result = {
     majority: Threshold;
     of: Base;
     quorum: Threshold;
-    abstention?: string;
+    abstentions?: string[];
 } | {
     rule: "counts";
     grades: boolean;

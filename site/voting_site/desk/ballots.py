@@ -204,13 +204,11 @@ def _rules(old: Question, asked: Asked) -> dict[str, object]:
 
 
 def _with_abstention(question: Question, asked: Asked) -> Question:
-    """Declare the answer that is an abstention: the one added by the box, or one that is named or known as such."""
+    """Declare the answers that are abstentions: the one added by the box, and those named or known as such."""
     rule = question.result
     if not isinstance(rule, AnswerRule):
         return question
-    named = abstentions(question.replace(result=rule.replace(abstention=None)))
-    known = [one for one in question.ids if one == rule.abstention]
-    found = list(dict.fromkeys([*named, *known, *(question.ids[-1:] if asked.abstention else ())]))
-    if len(found) > 1:
-        raise Wrong(_("Only one answer can be an abstention."), f"{asked.key}-lines")
-    return question.replace(result=rule.replace(abstention=next(iter(found), None)))
+    found = {*abstentions(question), *(question.ids[-1:] if asked.abstention else ())}
+    return question.replace(
+        result=rule.replace(abstentions=[one for one in question.ids if one in found] or None)
+    )

@@ -126,8 +126,8 @@ def _written(people: tuple[Candidate, ...], *, ages: bool) -> Iterator[str]:
 
 
 def final_abstention(question: Question) -> Option | None:
-    """Return a question's last answer if it is the abstention, for which the page has a box to tick."""
-    return next((one for one in question.options[-1:] if [one.id] == abstentions(question)), None)
+    """Return a question's last answer if it is an abstention, for which the page has a box to tick."""
+    return next((one for one in question.options[-1:] if one.id in abstentions(question)), None)
 
 
 def _entry(option: Option, *, is_list: bool, ages: bool) -> Entry:

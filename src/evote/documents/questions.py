@@ -90,7 +90,7 @@ def _figures(one: QuestionReading, *, weighted: bool) -> Iterator[tuple[Cell, Ce
         yield label, outcome.blank + apart + outcome.votes_cast
     if question.blank:
         yield Phrase("Blank votes"), outcome.blank
-    if isinstance(rule, AnswerRule) and rule.abstention:
+    if question.abstentions:
         yield Phrase("Abstentions"), apart
     yield valid_votes_label(question), Strong(outcome.votes_cast)
     if quorum:

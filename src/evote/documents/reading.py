@@ -15,7 +15,7 @@ from evote.board.journal import read_chain
 from evote.board.record_folder import RecordFolder, counted_beside
 from evote.documents.verdicts import votes_to_win
 from evote.errors import StateError
-from evote.manifest import AnswerRule, Drawing, Option, Question, SeatsRule
+from evote.manifest import Drawing, Option, Question, SeatsRule
 from evote.manifest.contests import AnyContest
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening
@@ -90,8 +90,7 @@ class QuestionReading:
 
     def is_valid_vote(self, option: str) -> bool:
         """Tell whether an option's votes are among the valid votes, as all are but a declared abstention's."""
-        rule = self.question.result
-        return not isinstance(rule, AnswerRule) or rule.abstention != option
+        return option not in self.question.abstentions
 
     @property
     def needed(self) -> int:

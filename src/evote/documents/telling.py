@@ -172,7 +172,7 @@ def _majority(question: Question, rule: MostVotesRule | AnswerRule) -> Iterator[
         yield Phrase("The majority required is at least {part} {base}.", part=part_in_words(part), base=base)
     if question.minority_wins:
         yield Phrase("To win, an answer needs more votes than every other.")
-    if isinstance(rule, AnswerRule) and rule.abstention and rule.of == "valid":
+    if isinstance(rule, AnswerRule) and rule.abstentions and rule.of == "valid":
         yield Phrase("Abstentions are not valid votes.")
 
 

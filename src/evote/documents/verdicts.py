@@ -49,8 +49,7 @@ def winners(question: Question, outcome: QuestionOutcome) -> tuple[str, ...]:
 
 
 def _counts_abstentions(question: Question) -> bool:
-    rule = question.result
-    return isinstance(rule, AnswerRule) and not rule.abstention and bool(abstentions(question))
+    return not question.abstentions and bool(abstentions(question))
 
 
 def valid_votes_label(question: Question) -> Phrase:

@@ -21,7 +21,7 @@ def complete_draft(draft: Draft) -> Draft:
     one. Contests of full members and of substitutes are paired if somebody stands in both.
 
     Raises:
-        ParameterError: A question has two abstentions, or a name is spelled in two ways in a pair (MAN-18).
+        ParameterError: A name is spelled in two ways in a pair (MAN-18).
 
     Spec: MAN-18
     """
@@ -47,16 +47,16 @@ def complete_draft(draft: Draft) -> Draft:
 def _with_questions_completed(contest: AnyContest) -> AnyContest:
     if not isinstance(contest, QuestionContest):
         return contest
-    return contest.replace(questions=[_completed(*one) for one in contest.by_name.items()])
+    return contest.replace(questions=list(map(_completed, contest.questions)))
 
 
-def _completed(name: str, question: Question) -> Question:
+def _completed(question: Question) -> Question:
     if question.empty_ballots_raise_majority:
         return question.replace(least=1, blank=True)
     found = abstentions(question)
-    if len(found) > 1:
-        raise refuse("MAN-18", name, "{name}: several answers are abstentions; keep one.", name=name)
-    return question.replace(result=question.result.replace(abstention=found[0])) if found else question
+    if not 0 < len(found) < len(question.ids):
+        return question
+    return question.replace(result=question.result.replace(abstentions=found))
 
 
 def format_version(election: Election) -> int:

@@ -17,16 +17,16 @@ _FOR: Final = frozenset(
 _AGAINST: Final = frozenset({"non", "contre", "defavorable", "je rejette", "no", "against", "reject"})
 _ABSTAINING: Final = frozenset({
     "abstention", "abstentions", "je m abstiens", "ne se prononce pas", "sans opinion", "vote blanc",
-    "ne prend pas part au vote", "abstain", "i abstain", "no opinion", "blank vote",
+    "ne prend pas part au vote", "nppv", "abstain", "i abstain", "no opinion", "blank vote",
 })  # fmt: skip
 
 
 class MotionAnswers(NamedTuple):
-    """The ids of a motion's answers; `abstention` is empty if none is offered."""
+    """The ids of a motion's answers."""
 
     yes: str
     no: str
-    abstention: str
+    abstentions: tuple[str, ...]
 
 
 def _named(question: Question, names: frozenset[str]) -> list[str]:
@@ -36,17 +36,17 @@ def _named(question: Question, names: frozenset[str]) -> list[str]:
 
 def abstentions(question: Question) -> list[str]:
     """Return the options that a question under the rule `answer` declares or names as an abstention."""
-    rule = question.result
-    if not isinstance(rule, AnswerRule):
+    if not isinstance(question.result, AnswerRule):
         return []
-    return [rule.abstention] if rule.abstention else _named(question, _ABSTAINING)
+    found = {*question.abstentions, *_named(question, _ABSTAINING)}
+    return [one for one in question.ids if one in found]
 
 
 def motion_answers(question: Question) -> MotionAnswers | None:
-    """Return the answers of a motion: a question that offers yes, no, and at most an abstention besides."""
-    yes, no, abstaining = _named(question, _FOR), _named(question, _AGAINST), abstentions(question)[:1]
+    """Return the answers of a motion: a question that offers yes, no, and only abstentions besides."""
+    yes, no, abstaining = _named(question, _FOR), _named(question, _AGAINST), abstentions(question)
     if not isinstance(question.result, AnswerRule) or len(yes) != 1 or len(no) != 1:
         return None
     if sorted([*yes, *no, *abstaining]) != sorted(question.ids):
         return None
-    return MotionAnswers(yes[0], no[0], "".join(abstaining))
+    return MotionAnswers(yes[0], no[0], tuple(abstaining))

@@ -103,12 +103,14 @@ def _of_result(election: Election, question: Question) -> _Faults:
 
 
 def _of_version_3(contest: QuestionContest, question: Question) -> _Faults:
-    rule = question.result
     if not question.options and not (len(contest.questions) == 1 and question.seats and question.blank):
         yield (
             "QST-9",
             Phrase("a question without candidates must fill seats, allow 'blank', and stand alone"),
         )
-    abstention = rule.abstention if isinstance(rule, AnswerRule) else None
-    if abstention and (abstention not in question.ids or len(question.ids) == 1):
-        yield "QST-10", Phrase("'abstention' must be the id of one of several options")
+    known = tuple(one for one in question.ids if one in question.abstentions)
+    if question.abstentions and (known != question.abstentions or known == question.ids):
+        yield (
+            "QST-10",
+            Phrase("'abstentions' must be the ids of some options but not all, in the ballot's order"),
+        )

@@ -94,16 +94,18 @@ class MostVotesRule(Part):
 class AnswerRule(Part):
     """The option that has the majority wins, if enough people have voted.
 
-    `abstention` is the id of an option that never wins, and whose votes are not valid votes.
+    `abstentions` are the ids of options that never win, and whose votes are not valid votes, in the ballot's order.
     """
 
-    optional: ClassVar[frozenset[str]] = frozenset({"abstention"})
+    optional: ClassVar[frozenset[str]] = frozenset({"abstentions"})
 
     rule: Literal["answer"]
     majority: Threshold
     of: Base
     quorum: Threshold
-    abstention: Identifier | None = None
+    abstentions: Annotated[tuple[Identifier, ...], Field(min_length=1, max_length=MAX_OPTIONS - 2)] | None = (
+        None
+    )
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
@@ -247,6 +249,11 @@ class Question(Part):
         return of_valid and self.least == 0
 
     @property
+    def abstentions(self) -> tuple[str, ...]:
+        """The ids of the options that its rule declares as abstentions."""
+        return (self.result.abstentions or ()) if isinstance(self.result, AnswerRule) else ()
+
+    @property
     def minority_wins(self) -> bool:
         """Whether an answer needs less than one half, so that several can reach it (SEA-16)."""
         return isinstance(self.result, AnswerRule) and self.result.majority.fraction < HALF.fraction
@@ -263,8 +270,7 @@ class Question(Part):
         """Whether it has a field or a value that earlier versions do not know."""
         rule = self.result
         of_voters = isinstance(rule, AnswerRule | MostVotesRule) and rule.of == "voters"
-        abstention = isinstance(rule, AnswerRule) and rule.abstention
-        return bool(self.details or self.attachment or not self.options or of_voters or abstention)
+        return bool(self.details or self.attachment or not self.options or of_voters or self.abstentions)
 
     @property
     def needs_drawing(self) -> bool:

@@ -48,11 +48,8 @@ def majority_of(question: Question, outcome: QuestionOutcome, registered: int) -
 
 
 def counted_apart(question: Question, votes: Sequence[int]) -> int:
-    """Return the votes for the declared abstention, which are neither blank nor valid; `votes` has each option's."""
-    rule = question.result
-    return (
-        votes[question.ids.index(rule.abstention)] if isinstance(rule, AnswerRule) and rule.abstention else 0
-    )
+    """Return the votes for the declared abstentions, which are neither blank nor valid; `votes` has each option's."""
+    return sum(votes[question.ids.index(one)] for one in question.abstentions)
 
 
 def winning_answer(votes: Mapping[str, int], needed: int) -> tuple[str, ...]:

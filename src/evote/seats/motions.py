@@ -63,7 +63,7 @@ def motion_result(question: Question, outcome: QuestionOutcome, registered: int)
         quorum=outcome.quorum,
         votes_for=votes[answers.yes],
         votes_against=votes[answers.no],
-        abstentions=votes.get(answers.abstention, 0),
+        abstentions=sum(votes[one] for one in answers.abstentions),
         needed=max(majority.needed, votes[answers.no] + 1 if question.minority_wins else 0),
         base=majority.base,
     )

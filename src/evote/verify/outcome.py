@@ -182,7 +182,7 @@ def _decide(
     needed = majority_under(rule, _valid(question, count), voters, setting.registered).needed
     if isinstance(rule, AnswerRule):
         quorum = voters >= rule.quorum.fraction * setting.registered
-        answers = {one: number for one, number in votes.items() if one != rule.abstention}
+        answers = {one: number for one, number in votes.items() if one not in question.abstentions}
         return {"quorum": quorum, "winners": winning_answer(answers, needed) if quorum else ()}
     winners, tied = most_votes(
         rule.seats, votes, needed, lots if "lot" in rule.tie_rule else _by_age(question)

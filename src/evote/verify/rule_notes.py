@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from evote.manifest import AnswerRule, Manifest
+from evote.manifest import Manifest
 from evote.manifest.motions import abstentions
 from evote.phrases import Phrase
 from evote.record.tally import AnyOutcome
@@ -26,14 +26,13 @@ def rule_notes(manifest: Manifest, outcomes: Mapping[str, AnyOutcome]) -> Iterat
             second=one.contests[1],
         )
     for name, question in manifest.questions.items():
-        rule = question.result
         if question.empty_ballots_raise_majority:
             yield Phrase(
                 "{question}: empty ballots count as valid votes and raise the majority. Today's rule counts them "
                 "apart.",
                 question=name,
             )
-        if isinstance(rule, AnswerRule) and not rule.abstention and abstentions(question):
+        if not question.abstentions and abstentions(question):
             yield Phrase(
                 "{question}: abstentions count as valid votes, like any other answer. Today's rule counts them apart, "
                 "and they never win.",

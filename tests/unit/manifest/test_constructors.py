@@ -58,7 +58,10 @@ def test_a_motion_takes_its_majority_base_quorum_and_abstention() -> None:
         "voters",
         Fraction(1, 4),
     )
-    assert (motion_answers(sealed), rule.abstention) == (("pour", "contre", "abstention"), "abstention")
+    assert (motion_answers(sealed), rule.abstentions) == (
+        ("pour", "contre", ("abstention",)),
+        ("abstention",),
+    )
 
 
 def test_names_without_latin_letters_are_numbered() -> None:

@@ -125,8 +125,8 @@ def test_an_attached_text_is_sealed_like_a_profession_de_foi() -> None:
             "QST-9",
             [contest(question([1], result=MostVotesRule.make(seats=1)).replace(options=(), blank=False))],
         ),
-        ("QST-10", [contest(MOTION.replace(result=AnswerRule.make(abstention="missing")))]),
-        ("QST-10", [contest(named("Abstention", abstention="o1"))]),
+        ("QST-10", [contest(MOTION.replace(result=AnswerRule.make(abstentions=["missing"])))]),
+        ("QST-10", [contest(named("Abstention", abstentions=["o1"]))]),
     ],
 )
 def test_a_draft_is_refused(check, contests) -> None:
@@ -134,16 +134,9 @@ def test_a_draft_is_refused(check, contests) -> None:
         verify_election(draft(contests))
 
 
-@pytest.mark.parametrize(
-    "contests",
-    [
-        [lists("Titulaires", "Prénom Nom"), lists("Suppléants", "NOM Prenom")],
-        [contest(named("Oui", "Non", "Abstention", "Sans opinion"))],
-    ],
-)
-def test_what_could_be_read_in_two_ways_is_not_sealed(contests) -> None:
+def test_a_name_that_could_be_one_person_or_two_is_not_sealed() -> None:
     with refused(ParameterError, "MAN-18"):
-        complete_draft(draft(contests))
+        complete_draft(draft([lists("Titulaires", "Prénom Nom"), lists("Suppléants", "NOM Prenom")]))
 
 
 @pytest.mark.parametrize(

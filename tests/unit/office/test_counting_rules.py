@@ -89,9 +89,11 @@ def test_empty_ballots_do_not_raise_a_majority(tmp_path) -> None:
 
 
 def test_abstention_never_wins_and_is_no_valid_vote(tmp_path) -> None:
-    contest = asking(["Oui", "Non", "Abstention"], AnswerRule.make())
-    result = counted(decrypted(tmp_path, [contest], marking([0], [0], [1], [2], [2], [2], [2])))["meeting"]
-    assert (result.votes, result.votes_cast, result.winners) == ((2, 1, 4), 3, ("o0",))
+    contest = asking(["Oui", "Non", "Abstention", "Ne prend pas part au vote"], AnswerRule.make())
+    result = counted(decrypted(tmp_path, [contest], marking([0], [0], [1], [2], [2], [2], [2], [3])))[
+        "meeting"
+    ]
+    assert (result.votes, result.votes_cast, result.winners) == ((2, 1, 4, 1), 3, ("o0",))
 
 
 def test_a_majority_can_be_of_all_who_voted(tmp_path) -> None:

@@ -117,7 +117,7 @@ def motion(votes, majority=(2, 3), blank=0, names=("Oui", "Non", "Abstention"), 
     [("valid", True, 10, 7), ("voters", False, 11, 8), ("registered", False, 12, 8)],
 )
 def test_a_motion_is_adopted_or_rejected_by_its_base(of, adopted, base, needed) -> None:
-    result = motion((7, 3, 1), of=of, abstention="o3")
+    result = motion((7, 3, 1), of=of, abstentions=["o3"])
     assert (bool(result), result.rejected, result.base, result.needed) == (adopted, not adopted, base, needed)
     assert (result.votes_for, result.votes_against, result.abstentions) == (7, 3, 1)
 
@@ -135,7 +135,7 @@ def test_below_one_half_a_motion_also_needs_more_votes_than_against(votes, adopt
 
 
 def test_without_the_quorum_a_motion_is_undecided_and_abstentions_count_towards_it() -> None:
-    short, enough = (motion((5, 0, one), quorum=HALF, abstention="o3") for one in (0, 1))
+    short, enough = (motion((5, 0, one), quorum=HALF, abstentions=["o3"]) for one in (0, 1))
     assert (short.adopted, short.rejected, enough.adopted) == (False, False, True)
 
 

@@ -51,7 +51,9 @@ def _lists(name: str, *lists: str, seats: int = 2, **fields: Any) -> AnyContest:
 
 def _motion(numerator: int, denominator: int, of: str) -> Question:
     majority = Threshold.make(numerator=numerator, denominator=denominator)
-    asked = question([0] * 3, result=AnswerRule.make(majority=majority, of=of, quorum=HALF, abstention="o3"))
+    asked = question(
+        [0] * 3, result=AnswerRule.make(majority=majority, of=of, quorum=HALF, abstentions=["o3"])
+    )
     names = zip(asked.options, ("For", "Against", "Abstention"), strict=True)
     return asked.replace(options=[one.replace(name=name) for one, name in names])
 
@@ -92,7 +94,7 @@ def add_elections(file: VectorFile) -> None:
     file.reject("ENC-5", "it claims version 2", ["manifest", "version"], 2)
     file.reject("ENC-5", "it claims version 4", ["manifest", "version"], 4)
     file.reject("ENC-5", "details without a paragraph", [*ASKED, "details"], [])
-    file.reject("ENC-5", "an empty abstention", [*ASKED, "result", "abstention"], "")
+    file.reject("ENC-5", "no abstentions", [*ASKED, "result", "abstentions"], [])
     file.reject("ENC-5", "substitutes of an empty name", [*SUBSTITUTES, "substitutes_of"], "")
     file.accept("a seal of version 3", **_of_a_circle(made_in_a_circle(small_bureau()).finished.circle))
     file.reject("ENC-5", "without the circle's digest", ["seal", "circle"])
@@ -118,7 +120,9 @@ def add_manifests(file: VectorFile) -> None:
     motion = manifest["contests"][3]["questions"][0] | {"id": "second"}
     file.reject("QST-9", "a question beside one without options", [*EMPTY, "questions", 1], motion)
     file.reject("QST-1", "two marks without options", [*NOBODY, "most"], 2)
-    file.reject("QST-10", "an abstention that is no option", [*ASKED, "result", "abstention"], "o4")
+    file.reject("QST-10", "an abstention that is no option", [*ASKED, "result", "abstentions"], ["o4"])
+    file.reject("QST-10", "abstentions out of order", [*ASKED, "result", "abstentions"], ["o3", "o2"])
+    file.reject("QST-10", "an abstention twice", [*ASKED, "result", "abstentions"], ["o3", "o3"])
     file.reject("QST-10", "only an abstention", [*ASKED, "options"], motion["options"][2:])
     file.accept(
         "version 2, with a motion",
@@ -127,7 +131,7 @@ def add_manifests(file: VectorFile) -> None:
     asked = [*FULL, "questions", 0]
     file.reject("ENC-5", "details", [*asked, "details"], ["A paragraph."])
     file.reject("ENC-5", "an attachment", [*asked, "attachment"], profession[0])
-    file.reject("ENC-5", "an abstention", [*asked, "result", "abstention"], "o2")
+    file.reject("ENC-5", "an abstention", [*asked, "result", "abstentions"], ["o2"])
     file.reject("ENC-5", "the base of all voters", [*asked, "result", "of"], "voters")
     file.reject("ENC-5", "no options", [*asked, "options"], [])
     file.reject("ENC-5", "substitutes", [*FULL, "substitutes_of"], "one")
