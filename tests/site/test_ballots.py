@@ -276,3 +276,14 @@ def test_the_profile_shows_the_end_of_the_phone_number_only(site: LocalSite) -> 
     assert all(ANNA[known] in told for known in ("name", "email", "number", "rpps"))
     assert ANNA["identifier"] not in told
     assert officer(site, "member").visit("/profile/").path == "/bureau/"
+
+
+def test_a_ballot_without_candidates_is_shown_with_nothing_to_do(
+    site: LocalSite, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(BallotBox, "status", lambda *_: {})
+    monkeypatch.setattr(BallotBox, "without_candidates", lambda *_: ("cspm-3",))
+    lina = signed_in(site, LINA).visit("/scrutins/")
+    assert "Nobody is standing, so there is no vote to cast." in lina.text
+    assert not [one for one in ("finished voting", "not on the roll") if one in lina.text]
+    assert not lina.page.select("main a.button")

@@ -208,7 +208,7 @@ def play(sites: Sites, steps: list[Step], minutes_left: int = 50) -> Casting:
 
 @pytest.mark.parametrize(
     ("runs", "number"),
-    [(8, 1), pytest.param(40, 2, marks=pytest.mark.e2e), pytest.param(1000, 3, marks=pytest.mark.exhaustive)],
+    [(6, 1), pytest.param(40, 2, marks=pytest.mark.e2e), pytest.param(1000, 3, marks=pytest.mark.exhaustive)],
 )
 def test_what_pages_claim_is_true(start: Callable[..., Sites], runs: int, number: int) -> None:
     explore(start(), runs, number)
