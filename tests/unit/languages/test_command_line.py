@@ -132,14 +132,19 @@ def test_refusals_are_told_in_french(tmp_path: Path, arguments: tuple[str, ...])
     assert "\\x" not in text
 
 
-def test_answers_for_programs_are_the_same_in_every_language(tmp_path: Path) -> None:
+@pytest.mark.parametrize(("seal", "expected"), [("", "no sealed election"), ("{}", "missing")])
+def test_answers_for_programs_are_the_same_in_every_language(
+    tmp_path: Path, seal: str, expected: str
+) -> None:
     """LNG-6"""
-    answers = [
-        re.sub(r'"seconds": [\d.]+', "", _run("verify", str(tmp_path), "--json", "--lang", language)[1])
-        for language in ("fr", "en")
+    if seal:
+        (tmp_path / "seal.json").write_text(seal)
+    runs = [
+        CliRunner().invoke(main, ["verify", str(tmp_path), "--json", "--lang", one]) for one in ("fr", "en")
     ]
+    answers = [re.sub(r'"seconds": [\d.]+', "", one.stdout) for one in runs]
     assert answers[0] == answers[1]
-    assert "does not" in answers[0] or "no sealed election" in answers[0]
+    assert expected in answers[0]
 
 
 @pytest.mark.parametrize(
@@ -189,7 +194,8 @@ def test_importing_the_commands_leaves_the_text_domain_alone() -> None:
 @pytest.mark.parametrize("environment", [{"NO_COLOR": "1"}, {"TERM": "dumb"}, {"TERM": "xterm-256color"}])
 def test_nothing_is_told_by_colour_or_movement_alone(tmp_path: Path, environment: dict[str, str]) -> None:
     """LNG-7"""
-    status, text = _run("verify", str(tmp_path / "none"), "--lang", "fr", **environment)
+    (tmp_path / "seal.json").write_text("{}")
+    status, text = _run("verify", str(tmp_path), "--lang", "fr", **environment)
     assert status == 1
     assert "\x1b" not in text  # no terminal: nothing to move or colour
     assert "NON VÉRIFIÉ" in text

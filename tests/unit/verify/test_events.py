@@ -17,10 +17,11 @@ EVENTS = 4
 @pytest.fixture(scope="module")
 def base(tmp_path_factory) -> World:
     """An open election with ballots before, between and after four events."""
+    # The roll of a unit has two more voters than its votes here.
     made = small_world(tmp_path_factory.mktemp("events") / "w", votes={"one-all": ["a", "b"]})
     for number in range(EVENTS):
         made.note(now=OPENS + 60 * number, detail=str(number))
-        made.publish([made.encrypt("two-x", "a")])
+        made.publish([made.encrypt(("two-x", "two-y")[number % 2], "a")])
     assert audit_record(made.record.path, until="open").failures == []
     return made
 
