@@ -208,7 +208,7 @@ def test_nothing_changes_while_a_closing_waits_for_signatures(at, stages, comman
     waiting = folder / "acts" / "close.json"
     waiting.parent.mkdir()
     shutil.copy(stages["closed"] / "record" / "close.json", waiting)
-    assert "evote withdraw DIR close" in refused("AMD-4", *command, folder, "--reason", "r")
+    assert f"evote withdraw {folder} close" in refused("AMD-4", *command, folder, "--reason", "r")
     waiting.unlink()
     succeed(*command, folder, "--reason", "r")
 

@@ -174,7 +174,7 @@ def test_the_minutes_show_every_step_in_both_languages(council: Path, tmp_path: 
 
 def test_the_second_round_is_held_for_the_vacant_seats(council: Path, tmp_path: Path) -> None:
     second = tmp_path / "second"
-    assert "suppleants.listes: 4 seats" in succeed("new", second, "--second-round", council)
+    assert "suppleants: 4 seats" in succeed("new", second, "--second-round", council)
     draft, before = read_draft(second), read_draft(council)
     assert (list(draft.questions), draft.origin) == (["suppleants.listes"], f"{before.origin}/2")
     assert abs(draft.timetable.opens - before.timetable.opens - 14 * 86_400) <= 3600

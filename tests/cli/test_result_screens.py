@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from types import SimpleNamespace
 
 from evote.cli.demo_summary import winner_lines
@@ -15,7 +16,7 @@ from .answering import answering
 def screens(reading) -> tuple[str, list[str]]:
     manifest, outcome = reading.election.manifest, SimpleNamespace(seats=reading.outcomes)
     with answering() as seen:
-        say_results(manifest, outcome)
+        say_results(manifest, outcome, Path("election"))
     return " ".join(seen.text.split()), list(winner_lines(manifest, manifest.contests, outcome))
 
 

@@ -193,3 +193,58 @@ def test_version_2_record_with_double_mandates_gets_a_lawful_second_round(
 def test_ceremony_review_refuses_invented_candidates(terminal, tmp_path: Path) -> None:
     Office.create(tmp_path / "e", works_council(present_draft().timetable.opens).replace(mode="REAL"))
     terminal(tmp_path, "ceremony", "e").see("invented candidates of the template")
+
+
+def test_contest_without_candidates_awaits_no_votes(rounds: Path, tmp_path: Path) -> None:
+    said = succeed("status", shutil.copytree(rounds / "open", tmp_path / "open"))
+    assert ("no votes yet  5 contests\n" in said, "no candidates  suppleants-c\n" in said) == (True, True)
+
+
+def test_contest_without_candidates_has_no_ballots_to_reveal(tmp_path: Path) -> None:
+    office = prepared(tmp_path / "e", {"titulaires-a": {"Nord": "Ada", "Sud": "Bea"}, "suppleants-a": {}})
+    office.declare_no_candidates("suppleants-a")
+    (tmp_path / "roll.csv").write_text("voter_id,name,contests\nv0,V,titulaires-a;suppleants-a\n")
+    assert "1 ballot to cast" in succeed("roll", "import", office.folder, tmp_path / "roll.csv")
+    hold_ceremony(office.folder)
+    found = {str(one.name): str(one.found) for one in office.check_list()}
+    assert found["Electoral roll"].startswith("1 ballot to cast at most")
+    assert found["Order of the lists"].startswith("not drawn")
+    assert "suppléants" not in found["Counting plan"]
+    assert "suppleants" not in found["Counting plan"]
+    said = succeed("seal", office.folder)
+    assert ("1 ballot to cast at most" in said, "suppléants has no candidates" in said) == (True, True)
+    assert not [one for one in office.verify(until="sealed").notes if "suppleants" in one]
+
+
+def test_missing_candidates_are_named_once_and_awaited(second: Office) -> None:
+    assert "Still missing: the candidates of suppleants-b\n" in succeed("status", second.folder)
+    hold_ceremony(second.folder)
+    assert second.agenda().step == "import_lists"
+    (wrong,) = (one for one in second.check_list() if not one)
+    assert str(wrong.failure).startswith("suppleants-b has no candidates yet")
+
+
+def test_second_round_is_the_last_that_is_offered(second: Office, tmp_path: Path) -> None:
+    first = tmp_path / "first"
+    said = succeed("tally", "finish", first)
+    assert (f"--second-round {first}\n" in said, f"evote results {first} --cerfa" in said) == (True, True)
+    second.import_lists(HEAD + "suppleants-c,Libre,Fay,1\n")
+    second.declare_no_candidates("suppleants-b")
+    hold_ceremony(second.folder)
+    assert "Fay won a seat in the first round" in succeed("seal", second.folder)
+    second.open_vote()
+    counted(second, {"suppleants-a": "nord", "titulaires-b": "nord", "suppleants-c": "libre"})
+    said = succeed("tally", "finish", second.folder)
+    assert ("--second-round" in said, "the law provides no further round" in said) == (False, True)
+    said = run("new", tmp_path / "third", "--second-round", second.folder).output
+    assert ("the law provides no further round" in said, "stand again" in said) == (True, False)
+    assert "Next: evote lists import" in said
+    assert Office(tmp_path / "third").draft.title == "CSE, tour supplémentaire"
+
+
+def test_voter_is_told_about_strike_outs_and_contests(rounds: Path, tmp_path: Path) -> None:
+    vote = ("vote", shutil.copytree(rounds / "open", tmp_path / "open"), "--contest", "titulaires-a")
+    assert "titulaires-a: only names" in run(*vote, "--voter", "v0", "--choice", "nord:3").output
+    assert "titulaires-a, suppleants-a" in run(*vote[:3], "typo", "--voter", "v0").output
+    assert "vote is blank" in run(*vote, "--voter", "v0", "--choice", "nord:1,2").stderr
+    assert "blank" not in succeed(*vote, "--voter", "v1", "--choice", "nord:1")

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from typing import Final, Self
 
 from evote.encoding.text import plain_words
-from evote.errors import ParameterError
+from evote.errors import ParameterError, verify_type
 from evote.manifest import Contest
 from evote.manifest.contests import AnyContest
 from evote.manifest.questions import Answer
@@ -49,7 +49,11 @@ class Choice:
 
     @classmethod
     def list(cls, list_id: str, *, struck: Iterable[int] = ()) -> Self:
-        """Choose a list, or the answer to a contest's only question; `struck` are places on the list, from 1."""
+        """Choose a list, or the answer to a contest's only question; `struck` are places on the list, from 1.
+
+        Striking out every name of the list makes the vote blank.
+        """
+        verify_type("struck", struck, Iterable)
         return cls(list_id, tuple(struck))
 
     @classmethod
@@ -60,6 +64,9 @@ class Choice:
     @classmethod
     def answers(cls, answers: Mapping[str, str | Iterable[str] | Choice]) -> Self:
         """Answer every question, by its id: with an option's id, several of them, "blank", or `Choice.list(...)`."""
+        verify_type("answers", answers, Mapping)
+        if not all(isinstance(one, str) for one in answers):
+            raise ParameterError("Give each question by its id, as a str.", check="QST-8")
         return cls("", given=tuple((question, _answer(one)) for question, one in answers.items()))
 
     @classmethod
@@ -92,6 +99,14 @@ class Choice:
         if isinstance(contest, Contest) and not self.given:
             contest.option(self.id)
         given = self.given or [(one, _answer(self)) for one in (ids if self.id == "blank" else ids[:1])]
+        if unknown := [one for one, _ in given if one not in ids]:
+            raise ParameterError(
+                "{contest} has no question {name!r}; its questions are {ids}.",
+                contest=contest.id,
+                name=unknown[0],
+                ids=", ".join(ids),
+                check="QST-8",
+            )
         if missing := [one for one in ids if one not in dict(given)]:
             raise ParameterError(
                 "{contest}: there is no answer to {ids}.",
@@ -106,12 +121,19 @@ class Choice:
                 ids=", ".join(ids),
                 check="QST-8",
             )
-        return tuple(one.lawful(dict(given)[one.id]) for one in contest.questions)
+        name = contest.id if len(ids) == 1 else ""
+        return tuple(one.lawful(dict(given)[one.id], name) for one in contest.questions)
 
 
 def _answer(given: str | Iterable[str] | Choice) -> Answer:
     if isinstance(given, str):
         return Answer(() if given == "blank" else (given,))
-    return (
-        Answer(_answer(given.id).marked, given.struck) if isinstance(given, Choice) else Answer(tuple(given))
-    )
+    if isinstance(given, Choice):
+        return Answer(_answer(given.id).marked, given.struck)
+    marked = tuple(given) if isinstance(given, Iterable) else (given,)
+    if not all(isinstance(one, str) for one in marked):
+        raise ParameterError(
+            'Give each answer as the id of an option, such as "yes", as a list of ids, or as "blank".',
+            check="QST-8",
+        )
+    return Answer(marked)

@@ -226,7 +226,8 @@ class ActsFolder:
         """
         if self.is_withdrawn(name):
             raise StateError(
-                "The act {name} was withdrawn but is still here; to finish, run: evote withdraw DIR {name}",
+                "The act {name} was withdrawn but is still here; to finish, run: evote withdraw {directory} {name}",
+                directory=self.directory,
                 name=name,
                 check="ACT-11",
                 subject=name,

@@ -241,7 +241,8 @@ def _closing(premises: Premises) -> Closing:
     if _make_closing(premises, trees, waiting.time) != waiting.replace(signatures=()):
         raise StateError(
             "The pending closing no longer matches the register, box and timetable. Withdraw it and close "
-            "again: evote withdraw DIR close",
+            "again: evote withdraw {directory} close",
+            directory=premises.directory,
             check="ACT-3",
         )
     return waiting

@@ -173,7 +173,7 @@ def _run(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, replay: bool
     if replay:
         _print_replay(election.manifest, outcome)
     else:
-        say_results(election.manifest, outcome)
+        say_results(election.manifest, outcome, folder)
     with _chapter("Verification from the record alone"), progress_bar("Verifying") as bar:
         report = audit_record(office.record, progress=bar, means=Means(engine))
     print_steps(report)

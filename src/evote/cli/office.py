@@ -21,11 +21,12 @@ from evote.cli.terminal.voice import spoken_text
 from evote.documents.acts import describe_doubts, describe_hours, describe_minimum
 from evote.documents.telling import seats_in_words
 from evote.manifest import roll_digest
-from evote.manifest.candidates import PLACEHOLDER, namesakes
-from evote.manifest.company import name_unsure
+from evote.manifest.candidates import awaiting_candidates, short_name
+from evote.manifest.company import ballots_to_cast, name_unsure
 from evote.manifest.draft import odd_hours, read_draft
 from evote.manifest.kinds import KINDS
 from evote.manifest.template import cspm_2024, small
+from evote.office.checklist import candidate_doubts
 from evote.office.office import Office
 from evote.office.rehearsal import create_from_rehearsal
 from evote.office.second_round import create_second_round
@@ -82,24 +83,24 @@ def new(directory: Path, template: str, rehearsal: Path | None, first: Path | No
 
 def _second_round(directory: Path, first: Path) -> None:
     draft = create_second_round(directory, first)
-    say("Created {directory}/manifest.json for the second round, with the same roll:", directory=directory)
+    say("Created {directory}/manifest.json for the vacant seats, with the same roll:", directory=directory)
+    empty = awaiting_candidates(draft)
     for name, question in draft.questions.items():
-        say("  {id}: {name}", id=name, name=seats_in_words(question.seats))
-        if PLACEHOLDER in question.ids:
+        short = short_name(draft, name)
+        say("  {id}: {name}", id=short, name=seats_in_words(question.seats))
+        if short in empty:
             say(
-                "    Nobody is left to stand. Import candidates: evote lists import {directory} FILE",
-                directory=directory,
-            )
-            say(
-                "    If there are none: evote lists none {directory} {contest}",
+                "    Nobody is left to stand. If there are no new candidates: evote lists none {directory} {contest}",
                 directory=directory,
                 contest=name.partition(".")[0],
             )
+        else:
+            say("    Those who were not elected stand again.")
+    say("The vote opens {time}. Edit the times and the candidates.", time=moment(draft.timetable.opens))
     say(
-        "Those who were not elected stand again, and the vote opens {time}. Edit the times and the candidates.",
-        time=moment(draft.timetable.opens),
+        "Next: evote lists import {directory} FILE" if empty else "Next: evote ceremony {directory}",
+        directory=directory,
     )
-    say("Next: evote ceremony {directory}", directory=directory)
 
 
 @click.command()
@@ -142,7 +143,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
         items = Office(directory).check_list()
         say_check_list(items)
         raise SystemExit(0 if items else 1)
-    read_out(describe_doubts(odd_hours(directory)))
+    read_out(describe_doubts([*odd_hours(directory), *candidate_doubts(directory, read_draft(directory))]))
     with saying_what_waits(directory, SEAL):
         election = Office(directory, actor, signed).seal(reason=reason)
     manifest = election.manifest
@@ -153,14 +154,13 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
         mode=manifest.mode,
         parameters=manifest.parameters,
     )
-    most = sum(entry.voters for entry in manifest.roll)
+    most = ballots_to_cast(manifest, manifest.roll)
     say(
         "{contests}, {ballots} to cast at most.",
         contests=Phrase("{number} contest", "{number} contests", len(manifest.contests)),
         ballots=Phrase("{number} ballot", "{number} ballots", most),
     )
     read_out(describe_hours(manifest))
-    read_out(describe_doubts(namesakes(manifest.questions)))
     read_out(describe_minimum(manifest))
     minimum = manifest.counting.minimum
     if unsure := name_unsure(manifest, manifest.roll, 4 * minimum):

@@ -12,6 +12,8 @@ from evote.cli.terminal.console import say, say_digest, say_json
 from evote.cli.terminal.options import A_FILE, Commands, actor_option, folder_argument, json_option
 from evote.keys.ceremony import is_key_dealt
 from evote.manifest import roll_digest
+from evote.manifest.company import ballots_to_cast
+from evote.manifest.draft import read_draft
 from evote.office.office import Office
 from evote.office.setup import roll_commitments
 from evote.phrases import Phrase
@@ -36,13 +38,16 @@ def import_(directory: Path, voters: Path, actor: str) -> None:
     """
     sealed = ElectionFolder(directory).is_sealed
     counted = Office(directory, actor).import_roll(voters)
+    commitments = roll_commitments(directory)
     say(
         "{voters} imported, {ballots} to cast.",
         voters=Phrase("{number} voter", "{number} voters", counted.voters),
-        ballots=Phrase("{number} ballot", "{number} ballots", counted.entitlements),
+        ballots=Phrase(
+            "{number} ballot", "{number} ballots", ballots_to_cast(read_draft(directory), commitments)
+        ),
     )
     say("Digest of the roll:")
-    say_digest(roll_digest(roll_commitments(directory)))
+    say_digest(roll_digest(commitments))
     if sealed:
         say(
             'The roll now differs from the sealed one. Next: evote seal {directory} --reason "why"',

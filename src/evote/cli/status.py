@@ -24,6 +24,7 @@ from evote.disk import is_file
 from evote.errors import REFUSALS, ParameterError
 from evote.keys.ceremony import is_dealt_anew, is_key_dealt
 from evote.keys.handover import not_handed_over
+from evote.manifest import Election
 from evote.manifest.draft import DRAFT_FILE, read_draft
 from evote.office.agenda import (
     Agenda,
@@ -60,6 +61,7 @@ _NAMES = {
     "witnesses": Phrase("witnesses"),
     "shares": Phrase("key shares"),
     "suspended": Phrase("suspended"),
+    "no candidates": Phrase("no candidates"),
 }
 """JSON key -> display label."""
 
@@ -71,10 +73,16 @@ def _set_up_state(directory: Path, agenda: Agenda) -> dict[str, Any]:
         "phase": Phase.DRAFT.value,
         "mode": draft.mode,
         "contests": f"{len(draft.contests)}",
+        **_without_candidates(draft),
         **({"voters on the roll": f"{count_roll(directory)}"} if ElectionFolder(directory).is_office else {}),
         "key": Phrase("dealt") if is_key_dealt(directory) else Phrase("not dealt"),
         "drill": Phrase("passed") if "drill" in agenda.done else Phrase("not held"),
     }
+
+
+def _without_candidates(election: Election) -> dict[str, str]:
+    empty = [one.id for one in election.contests if not one.has_candidates]
+    return {"no candidates": ", ".join(empty)} if empty else {}
 
 
 def _public_state(record: RecordFolder, phase: Phase) -> dict[str, Any]:
@@ -94,7 +102,7 @@ def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
     """Return a sealed election's state as the office sees it."""
     public, phase, record = box.public, box.phase, ElectionFolder(directory).record
     manifest = public.manifest
-    state = _public_state(record, phase) | {"turnout": box.turnout()}
+    state = _public_state(record, phase) | {"turnout": box.turnout()} | _without_candidates(manifest)
     if phase == Phase.SEALED and is_dealt_anew(directory, public.keys):
         state["shares"] = Phrase("a new key was dealt after sealing; the sealed one cannot be used to count")
     elif phase != Phase.TALLIED:
@@ -184,7 +192,7 @@ def _say_state(state: dict[str, Any]) -> None:
         if name == "closes" and "closed" in state:
             continue
         if name == "turnout":
-            _say_turnout(value)
+            _say_turnout(value, state.get("no candidates", "").split(", "))
         elif name in _NAMES:
             _say_fact(_NAMES[name], moment(value) if isinstance(value, int) else value)
 
@@ -200,11 +208,11 @@ def _say_agenda(agenda: Agenda, state: dict[str, Any]) -> None:
     show_command(agenda.command)
 
 
-def _say_turnout(turnout: dict[str, int]) -> None:
+def _say_turnout(turnout: dict[str, int], empty: list[str]) -> None:
     for contest, count in turnout.items():
         if count:
             _say_fact(Phrase("turnout {contest}", contest=contest), count)
-    if silent := sum(not count for count in turnout.values()):
+    if silent := sum(not count for contest, count in turnout.items() if contest not in empty):
         _say_fact(Phrase("no votes yet"), Phrase("{number} contest", "{number} contests", silent))
 
 

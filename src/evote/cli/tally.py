@@ -201,7 +201,7 @@ def finish(
     _say_what_is_left_out(directory, before, remarks)
     for sentence in outcome.refused:
         say("Refused: {sentence}", sentence=sentence)
-    say_results(office.election.manifest, outcome)
+    say_results(office.election.manifest, outcome, directory)
     if outcome.unsigned is not None:
         say(
             "The minutes await the bureau. Next: trustees run: evote sign {directory} --share FILE",

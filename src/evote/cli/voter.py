@@ -32,6 +32,7 @@ from evote.errors import AlreadyVoted, InvalidBallot, ParameterError, StateError
 from evote.files import read_document, write_durably
 from evote.manifest import Contest, QuestionContest
 from evote.manifest.company import FEW
+from evote.manifest.contests import AnyContest
 from evote.manifest.questions import Answer
 from evote.phrases import Phrase
 from evote.record.ballot import Ballot, Slot
@@ -130,6 +131,8 @@ def _cast(
     _show_place(election, slot, voter)
     if asking:
         chosen = _ask_choice(offered) if isinstance(offered, Contest) else _ask_answers(offered)
+    elif choice and _strikes_out_all(chosen, offered):  # a choice that was given unseen is never repeated
+        click.echo(spoken_text("You struck out every name of the list: that vote is blank."), err=True)
     ballot = encrypt_ballot(election, slot, chosen)
     _keep(ballot_file, ballot)
     try:
@@ -142,6 +145,11 @@ def _cast(
         _keep(ballot_file, ballot)
         receipt = box.cast(voter=voter, ballot=ballot.to_bytes())
     return ballot, receipt
+
+
+def _strikes_out_all(chosen: Choice, contest: AnyContest) -> bool:
+    lawful = dict(zip((one.id for one in contest.questions), chosen.answers_to(contest), strict=True))
+    return any(given.struck and not lawful[question].marked for question, given in chosen.given)
 
 
 def _show_place(election: PublicElection, slot: Slot, voter: str) -> None:
@@ -199,7 +207,7 @@ def _ask_answers(contest: QuestionContest) -> Choice:
         if question.strike:
             say("To strike out names, add their numbers: {example}", example=f"{question.ids[0]}:1,3")
             say("If you strike out every name, your vote is blank.")
-        alone = contest.replace(questions=[question])
+        alone = contest.replace(id=question.id if contest.questions[1:] else contest.id, questions=[question])
         while True:
             try:
                 typed = ask_unseen(Phrase("Your choice (hidden):"), "--choice")

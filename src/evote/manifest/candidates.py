@@ -34,6 +34,17 @@ def is_second_round(election: Election) -> bool:
     )
 
 
+def short_name(election: Election, name: str) -> str:
+    """Return a question's name as people write it: its contest's id, if that has no other question."""
+    contest = election.contest(name.partition(".")[0])
+    return name if len(contest.questions) > 1 else contest.id
+
+
+def awaiting_candidates(election: Election) -> list[str]:
+    """Return the short names of the questions whose candidates are still to be filled in."""
+    return [short_name(election, name) for name, one in election.questions.items() if PLACEHOLDER in one.ids]
+
+
 def person(name: str) -> tuple[str, ...]:
     """Return what identifies a name, whatever its accents, letter case and word order."""
     return name_key(name)
@@ -183,5 +194,6 @@ def candidate_faults(
 
 def verify_candidates(election: Election) -> None:
     """Raise `ParameterError` for the first of the `candidate_faults` (MAN-16)."""
-    for fault in candidate_faults(election.questions, election.mode, second_round=is_second_round(election)):
+    questions = {short_name(election, name): one for name, one in election.questions.items()}
+    for fault in candidate_faults(questions, election.mode, second_round=is_second_round(election)):
         raise ParameterError("{fault}", fault=fault, check="MAN-16")

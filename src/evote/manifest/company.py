@@ -75,6 +75,25 @@ def name_few(units: Iterable[Unit], roll: Iterable[RollCommitment], enough: int 
     return _named(_find_few(units, roll, enough))
 
 
+def name_exposed(manifest: Manifest) -> Phrase:
+    """Return `name_few` for the units of a manifest in which ballots can be cast."""
+    idle = idle_units(manifest)
+    units = [one for one in manifest.counting.units if one.id not in idle]
+    return name_few(units, (one for one in manifest.roll if one.unit not in idle))
+
+
+def idle_units(election: Election) -> set[str]:
+    """Return the ids of the units that take no ballot, as their contest has no candidates."""
+    empty = {one.id for one in election.contests if not one.has_candidates}
+    return {one.id for one in election.counting.units if one.contest in empty}
+
+
+def ballots_to_cast(election: Election, roll: Iterable[RollCommitment]) -> int:
+    """Return how many ballots there are if everybody votes."""
+    idle = idle_units(election)
+    return sum(one.voters for one in roll if one.unit not in idle)
+
+
 def name_unsure(election: Election, roll: Iterable[RollCommitment], enough: int) -> Phrase:
     """List any contests at risk of being withheld for low turnout, overall or for one weight.
 
@@ -85,7 +104,7 @@ def name_unsure(election: Election, roll: Iterable[RollCommitment], enough: int)
     people = {one.unit: one.voters_by_weight for one in roll}
     found: list[Phrase] = []
     for contest in election.contests if election.counting.minimum > 1 else ():
-        if not contest.accept_small:
+        if contest.has_candidates and not contest.accept_small:
             weights = sum((people[unit.id] for unit in election.units_of(contest.id)), Counter[int]())
             found += _rare(contest.id, weights, enough)
     return _named(found)

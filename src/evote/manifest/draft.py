@@ -80,7 +80,8 @@ def read_draft(directory: Path | str) -> Draft:
     path = directory / DRAFT_FILE
     if not is_file(path):
         raise StateError(
-            "{directory} is not an election folder; create one first.",
+            "{directory} is not an election folder: it has no manifest.json. Check the name, or create it with: "
+            "evote new {directory}",
             directory=printable(directory),
             check="BOX-12",
             subject=DRAFT_FILE,

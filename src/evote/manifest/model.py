@@ -180,7 +180,10 @@ class Election(Document):
             if contest.id == contest_id:
                 return contest
         raise ParameterError(
-            "There is no contest {contest!r} in this election.", contest=contest_id, check="MAN-1"
+            "There is no contest {contest!r} in this election; it has {ids}.",
+            contest=contest_id,
+            ids=contest_ids(self),
+            check="MAN-1",
         )
 
     def question(self, name: str) -> tuple[str, Question]:
@@ -316,3 +319,9 @@ class Manifest(Election):
     def ballot_plan(self, contest_id: str) -> BallotPlan:
         """Derive what the ballots of a contest prove, and which sums are opened."""
         return plan_ballot(self.contest(contest_id), self.digit_bits(contest_id), self.sizes.capacity_bits)
+
+
+def contest_ids(election: Election) -> str:
+    """List the ids of the contests for a message, or the first thirty of them."""
+    ids = [one.id for one in election.contests]
+    return ", ".join(ids[:30] + ["…"] * bool(ids[30:]))

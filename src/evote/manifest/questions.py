@@ -50,6 +50,13 @@ def id_of(name: str) -> str:
 
 def _threshold(name: str, value: Fraction | int) -> Threshold:
     verify_type(name, value, Fraction, int)  # no float is exactly two thirds
+    if not 0 <= value <= 1:
+        raise ParameterError(
+            "Pass `{name}` as a fraction from 0 to 1, such as Fraction(2, 3), not as {value}.",
+            name=name,
+            value=str(value),
+            check="QST-7",
+        )
     return Threshold.make(numerator=value.numerator, denominator=value.denominator)
 
 
@@ -285,8 +292,10 @@ class Question(Part):
         items = tuple(sorted(self.ids))
         return DrawingSubject.make(purpose="lists", origin=origin, election=b"", contest=name, items=items)
 
-    def lawful(self, answer: Answer) -> Answer:
+    def lawful(self, answer: Answer, name: str = "") -> Answer:
         """Return the answer to encrypt: a list with every name struck out becomes a blank vote.
+
+        A refusal calls the question by `name`, or else by its id.
 
         Raises:
             ParameterError: The question does not allow it (QST-8); the message does not repeat it.
@@ -295,7 +304,7 @@ class Question(Part):
         if not marked <= set(self.ids) or len(marked) < len(answer.marked):
             raise ParameterError(
                 "{question}: choose among {ids}, and none twice.",
-                question=self.id,
+                question=name or self.id,
                 ids=", ".join(self.ids),
                 check="QST-8",
             )
@@ -304,7 +313,7 @@ class Question(Part):
                 "{question}: mark at least {least} and at most {most}."
                 if len(marked) < self.least
                 else "{question}: mark at most {most}.",
-                question=self.id,
+                question=name or self.id,
                 least=self.least,
                 most=self.most,
                 check="QST-8",
@@ -314,7 +323,7 @@ class Question(Part):
             raise ParameterError(
                 "{question}: only names on the chosen list can be struck out, by their place from 1, and only "
                 "where the ballot allows it.",
-                question=self.id,
+                question=name or self.id,
                 check="QST-8",
             )
         return Answer() if struck and len(struck) == names else answer

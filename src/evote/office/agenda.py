@@ -28,6 +28,7 @@ from evote.files import read_document
 from evote.keys.ceremony import is_drilled, is_key_dealt, read_keys, read_verified_keys
 from evote.keys.drill_progress import read_drill_progress
 from evote.keys.holders import changed_holders
+from evote.manifest.candidates import awaiting_candidates
 from evote.manifest.draft import read_draft
 from evote.manifest.drawing import DrawingSubject
 from evote.manifest.model import Draft
@@ -46,8 +47,8 @@ from evote.tally.ties import open_ties
 from evote.verify.sums import needs_opening
 
 NextStep = Literal[
-    "import_roll", "deal_keys", "drill", "draw", "seal", "sign", "open_vote", "vote", "amend", "close_vote",
-    "start_count", "decrypt", "count", "remarks", "write_minutes", "verify",
+    "import_roll", "import_lists", "deal_keys", "drill", "draw", "seal", "sign", "open_vote", "vote", "amend",
+    "close_vote", "start_count", "decrypt", "count", "remarks", "write_minutes", "verify",
 ]  # fmt: skip
 Milestone = Literal[
     "roll", "order", "key", "contributions", "drill", "seal", "opening", "closing", "witnesses", "decryption", "end"
@@ -67,8 +68,8 @@ class Wait:
     """Something that the election waits for.
 
     Attributes:
-        kind: For programs: `roll`, `key`, `drill`, `lots`, `sealing`, `signatures`, `act`, `remarks`, `service`,
-            `proposal` (a damaged one), `closing`, `witnesses` or `decryption-shares`.
+        kind: For programs: `roll`, `candidates`, `key`, `drill`, `lots`, `sealing`, `signatures`, `act`, `remarks`,
+            `service`, `proposal` (a damaged one), `closing`, `witnesses` or `decryption-shares`.
         text: A description for people.
         missing: Ids of the trustees who can supply it, if trustees do.
         contest: For `lots`, the id of the contest.
@@ -87,9 +88,10 @@ class Agenda:
     """How far an election has come, what it waits for, and what comes next.
 
     Attributes:
-        step: What comes next: `import_roll`, `deal_keys`, `drill`, `draw`, `seal`, `sign`, `open_vote`, `vote`,
-            `amend`, `close_vote`, `start_count`, `decrypt`, `count`, `remarks` (unfinished in a guided session), and
-            finally `verify`; or `write_minutes` if the log cannot be ended. Most are names of methods.
+        step: What comes next: `import_roll`, `deal_keys`, `drill`, `import_lists`, `draw`, `seal`, `sign`,
+            `open_vote`, `vote`, `amend`, `close_vote`, `start_count`, `decrypt`, `count`, `remarks` (unfinished in a
+            guided session), and finally `verify`; or `write_minutes` if the log cannot be ended. Most are names of
+            methods.
         command: The command that does it.
         waits: What is missing, in the order in which it is needed.
         done: Milestones reached, among `roll`, `order` (of the lists), `key`, `contributions` (to the drill),
@@ -173,6 +175,11 @@ def _set_up(folder: ElectionFolder) -> Agenda:
     if folder.is_office and not count_roll(folder.path):
         wait = Wait("roll", Phrase("the electoral roll"))
         return Agenda("import_roll", Phrase("evote roll import {directory} FILE"), (wait,), done)
+    if empty := awaiting_candidates(draft):
+        waits = (Wait("candidates", Phrase("the candidates of {contest}", contest=one)) for one in empty)
+        if found.step == "seal":
+            found = Agenda("import_lists", Phrase("evote lists import {directory} FILE"))
+        found = replace(found, waits=(*waits, *found.waits))
     if unordered and found.step == "seal":
         name, question = next(iter(unordered.items()))
         table = DrawingTable(folder.path, question.order_drawing(draft.origin, name))

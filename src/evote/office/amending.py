@@ -115,7 +115,8 @@ def _propose(directory: Path, make: Callable[[PublicElection], Change], reason: 
             if waiting.election == election.id and kept:
                 raise StateError(
                     "Another amendment is waiting for the bureau. Apply it, or withdraw it first: evote "
-                    "withdraw DIR {name}",
+                    "withdraw {directory} {name}",
+                    directory=directory,
                     name=name,
                     check="ACT-7",
                 )
@@ -136,7 +137,8 @@ def _verify_in_time(folder: ActsFolder, election: PublicElection, change: Change
     if change.what in BEFORE_CLOSING and folder.has(CLOSE):
         raise StateError(
             "The closing is waiting for signatures; to change times or suspensions, withdraw it first: "
-            "evote withdraw DIR close",
+            "evote withdraw {directory} close",
+            directory=folder.directory,
             check="AMD-4",
         )
     if change.what == "hours" and now >= election.timetable.closes:

@@ -21,7 +21,7 @@ from evote.keys.holders import verify_same_holders
 from evote.languages import hour_in_words
 from evote.manifest import Draft, Manifest, SeatsRule, roll_digest, verify_drawn
 from evote.manifest.candidates import is_second_round, namesakes, say_too_long, too_long, verify_candidates
-from evote.manifest.company import FEW, name_few, name_unsure
+from evote.manifest.company import FEW, ballots_to_cast, name_few, name_unsure
 from evote.manifest.completion import complete_draft
 from evote.manifest.draft import odd_hours, read_draft
 from evote.manifest.policy_rules import waived_rules
@@ -120,7 +120,7 @@ def _items(premises: Premises, draft: Draft) -> Iterator[CheckItem]:
         candidate_doubts(premises.directory, draft),
     )
     yield _item(Phrase("Order of the lists"), lambda: _order(draft))
-    yield _item(Phrase("Electoral roll"), lambda: _roll(build_manifest(premises)))
+    yield _item(Phrase("Electoral roll"), lambda: _roll(build_manifest(premises, check_candidates=False)))
     yield _item(Phrase("Timetable"), lambda: _hours(premises, draft), odd_hours(premises.directory))
     yield _item(Phrase("Key"), ceremony.key)
     yield _item(Phrase("Drill"), ceremony.drill)
@@ -192,6 +192,8 @@ def _order(draft: Draft) -> Phrase:
     if not contests:
         return Phrase("nothing to draw")
     drawn = sum(bool(contest.drawing) for contest in contests)
+    if not drawn:
+        return Phrase("not drawn by lot, which only a test election allows")
     return Phrase(
         "drawn by lot in {drawn} of {number} contest",
         "drawn by lot in {drawn} of {number} contests",
@@ -201,7 +203,7 @@ def _order(draft: Draft) -> Phrase:
 
 
 def _roll(manifest: Manifest) -> Phrase:
-    most = sum(entry.voters for entry in manifest.roll)
+    most = ballots_to_cast(manifest, manifest.roll)
     return Phrase(
         "{number} ballot to cast at most; digest {digest}",
         "{number} ballots to cast at most; digest {digest}",
@@ -228,7 +230,11 @@ def _plan(premises: Premises, draft: Draft) -> Phrase:
     """Describe the minimum number of ballots, and the contests that are opened even below it."""
     units = Phrase("{number} unit", "{number} units", len(draft.counting.units))
     least = Phrase("{number} ballot", "{number} ballots", draft.counting.minimum)
-    small = [one for one in draft.contests if one.accept_small and draft.counting.minimum > 1]
+    small = [
+        one
+        for one in draft.contests
+        if one.accept_small and one.has_candidates and draft.counting.minimum > 1
+    ]
     if not small:
         return Phrase(
             "{units}, results of at least {least}{few}", units=units, least=least, few=_few(premises, draft)
@@ -263,7 +269,8 @@ def _few(premises: Premises, draft: Draft) -> Phrase:
     opened = [
         (unit, people)
         for unit, people in zip(planned.counting.units, roll, strict=True)
-        if minimum < FEW or planned.contest(unit.contest).accept_small
+        if (contest := planned.contest(unit.contest)).has_candidates
+        and (minimum < FEW or contest.accept_small)
     ]
     few = name_few([unit for unit, _ in opened], [people for _, people in opened], 4 * minimum)
     told = (

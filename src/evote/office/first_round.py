@@ -19,6 +19,10 @@ from evote.manifest.candidates import is_second_round, person
 from evote.phrases import Phrase
 
 FIRST_ROUND_FILE: Final = "first-round.json"
+NO_FURTHER_ROUND: Final = Phrase(
+    "The second round left seats vacant. For a works council the law provides no further round; another body "
+    "may hold one only if its own rules say so."
+)
 
 
 class Seated(Part):

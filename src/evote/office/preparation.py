@@ -28,11 +28,12 @@ from evote.record import layout
 from evote.software import software
 
 
-def build_manifest(premises: Premises) -> Manifest:
+def build_manifest(premises: Premises, *, check_candidates: bool = True) -> Manifest:
     """Complete the draft, add the roll's commitments and the software's digest, and check the whole."""
     planned, roll = plan_with_roll(premises)
     draft = complete_draft(planned)
-    verify_candidates(draft)
+    if check_candidates:
+        verify_candidates(draft)
     fields = {
         name: getattr(draft, name) for name in type(draft).model_fields if name not in ("type", "version")
     }

@@ -6,6 +6,7 @@ Spec: BOX-21
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -36,7 +37,14 @@ from evote.manifest.contests import AnyContest
 from evote.manifest.draft import DRAFT_FILE, read_draft
 from evote.manifest.questions import NOTHING
 from evote.notices import notice
-from evote.office.first_round import FIRST_ROUND_FILE, FirstRound, Seated, standing_again
+from evote.office.first_round import (
+    FIRST_ROUND_FILE,
+    NO_FURTHER_ROUND,
+    FirstRound,
+    Seated,
+    follows_first_round,
+    standing_again,
+)
 from evote.office.lists import profession_files
 from evote.office.setup import count_roll, create_election_folder, import_roll
 from evote.office.vacancies import Filled, fill_seats, proclaimed_twice
@@ -47,6 +55,10 @@ from evote.verify.state import Means
 from evote.verify.work.certificate import Certificates
 
 _LATER: Final = timedelta(days=14)  # a works council's second round is due within fifteen days
+_ROUND: Final = re.compile(
+    r"(?:,? [-–] |, )(?:(?:first|second|further) round|(?:premier|1er|second) tour|tour supplémentaire)$",
+    re.IGNORECASE,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +94,8 @@ def plan_second_round(first: Path) -> SecondRound:
     sealed, outcomes = reading.election.manifest, {one.contest.id: one.outcome for one in reading.contests}
     filled = fill_seats(sealed, outcomes)
     remarks = tuple(proclaimed_twice(sealed, outcomes, filled))
-    draft = second_draft(sealed, outcomes, reading.election.timetable)
+    further = follows_first_round(first, sealed)
+    draft = second_draft(sealed, outcomes, reading.election.timetable, further=further)
     if draft is None:
         none = Phrase(
             "No question in {folder} left a seat vacant; there is no second round.", folder=printable(first)
@@ -91,7 +104,7 @@ def plan_second_round(first: Path) -> SecondRound:
     verify_election(draft)
     seated = tuple(_seated(sealed, filled))
     warnings = (Phrase("{doubt}.", doubt=one) for one in standing_again(seated, draft))
-    return SecondRound(draft, (*remarks, *warnings), seated)
+    return SecondRound(draft, (*(NO_FURTHER_ROUND,) * further, *remarks, *warnings), seated)
 
 
 def create_second_round(directory: Path, first: Path) -> Draft:
@@ -140,13 +153,18 @@ def _seated(sealed: Election, filled: Mapping[str, Filled]) -> Iterator[Seated]:
 
 
 def second_draft(
-    sealed: Election, outcomes: Mapping[str, AnyOutcome], hours: Timetable | None = None
+    sealed: Election,
+    outcomes: Mapping[str, AnyOutcome],
+    hours: Timetable | None = None,
+    *,
+    further: bool = False,
 ) -> Draft | None:
     """Return the draft of the second round, or None if no seat is vacant.
 
     Args:
         outcomes: The first round's, by contest id.
         hours: The first round's, if they were amended.
+        further: Whether `sealed` is itself a second round.
     """
     filled, language = fill_seats(sealed, outcomes), sealed.languages[0]
     to_fill_in = say_in(language, Phrase("To be filled in"))
@@ -159,7 +177,7 @@ def second_draft(
         "version": 1,  # of every draft; the sealing chooses that of the manifest
         "origin": sealed.origin[:198] + SECOND_ROUND,
         **{
-            name: say_in(language, Phrase("{title}, second round", title=getattr(sealed, name)[:900]))
+            name: say_in(language, _titled(getattr(sealed, name), further=further))
             for name in ("event", "title")
         },
         "timetable": {name: _later(time) for name, time in hours or sealed.timetable},
@@ -173,6 +191,12 @@ def second_draft(
         ),
     }
     return Draft.make(**{name: getattr(sealed, name) for name in Election.model_fields} | changes)
+
+
+def _titled(title: str, *, further: bool) -> Phrase:
+    """Return the title with the new round's name in place of the previous round's."""
+    title = (_ROUND.sub("", title) or title)[:900]
+    return Phrase("{title}, further round" if further else "{title}, second round", title=title)
 
 
 def _contest_again(contest: AnyContest, filled: Mapping[str, Filled], to_fill_in: str) -> AnyContest | None:

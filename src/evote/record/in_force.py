@@ -14,6 +14,7 @@ from typing import Literal, Self
 from evote.crypto.notes import NoteKey
 from evote.errors import EncodingError, VerificationError
 from evote.manifest import MAX_GRACE, Manifest, Software, Timetable
+from evote.manifest.model import contest_ids
 from evote.phrases import Phrase
 from evote.record.acts import Seal
 from evote.record.amendments import Amendment
@@ -154,7 +155,10 @@ def _chosen(
     for contest in named:
         if contest not in order:
             raise VerificationError(
-                "There is no contest {contest} in this election.", contest=contest, check="AMD-3"
+                "There is no contest {contest} in this election; it has {ids}.",
+                contest=contest,
+                ids=contest_ids(manifest),
+                check="AMD-3",
             )
         if contest not in possible:
             raise VerificationError("{contest} {state}.", contest=contest, state=otherwise, check="AMD-3")

@@ -21,6 +21,7 @@ from evote.keys.handover import common_folders, not_handed_over
 from evote.keys.holders import changed_holders
 from evote.manifest import Draft
 from evote.manifest.candidates import verify_candidates
+from evote.manifest.company import ballots_to_cast
 from evote.manifest.completion import complete_draft
 from evote.manifest.draft import DRAFT_FILE, odd_hours
 from evote.manifest.rules import undrawn
@@ -28,6 +29,7 @@ from evote.office.agenda import Agenda, position_of
 from evote.office.checklist import candidate_doubts
 from evote.office.lists import drawing_tables
 from evote.office.office import Office
+from evote.office.setup import roll_commitments
 from evote.office.trustee import Trustee
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
@@ -141,9 +143,10 @@ class CeremonySession:
     def _import_roll(self) -> None:
         path = front().ask_path(Phrase("Electoral roll file (CSV or .xlsx):"), "roll")
         counted = self.office.import_roll(path)
+        ballots = ballots_to_cast(self.office.draft, roll_commitments(self.office.folder))
         tell("On the roll: {voters}, {ballots} to cast.",
              voters=Phrase("{number} voter", "{number} voters", counted.voters),
-             ballots=Phrase("{number} ballot", "{number} ballots", counted.entitlements))  # fmt: skip
+             ballots=Phrase("{number} ballot", "{number} ballots", ballots))  # fmt: skip
 
     def _roll(self, draft: Draft, *, done: bool) -> GuidedStep:
         return GuidedStep(

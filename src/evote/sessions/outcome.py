@@ -96,7 +96,7 @@ class Counted:
             for sentence in outcome.refused:
                 tell("Refused: {sentence}", sentence=sentence)
             tell("The box is open. This is the result:")
-            say_results(self.election.manifest, outcome)
+            say_results(self.election.manifest, outcome, self.office.folder)
             self.shown = outcome
 
         return GuidedStep(

@@ -3,10 +3,13 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 from evote.documents.councils import audience_title, tell_audience, tell_mandates
 from evote.documents.verdicts import tell_outcome
 from evote.manifest import Manifest
 from evote.manifest.contests import AnyContest
+from evote.office.first_round import NO_FURTHER_ROUND, follows_first_round
 from evote.phrases import Phrase
 from evote.record.tally import AnyOutcome, SeatsRecord
 from evote.sessions.dialogue import (
@@ -17,7 +20,7 @@ from evote.sessions.dialogue import (
 from evote.tally.session import Outcome
 
 
-def say_results(manifest: Manifest, outcome: Outcome) -> None:
+def say_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
     """Say the votes and seats of every contest, and the unions' audience if it is measured."""
     for contest in manifest.contests:
         say_result(manifest, contest, outcome.seats[contest.id])
@@ -29,12 +32,19 @@ def say_results(manifest: Manifest, outcome: Outcome) -> None:
         tell_each(audience)
     tell_in_terminal("")
     records = [one for one in outcome.seats.values() if not isinstance(one, SeatsRecord)]
-    if any(each.vacant for one in records for each in one.questions):
+    vacant = any(each.vacant for one in records for each in one.questions)
+    if vacant and follows_first_round(directory, manifest):
+        tell_in_terminal(NO_FURTHER_ROUND)
+    elif vacant:
         tell_in_terminal(
-            "For the vacant seats, a second round can be prepared: evote new NEW --second-round FOLDER"
+            "For the vacant seats, a second round can be prepared: evote new {folder} --second-round {directory}",
+            folder=f"{directory if directory.name not in ('', '..') else directory.resolve()}-2",
+            directory=directory,
         )
     if any(one.strike for one in manifest.questions.values()):
-        tell_in_terminal("The figures for the State's form: evote results FOLDER --cerfa")
+        tell_in_terminal(
+            "The figures for the State's form: evote results {directory} --cerfa", directory=directory
+        )
 
 
 def say_result(manifest: Manifest, contest: AnyContest, seats: AnyOutcome) -> None:

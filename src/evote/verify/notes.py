@@ -11,7 +11,7 @@ from typing import Final
 
 from evote.disk import printable
 from evote.manifest import Manifest
-from evote.manifest.company import FEW, name_few
+from evote.manifest.company import FEW, name_exposed
 from evote.params import LEGACY_PARAMETERS
 from evote.phrases import Phrase, utc
 from evote.record import layout
@@ -81,7 +81,7 @@ def _note_company(report: Report, manifest: Manifest) -> None:
                 manifest.counting.minimum,
             )
         )
-    if few := name_few(manifest.counting.units, manifest.roll):
+    if few := name_exposed(manifest):
         report.note("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
     if not manifest.seals_weights and any(one.weight > one.voters for one in manifest.roll):
         report.note(

@@ -20,6 +20,13 @@ from evote.phrases import Phrase
 Stage = Literal["nothing", "sealed", "open", "closed", "end"]
 _MOST_FINDINGS: Final = 10
 STAGES: tuple[Stage, ...] = ("nothing", "sealed", "open", "closed", "end")
+_NOT_YET: Final[dict[Stage, Phrase]] = {
+    "nothing": Phrase("Nothing was verified."),
+    "sealed": Phrase("According to the record, the election is not sealed yet."),
+    "open": Phrase("According to the record, the vote is not open yet."),
+    "closed": Phrase("According to the record, the vote is not closed yet."),
+    "end": Phrase("According to the record, the count is not finished yet."),
+}
 
 
 def silent(what: str, done: int, total: int) -> None:
@@ -101,7 +108,7 @@ class Step:
 
 @dataclass(slots=True)
 class Report:
-    """The result of verifying a record; true only if it is `verified`.
+    """The result of verifying a record; true only if it is `verified`. Printed, it begins with its verdict.
 
     Attributes:
         until: The stage up to which the record was to be verified.
@@ -121,6 +128,14 @@ class Report:
 
     def __bool__(self) -> bool:
         return self.verified
+
+    def __str__(self) -> str:
+        verified = "VERIFIED" if self.until == "end" else f"VERIFIED up to the stage '{self.until}'"
+        lines = [verified if self.verified else "NOT VERIFIED"]
+        for one in (finding for step in self.steps for finding in step.shortened):
+            where = "" if one.subject in one.detail else f"{one.subject}: "
+            lines.append(f"FAILED {one.check}  {where}{one.detail}")
+        return "\n".join([*lines, *(f"Note: {note}" for note in self.notes)])
 
     def note(self, sentence: LiteralString | Phrase, **values: object) -> None:
         """Add a remark.
@@ -170,9 +185,4 @@ def raise_first(report: Report) -> None:
             subject=first.subject,
         )
     if not report.verified:
-        raise TooEarly(
-            "The record has reached '{stage}', not '{until}'.",
-            stage=report.stage,
-            until=report.until,
-            check="END-1",
-        )
+        raise TooEarly(_NOT_YET[report.until], check="END-1")
