@@ -136,7 +136,7 @@ def test_a_small_contest_that_was_accepted_in_the_seal_is_opened_and_noted(tmp_p
     world = finished(tmp_path / "w", {"one-all": ["a", "b"]}, minimum=3, contests=(contest("one"),))
     report = audit_record(world.record.path)
     assert report.verified
-    assert any("fewer than the minimum" in note for note in report.notes)
+    assert any("With fewer than" in note for note in report.notes)
 
 
 def test_a_manifest_with_overlapping_units_does_not_verify(tmp_path) -> None:

@@ -103,6 +103,8 @@ def observations(reading: Reading) -> Iterator[Block]:
 def signature_places(reading: Reading) -> Iterator[Block]:
     """Yield a note of the electronic signatures, and a signature box for each member of the bureau.
 
+    A substitute has one only after taking part in the count or signing.
+
     Spec: DOC-5
     """
     signed = set(reading.act.signers) if reading.act is not None else set()
@@ -115,6 +117,7 @@ def signature_places(reading: Reading) -> Iterator[Block]:
                 time=Moment(reading.act.time),
             )
         )
+    acted = signed | {holder.trustee for one in reading.contests for holder in one.minutes.key_holders}
     yield Signatures(
         tuple(
             (
@@ -123,6 +126,6 @@ def signature_places(reading: Reading) -> Iterator[Block]:
                 Phrase("Signed electronically") if member.id in signed else "",
             )
             for _, member in reading.election.manifest.policy.members
-            if member.role != "substitute" or member.id in signed
+            if member.role != "substitute" or member.id in acted
         )
     )

@@ -16,11 +16,15 @@ from evote.documents.councils import audience_basis, audience_title, tell_mandat
 from evote.documents.minutes import cautions
 from evote.documents.percent import percent
 from evote.documents.reading import ContestReading, QuestionReading, Reading
+from evote.documents.short_lists import is_out, tell_short_lists
+from evote.documents.telling import tell_round
 from evote.documents.verdicts import quorum_needed
 from evote.documents.wording import Wording
 from evote.errors import StateError
 from evote.languages import own_zone, say_in, zone_in_words
 from evote.manifest import Option, SeatsRule
+from evote.phrases import Phrase
+from evote.record.tally import SeatStep
 from evote.seats.audience import union_audience
 from evote.seats.mandates import passed_over_places
 from evote.tables import write_table
@@ -49,6 +53,7 @@ def cerfa_csv(reading: Reading) -> bytes:
         )
     rows: list[_Row] = [(reading.election.manifest.event, reading.election.manifest.title)]
     rows += [(say_in("fr", one.stamp), say_in("fr", one.sentence)) for one in cautions(reading)]
+    rows += [(say_in("fr", line),) for line in tell_round(manifest)]
     rows.append(("Fuseau horaire", say_in("fr", zone_in_words(own_zone()))))
     for one, each in found:
         rows += [(), ("Scrutin", each.question.title), ("Collège", one.contest.college)]
@@ -127,16 +132,26 @@ def _figures(contest: ContestReading, one: QuestionReading) -> Iterator[_Row]:
     )  # fmt: skip
     for index in range(len(one.lists)):
         yield from _list(one, index)
+    if not outcome.quorum:
+        yield (say_in("fr", Phrase("The quorum is not reached: no seats are allocated.")),)
+    yield from ((say_in("fr", line),) for line in tell_short_lists(one))
+
+
+def _average(one: QuestionReading, index: int, step: SeatStep) -> str:
+    for claim in step.claims:
+        if claim.list == one.question.ids[index]:
+            return _decimal(Fraction(claim.numerator, claim.denominator))
+    return say_in("fr", Phrase("no candidate left")) if is_out(one, index, step.seat) else ""
 
 
 def _list(one: QuestionReading, index: int) -> Iterator[_Row]:
     """Yield a line for each candidate; the figures of the list stand on its first."""
     party, won = one.lists[index]
     votes = [won.votes - struck for struck in one.struck(index)]
-    claims = [{claim.list: claim for claim in step.claims}.get(party.id) for step in one.outcome.steps]
-    averages = [_decimal(Fraction(claim.numerator, claim.denominator)) if claim else "" for claim in claims]
+    averages = [_average(one, index, step) for step in one.outcome.steps]
+    by_quotient = won.by_quotient if one.outcome.quorum else ""
     before = (party.name, _unions(party), won.votes)
-    after = (sum(votes), len(votes), _decimal(Fraction(sum(votes), len(votes))), won.by_quotient, *averages)
+    after = (sum(votes), len(votes), _decimal(Fraction(sum(votes), len(votes))), by_quotient, *averages)
     marks = dict.fromkeys(passed_over_places(one.question, one.outcome, index), "non (élu(e) titulaire)")
     marks |= dict.fromkeys(one.elected_places(index), "élu(e)")
     for place, candidate in enumerate(party.candidates):
@@ -148,8 +163,7 @@ def _list(one: QuestionReading, index: int) -> Iterator[_Row]:
 
 
 def _unions(party: Option) -> str:
+    if not party.unions:  # a list that declares no affiliation has its own name there
+        return "" if party.affiliation == party.name else party.affiliation
     parts = sum(one.parts for one in party.unions)
-    return (
-        ", ".join(f"{one.name} ({_decimal(Fraction(100 * one.parts, parts))} %)" for one in party.unions)
-        or party.affiliation
-    )
+    return ", ".join(f"{one.name} ({_decimal(Fraction(100 * one.parts, parts))} %)" for one in party.unions)

@@ -29,7 +29,7 @@ from evote.documents.councils import elected_twice, passed_over
 from evote.documents.list_votes import list_sections
 from evote.documents.questions import question_blocks
 from evote.documents.reading import ContestReading, Reading
-from evote.documents.telling import contest_name, in_sentences
+from evote.documents.telling import contest_name, in_sentences, tell_round
 from evote.documents.verdicts import thresholds, verdict
 from evote.documents.words import MACHINES, ROLES, word
 from evote.manifest import QuestionContest, SeatsRule
@@ -57,11 +57,12 @@ def contest_chapter(reading: Reading, one: ContestReading) -> Chapter:
         Section(Phrase("Observations and complaints"), tuple(observations(reading))),
         Section(Phrase("Signatures of the bureau"), tuple(signature_places(reading))),
     ]
+    done = [_what_was_done(reading, one)] if stood else []
     return Chapter(
         Phrase("Minutes of the count" if stood else "Minutes of a contest without candidates"),
         minutes.title,
         (minutes.body, minutes.college),
-        (Paragraph(_what_was_done(one)),) if stood else (),
+        tuple(map(Paragraph, (*tell_round(reading.election.manifest), *done))),
         tuple(sections),
         header=contest_name(reading.election.manifest, one.contest.id),
     )
@@ -106,20 +107,37 @@ def turnout(one: ContestReading) -> Ratio:
     return Ratio(one.minutes.voters, one.minutes.registered, percent=True, thresholds=limits)
 
 
-def _what_was_done(one: ContestReading) -> Phrase:
+def _what_was_done(reading: Reading, one: ContestReading) -> Phrase:
     """Say what the bureau opened, in one paragraph."""
-    hours = {"opened": Moment(one.minutes.opened), "closed": Moment(one.minutes.closed), "zone": Zone()}
+    return Phrase(
+        "The electronic vote was open from {opened} to {closed} ({zone}). {count} The figures below follow from the "
+        "public record of the election, and anybody can recompute them.",
+        opened=Moment(one.minutes.opened),
+        closed=Moment(one.minutes.closed),
+        zone=Zone(),
+        count=_what_was_opened(reading, one),
+    )
+
+
+def _what_was_opened(reading: Reading, one: ContestReading) -> Phrase:
+    if not one.minutes.voters:
+        return Phrase("No ballot was cast.")
     if one.outcome.withheld:
+        return Phrase("Nothing in this contest was opened.")
+    if one.minutes.voters == 1:
         return Phrase(
-            "The electronic vote was open from {opened} to {closed} ({zone}). Nothing in this contest was opened. The "
-            "figures below follow from the public record of the election, and anybody can recompute them.",
-            **hours,
+            "After it was closed, the bureau opened the only ballot cast, so the result shows how that person voted."
+        )
+    manifest = reading.election.manifest
+    units = {unit.id for unit in manifest.units_of(one.contest.id)}
+    alone = any(marks.unit in units and marks.voters == 1 for marks in reading.closing.marks)
+    if alone and manifest.counting.minimum < 2:  # under any other minimum, such a unit is merged (SUM-2)
+        return Phrase(
+            "After it was closed, the bureau opened the sum of the encrypted ballots of each counting unit. At least "
+            "one unit had a single ballot, so the record shows how that person voted."
         )
     return Phrase(
-        "The electronic vote was open from {opened} to {closed} ({zone}). After it was closed, the bureau "
-        "opened the sum of the encrypted ballots; no ballot was opened individually. The figures below follow from "
-        "the public record of the election, and anybody can recompute them.",
-        **hours,
+        "After it was closed, the bureau opened the sum of the encrypted ballots; no ballot was opened individually."
     )
 
 
@@ -192,7 +210,7 @@ def _why_withheld(few: bool) -> Phrase:
 
 def _hours(one: ContestReading) -> Iterator[Block]:
     yield Paragraph(
-        Phrase("Hours with few voters are merged with the following ones, so that nobody can be identified."),
+        Phrase("Hours with few voters are merged with the neighbouring ones."),
         kind="note",
     )
     yield TurnoutByDay(one.minutes.turnout)
@@ -203,7 +221,7 @@ def _proof(one: ContestReading) -> Iterator[Block]:
     holders = tuple(
         (holder.name, word(ROLES, holder.role), word(MACHINES, holder.machine))
         for holder in minutes.key_holders
-        if one.contest.has_candidates
+        if minutes.voters and not one.outcome.withheld
     )
     if holders:
         yield Table(
@@ -216,7 +234,7 @@ def _proof(one: ContestReading) -> Iterator[Block]:
             holders,
         )
     else:
-        yield prose("No ballot had to be opened, and no key share was used.")
+        yield prose("No ballot of this contest was opened, so no key share was used for it.")
     yield fingerprint_table(
         Phrase("Fingerprints"),
         (Phrase("Election"), minutes.election),

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from evote.documents.telling import contest_name, in_sentences, percent_in_words
+from evote.documents.verdicts import ties_of_lists
 from evote.manifest import Election
 from evote.manifest.contests import AnyContest
 from evote.phrases import Phrase
@@ -68,8 +69,13 @@ def elected_twice(
 def tell_mandates(
     election: Election, outcomes: Mapping[str, AnyOutcome], contest_id: str
 ) -> Iterator[Phrase]:
-    """Say who is passed over in a contest, and who is elected both there and in another."""
-    yield from passed_over(election.contest(contest_id), outcomes[contest_id])
+    """Say which of a contest's seats a tie between lists decided, who is passed over, and who is elected twice."""
+    contest, outcome = election.contest(contest_id), outcomes[contest_id]
+    for question, counted in zip(contest.questions, outcome.questions, strict=True):
+        for tie in ties_of_lists(question, counted):
+            several = len(contest.questions) > 1
+            yield Phrase("{name}: {detail}", name=question.title, detail=tie) if several else tie
+    yield from passed_over(contest, outcome)
     yield from elected_twice(election, outcomes, contest_id)
 
 

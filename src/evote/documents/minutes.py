@@ -28,8 +28,8 @@ from evote.documents.councils import audience_basis, audience_title, elected_twi
 from evote.documents.operations import operations_chapter
 from evote.documents.proof import proof_chapter
 from evote.documents.reading import ContestReading, Reading
-from evote.documents.telling import contest_name, is_of_pairs, places_in_words
-from evote.documents.verdicts import counting_notes, verdict
+from evote.documents.telling import contest_name, is_of_pairs, places_in_words, tell_round
+from evote.documents.verdicts import counting_notes, tie_for_last_seats, ties_of_lists, verdict
 from evote.manifest import Question
 from evote.phrases import Phrase
 from evote.seats.audience import UnionAudience, union_audience
@@ -80,6 +80,7 @@ def cautions(reading: Reading) -> Iterator[Caution]:
 def _lead(reading: Reading) -> Iterator[Block]:
     manifest = reading.election.manifest
     yield from (Paragraph(one, kind="warning") for one in elected_twice(manifest, reading.outcomes))
+    yield from map(Paragraph, tell_round(manifest))
     yield _contests(reading)
     struck = any(one.strike for one in manifest.questions.values())
     if elected := _elected_rows(reading):
@@ -185,11 +186,12 @@ def _decided_rows(reading: Reading) -> Iterator[tuple[Cell, ...]]:
             yield contest_name(reading.election.manifest, one.contest.id), Phrase("Too few ballots to open.")
             continue
         for each in one.questions:
-            if each.lists and each.outcome.quorum:
-                said = tuple(passed_over(one.contest, one.outcome))
+            if any(outcome.won for _, outcome in each.lists):
+                said = (*ties_of_lists(each.question, each.outcome), *passed_over(one.contest, one.outcome))
             else:
                 said = (
                     *verdict(each.question, each.outcome, each.registered),
+                    *tie_for_last_seats(each.question, each.outcome),
                     *counting_notes(each.question),
                 )
             if said:

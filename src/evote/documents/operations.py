@@ -60,8 +60,7 @@ def _bureau(reading: Reading) -> Iterator[Block]:
         for one in groups
     ]
     yield prose(
-        "The key that opens the ballot box is divided among the trustees. Opening it requires: "
-        "{needs}. Nobody else holds a part of it.",
+        "The key that opens the ballot box is divided among the trustees. Opening it requires: {needs}.",
         needs=joined(needs),
     )
     rows = tuple(

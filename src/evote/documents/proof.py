@@ -46,9 +46,9 @@ def _proof() -> Iterator[Block]:
     yield prose(
         "The public record of this election holds every encrypted ballot, with a proof that it is a valid vote "
         "or a blank one. Anyone can multiply the ballots of a counting unit: the product encrypts "
-        "the sum of the votes. The bureau published the one number that opens this product. One equation "
-        "shows that the sum is correct and that no other is possible. So no trust in the server, in the "
-        "bureau's software or in its members is needed to accept the count."
+        "the sum of the votes. For each sum that it opened, the bureau published the one number that opens it. "
+        "One equation shows that the sum is correct and that no other is possible. So no trust in the "
+        "server, in the bureau's software or in its members is needed to accept the count."
     )
     yield prose(
         "Every voter was given a reference for their ballot. With it they can find their ballot in the "

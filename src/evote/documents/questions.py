@@ -40,6 +40,7 @@ from evote.documents.verdicts import (
 from evote.documents.words import joined
 from evote.manifest import AnswerRule, CountsRule, MostVotesRule, Question
 from evote.phrases import Phrase
+from evote.record import layout
 from evote.seats.majority import counted_apart, majority_of
 
 _OTHER_BASES: Final = {"voters": Phrase("% of the voters"), "registered": Phrase("% of the electorate")}
@@ -50,8 +51,8 @@ def text_blocks(question: Question) -> Iterator[Block]:
     yield from (Paragraph(one, kind="quote") for one in question.details or ())
     if text := question.attachment:
         yield prose(
-            "Attached text: {file}. Its fingerprint (SHA-256): {digest}",
-            file=text.file,
+            "Attached text: file {file} of the public record. Its fingerprint (SHA-256): {digest}",
+            file=layout.profession_path(text.file),
             digest=Fingerprint(text.digest),
         )
 
@@ -130,6 +131,6 @@ def _votes(one: QuestionReading) -> Iterator[Block]:
     yield Table(Phrase("Votes, in the order of the ballot"), columns, rows)
     if question.most > 1:
         yield Paragraph(
-            Phrase("Voters could mark several choices, so the shares do not add up to 100%."), kind="note"
+            Phrase("Voters could mark several choices, so the shares need not add up to 100%."), kind="note"
         )
     yield BarChart(Phrase("Shares of the valid votes"), tuple(bars))

@@ -16,12 +16,15 @@ from evote.documents.blocks import (
     Fingerprint,
     Item,
     Items,
+    Paragraph,
     Ratio,
     Strong,
     Table,
     prose,
 )
 from evote.documents.reading import QuestionReading
+from evote.documents.short_lists import is_out, tell_short_lists
+from evote.documents.telling import in_sentences
 from evote.documents.words import DECISIONS, METHOD_NAMES, joined, word
 from evote.manifest import Drawing, SeatsRule
 from evote.phrases import Phrase
@@ -46,6 +49,8 @@ def seat_blocks(one: QuestionReading, rule: SeatsRule) -> Iterator[Block]:
         quotient=Ratio(outcome.votes_cast, rule.seats),
     )
     yield _summary(one)
+    if short := list(tell_short_lists(one)):
+        yield Paragraph(in_sentences(short))
     if outcome.steps:
         yield from _steps(one, remainders=rule.method == "largest-remainder")
     yield from _ties(one)
@@ -103,7 +108,7 @@ def _steps(one: QuestionReading, *, remainders: bool) -> Iterator[Block]:
             *(Column(Phrase("Seat {seat}", seat=step.seat), number=True) for step in part),
         )
         rows: list[tuple[Cell, ...]] = [
-            (str(number), party.name, *(_claim(step, party.id) for step in part))
+            (str(number), party.name, *(_cell(one, number - 1, step) for step in part))
             for number, (party, _) in enumerate(one.lists, 1)
         ]
         rows.append(("", Phrase("The seat goes to"), *(_label(one, step.winner) for step in part)))
@@ -115,6 +120,12 @@ def _steps(one: QuestionReading, *, remainders: bool) -> Iterator[Block]:
             (True, True): Phrase("Remainders for seats {first} to {last}", first=first, last=last),
         }
         yield Table(about[remainders, len(part) > 1], columns, rows, total=True)
+
+
+def _cell(one: QuestionReading, index: int, step: SeatStep) -> Cell:
+    if is_out(one, index, step.seat):
+        return Phrase("no candidate left")
+    return _claim(step, one.question.ids[index])
 
 
 def _claim(step: SeatStep, party: str) -> Cell:

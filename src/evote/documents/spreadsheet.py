@@ -15,8 +15,8 @@ from evote.documents.councils import audience_basis, audience_title, tell_mandat
 from evote.documents.minutes import cautions
 from evote.documents.percent import percent
 from evote.documents.reading import ContestReading, QuestionReading, Reading
-from evote.documents.telling import in_sentences
-from evote.documents.verdicts import counting_notes, thresholds, verdict
+from evote.documents.telling import in_sentences, tell_round
+from evote.documents.verdicts import counting_notes, thresholds, tie_for_last_seats, verdict
 from evote.languages import Language, say_in
 from evote.phrases import Joined, Phrase
 from evote.seats.audience import union_audience
@@ -67,13 +67,18 @@ def _contest(reading: Reading, one: ContestReading) -> Iterator[_Row]:
     head: _Row = {"contest": contest.title, "college": contest.college}
     head |= {"registered": one.minutes.registered, "voters": one.minutes.voters}
     mandates = list(tell_mandates(reading.election.manifest, reading.outcomes, contest.id))
+    mandates += tell_round(reading.election.manifest)
     for each in one.questions:
         question = each.question
         head["question"] = "" if question.title == contest.title else question.title
         if one.is_withheld:
             yield head | {"result": Phrase("Too few ballots to open.")}
             continue
-        said = [*verdict(question, each.outcome, each.registered), *counting_notes(question), *mandates]
+        said = [
+            *verdict(question, each.outcome, each.registered),
+            *tie_for_last_seats(question, each.outcome),
+        ]
+        said += [*counting_notes(question), *mandates]
         first, *others = list(_options(each)) or [{}]
         yield head | first | {"result": in_sentences(said)}
         yield from (head | row for row in others)

@@ -13,6 +13,7 @@ from typing import Final
 from evote.documents.percent import percent
 from evote.documents.words import TENTHS
 from evote.manifest import AnswerRule, Election, MostVotesRule, Option, Question, SeatsRule
+from evote.manifest.candidates import is_second_round
 from evote.manifest.questions import HALF
 from evote.phrases import Joined, Phrase
 
@@ -45,6 +46,15 @@ def contest_name(election: Election, contest_id: str) -> str:
     contest = election.contest(contest_id)
     alike = sum(one.title == contest.title for one in election.contests)
     return f"{contest.title}, {contest.college}" if alike > 1 else contest.title
+
+
+def tell_round(election: Election) -> Iterator[Phrase]:
+    """Say that a second round's results are not those of the whole election; nothing for any other."""
+    if is_second_round(election):
+        yield Phrase(
+            "This is a second round, for the seats that the first left vacant. Anybody elected in the first round is "
+            "named in that round's minutes."
+        )
 
 
 def percent_in_words(share: Fraction, *, places: int = 2) -> Phrase:

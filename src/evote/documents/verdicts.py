@@ -13,6 +13,7 @@ from fractions import Fraction
 from math import ceil
 
 from evote.documents.telling import is_of_pairs, places_in_words, seats_in_words
+from evote.documents.words import DECISIONS, word
 from evote.manifest import AnswerRule, MostVotesRule, Option, Question, SeatsRule
 from evote.manifest.motions import abstentions
 from evote.phrases import Joined, Phrase
@@ -81,6 +82,11 @@ def verdict(question: Question, outcome: QuestionOutcome, registered: int) -> It
         yield _without_quorum(question, outcome, registered)
     elif (motion := motion_result(question, outcome, registered)) is not None:
         yield _motion(motion)
+        if (least := majority_of(question, outcome, registered).needed) < motion.needed:
+            yield Phrase(
+                "The motion needs at least {votes}, and also more votes for than against.",
+                votes=_votes(least),
+            )
     elif isinstance(question.result, AnswerRule):
         yield _answer(question, outcome, registered)
     if question.options and question.seats:
@@ -89,6 +95,28 @@ def verdict(question: Question, outcome: QuestionOutcome, registered: int) -> It
         yield vacancies(question, outcome.vacant)
     for one in outcome.median:
         yield Phrase("Median grade: {grade}.", grade=_option(question, one).name)
+
+
+def ties_of_lists(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
+    """Say which seats a tie between lists decided: not those after which every tied list won a seat anyway."""
+    for place, step in enumerate(outcome.steps):
+        served = {later.winner for later in outcome.steps[place:]}
+        if step.decided_by != "no-effect" and not served.issuperset(step.tied):
+            yield Phrase(
+                "Tied for seat {seat}: {tied}. It goes to {list} ({rule}).",
+                seat=step.seat,
+                tied=" / ".join(_option(question, one).name for one in step.tied),
+                list=_option(question, step.winner).name,
+                rule=word(DECISIONS, step.decided_by),
+            )
+
+
+def tie_for_last_seats(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
+    """Say who was tied where the most votes win, and what decided between them."""
+    if outcome.tied:
+        tied = ", ".join(_option(question, one).name for one in outcome.tied)
+        how = Phrase("Lots were drawn." if outcome.lots else "The oldest candidate goes first.")
+        yield Joined(" ", [Phrase("Tied for the last seats: {tied}.", tied=tied), how])
 
 
 def vacancies(question: Question, number: int) -> Phrase:
@@ -182,4 +210,5 @@ def tell_outcome(question: Question, outcome: QuestionOutcome, registered: int) 
         if outcome.lists:
             parts.append(seats_in_words(outcome.lists[index].seats))
         yield Phrase("{name}: {detail}", name=one.name, detail=Joined(", ", parts))
+    yield from tie_for_last_seats(question, outcome)
     yield from verdict(question, outcome, registered)

@@ -144,7 +144,8 @@ def _note_small_contests(report: Report, state: AuditState) -> None:
         ballots = sum(state.tallies[unit.id].ballots for unit in manifest.units_of(contest.id))
         if 0 < ballots < manifest.counting.minimum:
             report.note(
-                "{contest}: {ballots}, fewer than the minimum of the counting plan.",
+                "{contest}: only {ballots}. With fewer than {minimum}, a result can reveal how people voted.",
+                minimum=manifest.counting.minimum,
                 contest=contest.id,
                 ballots=Phrase("{number} ballot", "{number} ballots", ballots),
             )

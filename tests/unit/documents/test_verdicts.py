@@ -6,41 +6,19 @@ from __future__ import annotations
 import csv
 import io
 import json
-import re
 import sys
-from html import unescape
 from pathlib import Path
 
 import pytest
 
 from evote.documents import whole
-from evote.documents.cerfa import cerfa_csv
-from evote.documents.composition import compose
-from evote.documents.html import render_html
 from evote.documents.lists import lists_paper
-from evote.documents.minutes import minutes_paper
 from evote.documents.results import results_csv, results_json
-from evote.documents.wording import Wording
-from evote.languages import zone_of
 from evote.manifest import MostVotesRule, Question, Threshold
 from evote.manifest.questions import HALF
 from support import readings
+from support.printed import cerfa, minutes, words
 from support.readings import TWO_THIRDS, college, meeting, motion, option, read, votes
-
-
-def words(paper, language: str = "en") -> str:
-    """Return the text of a document, with line breaks only where it has them within a text."""
-    html = render_html(compose(paper, Wording(language, zone_of("Europe/Paris")))).decode()
-    text = re.sub(r"(?:\s*<[^>]+>\s*)+", " ", html.partition("<main>")[2])
-    return re.sub("[\u00a0\u202f]", " ", unescape(text))
-
-
-def minutes(reading, language: str = "en") -> str:
-    return words(minutes_paper(reading, operations=False), language)
-
-
-def cerfa(reading) -> list[str]:
-    return re.sub("[\u00a0\u202f]", " ", cerfa_csv(reading).decode()).splitlines()
 
 
 @pytest.fixture(scope="module")
@@ -142,7 +120,9 @@ def test_pairs_are_counted_as_pairs_one_per_line() -> None:
 def test_text_of_a_motion_is_printed_with_the_digest_of_its_attachment(assembly) -> None:
     for text in (minutes(assembly), words(lists_paper(assembly.election))):
         assert "L’article 4 est remplacé par le texte joint. Le siège est transféré" in text
-        assert "Attached text: statuts.pdf. Its fingerprint (SHA-256): 7374 6174" in text
+        assert (
+            "file professions/statuts.pdf of the public record. Its fingerprint (SHA-256): 7374 6174" in text
+        )
 
 
 def test_printed_lists_give_affiliation_and_split() -> None:
