@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from desk import council
+from evote import Office
 from evote.manifest.candidates import PLACEHOLDER
 from evote.manifest.kinds import KINDS
 from evote.office.second_round import create_second_round
@@ -59,6 +60,16 @@ def test_a_second_round_made_by_command_gets_the_addresses(stage) -> None:
         at.go("elections/second/")
         assert addresses(at) == ["b@example.org", "c@example.org"]
         assert Dossier(at.office.folder).notes.organiser == "Ateliers"
+
+
+def test_an_election_whose_origin_only_ends_like_a_second_round_is_none(stage) -> None:
+    with laptop(stage("council")) as at:
+        origin = at.go(council.PAGE).office.draft.origin
+        other = Office.create(at.folder / "other", KINDS["board"](NOW).replace(origin=f"{origin}/2"))
+        other.import_roll([{"voter_id": "2", "name": "Ada"}])
+        assert "first round" not in at.go("elections/other/ballots/").text
+        assert electors.imported(Dossier(other.folder)) is None
+        assert "Go to the second round" not in at.go(council.PAGE).text
 
 
 def test_a_ballot_without_candidates_is_rehearsed(at: Laptop) -> None:

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from evote.documents.fonts import missing_fonts
 from evote.manifest import Candidate, Draft, Option, verify_election
-from evote.manifest.candidates import PLACEHOLDER, is_invented, is_second_round, person
+from evote.manifest.candidates import PLACEHOLDER, is_invented, person
 from evote.manifest.contests import AnyContest
 from evote.office.list_import import MAX_LISTS_BYTES
 from evote.office.lists import MAX_PROFESSION_BYTES
@@ -51,7 +51,7 @@ def ballots_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]
     invented = set() if _is_example(standing) else {one.name for one in people if is_invented(one)}
     names = Names(
         invented | model_names() if draft.mode == "REAL" else (),
-        {one.name for one in people} if is_second_round(draft) else (),
+        {one.name for one in people} if dossier.is_second_round else (),
     )
     try:
         every(*(partial(_attach, request, dossier, one) for one in sheet.with_files(ballots)))
@@ -95,7 +95,7 @@ def _context(standing: Standing, draft: Draft, ballots: list[sheet.Ballot]) -> d
         "lost": {one for one in files if not is_kept(standing.dossier.folder, one)},
         "fractions": thresholds.USUAL,
         "bases": thresholds.BASES,
-        "second_round": is_second_round(draft),
+        "second_round": standing.dossier.is_second_round,
     }
 
 

@@ -148,7 +148,7 @@ def electors_page(request: HttpRequest, standing: Standing, shown: dict[str, Any
 
 
 def _to_mend(dossier: Dossier, table: electors.Electors, draft: Draft) -> dict[str, Any]:
-    faults = list(electors.faults_of(table, draft))
+    faults = list(electors.faults_of(table, draft, second_round=dossier.is_second_round))
     if not faults and (leaving := electors.leaving(dossier, table)):
         return {"table": table, "leaving": leaving[:_LISTED], "count": len(leaving)}
     cells = [

@@ -19,7 +19,7 @@ from django.utils.translation import ngettext
 from evote.encoding.text import plain_words
 from evote.files import remove_file
 from evote.manifest import Election
-from evote.manifest.candidates import is_second_round, person
+from evote.manifest.candidates import person
 from evote.office import roll_import
 from evote.office.setup import voter_ids
 from evote.record.attendance import MAX_VOTER
@@ -170,7 +170,8 @@ def take(dossier: Dossier, table: Electors, *, agreed: bool = False) -> bool:
     election = dossier.election
     dossier.mark("electors", done=False)
     write_json(dossier.own(_WAITING), vars(table))
-    if not table.rows or any(faults_of(table, election)) or (not agreed and leaving(dossier, table)):
+    faults = faults_of(table, election, second_round=dossier.is_second_round)
+    if not table.rows or any(faults) or (not agreed and leaving(dossier, table)):
         return False
     weights = weights_of(dossier)
     dossier.office.import_roll([_on_the_roll(one, election) for one in table.rows.values()])
@@ -243,11 +244,11 @@ def sign_in_warning(dossier: Dossier) -> str:
     return words % {"count": without} + f" {advice}"
 
 
-def faults_of(table: Electors, election: Election) -> Iterator[Fault]:
+def faults_of(table: Electors, election: Election, *, second_round: bool = False) -> Iterator[Fault]:
     """Yield the first fault of every wrong line."""
     doctors, lines = table.are_doctors, dict[object, str]()
     several = len({_words(one.get("contests", "")) for one in table.rows.values()} - {frozenset()}) > 1
-    needs_college = len(election.contests) > 1 or is_second_round(election)  # which may be for one college
+    needs_college = len(election.contests) > 1 or second_round  # which may be for one college
     for line, row in table.rows.items():
         try:
             for column in (one for one in OF_ELECTORS if one in row):

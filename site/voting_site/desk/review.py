@@ -59,9 +59,12 @@ def review_page(request: HttpRequest, standing: Standing, shown: dict[str, Any])
         "no_account": electors.sign_in_warning(dossier),
     }
     if "ballots" not in left:
+        long_lists_stay = dossier.is_second_round and is_second_round(
+            draft
+        )  # the sealing asks for the latter
         shown |= {
-            "faults": list(_faults(draft)),
-            "doubts": list(_doubts(dossier, draft)),
+            "faults": list(_faults(draft, long_lists_stay=long_lists_stay)),
+            "doubts": list(_doubts(dossier, draft, long_lists_stay=long_lists_stay)),
             "both": _on_both(draft),
         }
     if not request.POST:
@@ -113,7 +116,7 @@ def _by_title(draft: Draft) -> dict[str, Question]:
     return found
 
 
-def _faults(draft: Draft) -> Iterator[str]:
+def _faults(draft: Draft, *, long_lists_stay: bool) -> Iterator[str]:
     for title, question in _by_title(draft).items():
         if PLACEHOLDER in question.ids:
             yield _("“%(ballot)s” has no candidates yet. Enter them, or say that nobody stands.") % {
@@ -121,7 +124,7 @@ def _faults(draft: Draft) -> Iterator[str]:
             }
         else:
             yield from map(
-                sentence, candidate_faults({title: question}, draft.mode, second_round=is_second_round(draft))
+                sentence, candidate_faults({title: question}, draft.mode, second_round=long_lists_stay)
             )
     for substitutes, full in draft.pairs.items():
         for one, other in spelled_differently(draft.contest(full), draft.contest(substitutes)):
@@ -131,7 +134,7 @@ def _faults(draft: Draft) -> Iterator[str]:
             ) % {"one": one, "other": other}
 
 
-def _doubts(dossier: Dossier, draft: Draft) -> Iterator[str]:
+def _doubts(dossier: Dossier, draft: Draft, *, long_lists_stay: bool) -> Iterator[str]:
     questions = _by_title(draft)
     for title, question in questions.items():
         people = sum(len(one.candidates) if kind_of(question) == "lists" else 1 for one in question.options)
@@ -141,7 +144,7 @@ def _doubts(dossier: Dossier, draft: Draft) -> Iterator[str]:
                 "“%(ballot)s” has %(seats)s seats and only %(people)s candidates, so some seats will stay vacant.",
                 people,
             ) % {"ballot": title, "seats": question.seats, "people": people}
-        if is_second_round(draft):
+        if long_lists_stay:
             yield from (sentence(say_too_long(title, question, one)) for one in too_long(question))
     yield from map(sentence, namesakes(questions))
     yield from map(sentence, already_elected(dossier.folder, draft))

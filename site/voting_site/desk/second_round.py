@@ -9,7 +9,7 @@ from contextlib import suppress
 from evote.board.record_folder import ElectionFolder
 from evote.documents.reading import read_contest
 from evote.errors import EvoteError
-from evote.manifest.candidates import SECOND_ROUND, is_second_round
+from evote.manifest.candidates import SECOND_ROUND
 from evote.office.second_round import create_second_round
 from voting_site.desk import electors
 from voting_site.desk.shelf import Dossier, dossiers, free_folder
@@ -19,7 +19,7 @@ def vacant_seats(dossier: Dossier) -> int:
     """Return how many seats a counted first round left vacant."""
     record = ElectionFolder(dossier.folder).record
     public = record.election()
-    if dossier.notes.rehearsal or is_second_round(public.manifest):
+    if dossier.notes.rehearsal or dossier.is_second_round:
         return 0
     contests = (read_contest(record, public, one) for one in public.manifest.contests)
     return sum(each.outcome.vacant for one in contests for each in one.questions)
@@ -37,7 +37,8 @@ def _with_origin(origin: str) -> Dossier | None:
 
 def second_round_of(first: Dossier) -> Dossier | None:
     """Return an election's second round, if the desk has it."""
-    return _with_origin(first.election.origin + SECOND_ROUND)
+    found = _with_origin(first.election.origin + SECOND_ROUND)
+    return found if found and found.is_second_round else None
 
 
 def create(first: Dossier) -> Dossier:
@@ -53,8 +54,8 @@ def adopt(dossier: Dossier) -> None:
     """Complete a second round that a command has made, or whose making was interrupted."""
     if dossier.is_copy or dossier.notes.id or dossier.notes.rehearsal:
         return
-    election = dossier.election
-    if is_second_round(election) and (first := _with_origin(election.origin.removesuffix(SECOND_ROUND))):
+    origin = dossier.election.origin.removesuffix(SECOND_ROUND)
+    if origin != dossier.election.origin and dossier.is_second_round and (first := _with_origin(origin)):
         _carry_over(first, dossier)
 
 

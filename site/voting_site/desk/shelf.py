@@ -26,6 +26,7 @@ from evote.errors import WrongFile
 from evote.files import make_folder, read_bounded, write_durably
 from evote.manifest import Draft, Election
 from evote.manifest.draft import DRAFT_FILE, read_draft
+from evote.office.first_round import follows_first_round
 from evote.office.office import Office
 from evote.office.setup import create_election_folder
 from evote.record import layout
@@ -111,6 +112,11 @@ class Dossier:
     def was_opened(self) -> bool:
         """Whether the vote has begun, so that the draft no longer counts."""
         return ElectionFolder(self.folder).record.has(layout.OPEN)
+
+    @property
+    def is_second_round(self) -> bool:
+        """Whether it was made from a first round."""
+        return follows_first_round(self.folder, self.election)
 
     @property
     def has_votes_in_progress(self) -> bool:
