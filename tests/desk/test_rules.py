@@ -9,9 +9,12 @@ import pytest
 
 from evote.manifest.kinds import KINDS
 from evote.manifest.template import small
+from evote.seats.motions import motion_result
 from support.desk_data import PDF
 from support.desk_tab import NOW, Laptop
 from support.forms import text_of
+
+ABSENT = "Ne prend pas part au vote"
 
 
 def motion(at: Laptop, **fields: object):
@@ -77,6 +80,21 @@ def test_an_abstention_is_offered_beside_another_and_can_be_withdrawn(at: Laptop
         .office.draft.questions.values()
     )
     assert (question.abstentions, question.ids) == ((), ("yes", "no"))
+
+
+def test_a_motion_with_two_abstentions_reopens_as_typed_and_is_counted(at: Laptop) -> None:
+    question = motion(at, lines=f"Pour\nContre\nAbstention\n{ABSENT}")
+    assert sorted(question.abstentions) == ["abstention", "ne-prend-pas-part-au-vote"]
+    assert ABSENT in at.step("ballots/").page.select_one("[name=b0-0-lines]").text
+    at.open("motion", at.office.draft)
+    at.step("electors/").read(b"Matricule;Nom;Mail\n1;Ada;a@example.org\n")
+    rehearsal = at.step().press("Start a rehearsal").press("Close and count").office
+    (outcome,) = rehearsal.count().seats[rehearsal.draft.contests[0].id].questions
+    result = motion_result(question, outcome, 15)
+    assert [result.votes_for, result.votes_against, result.abstentions] == [
+        *outcome.votes[:2],
+        sum(outcome.votes[2:]),
+    ]
 
 
 def test_an_answer_called_blank_is_refused(at: Laptop) -> None:

@@ -126,8 +126,9 @@ def _written(people: tuple[Candidate, ...], *, ages: bool) -> Iterator[str]:
 
 
 def final_abstention(question: Question) -> Option | None:
-    """Return a question's last answer if it is an abstention, for which the page has a box to tick."""
-    return next((one for one in question.options[-1:] if one.id in abstentions(question)), None)
+    """Return a question's last answer if it is the one that the page's box adds; other abstentions stay lines."""
+    last = (one for one in question.options[-1:] if one.id in abstentions(question))
+    return next((one for one in last if one.name == "Abstention"), None)  # in both languages
 
 
 def _entry(option: Option, *, is_list: bool, ages: bool) -> Entry:
