@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable, Iterator
 from itertools import product
@@ -16,6 +17,7 @@ from tests.site.test_access import ALWAYS, DEVICES, axe, barriers  # noqa: F401 
 from evote.board.record_folder import RecordFolder
 from evote.documents.reading import read_contest
 from evote.manifest.kinds import KINDS
+from evote.record.layout import minutes_path
 from evote.trial.electorate import Plan, cast_all
 from evote.verify.local import local_engine
 from support.browsing import PATIENCE, PEOPLE, Person, voting_site
@@ -292,6 +294,10 @@ def test_results_of_questions_name_winners_and_withhold_small_counts(
     assert [text_of(one) for one in meeting.select(".wins strong")] == WINNERS
     assert "Too few ballots were cast" in text_of(secret)
     assert not secret.select(".bar")
+    (checking,) = json.loads(Stranger(site).visit("/proof/").page.find(id="settings").string)
+    assert checking["withheld"] == ["secret"]
+    (site.election / "record" / minutes_path("secret")).unlink()
+    assert json.loads(Stranger(site).visit("/proof/").page.find(id="settings").string)[0]["withheld"] is None
 
 
 @pytest.mark.exhaustive

@@ -17,6 +17,7 @@ import zxingcpp
 from django.core.management import CommandError
 from playwright.sync_api import Browser, Page, expect
 
+from evote.ballot import Choice, encrypt_ballot
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.record.attendance_note import AttendanceNote
@@ -139,6 +140,23 @@ def test_a_saved_page_checks_references_without_a_network(
     )
     assert_verdict(page, reference, "Personnels enseignants et hospitaliers", "France entière")
     assert_verdict(page, lost.code, "No ballot in the public ballot box has this tracking code")
+
+
+@pytest.mark.e2e
+def test_a_ballot_that_was_never_opened_is_not_said_to_be_counted(
+    start_site: Callable[..., LocalSite], browser: Browser, tmp_path: Path
+) -> None:
+    site = start_site("questions")
+    with BallotBox.open(site.election) as box:
+        voter = "w0"
+        choice = Choice.from_text("hidden=a,b", box.public.manifest.contest("secret"))
+        receipt = box.cast(voter, encrypt_ballot(box.public, box.slot(voter, "secret"), choice).to_bytes())
+    count(site.folder)
+    page = opened(browser, tmp_path / "late.html", Stranger(site).http.get("/proof/offline.html").content)
+    assert_verdict(
+        page, str(receipt.reference), "The ballot was found in the box", "Too few ballots were cast"
+    )
+    assert "Counted" not in page.locator("#verdict").inner_text()
 
 
 def opened(browser: Browser, file: Path, data: bytes) -> Page:

@@ -20,6 +20,8 @@ from evote.board.checkpoint import Checkpoint
 from evote.board.record_folder import log_key
 from evote.board.tiles import CHECKPOINT, entries_path, tile_path, tile_widths
 from evote.box import Phase
+from evote.documents.reading import read_contest
+from evote.errors import EvoteError
 from evote.record import layout
 from voting_site.box import Place, places
 from voting_site.digests import FONT, program_names, static_file, style_sheet
@@ -31,11 +33,23 @@ _IMPORT = re.compile(r'(from |import\()"(\./|/static/)([^"]+\.js)"')
 
 def page_settings(place: Place) -> dict[str, object]:
     """Return what the page that checks ballots needs to know of an election."""
+    counted = place.box.phase == Phase.TALLIED
     return {
         "api": place.api,
         "election": place.box.public.id.hex(),
-        "counted": place.box.phase == Phase.TALLIED,
+        "counted": counted,
+        "withheld": _withheld(place) if counted else [],
     }
+
+
+def _withheld(place: Place) -> list[str] | None:
+    """Return the ids of the contests with too few ballots to be opened (SUM-2); None if that cannot be read."""
+    election = place.box.public
+    at_risk = (one for one in election.manifest.contests if not one.accept_small)
+    try:
+        return [one.id for one in at_risk if read_contest(place.record, election, one).is_withheld]
+    except EvoteError:  # ballots can still be checked
+        return None
 
 
 def saved_files(place: Place) -> Iterator[tuple[str, bytes]]:

@@ -98,9 +98,9 @@ function causeOf({ name, kind, check }) {
 function noticeOf({ stage, confirmed, earlier, waiting, evidence, which, sought, error }) {
   switch (stage) {
     case "recorded":
-      return evidence === "log" ? ["good", "InLog", "ClosedBeforeReceipt"] : [];
+      return evidence === "log" ? ["good", "InLog", "NoReceiptAfterClosing"] : [];
     case "recalled": {
-      const shown = evidence === "log" ? ["EarlierInLog", "ClosedBeforeReceipt"] : [];
+      const shown = evidence === "log" ? ["EarlierInLog", "NoReceiptAfterClosing"] : [];
       if (confirmed) return ["bad", earlier ? "EarlierArrived" : "OtherWindow", "NotRecorded", ...(shown.length ? shown : ["FirstReceipt"])];
       if (which === "older") return ["bad", "LastNotRecorded", ...shown];
       return ["good", ...shown, ...(which === "last" ? ["OnlyLastRecorded"] : [])];

@@ -61,6 +61,12 @@ async function factsOf(one, ballot) {
   return facts;
 }
 
+/** Of what a verdict can say about the count, keep what holds for a contest, or else for the election. */
+function keepTrueOfCount(said, { counted, withheld }, contest) {
+  const state = !withheld ? "unknown" : withheld.includes(contest) ? "withheld" : counted;
+  for (const one of said.querySelectorAll(`[data-counted]:not([data-counted="${state}"])`)) one.remove();
+}
+
 /** Return what can be said of a reference or a code. */
 async function check(typed) {
   if (!typed.trim()) return text("empty");
@@ -71,7 +77,7 @@ async function check(typed) {
     try {
       const found = await one.client.check(typed);
       const said = about(found.overdue ? doubtOf(found) : found.presence, await factsOf(one, found));
-      find(`[data-counted="${!one.counted}"]`, said)?.remove();
+      keepTrueOfCount(said, one, found.contest);
       find("time", said)?.append(written(new Date(found.publishBy * 1000)));
       if (found.by === "service" && found.presence !== "unread") said.append(text("service"));
       return said;
@@ -96,7 +102,7 @@ async function checkCode(typed) {
     if (!ballots) return text("early");
     if (!ballots.length) continue;
     const said = about("label", ...(await Promise.all(ballots.map((ballot) => factsOf(one, ballot)))));
-    find(`[data-counted="${!one.counted}"]`, said)?.remove();
+    keepTrueOfCount(said, one);
     return said;
   }
   return text("nothing");
