@@ -192,11 +192,23 @@ def test_a_sign_out_claims_nothing_that_the_register_has_not_said(
     assert not hugo.is_signed_in()
 
 
-def test_a_sign_out_at_a_kiosk_names_them_too(start_site: Callable[..., LocalSite]) -> None:
+def test_the_next_user_of_a_browser_cannot_ask_who_voted_where(site: LocalSite) -> None:
+    anna = signed_in(site, ANNA).visit("/scrutins/").press("Sign out")
+    assert "Max-Age=120;" in anna.response.history[0].headers.get_list("Set-Cookie")[0]
+    copied = {"Cookie": f"ballots={anna.cookie('ballots')}"}
+    assert "CSN, Médecine" in words(Stranger(site).http.get("/signed-out/", headers=copied))
+    site.clock.shift(121)
+    assert "CSN, Médecine" not in words(Stranger(site).http.get("/signed-out/", headers=copied))
+
+
+def test_a_kiosk_names_only_unrecorded_ballots_once_and_briefly(start_site: Callable[..., LocalSite]) -> None:
     anna = signed_in(start_site("voted", KIOSK="1"), ANNA).visit("/scrutins/")
-    assert named_at_sign_out(anna.press("Sign out"))["missing"] == ["CSN, Médecine"]
+    token = anna.page.select_one("[name=page_voter]")["value"]
+    assert named_at_sign_out(anna.press("Sign out")) == {"recorded": [], "missing": ["CSN, Médecine"]}
     assert anna.response.headers["Clear-Site-Data"] == '"cache", "cookies", "storage"'
+    assert anna.page.select_one("[http-equiv=refresh]")["content"] == "20;url=/"
     assert anna.press("Start again").path == "/"
+    assert anna.post("/sign-out/", page_voter=token).url.path == "/"  # «back» sends the form again
 
 
 def test_pages_of_a_voter_use_the_words_of_voters(site: LocalSite) -> None:

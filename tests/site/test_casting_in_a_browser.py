@@ -157,6 +157,23 @@ def test_the_choice_and_the_receipt_outlast_a_change_of_language(
     assert anna.run("return navigator.clipboard.readText()") == anna.text("#receipt .code")
 
 
+@pytest.mark.parametrize("meanwhile", ["the session expires", "the program fails"])
+def test_a_choice_that_no_page_takes_over_is_erased(
+    served: LocalSite, browser: Browser, meanwhile: str
+) -> None:
+    lina = Person(browser.new_context(**LARGE), served, "lina", "en")
+    lina.sign_in()
+    lina.click("Vote")
+    lina.tick("blank")
+    if meanwhile == "the session expires":
+        served.clock.shift(600)
+    else:
+        lina.page.add_init_script("delete window.Worker")
+    switch_language(lina)
+    expect(lina.page.locator("#alert:visible, [name=identifier]")).to_be_visible()
+    assert lina.run("return sessionStorage.length") == 0
+
+
 def test_the_receipt_says_what_became_of_the_email(served: LocalSite, browser: Browser) -> None:
     lina = Person(browser.new_context(**LARGE), served, "lina", "en")
     lina.sign_in()

@@ -24,8 +24,10 @@ from voting_site.box import places
 from voting_site.context import standing
 
 COOKIE: Final = "ballots"
-LIFE: Final = 3600
-"""Seconds for which token and cookie are good."""
+TOKEN_SECONDS: Final = 3600
+COOKIE_SECONDS: Final = 120
+"""Enough to go by an identity provider, or to change the language; then somebody else may be using the browser."""
+KIOSK_WARNING_SECONDS: Final = 20
 _TOKEN_SALT: Final = "voter of a page"  # noqa: S105 - no secret
 
 Marks = list[tuple[str, str, bool]]
@@ -43,18 +45,15 @@ def naming_ballots(sign_out: View) -> View:
         if "Clear-Site-Data" not in response:  # the request was refused
             return response
         marks = None if voter is None else _marks(voter)
-        if settings.KIOSK:  # it keeps no cookie, and goes back to the home page unless a voter must be warned
-            if "idle" in request.POST or all(voted for *_, voted in marks or ()):
-                return response
-            shown = render(request, "accounts/signed-out.html", {"at_sign_out": _titles(marks or [])})
-            shown["Clear-Site-Data"] = response["Clear-Site-Data"]
-            return shown
+        if settings.KIOSK:
+            return response if "idle" in request.POST else _at_kiosk(request, response, marks or [])
         if marks is None:
             forget_marks(response)
         else:
             response.set_cookie(
                 COOKIE,
                 signing.dumps(marks, salt=COOKIE, compress=True),
+                max_age=COOKIE_SECONDS,
                 path=reverse("signed-out"),
                 secure=settings.SESSION_COOKIE_SECURE,
                 httponly=True,
@@ -63,6 +62,17 @@ def naming_ballots(sign_out: View) -> View:
         return response
 
     return view
+
+
+def _at_kiosk(request: HttpRequest, homeward: HttpResponse, marks: Marks) -> HttpResponse:
+    """Warn of unrecorded ballots on the way to the home page. The next voter may see it, so it says no more."""
+    missing = _titles(marks)["missing"]
+    if not missing:
+        return homeward
+    shown = {"at_sign_out": {"missing": missing}, "leaves_after": KIOSK_WARNING_SECONDS}
+    warning = render(request, "accounts/signed-out.html", shown)
+    warning["Clear-Site-Data"] = homeward["Clear-Site-Data"]
+    return warning
 
 
 def forget_marks(response: HttpResponse) -> None:
@@ -74,7 +84,7 @@ def page_context(request: HttpRequest) -> dict[str, object]:
     """Return the token for the forms that sign out, and the ballots of who has just signed out; None if unknown."""
     voter = _voter_signed_in(request)
     try:
-        ballots = _titles(signing.loads(request.COOKIES.get(COOKIE, ""), salt=COOKIE, max_age=LIFE))
+        ballots = _titles(signing.loads(request.COOKIES.get(COOKIE, ""), salt=COOKIE, max_age=COOKIE_SECONDS))
     except signing.BadSignature:
         ballots = None
     token = "" if voter is None else signing.dumps(voter, salt=_TOKEN_SALT)
@@ -89,12 +99,15 @@ def _voter_signed_in(request: HttpRequest) -> str | None:
 
 
 def _voter_leaving(request: HttpRequest) -> str | None:
+    signed_in = _voter_signed_in(request)
     if not (token := request.POST.get("page_voter")):
-        return _voter_signed_in(request)
+        return signed_in
     try:
-        return str(signing.loads(token, salt=_TOKEN_SALT, max_age=LIFE))
+        voter = str(signing.loads(token, salt=_TOKEN_SALT, max_age=TOKEN_SECONDS))
     except signing.BadSignature:
         return None
+    # A kiosk answers the form with a page, so the next voter could go back and send it again.
+    return None if settings.KIOSK and voter != signed_in else voter
 
 
 def _marks(voter: str) -> Marks | None:

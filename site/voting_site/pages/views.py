@@ -84,7 +84,7 @@ def vote(request: HttpRequest, place: str, contest: str) -> HttpResponse:
         "voted": scrutin.state == "voted",
         "place": scrutin.kept_place,
         "key": scrutin.kept("key"),
-        # Seals a choice while the language changes. It cannot be made again once the session is over.
+        # Seals a choice while the language changes. Making it again takes the session's cookie.
         "draftKey": salted_hmac(
             scrutin.url, request.session.session_key or "", algorithm="sha256"
         ).hexdigest(),

@@ -55,14 +55,15 @@ export class Kept {
 
   /** @returns {Promise<Uint8Array[]>} The newest last; none that somebody has changed. */
   async read() {
+    const items = this.#sealed; // before anything is awaited: the caller may erase them at once
+    for (const one of items) this.#known.add(one);
     const key = await this.#cipher();
     const open = async (sealed) => {
-      this.#known.add(sealed);
       const bytes = readBase64url(sealed);
       const iv = bytes.slice(0, IV_BYTES);
       return new Uint8Array(await crypto.subtle.decrypt({ name: "AES-GCM", iv }, key, bytes.slice(IV_BYTES)));
     };
-    const opened = await Promise.all(this.#sealed.map((one) => open(one).catch(() => undefined)));
+    const opened = await Promise.all(items.map((one) => open(one).catch(() => undefined)));
     return opened.filter(Boolean);
   }
 

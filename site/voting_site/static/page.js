@@ -43,6 +43,9 @@ find(".text-size").addEventListener("click", (event) => {
   for (const one of pressed.form.elements) one.setAttribute("aria-pressed", one === pressed);
 });
 
+// A choice that was carried over for a ballot page (see vote.js), though the site has answered with another.
+if (!find("#choice")) sessionStorage.removeItem("draft");
+
 // A ballot was sent from this browser, and its receipt never came (see kept.js).
 for (const one of document.querySelectorAll(".unreceived")) one.hidden = !kept.getItem(one.dataset.place);
 

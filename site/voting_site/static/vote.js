@@ -19,6 +19,9 @@ const choice = form && choiceIn(form);
 const kiosk = document.body.classList.contains("kiosk");
 const kept = new Kept(storage(kiosk ? "sessionStorage" : "localStorage"), settings.place, settings.key); // a kiosk keeps nothing for long
 const draft = new Kept(storage("sessionStorage"), "draft", settings.draftKey);
+/** The choice from the page in the other language. It leaves the storage at once, even if this page cannot use it. */
+const carriedOver = draft.any ? draft.read().catch(() => []) : [];
+draft.forget();
 
 /** Let the browser draw, and answer touches, before more work. A tab in the background draws nothing. */
 const drawn = () => new Promise((go) => (requestAnimationFrame(() => setTimeout(go)), setTimeout(go, 100)));
@@ -83,8 +86,7 @@ async function listenToChoice() {
   const progress = (done, of) => find("#progress")?.setAttribute("value", done / of);
   // Not a double click on «Continue».
   find(".confirm").addEventListener("click", ({ detail }) => detail < 2 && controller.confirm(choice.value(), progress));
-  const [carried] = draft.any ? await draft.read() : [];
-  draft.forget();
+  const [carried] = await carriedOver;
   if (!carried) return;
   restoreTicks(form, carried.subarray(1));
   resumeAtRecap = Boolean(carried[0]);
