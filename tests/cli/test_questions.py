@@ -211,6 +211,7 @@ def test_a_second_round_without_candidates_cannot_be_sealed(tmp_path: Path) -> N
     assert "comite: 2 seats\n    Nobody is left" in succeed("new", second, "--second-round", folder)
     hold_ceremony(second)
     assert "has no candidates yet" in run("seal", second).output
+    (tmp_path / "lists.csv").write_text("contest,list,candidate,age\ncomite,a,Cyd,1\n")
     succeed("lists", "import", second, tmp_path / "lists.csv")
     succeed("seal", second)
 

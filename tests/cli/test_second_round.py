@@ -139,7 +139,13 @@ def test_elected_candidates_who_stand_again_are_named(rounds: Path, tmp_path: Pa
     office = Office(folder)
     for contest in ("suppleants-b", "suppleants-c"):
         office.declare_no_candidates(contest)
-    assert [str(one).split()[0] for one in office.check_list()[0].doubts[:2]] == ["Bea", "Dan"]
+    assert str(office.check_list()[0].failure).startswith("Bea won a seat")
+    hold_ceremony(folder)
+    refusal = run("seal", folder)
+    assert (refusal.exit_code, "Bea won a seat" in refusal.stderr) == (1, True)
+    office.import_lists(HEAD + "suppleants-a,Nord,Cyd,1\n", add=False)
+    assert str(office.check_list()[0].doubts[0]).startswith("Dan was elected substitute")
+    assert "Dan was elected substitute" in succeed("seal", folder)
 
 
 def test_contest_without_candidates_is_filled_in_the_second_round(second: Office) -> None:
@@ -228,11 +234,9 @@ def test_second_round_is_the_last_that_is_offered(second: Office, tmp_path: Path
     first = tmp_path / "first"
     said = succeed("tally", "finish", first)
     assert (f"--second-round {first}\n" in said, f"evote results {first} --cerfa" in said) == (True, True)
-    second.import_lists(HEAD + "suppleants-c,Libre,Fay,1\n")
+    second.import_lists(HEAD + "suppleants-c,Libre,Hal,1\n")
     second.declare_no_candidates("suppleants-b")
-    hold_ceremony(second.folder)
-    assert "Fay won a seat in the first round" in succeed("seal", second.folder)
-    second.open_vote()
+    opened(second)
     counted(second, {"suppleants-a": "nord", "titulaires-b": "nord", "suppleants-c": "libre"})
     said = succeed("tally", "finish", second.folder)
     assert ("--second-round" in said, "the law provides no further round" in said) == (False, True)

@@ -11,6 +11,7 @@ from evote import Choice
 from evote.errors import ParameterError, StateError, TooEarly, VerificationError
 from evote.manifest import Question, QuestionContest
 from evote.manifest.draft import read_draft
+from evote.manifest.motions import motion_answers
 from evote.verify.report import Report, raise_first
 
 
@@ -41,6 +42,14 @@ def test_threshold_is_a_fraction_of_the_whole(value) -> None:
     with pytest.raises(ParameterError, match="from 0 to 1"):
         Question.of_candidates("Board", ["First", "Second"], seats=1, majority=value)
     assert Question.of_motion("Accord", majority=1).result.majority.fraction == 1
+
+
+@pytest.mark.parametrize(
+    "answers", [("J’approuve", "Je refuse"), ("D'accord", "Pas d'accord"), ("I agree", "I disagree")]
+)
+def test_ordinary_answers_make_a_motion(answers) -> None:
+    question = Question.of_motion("Accord", answers)
+    assert motion_answers(question) == (*question.ids, ())
 
 
 def test_mistyped_folder_says_what_it_lacks(tmp_path) -> None:

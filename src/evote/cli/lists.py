@@ -54,8 +54,9 @@ def import_(directory: Path, file: Path, *, namesakes: bool, add: bool | None, s
     is the oldest), or the date of birth, of which only the rank is kept. For a contest of several questions, write
     contest.question. If any line is invalid, nothing is imported and every invalid line is reported.
 
-    The file replaces the lists of every contest that it names; in a second round, the lists that it does not have
-    stay. Give each list whole. Whoever would be taken off a ballot is named, and at a terminal you are asked first.
+    The file replaces the lists of every contest that it names; in a second round, it adds to them: new names go to the
+    end of their list, unless the file repeats one of its names and so restates it. Whoever would be taken off a ballot
+    is named, and at a terminal you are asked first.
 
     Example: evote lists import election lists.csv
     """

@@ -11,10 +11,17 @@ from typing import Final, NamedTuple
 from evote.encoding.text import plain_words
 from evote.manifest.questions import AnswerRule, Question
 
-_FOR: Final = frozenset(
-    {"oui", "pour", "favorable", "j approuve", "yes", "for", "in favour", "in favor", "approve"}
-)
-_AGAINST: Final = frozenset({"non", "contre", "defavorable", "je rejette", "no", "against", "reject"})
+_FOR: Final = frozenset({
+    "oui", "pour", "favorable", "avis favorable", "j approuve", "approuve", "j accepte", "accepte", "j adopte",
+    "adopte", "d accord", "je suis pour", "je vote pour", "yes", "for", "in favour", "in favor", "approve",
+    "i approve", "accept", "i accept", "agree", "i agree", "aye",
+})  # fmt: skip
+_AGAINST: Final = frozenset({
+    "non", "contre", "defavorable", "avis defavorable", "je rejette", "rejete", "je refuse", "refuse",
+    "je desapprouve", "je n approuve pas", "je n accepte pas", "pas d accord", "je suis contre", "je vote contre",
+    "no", "against", "reject", "i reject", "i refuse", "disapprove", "i disapprove", "i do not approve", "disagree",
+    "i disagree", "oppose", "opposed", "nay",
+})  # fmt: skip
 _ABSTAINING: Final = frozenset({
     "abstention", "abstentions", "je m abstiens", "ne se prononce pas", "sans opinion", "vote blanc",
     "ne prend pas part au vote", "nppv", "abstain", "i abstain", "no opinion", "blank vote",

@@ -25,7 +25,7 @@ from evote.manifest.company import FEW, ballots_to_cast, name_few, name_unsure
 from evote.manifest.completion import complete_draft
 from evote.manifest.draft import odd_hours, read_draft
 from evote.manifest.policy_rules import waived_rules
-from evote.office.first_round import already_elected
+from evote.office.first_round import already_elected, verify_none_barred
 from evote.office.preparation import (
     build_manifest,
     plan_with_roll,
@@ -171,6 +171,7 @@ class _Ceremony:
 
 def _lists(premises: Premises, draft: Draft) -> Phrase:
     verify_candidates(complete_draft(draft))
+    verify_none_barred(premises.directory, draft)
     read_professions(premises.directory, draft)
     professions = {file.file for one in draft.options for file in one.professions}
     of_lists = [one for one in draft.questions.values() if isinstance(one.result, SeatsRule)]

@@ -13,10 +13,11 @@ from typing import Final, Literal
 from evote.disk import is_file
 from evote.encoding import Document, Part, Text
 from evote.encoding.text import plain_words
+from evote.errors import ParameterError
 from evote.files import read_document
 from evote.manifest import Election
 from evote.manifest.candidates import is_second_round, person
-from evote.phrases import Phrase
+from evote.phrases import Joined, Phrase
 
 FIRST_ROUND_FILE: Final = "first-round.json"
 NO_FURTHER_ROUND: Final = Phrase(
@@ -49,8 +50,23 @@ def follows_first_round(directory: Path, election: Election) -> bool:
 
 def already_elected(directory: Path, election: Election) -> list[Phrase]:
     """Return a warning for each candidate of a second round who won a seat in the first."""
+    return list(standing_again(_seated(directory), election))
+
+
+def barred(directory: Path, election: Election) -> list[Phrase]:
+    """Return those of `already_elected` that prevent the sealing: all but a substitute who seeks a full seat."""
+    return list(standing_again((one for one in _seated(directory) if not one.substitute), election))
+
+
+def verify_none_barred(directory: Path, election: Election) -> None:
+    """Raise `ParameterError` if a candidate cannot be elected because of their first-round seat (BOX-21)."""
+    if found := barred(directory, election):
+        raise ParameterError("{doubt}.", doubt=Joined(". ", found), check="BOX-21")
+
+
+def _seated(directory: Path) -> tuple[Seated, ...]:
     path = directory / FIRST_ROUND_FILE
-    return list(standing_again(read_document(path, FirstRound).seated, election)) if is_file(path) else []
+    return read_document(path, FirstRound).seated if is_file(path) else ()
 
 
 def standing_again(seated: Iterable[Seated], election: Election) -> Iterator[Phrase]:
@@ -77,7 +93,7 @@ def standing_again(seated: Iterable[Seated], election: Election) -> Iterator[Phr
         else:
             yield Phrase(
                 "{name} won a seat in the first round and cannot also be elected in {contest}; take them off the "
-                "ballot, unless this is a namesake",
+                "ballot or, if this is a namesake, add a second first name",
                 name=one.name,
                 contest=contest,
             )

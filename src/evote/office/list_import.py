@@ -28,6 +28,7 @@ from evote.manifest import (
 from evote.manifest.candidates import (
     is_stand_in,
     namesakes,
+    person,
     say_too_long,
     taken_off,
     too_long,
@@ -111,6 +112,7 @@ def import_lists(
             it they are taken off, and named in a notice.
         add: Whether the lists that the file does not have stay. By default they do in a second round only, where the
             first round's lists are deemed maintained. A template's invented lists never stay in a first round.
+            When adding, lines for an existing list are appended to it, unless they repeat one of its names.
         clock: Dates of birth lie before its time.
 
     Raises:
@@ -130,21 +132,29 @@ def import_lists(
     changed, contests, kept = draft, {}, {}
     for name, lists in entered.items():
         question = draft.questions[name]
-        others = [
-            one
-            for one in question.options
-            if add and not is_stand_in(one, second_round=second_round) and not _is_among(one, lists)
-        ]
+        staying = [one for one in question.options if add and not is_stand_in(one, second_round=second_round)]
+        rows = {one.id: found for one in staying if (found := _id_in_file(one, lists))}
+        growing = {
+            one.id: rows[one.id]
+            for one in staying
+            if one.id in rows and _grows(question, one, lists[rows[one.id]])
+        }
+        others = [one for one in staying if one.id in growing or one.id not in rows]
         people = {line: who for one in lists.values() for line, who in one.people.items()}
         ranks = ages.ranks(name, question, list(people), sum(len(one.candidates) for one in others))
+        if untouched := tuple(one.name for one in others if one.id not in growing):
+            kept[name] = untouched
         if others:
-            kept[name] = tuple(one.name for one in others)
             ranks, others = rank_together(name, question, others, people, ranks, ages.given_ranks(people))
-        built = tuple(_built(question, lists, ranks, faults))
-        contests[name] = _replaced(question, (*others, *built))
+        built = {one.id: one for one in _built(question, lists, ranks, faults)}
+        others = [
+            _grown(one, more, lists[more.id]) if (more := built.pop(growing.get(one.id, ""), None)) else one
+            for one in others
+        ]
+        contests[name] = _replaced(question, (*others, *built.values()))
         for one in too_long(contests[name]):
-            if one.id in lists:
-                faults.add(lists[one.id].line, BadLine("{fault}", fault=say_too_long(name, question, one)))
+            if given := lists.get(growing.get(one.id, one.id)):
+                faults.add(given.line, BadLine("{fault}", fault=say_too_long(name, question, one)))
         faults.refuse_if_any()
     for name, question in contests.items():
         changed = changed.with_question(name, question)
@@ -213,11 +223,24 @@ def _save(
     return removed
 
 
-def _is_among(option: Option, lists: Mapping[str, _Entered]) -> bool:
-    """Tell whether the file has this list, under its id or its name."""
-    return option.id in lists or any(
-        one.texts["name"].casefold() == option.name.casefold() for one in lists.values()
+def _id_in_file(option: Option, lists: Mapping[str, _Entered]) -> str:
+    """Return the id under which the file has this list, found by its id or its name; "" if it has not."""
+    named = (key for key, one in lists.items() if one.texts["name"].casefold() == option.name.casefold())
+    return option.id if option.id in lists else next(named, "")
+
+
+def _grows(question: Question, option: Option, entered: _Entered) -> bool:
+    """Tell whether the lines only add to a list; lines that repeat one of its names restate it."""
+    standing = {person(one.name) for one in option.candidates}
+    return isinstance(question.result, SeatsRule) and standing.isdisjoint(
+        map(person, entered.people.values())
     )
+
+
+def _grown(option: Option, more: Option, entered: _Entered) -> Option:
+    """Return a list with further candidates at its end, and with the affiliation or unions that the file gives."""
+    given = {field: getattr(more, field) for field in ("affiliation", "unions") if entered.texts[field]}
+    return option.replace(candidates=[*option.candidates, *more.candidates], **given)
 
 
 def _read(
@@ -302,7 +325,7 @@ def _built(
                 affiliation=affiliation or name,
                 unions=_unions(unions),
                 candidates=tuple(
-                    Candidate.make(name=person, age_rank=ranks[line]) for line, person in one.people.items()
+                    Candidate.make(name=who, age_rank=ranks[line]) for line, who in one.people.items()
                 ),
                 professions=professions.get(list_id, ()),
             )

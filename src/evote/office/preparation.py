@@ -23,6 +23,7 @@ from evote.manifest.candidates import verify_candidates
 from evote.manifest.completion import complete_draft, format_version
 from evote.manifest.draft import read_draft
 from evote.manifest.plan import join_small_rolls
+from evote.office.first_round import verify_none_barred
 from evote.office.lists import MAX_PROFESSION_BYTES
 from evote.record import layout
 from evote.software import software
@@ -34,6 +35,7 @@ def build_manifest(premises: Premises, *, check_candidates: bool = True) -> Mani
     draft = complete_draft(planned)
     if check_candidates:
         verify_candidates(draft)
+        verify_none_barred(premises.directory, draft)
     fields = {
         name: getattr(draft, name) for name in type(draft).model_fields if name not in ("type", "version")
     }

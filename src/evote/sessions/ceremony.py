@@ -27,6 +27,7 @@ from evote.manifest.draft import DRAFT_FILE, odd_hours
 from evote.manifest.rules import undrawn
 from evote.office.agenda import Agenda, position_of
 from evote.office.checklist import candidate_doubts
+from evote.office.first_round import verify_none_barred
 from evote.office.lists import drawing_tables
 from evote.office.office import Office
 from evote.office.setup import roll_commitments
@@ -114,6 +115,7 @@ class CeremonySession:
             folder = self.office.folder
             read_out(describe_doubts([*odd_hours(folder), *candidate_doubts(folder, draft)]))
             verify_candidates(complete_draft(draft))
+            verify_none_barred(folder, draft)
             if not confirm("Is all of this correct?"):
                 tell_in_terminal(
                     "Correct {path} with a text editor, then continue.", path=self.office.folder / DRAFT_FILE

@@ -85,6 +85,20 @@ def test_second_round_import_keeps_the_maintained_lists(tmp_path: Path) -> None:
     assert withdrawn.removed == {"titulaires.listes": ("Dan",)}
 
 
+def test_newcomer_joins_a_maintained_list(tmp_path: Path) -> None:
+    office = council(tmp_path, second=True)
+    before = office.draft.contest("titulaires").questions[0].options[1]
+    found = office.import_lists(HEAD + "titulaires,sud,Eve,1\n", removing=pytest.fail)
+    assert ranks(office) == {"Eve": 1, "Ada": 2, "Cyd": 3, "Bea": 4}
+    after = found.contests["titulaires.listes"][1]
+    assert [one.name for one in after.candidates] == ["Cyd", "Eve"]
+    assert (after.replace(candidates=before.candidates), found.kept) == (
+        before,
+        {"titulaires.listes": ("Nord",)},
+    )
+    assert office.import_lists(HEAD + "titulaires,Sud,Eve,1\n").removed == {"titulaires.listes": ("Cyd",)}
+
+
 def test_an_origin_that_ends_in_2_makes_no_second_round(tmp_path: Path) -> None:
     office = Office.create(tmp_path / "e", small(OPENS).replace(origin="vote.example.org/college/2"))
     assert office.import_lists(HEAD + "comite,Nord,Ada,1\n", removing=pytest.fail).kept == {}
