@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from evote.cli.terminal.voice import spoken_text
-from evote.documents.councils import tell_mandates
+from evote.documents.councils import elected_twice, passed_over
 from evote.documents.telling import contest_name, is_of_pairs, seats_in_words
 from evote.documents.verdicts import verdict
 from evote.manifest import Manifest, Question
@@ -34,7 +34,8 @@ def winner_lines(manifest: Manifest, contests: Iterable[AnyContest], outcome: Ou
                 yield from _wrapped(question.title.split(" "), _INDENT)
             for pieces in _result(question, result, manifest.weight_of(contest.id)):
                 yield from _wrapped(pieces, _INDENT * (2 if several else 1))
-        for sentence in tell_mandates(manifest, outcome.seats, contest.id):
+        # Ties are left to the minutes: with them the summary would not fit a screen.
+        for sentence in (*passed_over(contest, counted), *elected_twice(manifest, outcome.seats, contest.id)):
             yield from _wrapped(_words(sentence), _INDENT)
 
 
