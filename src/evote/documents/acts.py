@@ -13,7 +13,7 @@ from evote.documents.verdicts import tell_outcome
 from evote.languages import hour_in_words
 from evote.manifest import CandidateList, Contest, Manifest, QuestionContest
 from evote.manifest.candidates import namesakes
-from evote.manifest.company import name_few
+from evote.manifest.company import name_exposed
 from evote.manifest.contests import AnyContest
 from evote.params import parameter_set
 from evote.phrases import Joined, Phrase, utc
@@ -145,15 +145,16 @@ def describe_doubts(doubts: Iterable[Phrase]) -> Lines:
 def describe_minimum(manifest: Manifest) -> Lines:
     """Yield the minimum number of ballots per result, and where the signers waive that protection (WGT)."""
     least = Phrase("{number} ballot", "{number} ballots", manifest.counting.minimum)
-    small = [contest_name(manifest, one.id) for one in manifest.contests if one.accept_small]
-    if len(small) < len(manifest.contests):
+    held = [one for one in manifest.contests if one.has_candidates]
+    small = [contest_name(manifest, one.id) for one in held if one.accept_small]
+    if len(small) < len(held):
         yield Phrase("Minimum for a result to be opened: {least}.", least=least)
     if small:
         yield Phrase(
             "No minimum number of ballots, so the result may reveal how people voted: {contests}.",
             contests="; ".join(small),
         )
-    if few := name_few(manifest.counting.units, manifest.roll):
+    if few := name_exposed(manifest):
         yield Phrase("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
 
 

@@ -8,6 +8,7 @@ from dataclasses import replace
 
 import pytest
 
+from evote.documents.acts import describe_minimum
 from evote.documents.councils import tell_mandates
 from evote.documents.minutes import minutes_paper
 from evote.documents.spreadsheet import results_table
@@ -158,3 +159,11 @@ def test_majority_below_half_gives_both_conditions(count, both) -> None:
     question = motion("Statuts", majority=Threshold(numerator=1, denominator=3))
     said = "The motion needs at least 4 votes, and also more votes for than against."
     assert (said in minutes(read(meeting(12, (question, count)), version=3))) == both
+
+
+def test_contest_without_candidates_reveals_no_vote() -> None:
+    empty = college("suppléants", "Cadres", 2, {})
+    empty = empty._replace(contest=empty.contest.replace(accept_small=True))
+    manifest = read(college("titulaires", "Cadres", 30, {NORD: 20}), empty, version=3).election.manifest
+    said = [say_in("en", one) for one in describe_minimum(manifest)]
+    assert said == ["Minimum for a result to be opened: 3 ballots."]
