@@ -192,13 +192,16 @@ def test_a_sign_out_claims_nothing_that_the_register_has_not_said(
     assert not hugo.is_signed_in()
 
 
-def test_the_next_user_of_a_browser_cannot_ask_who_voted_where(site: LocalSite) -> None:
-    anna = signed_in(site, ANNA).visit("/scrutins/").press("Sign out")
-    assert "Max-Age=120;" in anna.response.history[0].headers.get_list("Set-Cookie")[0]
-    copied = {"Cookie": f"ballots={anna.cookie('ballots')}"}
-    assert "CSN, Médecine" in words(Stranger(site).http.get("/signed-out/", headers=copied))
-    site.clock.shift(121)
-    assert "CSN, Médecine" not in words(Stranger(site).http.get("/signed-out/", headers=copied))
+@pytest.mark.parametrize(("fields", "seconds"), [({}, 120), ({"idle": ""}, 720)])
+def test_the_next_user_of_a_browser_soon_cannot_ask_who_voted_where(
+    site: LocalSite, fields: dict[str, str], seconds: int
+) -> None:
+    anna = signed_in(site, ANNA)
+    anna.post("/sign-out/", **fields)
+    site.clock.shift(seconds - 10)
+    assert "CSN, Médecine" in anna.visit("/signed-out/").text
+    site.clock.shift(20)
+    assert "CSN, Médecine" not in anna.visit("/signed-out/").text
 
 
 def test_a_kiosk_names_only_unrecorded_ballots_once_and_briefly(start_site: Callable[..., LocalSite]) -> None:

@@ -53,7 +53,7 @@ def naming_ballots(sign_out: View) -> View:
             response.set_cookie(
                 COOKIE,
                 signing.dumps(marks, salt=COOKIE, compress=True),
-                max_age=COOKIE_SECONDS,
+                max_age=_cookie_seconds(idle="idle" in request.POST),
                 path=reverse("signed-out"),
                 secure=settings.SESSION_COOKIE_SECURE,
                 httponly=True,
@@ -62,6 +62,11 @@ def naming_ballots(sign_out: View) -> View:
         return response
 
     return view
+
+
+def _cookie_seconds(*, idle: bool) -> int:
+    """After a time-out, a held page stays for the length of a session before it asks for the next page."""
+    return COOKIE_SECONDS + (int(settings.SESSION_COOKIE_AGE) if idle else 0)
 
 
 def _at_kiosk(request: HttpRequest, homeward: HttpResponse, marks: Marks) -> HttpResponse:
@@ -84,7 +89,9 @@ def page_context(request: HttpRequest) -> dict[str, object]:
     """Return the token for the forms that sign out, and the ballots of who has just signed out; None if unknown."""
     voter = _voter_signed_in(request)
     try:
-        ballots = _titles(signing.loads(request.COOKIES.get(COOKIE, ""), salt=COOKIE, max_age=COOKIE_SECONDS))
+        ballots = _titles(
+            signing.loads(request.COOKIES.get(COOKIE, ""), salt=COOKIE, max_age=_cookie_seconds(idle=True))
+        )
     except signing.BadSignature:
         ballots = None
     token = "" if voter is None else signing.dumps(voter, salt=_TOKEN_SALT)
