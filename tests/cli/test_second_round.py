@@ -219,6 +219,7 @@ def test_contest_without_candidates_has_no_ballots_to_reveal(tmp_path: Path) -> 
     assert "suppleants" not in found["Counting plan"]
     said = succeed("seal", office.folder)
     assert ("1 ballot to cast at most" in said, "suppléants has no candidates" in said) == (True, True)
+    assert not [line for line in said.splitlines() if "reveal" in line and "suppl" in line]
     assert not [one for one in office.verify(until="sealed").notes if "suppleants" in one]
 
 
