@@ -305,7 +305,7 @@ def paired(folder: Path) -> Election:
     )
     world = sealed(folder, {f"{one.id}-all": Counter({1: 6}) for one in contests}, contests)
     world.open()
-    world.answer({"substitutes-all": ("o1", "o1", "o2"), "full-all": ("o1", "o2", "o2")})
+    world.answer({"substitutes-all": ("o1", "o2"), "full-all": ("o1", "o2")})
     return world
 
 

@@ -8,8 +8,10 @@ Spec: DOC-9
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from fractions import Fraction
+from typing import Final
 
 from evote.documents.blocks import Moment
 from evote.documents.councils import audience_basis, audience_title, tell_mandates
@@ -20,6 +22,7 @@ from evote.documents.short_lists import is_out, tell_short_lists
 from evote.documents.telling import tell_round
 from evote.documents.verdicts import quorum_needed
 from evote.documents.wording import Wording
+from evote.encoding.text import plain_words
 from evote.errors import StateError
 from evote.languages import own_zone, say_in, zone_in_words
 from evote.manifest import Option, SeatsRule
@@ -30,6 +33,9 @@ from evote.seats.mandates import passed_over_places
 from evote.tables import write_table
 
 _Row = tuple[object, ...]
+_NO_UNION: Final = re.compile(
+    r"^(liste )?(sans etiquette|libre|independante?s?|non syndiques?|candidats? libres?)$"
+)
 
 
 def cerfa_csv(reading: Reading) -> bytes:
@@ -163,7 +169,9 @@ def _list(one: QuestionReading, index: int) -> Iterator[_Row]:
 
 
 def _unions(party: Option) -> str:
-    if not party.unions:  # a list that declares no affiliation has its own name there
-        return "" if party.affiliation == party.name else party.affiliation
+    if (
+        not party.unions
+    ):  # a list that declares no affiliation has its own name there, which is mostly a union's
+        return "" if _NO_UNION.search(" ".join(plain_words(party.affiliation))) else party.affiliation
     parts = sum(one.parts for one in party.unions)
     return ", ".join(f"{one.name} ({_decimal(Fraction(100 * one.parts, parts))} %)" for one in party.unions)

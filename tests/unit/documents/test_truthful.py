@@ -94,9 +94,11 @@ def test_form_gives_no_seats_by_quotient_without_the_quorum() -> None:
     assert "Le quorum n’est pas atteint : aucun siège n’est attribué." in cerfa(reading)
 
 
-def test_name_of_a_list_is_no_affiliation() -> None:
-    reading = read(college("titulaires", "Cadres", 10, {NORD: 5, SUD.replace(affiliation="Gamma"): 3}))
-    assert (row_of(reading, "Ada")[2], row_of(reading, "Cyd")[2]) == ("", "Gamma")
+@pytest.mark.parametrize(("affiliation", "shown"), [("Sans étiquette", ""), ("CGT", "CGT")])
+def test_list_without_a_union_has_no_affiliation(affiliation: str, shown: str) -> None:
+    first = NORD.replace(name=affiliation, affiliation=affiliation)
+    reading = read(college("titulaires", "Cadres", 10, {first: 5, SUD.replace(affiliation="Gamma"): 3}))
+    assert (row_of(reading, "Ada")[2], row_of(reading, "Cyd")[2]) == (shown, "Gamma")
 
 
 def test_substitute_who_counted_has_a_place_to_sign() -> None:

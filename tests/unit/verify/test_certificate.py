@@ -326,7 +326,8 @@ def test_a_killed_run_goes_on_from_where_it_was(long, own, tmp_path, stop, parts
     stop(long, tmp_path / "own", parts)
     report = audit_record(long.record.path, until="open", means=Means(certificates=own))
     assert report.verified
-    assert any(note.startswith(f"{parts} parts were verified by an interrupted run") for note in report.notes)
+    resumed = "1 part was" if parts == 1 else f"{parts} parts were"
+    assert any(note.startswith(f"{resumed} verified by an interrupted run") for note in report.notes)
     certificate = own.latest(long.election.id, long.reader())
     assert certificate is not None
     assert [[(two.weight, two.voters) for two in one.weights] for one in certificate.sums] == [[(1, MANY)]]
