@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Titles from the manifest, which are not translated. Screen readers need to be told their language."""
+"""Titles and names, which are not translated: their language for screen readers, and French elision."""
 
 from __future__ import annotations
 
 from django import template
 from django.conf import settings
-from django.utils.html import format_html
+from django.utils.html import conditional_escape, format_html
 
 from voting_site.hours import language
 
@@ -21,3 +21,12 @@ def as_written(title: str) -> str:
 
     written_in = places()[0].box.public.manifest.languages[0]
     return title if written_in == language() else format_html('<span lang="{}">{}</span>', written_in, title)
+
+
+@register.filter(is_safe=True)
+def elided(sentence: str, name: object) -> str:
+    """Write the French «de» as «d’» before a name that begins with a vowel; `sentence` is HTML."""
+    written = conditional_escape(name)
+    if language() != "fr" or not written.startswith(tuple("AÂEÉÈIÎOU")):
+        return sentence
+    return sentence.replace(f" de {written}", f" d’{written}")

@@ -14,7 +14,7 @@ const failures = [
   { name: "TypeError" },
 ];
 const EVENTS = [
-  ..."ready review placed back confirm send copied alreadyVoted silence signedOut taken".split(" ").map((name) => [name]),
+  ..."ready review placed back confirm progress send copied alreadyVoted silence signedOut taken".split(" ").map((name) => [name]),
   ...refusals.map((error) => ["refused", { error }]),
   ...[...refusals, ...failures].map((error) => ["failed", { error }]),
   ...["receipt", "log"].flatMap((evidence) => ["only", "last", "older"].map((which) => ["found", { evidence, which }])),
@@ -42,7 +42,7 @@ const CONFIRMED = ["ready", "review", "placed", "confirm"];
 
 test("the page has a text for all that can be said, and no other", () => {
   const page = readFileSync(new URL("../../site/voting_site/templates/vote.html", import.meta.url), "utf8");
-  const used = [...STATES.values()].flatMap((state) => [...said(state), view(state).panel]).filter(Boolean);
+  const used = [...STATES.values()].flatMap((state) => [...said(state), ...view(state).activity, view(state).panel]).filter(Boolean);
   assert.deepEqual(new Set(used), new Set([...page.matchAll(/data-for="([^"]+)"/g)].map(([, name]) => name)));
 });
 
@@ -54,7 +54,7 @@ test("this choice is said to be recorded only when the ballot that was sent has 
 
 test("a page that shows the voter as having voted says on whose word", () =>
   each((state) => {
-    const source = says(state, "ByReceipt", "ByEarlierReceipt", "InLog", "EarlierInLog", "ByRegister", "AlreadyVoted");
+    const source = says(state, "ByReceipt", "ByKeptReceipt", "ByEarlierReceipt", "InLog", "EarlierInLog", "ByRegister", "AlreadyVoted");
     return source === (view(state).panel === "StateVoted");
   }));
 
@@ -94,4 +94,16 @@ test("the receipt of another window's ballot is not this one's", () => {
 test("a receipt that outlives its session says so", () => {
   const receipt = after({}, ...CONFIRMED, "send", ["found", { evidence: "receipt" }]);
   assert.deepEqual([view(receipt).saysSignedOut, view(next(receipt, "signedOut")).saysSignedOut], [false, true]);
+});
+
+test("a receipt that is shown again does not read like a refusal", () => {
+  const again = after({ voted: true, earlier: true }, ["found", { evidence: "receipt", which: "only" }]);
+  assert.deepEqual(said(again), ["VoteRecorded", "ByKeptReceipt"]);
+  each((state) => !says(state, "VotedBefore") || says(state, "NotRecorded", "LastNotRecorded"));
+});
+
+test("a confirmed choice is at once not recorded yet, and being encrypted only once that has begun", () => {
+  const activity = (...events) => view(after({}, ...CONFIRMED, ...events)).activity;
+  assert.deepEqual([activity(), activity("silence")], [["NotRecordedYet"], []]);
+  assert.deepEqual(activity("silence", "progress"), ["NotRecordedYet", "Encrypting"]);
 });

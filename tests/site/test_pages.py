@@ -251,7 +251,7 @@ def test_an_acknowledgement_outlasts_sign_outs_a_closed_tab_and_a_print_dialog(
     expect(hugo.page).to_have_url(f"{served.url}/signed-out/?idle")
     hugo.sign_in()
     hugo.click("Get my receipt")
-    hugo.reads("The ballot sent earlier from this browser is recorded. This device has checked")
+    hugo.reads("This device has checked the receipt of the ballot that you sent")
     with hugo.page.expect_response("**/sign-out/"):
         alone(hugo, 605)
     hugo.reads("Your session has ended. This page stays open")

@@ -70,7 +70,10 @@ def test_motions_are_adopted_or_rejected_with_the_votes_needed(results) -> None:
         "Rejected: 7 for, 3 against, 10 needed.",
     ]
     assert [text_of(one) for one in budget.select(".votes")] == ["3 votes, 75.0%", "1 vote, 25.0%", "6 votes"]
-    assert "two thirds of the electorate. The percentages above are of the valid votes." in text_of(agreement)
+    assert (
+        text_of(agreement.select_one(".votes"))
+        == "7 votes, 50.0% of the electorate (70.0% of the valid votes)"
+    )
     assert "Valid votes: 6 Blank votes: 4" in text_of(committee)
 
 

@@ -40,6 +40,7 @@ CLAIMS: dict[str, Callable[[Facts], bool]] = {
     "This choice was not recorded|Your vote is not recorded yet|Started, not recorded": lambda so: not so.own,
     "Nothing was sent": lambda so: not so.sent,
     "already voted|sent earlier from this browser is recorded": lambda so: any(so.in_box) and not so.own,
+    "Your vote is recorded|ballot that you sent from": lambda so: any(so.in_box) and not so.sent,
     "The attendance list shows that you have voted|Voted$": lambda so: so.voted and any(so.in_box),
     "the attendance list does not show it": lambda so: not so.voted_before,
     "The last choice sent from this browser was not": lambda so: any(so.in_box[:-1]),

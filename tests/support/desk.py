@@ -165,6 +165,8 @@ class Organiser(Person):
         self.electors(kind)
         self.bureau()
         self.look("review")
+        if real:
+            self.tick("publish")
         self.press("This is correct")
 
     def name(self, kind: str, *, real: bool = False) -> None:

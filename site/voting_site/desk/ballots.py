@@ -20,8 +20,8 @@ from evote.manifest.motions import abstentions
 from evote.office.lists import in_drawn_order
 from voting_site.desk import thresholds
 from voting_site.desk.attachments import sealed_file
-from voting_site.desk.options import Names, make_options, read_options
-from voting_site.desk.sheet import FULL, OLDEST, SUBSTITUTES, Asked, Ballot, kind_of, shown
+from voting_site.desk.options import Names, make_options
+from voting_site.desk.sheet import FULL, SUBSTITUTES, Asked, Ballot, kind_of, shown
 from voting_site.desk.shelf import slug, unique
 from voting_site.desk.typed import Wrong, every, number_of, text_of, tidy
 
@@ -138,7 +138,7 @@ class _Reader:
         details, seats, options, most, rules = every(
             partial(_paragraphs, asked),
             partial(_seats, old, asked),
-            lambda: make_options(self.folder, old, asked, read_options(asked, old, self.names)),
+            partial(make_options, self.folder, old, asked, self.names),
             partial(_most, asked),
             partial(_rules, old, asked),
         )
@@ -176,7 +176,7 @@ def _seats(old: Question, asked: Asked) -> dict[str, object]:
         "seats": number_of(asked.seats, f"{asked.key}-seats", _MOST_SEATS, _("Seats to fill"))
     }
     if asked.tie != shown(old).tie:
-        found["tie_rule"] = (*(one for one in old.tie_rule if one not in ("lot", OLDEST)), asked.tie)
+        found["tie_rule"] = (*shown(old).tie_first.split(), asked.tie)
     return found
 
 

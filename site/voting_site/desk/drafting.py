@@ -225,6 +225,8 @@ def rename(request: HttpRequest, standing: Standing) -> HttpResponse:
                 changed = changed.replace(mode="TEST") if "trial" in form else as_real(changed)
             if (changed, organiser) != (draft, standing.notes.organiser):
                 verify_current(request, dossier, "rename")
+            if (draft.mode, changed.mode) == ("TEST", "REAL"):
+                dossier.mark("review", done=False)  # a trial is not asked about small counts
             dossier.office.revise(changed)
             dossier.note(organiser=organiser)
             return redirect(dossier.page("review"))

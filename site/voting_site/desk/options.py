@@ -3,10 +3,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
-from contextlib import suppress
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
+from itertools import count
 from pathlib import Path
 from typing import Final
 
@@ -14,16 +14,15 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from evote.encoding.text import plain_words
-from evote.errors import ParameterError
 from evote.manifest import Candidate, CandidateList, Option, Partner, Question
 from evote.manifest.lists import MAX_PARTS
-from evote.office.ages import Ages
 from evote.tables import whole_number
 from evote.tables.dates import holds_a_date
+from voting_site.desk.ages import Aged, age_ranks, is_age
 from voting_site.desk.attachments import sealed_file
 from voting_site.desk.sheet import OLDEST, Asked, Entry, candidates_in, final_abstention, shown
 from voting_site.desk.shelf import slug, unique
-from voting_site.desk.typed import EveryFault, Wrong, every, said, text_of, tidy
+from voting_site.desk.typed import Wrong, every, text_of, tidy
 
 _BLANK: Final = frozenset({"blank", "blank vote", "blanc", "vote blanc", "bulletin blanc"})
 _MOST_UNIONS: Final = 20
@@ -53,7 +52,7 @@ class Typed:
     of_a_list: dict[str, object] = field(default_factory=dict)
 
 
-def read_options(asked: Asked, old: Question, names: Names) -> list[Typed]:
+def _read_options(asked: Asked, old: Question, names: Names) -> list[Typed]:
     """Return the options of a question; raise `Wrong` for all fields that cannot stay."""
     entries = [one for one in asked.parts if one.name.strip() or one.people.strip()]
     lines = list(filter(str.strip, asked.lines.splitlines()))
@@ -62,7 +61,10 @@ def read_options(asked: Asked, old: Question, names: Names) -> list[Typed]:
             raise Wrong(_("Remove the candidates, or untick this box."), f"{asked.key}-nobody")
         return []
     if asked.kind == "lists":
-        typed = every(*(partial(_list, asked, one, names) for one in entries))
+        named = [(tidy(one.name), f"{one.key}-name") for one in entries if tidy(one.name)]
+        *typed, _none = every(
+            *(partial(_list, asked, one, names) for one in entries), partial(_verify_distinct, named)
+        )
     else:
         typed = every(*(partial(_line, asked, old, one, names) for one in lines))
     first = f"{asked.key}-0-name" if asked.kind == "lists" else f"{asked.key}-lines"
@@ -74,12 +76,18 @@ def read_options(asked: Asked, old: Question, names: Names) -> list[Typed]:
         was = final_abstention(old)
         entry = next((Entry(was=one.id) for one in [was] if one), Entry())
         typed.append(Typed(was.name if was else _("Abstention"), [], entry, first))
-    seen: set[str] = set()
-    for one in typed:
-        if one.name.casefold() in seen:
-            raise Wrong(_("%(name)s appears twice.") % {"name": one.name}, one.place)
-        seen.add(one.name.casefold())
+    _verify_distinct([(one.name, one.place) for one in typed])
     return typed
+
+
+def _verify_distinct(named: Sequence[tuple[str, str]]) -> None:
+    """Raise `Wrong` for each name that was there before, at its place."""
+    keys = [name.casefold() for name, _place in named]
+    again = [one for at, one in enumerate(named) if keys[at] in keys[:at]]
+    if again:
+        raise Wrong.of(
+            [Wrong(_("%(name)s appears twice.") % {"name": name}, place, name) for name, place in again]
+        )
 
 
 def _line(asked: Asked, old: Question, line: str, names: Names) -> Typed:
@@ -114,10 +122,19 @@ def _list(asked: Asked, entry: Entry, names: Names) -> Typed:
 
 def people_of_list(asked: Asked, entry: Entry, names: Names) -> list[tuple[str, str]]:
     """Return a list's names and ages."""
-    people = [one for line in entry.people.splitlines() for one in candidates_in(line)]
-    place, seats = f"{entry.key}-people", whole_number(asked.seats.strip())
+    people, place = _people_in(entry.people), f"{entry.key}-people"
     if not people:
         raise Wrong(_("Enter the candidates of this list."), place)
+    every(partial(_verify_length, asked, entry, people, names), partial(_people, asked, people, place, names))
+    return people
+
+
+def _people_in(text: str) -> list[tuple[str, str]]:
+    return [one for line in text.splitlines() for one in candidates_in(line)]
+
+
+def _verify_length(asked: Asked, entry: Entry, people: list[tuple[str, str]], names: Names) -> None:
+    seats = whole_number(asked.seats.strip())
     is_maintained = all(name in names.maintained for name, _age in people)
     if asked.struck and seats and len(people) > seats and not is_maintained:
         words = ngettext(
@@ -125,23 +142,41 @@ def people_of_list(asked: Asked, entry: Entry, names: Names) -> list[tuple[str, 
             "“%(list)s” has %(names)s names for %(seats)s seats. A list cannot have more names than seats.",
             seats,
         )
-        raise Wrong(words % {"list": tidy(entry.name), "names": len(people), "seats": seats}, place)
-    return _people(asked, people, place, names)
+        values = {"list": tidy(entry.name), "names": len(people), "seats": seats}
+        raise Wrong(words % values, f"{entry.key}-people", "length")
 
 
 def _people(asked: Asked, people: list[tuple[str, str]], place: str, names: Names) -> list[tuple[str, str]]:
-    for name, age in people:
-        text_of(name, place, missing=_("A line has no name."))
-        if holds_a_date(name):
-            words = _("“%(name)s” contains a date. Put a semicolon between the name and the date.")
-        elif name in names.invented:
-            words = _("%(name)s is a made-up name from an example. Enter the real candidates.")
-        elif asked.tie == OLDEST and not age:
-            words = _("Add the date of birth, as in “%(name)s ; 31/05/1964”, or settle ties by lot.")
-        else:
-            continue
-        raise Wrong(words % {"name": name}, place)
+    every(*(partial(_verify_person, asked, name, age, place, names) for name, age in people))
     return people
+
+
+def _verify_person(asked: Asked, name: str, age: str, place: str, names: Names) -> None:
+    """A fault that a whole list tends to have is named once; a mistyped date, every time."""
+    text_of(name, place, missing=_("A line has no name."))
+    if holds_a_date(name):
+        subject, words = (
+            "semicolon",
+            _("“%(name)s” contains a date. Put a semicolon between the name and the date."),
+        )
+    elif name in names.invented:
+        subject, words = (
+            "invented",
+            _("%(name)s is a made-up name from an example. Enter the real candidates."),
+        )
+    elif asked.tie != OLDEST or is_age(age):
+        return
+    elif age:
+        subject, words = (
+            name,
+            _("%(name)s: “%(age)s” is not a possible date of birth. Write it like 31/05/1964."),
+        )
+    else:
+        subject, words = (
+            "age",
+            _("Add the date of birth, as in “%(name)s ; 31/05/1964”, or settle ties by lot."),
+        )
+    raise Wrong(words % {"name": name, "age": age}, place, subject)
 
 
 def _unions(entry: Entry) -> list[Partner]:
@@ -157,15 +192,10 @@ def _unions(entry: Entry) -> list[Partner]:
     return found
 
 
-def make_options(folder: Path, old: Question, asked: Asked, typed: Sequence[Typed]) -> list[Option]:
+def make_options(folder: Path, old: Question, asked: Asked, names: Names) -> list[Option]:
     """Return the options for the draft; those that were there keep their ids."""
-    before, known = shown(old), {one.id: one for one in old.options}
-
-    def people_on(page: Asked) -> object:
-        return page.lines, [one.people for one in page.parts], page.tie
-
-    kept = [each.age_rank for one in old.options for each in one.candidates]
-    ranks = iter(kept if people_on(asked) == people_on(before) else _ranks(old, asked, typed))
+    typed, ranked = every(partial(_read_options, asked, old, names), partial(_ranks, old, asked))
+    known, ranks = {one.id: one for one in old.options}, iter(ranked)
     taken = {"blank", *(one.entry.was for one in typed)}
     options = []
     for one in typed:
@@ -183,37 +213,16 @@ def make_options(folder: Path, old: Question, asked: Asked, typed: Sequence[Type
     return options
 
 
-def _ranks(old: Question, asked: Asked, typed: Sequence[Typed]) -> list[int]:
-    """Rank all candidates by age. Dates of birth go no further."""
-    people = dict(enumerate(((one.place, *person) for one in typed for person in one.people), 1))
-    if asked.tie != OLDEST or not people:
-        return list(people)
-    ranks = {line: whole_number(one[2]) or 0 for line, one in people.items()}
-    earlier = {one.age_rank for each in old.options for one in each.candidates}
-    if set(ranks.values()) <= earlier and len(set(ranks.values())) == len(ranks):
-        # Somebody may have withdrawn.
-        order = {rank: place for place, rank in enumerate(sorted(ranks.values()), 1)}
-        return [order[one] for one in ranks.values()]
-    if any(ranks.values()) and not all(ranks.values()):
-        words = _(
-            "Earlier dates of birth were not kept. Enter everybody’s again, or read the spreadsheet again."
-        )
-        raise Wrong(words, next(people[line][0] for line in ranks if not ranks[line]))
-    faults = EveryFault("{reason}", "", "")
-    by_age = old.replace(result=old.result.replace(tie_rule=[OLDEST]))
-    with suppress(ParameterError):  # they are named below
-        ages = Ages({line: one[2] for line, one in people.items()}, faults)
-        ranks = ages.ranks(old.title, by_age, list(people))
-        return [ranks[line] for line in people]
-    wrongs = []
-    for line, fault in sorted(faults.lines.items()):
-        place, name, _age = people[line]
-        if isinstance(other := fault.phrase.values.get("line"), int):  # the page has no line numbers
-            words = _(
-                "%(name)s: this age cannot be ranked beside that of %(other)s. Write all dates like 31/05/1964; if two "
-                "are the same, give everybody a rank instead, from 1 for the oldest."
-            ) % {"name": name, "other": people[other][1]}
-        else:
-            words = _("%(name)s: %(fault)s.") % {"name": name, "fault": said(fault.phrase)}
-        wrongs.append(Wrong(words, place))
-    raise Wrong.of(wrongs)
+def _ranks(old: Question, asked: Asked) -> Iterable[int]:
+    """Return the age ranks of a question's candidates, in the order of the page."""
+
+    def people_on(page: Asked) -> object:
+        return page.lines, [one.people for one in page.parts], page.tie
+
+    if people_on(asked) == people_on(shown(old)):
+        return [each.age_rank for one in old.options for each in one.candidates]
+    if asked.tie != OLDEST or not asked.has_people:
+        return count(1)
+    lists = {f"{one.key}-people": one.people for one in asked.parts}
+    fields = lists if asked.kind == "lists" else {f"{asked.key}-lines": asked.lines}
+    return age_ranks(old, [Aged(place, *one) for place, text in fields.items() for one in _people_in(text)])

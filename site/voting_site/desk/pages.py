@@ -27,6 +27,7 @@ from voting_site.desk.naming import with_names
 from voting_site.desk.second_round import adopt
 from voting_site.desk.shelf import Dossier, dossier_named
 from voting_site.desk.standing import Standing
+from voting_site.desk.ties import ties_in_words
 from voting_site.desk.typed import Wrong, said
 from voting_site.headers import TEXT_SIZES
 
@@ -35,6 +36,7 @@ TROUBLES: Final = (Wrong, EvoteError, OSError)
 _FILES: Final = {"desk.css": "text/css", "desk.js": "text/javascript"}
 register = template.Library()
 register.filter(said)
+register.filter(ties_in_words)
 register.filter(with_names)
 
 
@@ -53,7 +55,7 @@ def as_output(text: str) -> SafeString:
 @register.filter
 def fault_at(wrong: object, place: str) -> str:
     """Return what is wrong with a field, if anything."""
-    return next((str(one) for one in getattr(wrong, "all", ()) if one.place == place), "")
+    return " ".join(str(one) for one in getattr(wrong, "all", ()) if one.place == place)
 
 
 @register.filter

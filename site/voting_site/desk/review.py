@@ -5,14 +5,14 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, Final
 
 from django.http import HttpRequest
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from evote.documents.fonts import missing_fonts, printed_texts
-from evote.manifest import Draft, Question
+from evote.manifest import AnswerRule, Draft, Question
 from evote.manifest.candidates import (
     PLACEHOLDER,
     candidate_faults,
@@ -21,6 +21,7 @@ from evote.manifest.candidates import (
     say_too_long,
     too_long,
 )
+from evote.manifest.motions import abstentions, motion_answers
 from evote.manifest.pairs import double_candidates, spelled_differently
 from evote.office.first_round import already_elected
 from evote.office.setup import count_roll
@@ -36,6 +37,9 @@ from voting_site.desk.steps import step
 from voting_site.desk.typed import Wrong, sentence
 from voting_site.desk.weights import rare_weights, weights_of
 
+_LEAST_PERCENTAGE: Final = 10
+"""A joint list whose parts are all smaller was meant as a ratio, such as 2 to 1."""
+
 
 @step
 def review_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]) -> bool:
@@ -47,12 +51,14 @@ def review_page(request: HttpRequest, standing: Standing, shown: dict[str, Any])
     small = {frozenset({True}): "publish", frozenset({False}): "withhold"}.get(
         frozenset(one.accept_small for one in draft.contests), ""
     )
+    # Until the organiser has answered, «publish» is only the example's value.
+    must_choose = small == "publish" and "review" in standing.notes.to_do and not standing.is_trial
     shown |= {
         "left": left,
         "voters": count_roll(dossier.folder),
         "people": [(one.name, role_name(one.role)) for _group, one in draft.policy.members],
         "quorum": quorum_in_words(draft.policy),
-        "small": request.POST.get("small", small),
+        "small": request.POST.get("small", "" if must_choose else small),
         "minimum": draft.counting.minimum,
         "weighted": any(len(one) > 1 for one in weights.values()),
         "rare": ", ".join(map(str, rare)),
@@ -74,6 +80,8 @@ def review_page(request: HttpRequest, standing: Standing, shown: dict[str, Any])
     if shown["faults"]:
         raise Wrong(_("Correct the candidates first."))
     verify_current(request, dossier, "review")
+    if must_choose and shown["small"] not in ("publish", "withhold"):
+        raise Wrong(_("Choose what happens if very few people vote."), "small")
     _settle_small(dossier, draft, shown["small"], weights)
     return True
 
@@ -146,9 +154,30 @@ def _doubts(dossier: Dossier, draft: Draft, *, long_lists_stay: bool) -> Iterato
             ) % {"ballot": title, "seats": question.seats, "people": people}
         if long_lists_stay:
             yield from (sentence(say_too_long(title, question, one)) for one in too_long(question))
+        yield from _odd_splits(title, question)
+        yield from _not_a_motion(title, question)
     yield from map(sentence, namesakes(questions))
     yield from map(sentence, already_elected(dossier.folder, draft))
     yield from map(sentence, missing_fonts(printed_texts(draft)))
+
+
+def _odd_splits(title: str, question: Question) -> Iterator[str]:
+    for option in question.options:
+        parts = [one.parts for one in option.unions]
+        if max(parts, default=0) >= _LEAST_PERCENTAGE and sum(parts) != 100:
+            yield _(
+                "In “%(ballot)s”, the shares of the joint list “%(list)s” add up to %(total)s, not 100. They will be "
+                "read as parts of %(total)s. If you meant percentages, correct them."
+            ) % {"ballot": title, "list": option.name, "total": sum(parts)}
+
+
+def _not_a_motion(title: str, question: Question) -> Iterator[str]:
+    answers = [one.name for one in question.options if one.id not in abstentions(question)]
+    if isinstance(question.result, AnswerRule) and len(answers) == 2 and motion_answers(question) is None:
+        yield _(
+            "In “%(ballot)s”, “%(one)s” and “%(other)s” are not recognised as for and against, so the result will "
+            "not say “Adopted” or “Rejected”. If this is a motion, write “Yes” and “No”, or “For” and “Against”."
+        ) % {"ballot": title, "one": answers[0], "other": answers[1]}
 
 
 def _on_both(draft: Draft) -> dict[str, str]:

@@ -18,6 +18,7 @@ from evote.manifest.motions import abstentions
 from evote.manifest.pairs import is_named_substitutes
 from voting_site.desk import thresholds
 from voting_site.desk.examples import Example
+from voting_site.desk.ties import ties_in_words
 from voting_site.desk.typed import tidy
 
 Kind = Literal["lists", "names", "answers", "grades"]
@@ -47,6 +48,7 @@ class Asked:
     """A question. `was` is its id in the draft; `lines` holds names or answers, one to a line.
 
     Attributes:
+        tie: The last step of the tie rule; `tie_first` names the steps before it, which the page only shows.
         other_majority: A fraction that is not on offer; it overrides `majority`. Likewise `other_quorum`.
         nobody: Not empty if nobody stands.
         abstention: Not empty if abstaining is offered after the answers.
@@ -62,6 +64,7 @@ class Asked:
     method: str = "highest-average"
     struck: str = ""
     tie: str = "lot"
+    tie_first: str = ""
     majority: str = "0/1"
     other_majority: str = ""
     of: str = "valid"
@@ -78,6 +81,11 @@ class Asked:
     def has_people(self) -> bool:
         """Whether it elects people."""
         return self.kind in ("lists", "names")
+
+    @property
+    def first_in_a_tie(self) -> str:
+        """What settles a tie before `tie` does, in words."""
+        return ties_in_words(self.tie_first.split())
 
 
 @dataclass
@@ -159,6 +167,7 @@ def shown(question: Question) -> Asked:
         method=getattr(rule, "method", Asked.method),
         struck=getattr(rule, "struck", ""),
         tie=OLDEST if ages else "lot",
+        tie_first=" ".join(one for one in question.tie_rule if one not in ("lot", OLDEST)),
         majority=majority,
         other_majority=other_majority,
         of=getattr(rule, "of", Asked.of),

@@ -46,5 +46,10 @@ def read(chosen: str, typed: str, place: str) -> Threshold:
     elif found := re.fullmatch(r"([0-9]{1,3}([.,][0-9])?)%", text):
         numerator, denominator = (Fraction(found[1].replace(",", ".")) / 100).as_integer_ratio()
     if not 0 < denominator <= _LARGEST or numerator > denominator:
-        raise Wrong(_("Enter a fraction of at most 1, such as 7/10, or a percentage."), place)
+        # A bare number is not taken for a percentage: a quorum of 20 may mean 20 people.
+        example = text if re.fullmatch(r"[1-9][0-9]?|100", text) else "70"
+        words = _(
+            "Enter a fraction of at most 1, such as 2/3, or a percentage with its sign, such as %(example)s."
+        )
+        raise Wrong(words % {"example": f"{example}\u202f%"}, place)
     return Threshold.make(numerator=numerator, denominator=denominator)

@@ -24,19 +24,20 @@ class Wrong(Exception):
     """One sentence about a form, in the reader's language, and the id of the field that it concerns.
 
     Attributes:
+        subject: Tells apart the faults of one field; of those with the same subject, only the first is shown.
         all: This one, and the form's other faults.
     """
 
-    def __init__(self, sentence: str, place: str = "") -> None:
+    def __init__(self, sentence: str, place: str = "", subject: str = "") -> None:
         super().__init__(sentence)
-        self.place, self.all = place, [self]
+        self.place, self.subject, self.all = place, subject, [self]
 
     @staticmethod
     def of(wrongs: Sequence[Wrong]) -> Wrong:
-        """Return the first of several, which then carries them all: one for each field."""
-        by_place: dict[str, Wrong] = {}
+        """Return the first of several, which then carries them all: one for each field and subject."""
+        by_place: dict[tuple[str, str], Wrong] = {}
         for one in (each for wrong in wrongs for each in wrong.all):
-            by_place.setdefault(one.place or str(one), one)
+            by_place.setdefault((one.place or str(one), one.subject), one)
         wrongs[0].all = list(by_place.values())
         return wrongs[0]
 

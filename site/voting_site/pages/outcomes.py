@@ -11,6 +11,7 @@ from itertools import cycle
 from math import ceil
 from typing import Any
 
+from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from evote.board.record_folder import RecordFolder
@@ -27,13 +28,14 @@ from evote.documents.verdicts import (
 )
 from evote.documents.words import TENTHS
 from evote.languages import say_in
-from evote.manifest import AnswerRule, Manifest, MostVotesRule, Option, SeatsRule
+from evote.manifest import AnswerRule, Base, Manifest, MostVotesRule, Option, SeatsRule
 from evote.manifest.contests import AnyContest
 from evote.manifest.pairs import shares_seats
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
 from evote.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
 from evote.seats.audience import audience_contests, union_audience
+from evote.seats.majority import majority_of
 from evote.seats.motions import motion_result
 from voting_site.asking import Asked, asked
 from voting_site.figures import hundredths, number, percent_of
@@ -61,7 +63,7 @@ class Name:
 class Row:
     """An option and its votes. A list also has what it `won`, the `shade` of its seats, and perhaps `names`.
 
-    `share` is that of the valid votes; an abstention has none.
+    `share` is that of the valid votes, after that of the majority's base if it has another; an abstention has none.
     """
 
     option: Option
@@ -120,10 +122,16 @@ class Shown:
         return say_in(language(), valid_votes_label(self.reading.question))
 
     @property
-    def has_other_base(self) -> bool:
-        """Whether its majority is a fraction of something else than the valid votes, which the shares are of."""
+    def _counted_among(self) -> Base:
         rule = self.reading.question.result
-        return isinstance(rule, AnswerRule | MostVotesRule) and rule.of != "valid" and self.majority > 0
+        return rule.of if isinstance(rule, AnswerRule | MostVotesRule) and self.majority else "valid"
+
+    @cached_property
+    def base(self) -> int:
+        """The votes that its majority is a fraction of, and that fill a bar."""
+        if self._counted_among == "valid":
+            return self.outcome.votes_cast
+        return majority_of(self.reading.question, self.outcome, self.reading.registered).base
 
     @property
     def quorum(self) -> int:
@@ -178,7 +186,16 @@ class Shown:
     def _share(self, option: Option, votes: int) -> str:
         if not self.reading.is_valid_vote(option.id):
             return ""
-        return percent_of(votes, self.outcome.votes_cast, thresholds(self.reading.question))
+        limits = thresholds(self.reading.question)
+        shares = {
+            "valid": percent_of(votes, self.outcome.votes_cast, limits),
+            "share": percent_of(votes, self.base, limits),
+        }
+        if self._counted_among == "registered":
+            return _("%(share)s of the electorate (%(valid)s of the valid votes)") % shares
+        if self._counted_among == "voters":
+            return _("%(share)s of all who voted (%(valid)s of the valid votes)") % shares
+        return shares["valid"]
 
     def _names(self, index: int) -> tuple[Name, ...]:
         if not self.reading.question.strike:

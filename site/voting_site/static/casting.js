@@ -8,6 +8,7 @@
  * @property {boolean} confirmed The voter has confirmed a choice on this page.
  * @property {boolean} earlier This browser had sent a ballot before this page was opened.
  * @property {boolean} waiting A request has had no answer, and is being repeated.
+ * @property {boolean} [computing] The encryption has begun; it needs an answer from the service first.
  * @property {boolean} signedOut
  * @property {boolean} taken The voter has saved what cannot be had again, or has declined to.
  * @property {"receipt" | "log"} [evidence] What shows that a ballot is in the box.
@@ -27,10 +28,10 @@ const TRANSITIONS = {
   choosing: { review: to("checking"), ...unsent },
   checking: { placed: to("reviewing"), back: to("choosing"), ...unsent },
   reviewing: { confirm: () => ({ stage: "encrypting", confirmed: true }), back: to("choosing"), ...unsent },
-  encrypting: { send: to("sending"), ...unsent },
+  encrypting: { progress: () => ({ computing: true }), send: to("sending"), ...unsent },
   sending: {
     found: to("recorded"),
-    copied: to("encrypting"),
+    copied: () => ({ stage: "encrypting", computing: false }),
     alreadyVoted: to("recalling"),
     refused: to("refused"),
     failed: to("unknown"),
@@ -126,6 +127,18 @@ function noticeOf({ stage, confirmed, earlier, waiting, evidence, which, sought,
   }
 }
 
+/** Return the heading and first line of a receipt. Only a voter whose later choice was refused has voted «already». */
+function headlineOf({ stage, confirmed, which }) {
+  if (stage === "recorded") return ["Voted", "ByReceipt"];
+  return confirmed || which === "older" ? ["VotedBefore", "ByEarlierReceipt"] : ["VoteRecorded", "ByKeptReceipt"];
+}
+
+/** Return what stands above the progress bar. While the page waits, its notice speaks instead. */
+function activityOf({ stage, waiting, computing }) {
+  if (stage !== "encrypting" || waiting) return [];
+  return computing ? ["NotRecordedYet", "Encrypting"] : ["NotRecordedYet"];
+}
+
 /**
  * Return all that the page shows of a state.
  *
@@ -144,8 +157,8 @@ export function view(state) {
     notice,
     /** The rule that an answer has broken. */
     check: isRefused(error) ? error.check : "",
-    /** Heading and first line of the receipt. */
-    headline: !receipt ? [] : stage === "recorded" ? ["Voted", "ByReceipt"] : ["VotedBefore", "ByEarlierReceipt"],
+    headline: receipt ? headlineOf(state) : [],
+    activity: activityOf(state),
     /** The ballot's state in the side panel; empty where the server's word stands. */
     panel: voted ? "StateVoted" : inDoubt ? "StateUnknown" : stage === "closed" ? "" : "StateStarted",
     offersFile: hasKeepsake(state) && !receipt,

@@ -109,7 +109,11 @@ export class Controller {
   }
 
   async #cast(choice, progress) {
-    this.ballot = await this.#persistently(() => this.#client.prepare(this.#settings.contest, choice, progress));
+    const report = (done, of) => {
+      if (!this.state.computing) this.#on("progress");
+      progress?.(done, of);
+    };
+    this.ballot = await this.#persistently(() => this.#client.prepare(this.#settings.contest, choice, report));
     if (this.state.stage !== "encrypting") return;
     await this.#ports.kept.add(this.ballot.bytes);
     if (!this.#on("send")) return;

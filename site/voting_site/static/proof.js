@@ -38,11 +38,12 @@ async function unitAt(one, manifest, index) {
 
 /** Name the sections that a ballot is counted with. Where a contest has several units, the log tells which. */
 async function sectionOf(one, manifest, { contest, index, section }) {
+  const sections = manifest.contests.find(({ id }) => id === contest)?.sections ?? [];
+  if (sections.length < 2) return ""; // a single one is the whole contest
   if (section) return section;
   const units = manifest.counting.units.filter((unit) => unit.contest === contest);
   const unit = units.length === 1 ? units[0] : index >= 0 && (await unitAt(one, manifest, index));
   if (unit?.contest !== contest) return "";
-  const { sections } = manifest.contests.find(({ id }) => id === contest);
   return sections.flatMap(({ id, name }) => (unit.sections.includes(id) ? [name] : [])).join(", ");
 }
 

@@ -75,7 +75,7 @@ export async function rehearse() {
  * @param {() => void} done Called once they have, or have said that they will not.
  */
 export function offer(done) {
-  const onward = [...document.querySelectorAll("#receipt .onward")];
+  const onward = [...document.querySelectorAll("#receipt .onward, #sign-out")];
   const labels = onward.map((one) => one.textContent);
   const taken = () => {
     find(".unsaved").hidden = true;
@@ -88,9 +88,10 @@ export function offer(done) {
   // Asked in the page, because phones do not ask before a page is left, and other browsers do not say why.
   for (const one of onward)
     one.addEventListener("click", (event) => {
-      if (!("keep" in document.body.dataset)) return;
+      if (!("keep" in document.body.dataset) || document.querySelector("#receipt").hidden) return;
       if (!find(".unsaved").hidden && event.detail < 2) return done();
       event.preventDefault();
+      one.closest("[popover]")?.togglePopover?.(false); // a phone's menu would cover the warning
       find(".unsaved").hidden = false;
       find(".unsaved").scrollIntoView({ block: "nearest" });
       one.textContent = one.dataset.unsaved;

@@ -130,6 +130,7 @@ async function render() {
   if (state.stage !== stage) return; // the next drawing is already in line
   drawNotice(view);
   drawPanel(view.panel);
+  drawActivity(view.activity);
   find("#signed-out").hidden = !view.saysSignedOut;
   if (stage === shown) return;
   shown = stage;
@@ -146,16 +147,22 @@ async function render() {
 }
 
 const text = (name) => find(`[data-for="${name}"]`, find("#texts").content).cloneNode(true);
+const sentences = (names) => names.flatMap((name) => [text(name), " "]);
 
 function drawNotice({ tone, notice, check }) {
   const alert = find("#alert");
   const said = `${notice} ${check}`;
   if (alert.dataset.said === said) return; // or a screen reader would read it again
   alert.dataset.said = said;
-  alert.replaceChildren(...notice.flatMap((name) => [text(name), " "]), check ? `(${check})` : "");
+  alert.replaceChildren(...sentences(notice), check ? `(${check})` : "");
   alert.className = `notice ${tone}`;
   alert.hidden = !notice.length;
   if (notice.length) scrollTo(0, 0);
+}
+
+function drawActivity(activity) {
+  find(".working")?.toggleAttribute("hidden", !activity.length);
+  find(".working label")?.replaceChildren(...sentences(activity));
 }
 
 function drawPanel(panel) {
@@ -167,7 +174,6 @@ function drawRecap(stage) {
   if (!find("#recap")) return;
   find(".preparing").hidden = stage !== "checking";
   find(".confirm").hidden = stage === "checking";
-  find(".working").hidden = stage !== "encrypting";
   find(".unconfirmed").hidden = stage === "encrypting";
   for (const button of all("#recap button")) button.disabled = stage === "encrypting";
   if (stage !== "reviewing") return;

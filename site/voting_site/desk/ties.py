@@ -1,0 +1,22 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A tie rule in words, for the page of ballots and the review (SEA-5)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Final
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+_STEPS: Final = {
+    "most-votes": gettext_lazy("to the list with the most votes"),
+    "most-candidates": gettext_lazy("to the list with the most candidates"),
+    "oldest-candidate": gettext_lazy("to the oldest candidate"),
+    "lot": gettext_lazy("by lot"),
+}
+
+
+def ties_in_words(steps: Iterable[str]) -> str:
+    """Say where a seat goes by each step of a tie rule, in their order."""
+    return f", {_('then')} ".join(str(_STEPS[one]) for one in steps if one in _STEPS)

@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The page of ballots and the review say the whole rule, every fault, and what to do about it."""
+
+from __future__ import annotations
+
+import pytest
+
+from evote.manifest.kinds import KINDS
+from evote.manifest.template import small
+from support.desk_tab import NOW, Laptop
+
+OLDEST = {"b0-0-seats": 1, "b0-0-tie": "oldest-candidate"}
+
+
+def test_the_whole_tie_rule_is_told(at: Laptop) -> None:
+    at.open("council", KINDS["works-council"](NOW))
+    assert "the list with the most votes, then to the oldest candidate." in at.step("review/").text
+    assert "first to the list with the most votes, and if" in at.step("ballots/").press("Add a list").text
+
+
+@pytest.mark.parametrize(("one", "other", "odd"), [(60, 30, True), (70, 30, False), (2, 1, False)])
+def test_the_review_shows_a_split_and_questions_odd_percentages(
+    at: Laptop, one: int, other: int, odd: bool
+) -> None:
+    at.open("joint", small(NOW))
+    at.step("ballots/").save({"b0-0-0-unions": f"Alpha ; {one}\nBeta ; {other}"})
+    assert "Beta" in at.text
+    assert ("not 100" in at.text) == odd
+
+
+@pytest.mark.parametrize(
+    ("answers", "warned"), [("Soit\nJamais", True), ("Pour\nContre", False), ("A\nB\nC", False)]
+)
+def test_the_review_names_answers_that_make_no_motion(at: Laptop, answers: str, warned: bool) -> None:
+    at.begin("referendum").save({"b0-0-title": "Oui ?", "b0-0-lines": answers, "b0-0-abstention": True})
+    assert ("not recognised as for and against" in at.step("review/").text) == warned
+
+
+def test_a_bare_number_is_shown_as_a_percentage(at: Laptop) -> None:
+    at.begin("referendum").save({"b0-0-title": "Oui ?", "b0-0-other_majority": "66"})
+    assert "such as 66 %" in " ".join(at.alert.split())
+
+
+def test_all_faults_of_the_lists_are_named_at_once(at: Laptop) -> None:
+    first = "Ada Roy ; 31/02/1990\nBo Duc ; 32/01/1990\nCy Lys ; 1/1/1960"
+    lists = {
+        "b0-0-0-name": "A",
+        "b0-0-0-people": first,
+        "b0-0-1-name": "a",
+        "b0-0-1-people": "Di Val ; 1/1/1960",
+    }
+    alert = at.begin("works-council").save({"b0-0-seats": 2} | lists).alert
+    for fault in (
+        "3 names for 2 seats",
+        "“31/02/1990” is not",
+        "“32/01/1990” is not",
+        "twice",
+        "beside that of Cy",
+    ):
+        assert fault in alert
+
+
+def test_a_late_candidate_is_ranked_without_the_others_dates(at: Laptop) -> None:
+    at.begin("board").save(OLDEST | {"b0-0-lines": "Ada Roy ; 1/1/1960\nBo Duc ; 1/1/1980"})
+    saved = "Ada Roy ; 1\nBo Duc ; 2\n"
+    alert = at.step("ballots/").save({"b0-0-lines": saved + "Cy Lys ; 1/1/1970"}).alert
+    assert "Cy Lys by the number of the next younger candidate, or by 3" in alert
+    assert "cannot be ranked" in at.save({"b0-0-lines": saved + "Cy Lys ; 2\nDi Val ; 2"}).alert
+    at.save({"b0-0-lines": saved + "Cy Lys ; 2"})
+    assert [one.candidates[0].age_rank for one in at.office.draft.options] == [1, 3, 2]
+
+
+@pytest.mark.parametrize("begun_as_trial", [False, True])
+def test_a_real_election_must_choose_what_becomes_of_a_small_count(at: Laptop, begun_as_trial: bool) -> None:
+    at.begin("referendum", trial=begun_as_trial).save({"b0-0-title": "Oui ?"})
+    at.save({"opens_day": "2099-01-04", "closes_day": "2099-01-04"})
+    at.read(b"Nom;Mail\nA;a@example.org\n").press("Continue").name_the_bureau()
+    if begun_as_trial:
+        at.press("This is correct").step("name/").fill(trial=False).press("Save")
+    assert not at.page.select("[name=small][checked]")
+    assert "Choose what happens" in at.press("This is correct").alert
+    at.fill(small="publish").press("This is correct").step("review/")
+    assert at.page.select_one("[name=small][checked]")["value"] == "publish"

@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""From the recap to the receipt: what a voter reads when the network, the language or the session changes."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import Browser, expect
+
+from support.browsing import PHONE, Person
+from support.local_site import LocalSite
+from support.tabs import CHOICES, CONTEST
+
+
+@pytest.mark.parametrize(
+    ("name", "said"), [("Anna Roy", "d’Anna Roy"), ("Lina de Alba", "de Lina de Alba"), (None, "de None")]
+)
+@pytest.mark.usefixtures("django_alone")
+def test_french_elides_before_a_name(name: str | None, said: str) -> None:
+    from django.utils.translation import override
+
+    from voting_site.titles import elided
+
+    with override("fr"):
+        assert elided(f"au nom de {name}", name) == f"au nom {said}"
+
+
+@pytest.mark.e2e
+def test_from_an_outage_to_the_sign_out(served: LocalSite, browser: Browser) -> None:
+    anna = Person(browser.new_context(**PHONE), served, "anna", "fr")
+    anna.sign_in()
+    anna.visit(f"/scrutins/{served.place}/{CONTEST}/")
+    anna.choose(CHOICES["a"])
+    expect(anna.page.locator(".confirm")).to_be_visible()
+    assert anna.text(".as:visible").startswith("Vous votez au nom d’Anna Lemaire")
+
+    held = []
+    anna.page.route("**/v1/slot", lambda route: held.append(route), times=1)  # noqa: PLW0108 - no builtin
+    with anna.page.expect_request("**/v1/slot"):
+        anna.click("Confirm my vote")
+    expect(anna.page.locator(".working")).to_be_visible()
+    assert anna.text(".working").strip() == anna.word("Your vote is not recorded yet.")
+    held[0].continue_()
+    anna.heading("Your receipt")
+    reference = anna.text("#receipt .reference")
+
+    anna.open_menu()
+    with anna.page.expect_navigation():
+        anna.follow("a[hreflang]")
+    anna.language = "en"
+    expect(anna.page.locator("#receipt .reference")).to_have_text(reference)
+    assert anna.text("#receipt h1") == "Your vote is recorded"
+
+    anna.click("Sign out")
+    assert anna.page.locator(".unsaved").is_visible()
+    assert anna.page.locator("#menu").is_hidden()
+    anna.open_menu()
+    anna.click("Sign out without saving")
+    anna.heading("You are signed out")
+
+    anna.visit("/proof/")
+    anna.write("Tracking code or ballot reference", reference)
+    anna.follow("#check button:enabled")
+    expect(anna.page.locator("[data-fact=title]")).to_be_visible()
+    assert not anna.page.locator("[data-fact=section]").count()
