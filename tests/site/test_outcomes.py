@@ -4,8 +4,11 @@
 from __future__ import annotations
 
 from fractions import Fraction
+from types import SimpleNamespace
 
 import pytest
+from django.template.loader import render_to_string
+from django.utils import translation
 
 from evote.documents.reading import QuestionReading
 from evote.manifest import Question
@@ -34,7 +37,18 @@ def test_candidates_stand_in_the_order_of_their_votes_and_a_winner_before_who_ti
         ("b", 3, False),
         ("a", 1, False),
     ]
-    assert (found.tied, found.decided, found.quorum, found.majority) == ("B, C", True, 0, 0)
+    assert (found.decided, found.quorum, found.majority) == (True, 0, 0)
+    assert "B, C" in found.ties[0]
+
+
+def test_a_tie_between_lists_is_told_under_their_seats() -> None:
+    question = CONTESTS["titulaires"].questions[0]
+    step = SimpleNamespace(seat=3, tied=question.ids[:2], winner=question.ids[1], decided_by="most-votes")
+    outcome = shown(question, votes=(0,) * len(question.ids)).outcome.model_copy(update={"steps": (step,)})
+    found = Shown(Asked(OWN, question), QuestionReading(question, outcome, None, 0))
+    with translation.override("en"):
+        page = render_to_string("parts/seats.html", {"shown": {"ties": found.ties}})
+    assert "Tied for seat 3: Syndicat A, Syndicat B. It goes to Syndicat B (most votes)." in page
 
 
 def test_answers_stay_in_the_order_of_the_ballot() -> None:

@@ -22,6 +22,8 @@ from evote.documents.verdicts import (
     counting_notes,
     quorum_needed,
     thresholds,
+    tie_for_last_seats,
+    ties_of_lists,
     valid_votes_label,
     verdict,
     winners,
@@ -144,9 +146,10 @@ class Shown:
         return self.reading.needed
 
     @property
-    def tied(self) -> str:
-        """Who had equal votes for the last seats."""
-        return ", ".join(one.name for one in self.reading.question.options if one.id in self.outcome.tied)
+    def ties(self) -> list[str]:
+        """The ties that decided a seat, and how each was settled."""
+        question = self.reading.question
+        return _said([*ties_of_lists(question, self.outcome), *tie_for_last_seats(question, self.outcome)])
 
     @cached_property
     def rows(self) -> list[Row]:
