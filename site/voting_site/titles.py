@@ -24,9 +24,9 @@ def as_written(title: str) -> str:
 
 
 @register.filter(is_safe=True)
-def elided(sentence: str, name: object) -> str:
+def elided(sentence: str, name: str | None) -> str:
     """Write the French «de» as «d’» before a name that begins with a vowel; `sentence` is HTML."""
-    written = conditional_escape(name)
+    written = conditional_escape(name or "")
     if language() != "fr" or not written.startswith(tuple("AÂEÉÈIÎOU")):
         return sentence
     return sentence.replace(f" de {written}", f" d’{written}")

@@ -287,6 +287,6 @@ def test_dates_of_birth_become_ranks_and_somebody_can_withdraw(at: Laptop) -> No
     kept = b" ".join(one.read_bytes() for one in at.office.folder.rglob("*") if one.is_file())
     assert not re.search(rb"\b1964\b|19640531", kept)  # random ids may contain these digits
     at.step("ballots/").save({"b0-0-lines": "A Roy ; 3 + B Duc ; 2\nE Nez ; 1/1/1980 + F Pin ; 1/1/1981"})
-    assert "Enter everybody’s again" in at.alert
+    assert "enter everybody’s date again" in at.alert
     saved(at.fill({"b0-0-lines": "A Roy ; 3 + B Duc ; 2"}))
     assert [one.age_rank for one in at.office.draft.options[0].candidates] == [2, 1]

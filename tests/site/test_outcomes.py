@@ -48,7 +48,7 @@ def test_a_tie_between_lists_is_told_under_their_seats() -> None:
     found = Shown(Asked(OWN, question), QuestionReading(question, outcome, None, 0))
     with translation.override("en"):
         page = render_to_string("parts/seats.html", {"shown": {"ties": found.ties}})
-    assert "Tied for seat 3: Syndicat A, Syndicat B. It goes to Syndicat B (most votes)." in page
+    assert "Tied for seat 3: Syndicat A / Syndicat B. It goes to Syndicat B (most votes)." in page
 
 
 def test_answers_stay_in_the_order_of_the_ballot() -> None:
