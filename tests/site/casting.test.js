@@ -107,3 +107,24 @@ test("a confirmed choice is at once not recorded yet, and being encrypted only o
   assert.deepEqual([activity(), activity("silence")], [["NotRecordedYet"], []]);
   assert.deepEqual(activity("silence", "progress"), ["NotRecordedYet", "Encrypting"]);
 });
+
+test("a ballot that somebody has copied is not kept, however often that happens", async () => {
+  const folder = new URL("../../site/voting_site/static/", import.meta.url);
+  const source = readFileSync(new URL("controller.js", folder), "utf8").replace("/static/site/", folder.href);
+  const { Controller } = await import(`data:text/javascript,${encodeURIComponent(source)}`);
+  const stored = [];
+  const nothing = async () => ({});
+  const copied = () => Promise.reject({ name: "ServiceError", kind: "InvalidBallot", check: "BAL-4" });
+  const page = new Controller(
+    { open: true, voted: false },
+    {
+      connect: async () => ({ open: nothing, place: nothing, prepare: nothing, cast: copied }),
+      kept: { any: false, add: (bytes) => stored.push(bytes), forget: () => stored.splice(0) },
+      ...Object.fromEntries(["changed", "hold", "announce", "pause", "reportCopy"].map((name) => [name, nothing])),
+    },
+  );
+  await page.start();
+  await page.review();
+  await page.confirm("blank");
+  assert.deepEqual([page.view.notice[0], stored.length], ["NotRecorded", 0]);
+});

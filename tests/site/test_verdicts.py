@@ -48,6 +48,13 @@ def test_questions_show_their_seats_text_majority_and_quorum(site: LocalSite) ->
     assert anna.http.get(other).headers["content-disposition"].startswith("attachment")
 
 
+def test_a_kiosk_says_that_a_text_is_attached(start_site: Callable[..., LocalSite]) -> None:
+    site = start_site("verdicts", KIOSK="1")
+    page = signed_in(site, PEOPLE["anna"]).visit(f"/scrutins/{site.place}/assemblee/").page
+    assert text_of(page.main).count("The full text is in an attached file") == 2
+    assert not page.select(".motion a")
+
+
 def test_lists_show_their_affiliation_and_split(site: LocalSite) -> None:
     anna = signed_in(site, PEOPLE["anna"])
     for page in PAGES:

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The voter's side of the web API (WEB). It verifies the service's responses instead of trusting them.
 
+import { notUnderstood } from "./answers.js";
 import { encryptBallot, preparedOf, sectionsOf } from "./ballot.js";
 import { base64url, equal, hex, readHex, readText } from "./bytes.js";
 import { cancellable, throwIfAborted } from "./cancel.js";
@@ -415,7 +416,9 @@ export class Client {
    */
   async find(typed, { signal } = {}) {
     const service = this.#service.until(signal);
-    return service.json(`code/${readCode(typed)}`);
+    const found = await service.json(`code/${readCode(typed)}`);
+    if (!Array.isArray(found?.ballots)) throw notUnderstood(200);
+    return found;
   }
 
   /**

@@ -88,3 +88,8 @@ for (const wrong of [DAY, -DAY])
     const { presence, overdue } = await client.check(service.refer(new Uint8Array(32), "council"));
     assert.deepEqual([presence, overdue], ["pending", wrong > 0]);
   });
+
+test("an answer without ballots says nothing about a code", async () => {
+  const client = new Client("https://vote.example.org/v1", async () => Response.json({}));
+  await assert.rejects(client.find("JS0Q-MVDX-KHY2"), CouldNotCheck);
+});

@@ -79,7 +79,6 @@ export class Controller {
     try {
       await this.#cast(choice, progress).catch(async (error) => {
         if (error.check !== "BAL-4") throw error;
-        this.#ports.kept.forget(); // the copy has a receipt, which is not this voter's
         this.#on("copied");
         await this.#ports.reportCopy().catch(() => {});
         await this.#cast(choice, progress);
@@ -117,7 +116,11 @@ export class Controller {
     if (this.state.stage !== "encrypting") return;
     await this.#ports.kept.add(this.ballot.bytes);
     if (!this.#on("send")) return;
-    this.receipt = { ...this.ballot, ...(await this.#persistently(() => this.#client.cast(this.ballot))) };
+    const receipt = await this.#persistently(() => this.#client.cast(this.ballot)).catch((error) => {
+      if (error.check === "BAL-4") this.#ports.kept.forget(); // the copy has a receipt, which is not this voter's
+      throw error;
+    });
+    this.receipt = { ...this.ballot, ...receipt };
     this.#on("found", { evidence: "receipt" });
   }
 
