@@ -81,3 +81,18 @@ def test_a_real_election_must_choose_what_becomes_of_a_small_count(at: Laptop, b
     assert "Choose what happens" in at.press("This is correct").alert
     at.fill(small="publish").press("This is correct").step("review/")
     assert at.page.select_one("[name=small][checked]")["value"] == "publish"
+
+
+def test_a_winner_who_cannot_stand_again_is_a_fault_and_no_doubt(
+    at: Laptop, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("voting_site.desk.review.barred", lambda *_: ["Ada is elected"])
+    monkeypatch.setattr(
+        "voting_site.desk.review.already_elected", lambda *_: ["Ada is elected", "Bo is elected"]
+    )
+    at.open("again", small(NOW))
+    notices = at.step("review/").page.select(".notice")
+    assert [(one["class"][1], one.text.split()[0]) for one in notices if "is elected" in one.text] == [
+        ("bad", "Ada"),
+        ("wait", "Bo"),
+    ]

@@ -45,7 +45,9 @@ def test_a_tie_between_lists_is_told_under_their_seats() -> None:
     question = CONTESTS["titulaires"].questions[0]
     step = SimpleNamespace(seat=3, tied=question.ids[:2], winner=question.ids[1], decided_by="most-votes")
     outcome = shown(question, votes=(0,) * len(question.ids)).outcome.model_copy(update={"steps": (step,)})
-    found = Shown(Asked(OWN, question), QuestionReading(question, outcome, None, 0))
+    reading = QuestionReading(question, outcome, None, 0)
+    assert not Shown(Asked(CONTESTS["titulaires"], question), reading).ties  # its mandates tell it
+    found = Shown(Asked(OWN.model_copy(update={"questions": (question, question)}), question), reading)
     with translation.override("en"):
         page = render_to_string("parts/seats.html", {"shown": {"ties": found.ties}})
     assert "Tied for seat 3: Syndicat A / Syndicat B. It goes to Syndicat B (most votes)." in page

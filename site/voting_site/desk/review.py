@@ -23,7 +23,7 @@ from evote.manifest.candidates import (
 )
 from evote.manifest.motions import abstentions, motion_answers
 from evote.manifest.pairs import double_candidates, spelled_differently
-from evote.office.first_round import already_elected
+from evote.office.first_round import already_elected, barred
 from evote.office.setup import count_roll
 from evote.record.quorum import role_name
 from evote.sessions.people import quorum_in_words
@@ -69,7 +69,7 @@ def review_page(request: HttpRequest, standing: Standing, shown: dict[str, Any])
             draft
         )  # the sealing asks for the latter
         shown |= {
-            "faults": list(_faults(draft, long_lists_stay=long_lists_stay)),
+            "faults": list(_faults(dossier, draft, long_lists_stay=long_lists_stay)),
             "doubts": list(_doubts(dossier, draft, long_lists_stay=long_lists_stay)),
             "both": _on_both(draft),
         }
@@ -124,7 +124,8 @@ def _by_title(draft: Draft) -> dict[str, Question]:
     return found
 
 
-def _faults(draft: Draft, *, long_lists_stay: bool) -> Iterator[str]:
+def _faults(dossier: Dossier, draft: Draft, *, long_lists_stay: bool) -> Iterator[str]:
+    yield from map(sentence, barred(dossier.folder, draft))
     for title, question in _by_title(draft).items():
         if PLACEHOLDER in question.ids:
             yield _("“%(ballot)s” has no candidates yet. Enter them, or say that nobody stands.") % {
@@ -157,7 +158,8 @@ def _doubts(dossier: Dossier, draft: Draft, *, long_lists_stay: bool) -> Iterato
         yield from _odd_splits(title, question)
         yield from _not_a_motion(title, question)
     yield from map(sentence, namesakes(questions))
-    yield from map(sentence, already_elected(dossier.folder, draft))
+    faults = set(map(sentence, barred(dossier.folder, draft)))
+    yield from (one for one in map(sentence, already_elected(dossier.folder, draft)) if one not in faults)
     yield from map(sentence, missing_fonts(printed_texts(draft)))
 
 

@@ -147,9 +147,10 @@ class Shown:
 
     @property
     def ties(self) -> list[str]:
-        """The ties that decided a seat, and how each was settled."""
+        """The ties that decided a seat, and how each was settled. A lone question's mandates tell those of lists."""
         question = self.reading.question
-        return _said([*ties_of_lists(question, self.outcome), *tie_for_last_seats(question, self.outcome)])
+        of_lists = () if self.asked.alone else ties_of_lists(question, self.outcome)
+        return _said([*of_lists, *tie_for_last_seats(question, self.outcome)])
 
     @cached_property
     def rows(self) -> list[Row]:
