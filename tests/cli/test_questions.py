@@ -148,8 +148,8 @@ def test_the_table_for_the_states_form(council: Path) -> None:
         "Suffrages valablement exprimés (D = B − C);7",
         "Quorum atteint;oui",
         "Quotient électoral (G = D / P);1,75",
-        "Dan;'=Sud;;2;2;2;1;2,00;1;plus de candidat;élu(e);1",
-        "Ada;Nord;;5;3;12;3;4,00;2;1,33;élu(e);3",
+        "Dan;'=Sud;'=Sud;2;2;2;1;2,00;1;plus de candidat;élu(e);1",
+        "Ada;Nord;Nord;5;3;12;3;4,00;2;1,33;élu(e);3",
         "Bea;;;;5;;;;;;élu(e);",
         "Quorum atteint;non",
     ):
