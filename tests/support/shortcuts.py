@@ -11,6 +11,7 @@ import httpx
 import pytest
 
 from evote import software
+from evote.crypto import sealing as password_sealing
 from evote.keys import ceremony
 from evote.office import checklist, sealing
 from evote.record.keys import Drill, KeyRecord
@@ -23,13 +24,14 @@ read_sources = software._sources
 
 @contextmanager
 def computing_once() -> Iterator[None]:
-    """Remember the digests of the sources, the root certificates, and the keys and drills that were read or verified.
+    """Remember the digests of the sources, the root certificates, keys from codes, and keys and drills once read.
 
     What is refused raises, so it is examined each time.
     """
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(software, "_sources", cache(lambda: tuple(read_sources())))
         patch.setattr("httpx._transports.default.create_ssl_context", cache(httpx.create_ssl_context))
+        patch.setattr(password_sealing, "_derive_key", lru_cache(256)(password_sealing._derive_key))
         for name in ("verify_key_record", "verify_drill"):
             remembering = lru_cache(64)(getattr(audit, name))
             for module in (audit, ceremony, checklist, proposed, sealing):

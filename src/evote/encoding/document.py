@@ -257,7 +257,11 @@ class Document(Part):
         return True
 
     def _written(self) -> bytes:
-        return write_in_pieces(self) if self.max_bytes > _MEGABYTE else super()._written()
+        # Writing in pieces bounds the memory, but takes several times as long.
+        large = (
+            self.max_bytes > _MEGABYTE and len(self.__pydantic_serializer__.to_json(self)) > _MEGABYTE // 2
+        )
+        return write_in_pieces(self) if large else super()._written()
 
     def digest(self) -> bytes:
         """Return SHA-256 of the canonical bytes."""

@@ -54,7 +54,7 @@ def test_pieces_of_any_size_give_the_same_object_or_refusal(monkeypatch, read, d
     source = random.Random(1)
     cases = [data, data + b"x", data[:-1], *(changed(data, source) for _ in range(60))]
     expected = [outcome(read, one) for one in cases]
-    assert expected[0].to_bytes() == canonical_json(json.loads(data))
+    assert expected[0].to_bytes() == pieces.write_in_pieces(expected[0]) == canonical_json(json.loads(data))
     for commas in (0, 8):
         monkeypatch.setattr(pieces, "_PIECE_COMMAS", commas)
         assert [outcome(read, one) for one in cases] == expected
