@@ -186,7 +186,9 @@ def results(person: Person, place: str) -> Iterator[str]:
     expect(council.locator("caption").nth(1)).to_contain_text(in_language(person, "3,50", "3.50"))
     expect(council.locator(".chamber .seat")).to_have_count(4)
     expect(meeting.locator(".wins strong")).to_have_text(WINNERS)
-    person.reads("The oldest candidate goes first.")
+    expect(meeting).to_contain_text(
+        in_language(person, "le plus âgé l’emporte", "oldest candidate goes first")
+    )
     expect(meeting).to_contain_text(in_language(person, "Quorum : 4, atteint", "Quorum: 4, reached"))
     expect(meeting).to_contain_text(in_language(person, "Majorité requise : 3", "Majority required: 3"))
     expect(person.page.locator(f"#suppleants-{place} .notice")).to_contain_text("quorum")

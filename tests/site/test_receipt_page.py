@@ -61,4 +61,4 @@ def test_from_an_outage_to_the_sign_out(served: LocalSite, browser: Browser) -> 
     anna.write("Tracking code or ballot reference", reference)
     anna.follow("#check button:enabled")
     expect(anna.page.locator("[data-fact=title]")).to_be_visible()
-    assert not anna.page.locator("[data-fact=section]").count()
+    expect(anna.page.locator("[data-fact=section] dd")).to_have_text("France entière")

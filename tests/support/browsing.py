@@ -286,7 +286,8 @@ class Person:
         if not any(one.startswith(english) for one in _french()):
             raise AssertionError(f"The site never says «{english}»")
         found = english if english in _french() else next(one for one in _french() if one.startswith(english))
-        return (found if self.language == "en" else _french()[found]).partition("%(")[0]
+        start, value, _ = (found if self.language == "en" else _french()[found]).partition("%(")
+        return start.removesuffix("de ") if value else start  # elided before some names
 
     def visit(self, path: str = "/") -> None:
         """Type an address."""

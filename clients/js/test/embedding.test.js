@@ -81,7 +81,7 @@ test("a silent server takes ten seconds, and gets longer next time", async () =>
 
 test("a server that has answered may be busy for a minute", async () => {
   mock.timers.enable({ apis: ["setTimeout"] });
-  const answers = [() => new Response("{}"), silent];
+  const answers = [() => Response.json({ ballots: [] }), silent];
   const client = new Client(API, (...given) => answers.shift()(...given));
   await client.find(CODE);
   assert.deepEqual(await timed(client.find(CODE)), [60, "Unreachable"]);
@@ -89,17 +89,17 @@ test("a server that has answered may be busy for a minute", async () => {
 
 test("a slow but steady response is given a minute", async () => {
   mock.timers.enable({ apis: ["setTimeout"] });
-  const slow = (text) => (_, { signal }) => {
-    const left = [...Buffer.from(text)];
+  const slow = (spaces) => (_, { signal }) => {
+    const left = ['{"ballots":', "[]}", ..." ".repeat(spaces)];
     const start = (stream) => signal.addEventListener("abort", () => stream.error(signal.reason));
     const pull = async (stream) => {
       await new Promise((go) => setTimeout(go, 8000));
-      left.length ? stream.enqueue(Uint8Array.of(left.shift())) : stream.close();
+      left.length ? stream.enqueue(Buffer.from(left.shift())) : stream.close();
     };
     return new Response(new ReadableStream({ start, pull }));
   };
-  assert.deepEqual(await timed(new Client(API, slow("{}")).find(CODE)), [24, "fine"]);
-  assert.deepEqual(await timed(new Client(API, slow("{}".padEnd(99))).find(CODE)), [60, "Unreachable"]);
+  assert.deepEqual(await timed(new Client(API, slow(0)).find(CODE)), [24, "fine"]);
+  assert.deepEqual(await timed(new Client(API, slow(97)).find(CODE)), [60, "Unreachable"]);
 });
 
 test("a worker that never starts is reported, and so is rendering on a server", async (context) => {

@@ -38,8 +38,8 @@ async function unitAt(one, manifest, index) {
 
 /** Name the sections that a ballot is counted with. Where a contest has several units, the log tells which. */
 async function sectionOf(one, manifest, { contest, index, section }) {
-  const sections = manifest.contests.find(({ id }) => id === contest)?.sections ?? [];
-  if (sections.length < 2) return ""; // a single one is the whole contest
+  const { title, sections = [] } = manifest.contests.find(({ id }) => id === contest) ?? {};
+  if (sections.length === 1 && sections[0].name === title) return ""; // the default, which tells nothing
   if (section) return section;
   const units = manifest.counting.units.filter((unit) => unit.contest === contest);
   const unit = units.length === 1 ? units[0] : index >= 0 && (await unitAt(one, manifest, index));
