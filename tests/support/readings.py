@@ -21,12 +21,12 @@ from evote.manifest import (
     Partner,
     Question,
     QuestionContest,
-    SeatsRule,
     Threshold,
     Unit,
 )
 from evote.manifest.ballot_plan import QuestionCount
 from evote.manifest.commitment import RollCommitment
+from evote.manifest.kinds import KINDS
 from evote.manifest.questions import HALF
 from evote.record.acts import UnitMarks
 from evote.record.election import PublicElection
@@ -80,14 +80,7 @@ def college(
 ) -> Held:
     """Return the first round for «titulaires» or «suppléants» of a college; `lists` has each list's ballots."""
     title = f"Membres {kind}"
-    rule = SeatsRule.make(
-        seats=seats,
-        method="highest-average",
-        tie_rule=("most-votes", "oldest-candidate"),
-        incomplete="second",
-        quorum=HALF,
-        struck="behind",
-    )
+    rule = KINDS["works-council"](0, seats=seats).contests[0].questions[0].result
     ranks = count(1)
     options = [
         one.replace(candidates=[each.replace(age_rank=next(ranks)) for each in one.candidates])

@@ -133,28 +133,9 @@ def import_lists(
     for name, lists in entered.items():
         question = draft.questions[name]
         staying = [one for one in question.options if add and not is_stand_in(one, second_round=second_round)]
-        rows = {one.id: found for one in staying if (found := _id_in_file(one, lists))}
-        growing = {
-            one.id: rows[one.id]
-            for one in staying
-            if one.id in rows and _grows(question, one, lists[rows[one.id]])
-        }
-        others = [one for one in staying if one.id in growing or one.id not in rows]
-        people = {line: who for one in lists.values() for line, who in one.people.items()}
-        ranks = ages.ranks(name, question, list(people), sum(len(one.candidates) for one in others))
-        if untouched := tuple(one.name for one in others if one.id not in growing):
+        contests[name], untouched = _merged(name, question, staying, lists, ages, faults)
+        if untouched:
             kept[name] = untouched
-        if others:
-            ranks, others = rank_together(name, question, others, people, ranks, ages.given_ranks(people))
-        built = {one.id: one for one in _built(question, lists, ranks, faults)}
-        others = [
-            _grown(one, more, lists[more.id]) if (more := built.pop(growing.get(one.id, ""), None)) else one
-            for one in others
-        ]
-        contests[name] = _replaced(question, (*others, *built.values()))
-        for one in too_long(contests[name]):
-            if given := lists.get(growing.get(one.id, one.id)):
-                faults.add(given.line, BadLine("{fault}", fault=say_too_long(name, question, one)))
         faults.refuse_if_any()
     for name, question in contests.items():
         changed = changed.with_question(name, question)
@@ -168,6 +149,39 @@ def import_lists(
         notice("{doubt}.", doubt=doubt)
     undrawn = tuple(name for name, one in contests.items() if one.needs_drawing and not one.drawing)
     return ImportedLists({name: one.options for name, one in contests.items()}, undrawn, removed, kept)
+
+
+def _merged(
+    name: str,
+    question: Question,
+    staying: list[Option],
+    lists: dict[str, _Entered],
+    ages: Ages,
+    faults: Faults,
+) -> tuple[Question, tuple[str, ...]]:
+    """Return a question with the file's lists beside those that stay, and the names of the lists left as they were."""
+    rows = {one.id: found for one in staying if (found := _id_in_file(one, lists))}
+    growing = {
+        one.id: rows[one.id]
+        for one in staying
+        if one.id in rows and _grows(question, one, lists[rows[one.id]])
+    }
+    others = [one for one in staying if one.id in growing or one.id not in rows]
+    people = {line: who for one in lists.values() for line, who in one.people.items()}
+    ranks = ages.ranks(name, question, list(people), sum(len(one.candidates) for one in others))
+    untouched = tuple(one.name for one in others if one.id not in growing)
+    if others:
+        ranks, others = rank_together(name, question, others, people, ranks, ages.given_ranks(people))
+    built = {one.id: one for one in _built(question, lists, ranks, faults)}
+    others = [
+        _grown(one, more, lists[more.id]) if (more := built.pop(growing.get(one.id, ""), None)) else one
+        for one in others
+    ]
+    merged = _replaced(question, (*others, *built.values()))
+    for one in too_long(merged):
+        if given := lists.get(growing.get(one.id, one.id)):
+            faults.add(given.line, BadLine("{fault}", fault=say_too_long(name, question, one)))
+    return merged, untouched
 
 
 def declare_no_candidates(
