@@ -15,6 +15,7 @@ from typing import Any, Final
 import uvicorn
 
 from voting_site.configuration import Configuration
+from voting_site.connections import Connection
 
 SUPERVISOR: Final = "EVOTE_SITE_SUPERVISOR"
 PATIENCE: Final = 60  # seconds for a new process to start, on a busy machine
@@ -54,6 +55,7 @@ def main() -> None:
         port=given.number("PORT", 8000),
         workers=given.number("WORKERS", 2),
         forwarded_allow_ips=given.texts("FORWARDED_ALLOW_IPS", ",") or None,  # by default, this machine
+        http=Connection,
         ws="none",
         access_log=False,
         log_config=LOGGING,

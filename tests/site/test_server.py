@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import os
 import re
 import resource
@@ -12,22 +13,29 @@ import socket
 import subprocess
 import sys
 import threading
-from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from collections.abc import AsyncIterator, Iterator
+from contextlib import ExitStack, asynccontextmanager, contextmanager
 from pathlib import Path
+from typing import Any
+from unittest.mock import Mock
 
 import httpx
 import pytest
+import uvicorn
+from starlette.requests import Request
+from starlette.responses import Response
 
 from evote.files import hold_lock
 from support.browsing import open_election
 from support.in_process import start_django
-from support.ports import reserved_port
+from support.ports import listening_socket, reserved_port
 from support.waiting import DEADLINE, wait_until
+from voting_site import connections, serve
 
 pytestmark = pytest.mark.resilience
 
 SECONDS_TO_START = 6  # more than the five after which uvicorn gives up by itself
+POST = b"POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 6\r\n\r\nballot"
 
 
 class Served:
@@ -43,12 +51,16 @@ class Served:
     def said(self) -> str:
         return self._said.read_text()
 
-    def answers(self) -> bool:
-        """Ask on a new connection."""
+    def failure(self) -> str | None:
+        """Ask on a new connection; return what went wrong, if anything."""
         try:
-            return httpx.get(self.url, timeout=DEADLINE).status_code == 200
-        except httpx.TransportError:
-            return False
+            answer = httpx.get(self.url, timeout=DEADLINE)
+        except httpx.TransportError as error:
+            return repr(error)
+        return None if answer.status_code == 200 else f"{answer.status_code}: {answer.text}"
+
+    def answers(self) -> bool:
+        return self.failure() is None
 
     def workers(self) -> set[int]:
         """Return the processes that were started and have not ended."""
@@ -116,8 +128,8 @@ def test_a_restart_waits_for_processes_that_start_slowly(site, seconds: int) -> 
     before, refused, ended = site.workers(), [], threading.Event()
 
     def ask() -> bool:
-        if not site.answers():
-            refused.append("a voter")
+        if failure := site.failure():
+            refused.append(failure)
         return ended.is_set()
 
     voter = threading.Thread(target=wait_until, args=(ask,))
@@ -133,7 +145,104 @@ def test_a_restart_waits_for_processes_that_start_slowly(site, seconds: int) -> 
         ended.set()
         voter.join()
     assert "aborting the restart" not in site.said
-    assert refused == []
+    assert refused == [], f"{refused}\n{site.said}"
+
+
+class Worker:
+    """One process's server with one connection, in the test's own loop, so that the order of events is certain."""
+
+    def __init__(self, server: uvicorn.Server, reader: asyncio.StreamReader, writer: asyncio.StreamWriter):
+        self._server = server
+        self.reader = reader
+        self.writer = writer
+
+    async def stop(self) -> None:
+        """Stop once the connection is accepted; return when the server has turned to its connections."""
+        await asyncio.to_thread(wait_until, lambda: self._server.server_state.connections)
+        self._server.should_exit = True  # all that SIGTERM does, which a restart sends too
+        await asyncio.to_thread(wait_until, lambda: not self._server.servers[0].is_serving())
+
+
+@asynccontextmanager
+async def connected(options: dict[str, Any]) -> AsyncIterator[Worker]:
+    """Serve an application that echoes; in the end, wait for the server to finish."""
+
+    async def echo(scope, receive, send) -> None:
+        await Response(await Request(scope, receive).body())(scope, receive, send)
+
+    own = {"log_config": None, "lifespan": "off", "timeout_keep_alive": DEADLINE}
+    server = uvicorn.Server(uvicorn.Config(echo, **options | own))
+    with listening_socket() as door:
+        reader, writer = await asyncio.open_connection(*door.getsockname())
+        serving = asyncio.create_task(server.serve([door]))
+        try:
+            async with asyncio.timeout(DEADLINE):
+                yield Worker(server, reader, writer)
+                await serving
+        finally:
+            writer.close()
+
+
+@pytest.fixture
+def options(monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
+    """Return what the site asks of uvicorn."""
+    monkeypatch.setattr(uvicorn, "run", run := Mock())
+    monkeypatch.setattr(serve, "allow_many_files", Mock())
+    monkeypatch.setenv(serve.SUPERVISOR, "")  # so that it is restored
+    serve.main()
+    return run.call_args.kwargs
+
+
+@pytest.mark.parametrize("reused", [False, True], ids=["new", "reused"])
+@pytest.mark.parametrize("early", [0, 10, len(POST) - 3], ids=["nothing", "half a head", "half a body"])
+def test_a_request_that_arrives_during_a_stop_is_answered_as_the_last(
+    options, monkeypatch: pytest.MonkeyPatch, reused: bool, early: int
+) -> None:
+    monkeypatch.setattr(connections, "GRACE", DEADLINE)
+
+    async def ask() -> bytes:
+        async with connected(options) as one:
+            if reused:
+                one.writer.write(POST)
+                assert b"connection: close" not in await one.reader.readuntil(b"ballot")
+            one.writer.write(POST[:early])
+            await one.stop()
+            one.writer.write(POST[early:])
+            return await one.reader.read()
+
+    answer = asyncio.run(ask())
+    assert answer.startswith(b"HTTP/1.1 200 ")
+    assert b"connection: close" in answer.lower()
+    assert answer.endswith(b"ballot")
+
+
+@pytest.mark.parametrize("early", [0, 10], ids=["nothing", "half a head"])
+def test_a_silent_connection_does_not_prevent_a_stop(
+    options, monkeypatch: pytest.MonkeyPatch, early: int
+) -> None:
+    monkeypatch.setattr(connections, "GRACE", 0)
+
+    async def keep_silent() -> bytes:
+        async with connected(options) as one:
+            one.writer.write(POST[:early])
+            await one.stop()
+            return await one.reader.read()
+
+    assert asyncio.run(keep_silent()) == b""
+
+
+def test_a_request_under_way_outlasts_the_grace(options, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(connections, "GRACE", 0)
+
+    async def ask() -> bytes:
+        async with connected(options) as one:
+            one.writer.write(POST.replace(b"Host", b"Expect: 100-continue\r\nHost").removesuffix(b"ballot"))
+            await one.reader.readuntil(b"100 Continue\r\n\r\n")
+            await one.stop()
+            one.writer.write(b"ballot")
+            return await one.reader.read()
+
+    assert asyncio.run(ask()).endswith(b"ballot")
 
 
 def test_it_is_said_once_that_files_run_out(site) -> None:
