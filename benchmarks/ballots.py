@@ -31,11 +31,11 @@ from benchmarks.browser import bench_election, open_browser, served
 
 from evote.ballot import encrypt_ballot
 from evote.crypto.fixed_base import PowerOfBase, base_table
+from evote.demo.timings import in_turns, machine
 from evote.encoding import decode_base64url
 from evote.manifest.contests import AnyContest
 from evote.proofs.selection import verify_selections
 from evote.record.ballot import Ballot, Slot
-from evote.trial.measures import in_turns, machine
 from support.questions import KINDS, choice_of, random_answers
 
 if TYPE_CHECKING:

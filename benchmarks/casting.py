@@ -31,7 +31,7 @@ from benchmarks.waiting import Waiting, growth_table, measure_filled, waiting_ta
 
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.box.proving import verify_proof
+from evote.box.proof_pool import verify_proof
 from support.honest_server import Clock, open_office
 from support.postgres import Servers, find_programs
 from support.simulator import contest, draft

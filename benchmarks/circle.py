@@ -21,11 +21,11 @@ from statistics import fmean
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests"))
 
-from evote.circle.invitation import Invitation
-from evote.circle.seat import Seat
+from evote.demo.timings import machine
 from evote.errors import ProtocolError
-from evote.trial.measures import machine
-from support.circle import bureau_of
+from evote.keys.dkg.invitation import Invitation
+from evote.keys.dkg.participant import Seat
+from support.dkg import bureau_of
 
 MOST_SECONDS = {"evote-2048": 15, "evote-3072": 60}
 

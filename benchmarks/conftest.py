@@ -9,7 +9,7 @@ import pytest
 from benchmarks.measures import Subject
 from pytest_benchmark.fixture import BenchmarkFixture
 
-from evote.trial.measures import Figure, Task, in_turns
+from evote.demo.timings import Figure, Task, in_turns
 
 PARAMETERS, LISTS, BALLOTS = "evote-2048", 10, 60
 _ROUNDS = 5

@@ -23,15 +23,15 @@ from pathlib import Path
 from unittest.mock import patch
 
 from evote.box import BallotBox
-from evote.crypto.sealing import STANDARD_COST, TOY_COST
-from evote.manifest.template import replay_2024
-from evote.office.sealing import seal_election
-from evote.office.setup import create_election_folder, import_roll
+from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
+from evote.demo.june_2024 import plan_2024
+from evote.demo.scripted_bureau import QUORUM, hold_ceremony
+from evote.demo.synthetic_voters import cast_all
+from evote.manifest.templates import replay_2024
+from evote.office.setup.folder import create_election_folder, import_roll
+from evote.office.setup.sealing import seal_election
 from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
-from evote.trial.bureau import QUORUM, hold_ceremony
-from evote.trial.electorate import cast_all
-from evote.trial.june_2024 import plan_2024
-from evote.verify.local import local_engine
+from evote.verify.local_workers import local_engine
 from evote.verify.report import silent
 
 _COUNTS = "counts.json"
@@ -95,7 +95,7 @@ def cast(folder: Path, parameters: str, voters: int | None) -> None:
     plan = plan_2024(draft, voters, random.Random(2024).shuffle)
     create_election_folder(folder, draft)
     with patch(
-        "evote.keys.ceremony.TOY_COST", TOY_COST if draft.sizes.toy else STANDARD_COST
+        "evote.office.ceremony.dealing.TOY_COST", TOY_COST if draft.sizes.toy else STANDARD_COST
     ):  # as real holders pay
         hold_ceremony(folder)
     import_roll(folder, plan.roll())

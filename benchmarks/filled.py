@@ -16,15 +16,15 @@ from benchmarks.synthetic import Machine, _made
 from sqlalchemy import Engine, insert, update
 
 from evote.board.record_folder import RecordFolder
-from evote.box.premises import Premises
+from evote.box.context import Premises
 from evote.box.publication import publication_slot
-from evote.box.stores.high_water import HighWater
-from evote.box.stores.ports import Attendance, SealedBallot
+from evote.box.stores.high_water_mark import HighWater
+from evote.box.stores.interfaces import Attendance, SealedBallot
 from evote.box.stores.sql_box import _SEALED, SqlBox, _sealed_values
 from evote.box.stores.sql_register import _RIGHTS, SqlRegister
 from evote.manifest import Publication, Timetable
 from evote.record.ballot import Ballot
-from evote.verify.work.ballots import square_digest
+from evote.verify.parallel.ballots import square_digest
 from support.honest_server import open_office
 from support.simulator import contest, draft
 

@@ -2,7 +2,7 @@
 """What the benchmarks measure, as plain functions that return figures.
 
 All figures start from canonical bytes of ballots, are taken on one core, and are compared with the naive way that
-was measured in turns with them (`evote.trial.measures`).
+was measured in turns with them (`evote.demo.timings`).
 Ballots for batches are synthetic: they verify and hide nothing.
 
 Spec: SEL (cost)
@@ -21,14 +21,14 @@ from pathlib import Path
 
 from benchmarks.synthetic import Machine
 
+from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.fixed_base import base_table
-from evote.crypto.group import PublicKey
 from evote.crypto.integers import mpz, product, random_below, random_bits
-from evote.crypto.multi_power import plan_product
-from evote.crypto.residues import Element, Halves, PlainResidues, Residues, SquareResidues
+from evote.crypto.modular_multiplication import Element, Halves, PlainResidues, Residues, SquareResidues
+from evote.crypto.multi_exponentiation import plan_product
+from evote.demo.timings import Bench, Figure, in_turns, table_memory
 from evote.proofs.decryption import find_invalid_decryptions, verify_decryption
 from evote.proofs.selection import SelectionItem
-from evote.trial.measures import Bench, Figure, in_turns, table_memory
 
 _LOOP = 2000  # multiplications whose time is taken at once
 _NUMBERS = 50  # different factors in such a loop

@@ -23,7 +23,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "tests"))
 
-from support.browsing import PHONE, Person, chromium, voting_site
+from support.site_browser import PHONE, Person, chromium, voting_site
 from voting_site.demo import CROWD, VOTERS, make_election
 
 SLOW_4G = {"offline": False, "latency": 562.5, "downloadThroughput": 180_000, "uploadThroughput": 84_375}

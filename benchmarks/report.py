@@ -27,7 +27,7 @@ from benchmarks.measures import (
     measure_worker,
 )
 
-from evote.trial.measures import Figure, machine
+from evote.demo.timings import Figure, machine
 
 PAGE = Path(__file__).resolve().parent.parent / "docs" / "explanation" / "measurements.md"
 HEADINGS = {

@@ -25,7 +25,7 @@ from benchmarks.report import _number, _table
 
 from evote.box import BallotBox
 from evote.verify import Means, audit_record
-from evote.verify.local import local_engine
+from evote.verify.local_workers import local_engine
 
 PROCESSES, THREADS, WARM_UP, LEAST, LOOKS = 2, 32, 60, 400, 20
 _OPEN: str = "import sys; from evote.box import BallotBox; BallotBox.open(sys.argv[1]).close()"

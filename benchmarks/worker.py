@@ -11,7 +11,7 @@ from evote.manifest import Manifest
 from evote.record.acts import Seal
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
-from evote.verify.work.ballots import BallotAuditor
+from evote.verify.parallel.ballots import BallotAuditor
 
 
 def main(folder: Path) -> None:

@@ -12,6 +12,6 @@ VENV=${VENV:-.venv/lowest}
 . scripts/parts/programs.sh
 install_programs all
 require_programs all
-[ $# -gt 0 ] || set -- tests/web tests/examples tests/site tests/desk tests/released tests/cli/test_tables.py tests/cli/test_documents.py tests/cluster
+[ $# -gt 0 ] || set -- tests/web tests/examples tests/site tests/desk tests/released tests/cli/test_table_import.py tests/cli/test_documents.py tests/cluster
 unset PYTHONDONTWRITEBYTECODE
 exec "$VENV/bin/python" -m pytest -n auto --dist worksteal --tier default --tier e2e --tier resilience -W default::DeprecationWarning "$@" # old libraries warn of each other

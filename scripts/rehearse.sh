@@ -3,4 +3,4 @@
 EXTRAS='.[dev]'
 . "$(dirname "$0")/parts/environment.sh"
 unset PYTHONDONTWRITEBYTECODE
-PYTHONPATH=tests exec "$VENV/bin/python" -m nervous.elections "$@"
+PYTHONPATH=tests exec "$VENV/bin/python" -m terminal_faults.elections "$@"

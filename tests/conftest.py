@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What all tests share: hypothesis profiles, database servers, a memory of key shares that is nobody's home folder."""
+"""Shared test setup: hypothesis profiles, database servers and an isolated key share usage log."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from pathlib import Path
 import pytest
 from hypothesis import HealthCheck, settings
 
-from evote.verify import drill
+from evote.protocol import drill
 from support import shortcuts
-from support.hardware import disk  # noqa: F401 - a fixture
+from support.disk_and_clock import disk  # noqa: F401 - a fixture
 from support.local_web import local_web  # noqa: F401 - a fixture
-from support.network import machine  # noqa: F401 - a fixture
+from support.network_namespace import machine  # noqa: F401 - a fixture
 from support.postgres import Cluster, Servers, private_servers
 from support.tiers import selected_tiers
 

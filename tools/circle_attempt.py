@@ -23,7 +23,12 @@ Json = dict[str, Any]
 Item = bytes | str | int  # a text stands for its UTF-8 bytes, a number for its u32be
 Items = dict[int, list[bytes]]  # what each participant posts in a round
 Shared = dict[tuple[int, ...], int]  # the piece of each set; the public piece is that of ()
-SIZES = {"toy-512": (512, 2**20), "evote-2048": (2048, 2**21), "evote-3072": (3072, 2**24), "evote-4096": (4096, 2**25)}
+SIZES = {
+    "toy-512": (512, 2**20),
+    "evote-2048": (2048, 2**21),
+    "evote-3072": (3072, 2**24),
+    "evote-4096": (4096, 2**25),
+}
 NONCE = bytes(12)
 
 
@@ -53,13 +58,17 @@ def digest(domain: str, *items: Item) -> bytes:
 
 
 def draw(key: bytes, what: str, c: int, i: int, bits: int) -> int:
-    return int.from_bytes(shake_256(framed("circle-draw", key, what, c, i)).digest((bits + 7) // 8)) >> (-bits % 8)
+    return int.from_bytes(shake_256(framed("circle-draw", key, what, c, i)).digest((bits + 7) // 8)) >> (
+        -bits % 8
+    )
 
 
 def hash_to_unit(n: int, label: str, i: int) -> int:
     size = n.bit_length() // 8
     steps = range((size + 16 + 31) // 32)
-    tries = (b"".join(digest("hash-to-unit", n.to_bytes(size), label, i, r, t) for t in steps) for r in count())
+    tries = (
+        b"".join(digest("hash-to-unit", n.to_bytes(size), label, i, r, t) for t in steps) for r in count()
+    )
     return next(x for x in (int.from_bytes(blocks[: size + 16]) % n for blocks in tries) if gcd(x, n) == 1)
 
 
@@ -103,15 +112,22 @@ class Circle:
 
         own = dict(enumerate(given["participants"], 1))
         secret = {j: decode(own[j]["secret"]) for j in people}
-        self.signer = {j: Ed25519PrivateKey.from_private_bytes(decode(own[j]["signing_seed"])) for j in people}
-        self.boxer = {j: X25519PrivateKey.from_private_bytes(digest("circle-x25519", secret[j])) for j in people}
+        self.signer = {
+            j: Ed25519PrivateKey.from_private_bytes(decode(own[j]["signing_seed"])) for j in people
+        }
+        self.boxer = {
+            j: X25519PrivateKey.from_private_bytes(digest("circle-x25519", secret[j])) for j in people
+        }
         self.box_key = {j: self.boxer[j].public_key().public_bytes_raw() for j in people}
         self.signing_key = {j: self.signer[j].public_key().public_bytes_raw() for j in people}
         self.post("keys", {j: [self.box_key[j], self.signing_key[j]] for j in people})
         self.attempt = self.chain
 
         number = {a: i for i, a in enumerate(sets)}
-        part = {a: {j: draw(secret[j], "part", number[a], 0, 256).to_bytes(32) for j in self.holding[a]} for a in sets}
+        part = {
+            a: {j: draw(secret[j], "part", number[a], 0, 256).to_bytes(32) for j in self.holding[a]}
+            for a in sets
+        }
 
         def parts(j: int, i: int) -> bytes:
             common = b"".join(part[a][j] for a in sets if j not in a and i not in a)
@@ -126,7 +142,9 @@ class Circle:
         """One round: everybody posts their `items`, then whatever is queued for them."""
         bodies = {j: frame(name, *(items[j] if items else []), *self.queued.pop(j, [])) for j in self.people}
         hashes = {j: sha256(body).digest() for j, body in bodies.items()}
-        signed = {j: digest("circle-message", self.chain, len(self.rounds) + 1, j, hashes[j]) for j in self.people}
+        signed = {
+            j: digest("circle-message", self.chain, len(self.rounds) + 1, j, hashes[j]) for j in self.people
+        }
         messages = [encode(self.signer[j].sign(signed[j]) + bodies[j]) for j in self.people]
         self.rounds.append({"name": name, "messages": messages})
         self.chain = digest("circle-round", self.chain, *hashes.values())
@@ -200,7 +218,9 @@ def deal(circle: Circle, given: Json, g: int, f: list[Shared], e: int) -> tuple[
     """Queue the boxes of DKG-P9 for group g. Its trustees in keys.json, and their shares."""
     invitation, width = circle.invitation, (circle.bits + 320) // 8
     present = {one["trustee"]: j for j, one in enumerate(invitation["participants"], 1)}
-    absent = {one["trustee"]: one | own for one, own in zip(invitation["absent"], given["absent"], strict=True)}
+    absent = {
+        one["trustee"]: one | own for one, own in zip(invitation["absent"], given["absent"], strict=True)
+    }
     trustees, shares = [], {}
     for member in invitation["policy"]["groups"][g - 1]["members"]:
         holder = member["id"]
@@ -216,7 +236,9 @@ def deal(circle: Circle, given: Json, g: int, f: list[Shared], e: int) -> tuple[
             sent = sum(value[a] for a in circle.led[j] if a not in held).to_bytes(width)
             box = circle.box(circle.boxer[j], box_key, "share", holder, j).encrypt(NONCE, sent, None)
             circle.queued[j].append(box)
-            share += int.from_bytes(circle.box(opener, circle.box_key[j], "share", holder, j).decrypt(NONCE, box, None))
+            share += int.from_bytes(
+                circle.box(opener, circle.box_key[j], "share", holder, j).decrypt(NONCE, box, None)
+            )
         shares[holder] = encode(share.to_bytes(width))
         trustees.append(member | {"key": key})
     return trustees, shares
@@ -230,15 +252,31 @@ def join(circle: Circle, keys: Json) -> Json:
     signed = digest("circle-joined", circle.attempt, fingerprint, bytes([consent]), *listed)
     signature = {j: circle.signer[j].sign(signed) for j in named}
     circle.post("joined", {j: [signature[j]] for j in named})
-    signers = [named[j] | {"key": encode(circle.signing_key[j]), "signature": encode(signature[j])} for j in named]
-    head = {"type": "evote/circle", "version": 2, "attempt": encode(circle.attempt), "keys": encode(fingerprint)}
-    absent = [{"trustee": one["trustee"], "signature": one["signature"]} for one in circle.invitation["absent"]]
+    signers = [
+        named[j] | {"key": encode(circle.signing_key[j]), "signature": encode(signature[j])} for j in named
+    ]
+    head = {
+        "type": "evote/circle",
+        "version": 2,
+        "attempt": encode(circle.attempt),
+        "keys": encode(fingerprint),
+    }
+    absent = [
+        {"trustee": one["trustee"], "signature": one["signature"]} for one in circle.invitation["absent"]
+    ]
     return head | {"accepts_unreviewed": consent, "participants": signers, "absent": absent}
 
 
 def play(given: Json) -> Json:
     circle = Circle(given)
-    people, led, bits, size, wide, mu = circle.people, circle.led, circle.bits, circle.size, circle.wide, circle.mu
+    people, led, bits, size, wide, mu = (
+        circle.people,
+        circle.led,
+        circle.bits,
+        circle.size,
+        circle.wide,
+        circle.mu,
+    )
     groups = dict(enumerate(circle.invitation["policy"]["groups"], 1))
     sizes = {g: len({member["index"] for member in group["members"]}) for g, group in groups.items()}
     delta = factorial(max(sizes.values()))
@@ -267,7 +305,9 @@ def play(given: Json) -> Json:
     psi = {(): 2**160 * n} | {a: -pow(theta * delta, -1, n) * x % n for a, x in u.items()}
     chi = {a: delta * x * pow(n, -1, mu) % mu for a, x in psi.items()}
     e = (circle.multiply(chi, phi, {a: -x for a, x in w.items()}, mu, "D", c) + pow(n, -1, mu)) % mu
-    circle.post("second pieces", {j: [((b * q[a] + r[a]) % mu).to_bytes(wide) for a in led[j]] for j in people})
+    circle.post(
+        "second pieces", {j: [((b * q[a] + r[a]) % mu).to_bytes(wide) for a in led[j]] for j in people}
+    )
 
     # DKG-P9
     v = pow(hash_to_unit(n, "v", 0), 2 * delta, n)
@@ -278,7 +318,9 @@ def play(given: Json) -> Json:
             circle.queued[j].append(posted[j].to_bytes(size))
         return encode((prod(posted.values()) * pow(base, public, n) % n).to_bytes(size))
 
-    commitments = {g: [joint_power(v, x, e if (g, i) == (1, 0) else 0) for i, x in enumerate(f[g])] for g in groups}
+    commitments = {
+        g: [joint_power(v, x, e if (g, i) == (1, 0) else 0) for i, x in enumerate(f[g])] for g in groups
+    }
     roots = [joint_power(hash_to_unit(n, "gcd", i), w, e) for i in range(1, 9)]
     shares, records = {}, []
     for g, group in groups.items():
@@ -290,9 +332,17 @@ def play(given: Json) -> Json:
 
     # DKG-P10
     keys: Json = {name: circle.invitation[name] for name in ("mode", "parameters")}
-    keys |= {"type": "evote/keys", "version": 1, "ceremony": "distributed", "modulus": encode(n.to_bytes(size))}
+    keys |= {
+        "type": "evote/keys",
+        "version": 1,
+        "ceremony": "distributed",
+        "modulus": encode(n.to_bytes(size)),
+    }
     keys |= {"share_bits": bits + 320, "groups": records}
-    keys["certificate"] = {"roots": roots, "square_roots": [encode(s.to_bytes(size)) for s in square_roots if s]}
+    keys["certificate"] = {
+        "roots": roots,
+        "square_roots": [encode(s.to_bytes(size)) for s in square_roots if s],
+    }
     circle.post("accept", {j: [canonical(keys), e.to_bytes(wide)] for j in people})
     return {"rounds": circle.rounds, "keys": keys, "circle": join(circle, keys), "shares": shares}
 

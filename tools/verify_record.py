@@ -43,13 +43,23 @@ SETS = {"evote-3072": 3072, "evote-4096": 4096, "evote-2048": 2048, "toy-512": 5
 KAPPA, SIGMA, MAX = 256, 128, 2**53 - 1  # PAR-2, ENC-2
 README = "fb2e4b94c786d8786249e4d5832965bd813c334218cecf3405dd111d27a5451e"  # REC-5
 STAGES = {"sealed": "seal", "open": "open", "closed": "close", "end": "end"}  # REC-6
-FILES = {"seal": "seal.json", "amend": "amendments/", "event": "events/", "open": "open.json",
-         "close": "close.json", "sum": "sums/", "share": "shares/", "result": "results/", "end": "end.json"}
+FILES = {
+    "seal": "seal.json",
+    "amend": "amendments/",
+    "event": "events/",
+    "open": "open.json",
+    "close": "close.json",
+    "sum": "sums/",
+    "share": "shares/",
+    "result": "results/",
+    "end": "end.json",
+}
 LEFTOVER = re.compile(  # ANS-3
     r"(?ia)\.(DS_Store|AppleDouble|Spotlight-V100|fseventsd|TemporaryItems|localized|directory|stfolder)|__MACOSX"
     r"|\.(_|Trash|nfs|~lock\.|dropbox).*|\..*\.(swp|tmp|icloud)|Icon\r|(eh)?Thumbs\.db|desktop\.ini|\$RECYCLE\.BIN"
     r"|System Volume Information|lost\+found|@eaDir|.*(~|:Zone\.Identifier)|~\$.*|#.*#|.*\.sync-conflict-\d{8}-.*"
-    r"|.+(\([^()]+\)| (\d+|copy|copie))(\.\w+)*")
+    r"|.+(\([^()]+\)| (\d+|copy|copie))(\.\w+)*"
+)
 
 
 class Refused(Exception):
@@ -191,8 +201,10 @@ def usable(key: bytes) -> bool:
     return y < P and y not in (0, 1, P - 1, W, P - W)
 
 
-HIDDEN = ("0-1F 7F-9F AD 600-605 61C 6DD 70F 890-891 8E2 180E 200B-200F 2028-202E 2060-2064 2066-206F D800-F8FF FEFF "
-          "FFF9-FFFB 110BD 110CD 13430-13438 1BCA0-1BCA3 1D173-1D17A E0001 E0020-E007F F0000-FFFFD 100000-10FFFD")
+HIDDEN = (
+    "0-1F 7F-9F AD 600-605 61C 6DD 70F 890-891 8E2 180E 200B-200F 2028-202E 2060-2064 2066-206F D800-F8FF FEFF "
+    "FFF9-FFFB 110BD 110CD 13430-13438 1BCA0-1BCA3 1D173-1D17A E0001 E0020-E007F F0000-FFFFD 100000-10FFFD"
+)
 SPACES = "20 A0 1680 2000-200A 202F 205F 3000"
 
 
@@ -210,8 +222,14 @@ def note_key(text: str, algorithm: int, about: str) -> Object:
     name, _, rest = text.partition("+")
     data = decode64(rest.partition("+")[2])
     key = Object(name=name, id=sha(f"{name}\n".encode() + data)[:4], public=data[1:])
-    check(re.fullmatch(NAME, name) and rest.partition("+")[0] == key.id.hex()
-          and len(data) == 33 and data[0] == algorithm and usable(key.public), about)
+    check(
+        re.fullmatch(NAME, name)
+        and rest.partition("+")[0] == key.id.hex()
+        and len(data) == 33
+        and data[0] == algorithm
+        and usable(key.public),
+        about,
+    )
     return key
 
 
@@ -355,19 +373,39 @@ for line in TABLE.strip().replace("\n    ", " ").split("\n"):
     fields = OBJECTS.get(f"{first}:2", OBJECTS[first]) | fields if sort.isdigit() else fields
     OBJECTS[title] = {field: kind for field, kind in fields.items() if kind != "-"}
 SORTS = {"change": "what", "contest": "ballot", "decision": "rule"}  # the field that tells the sort
-OPTIONAL = {"substitutes_of", "details", "attachment", "abstentions"}  # ENC-5: only in version 3 of a manifest
-LIMITS = {"manifest": 2**22, "drill": 2**26, "close": 2**25, "event": 2**14, "seats": 2**24, "minutes": 2**25,
-          "end": 2**26}  # ENC-6; all others have 2^20
-NUMBERS = {"count": f"0-{MAX}", "positive": f"1-{MAX}", "time": "0-253118303999",
-           "minute": "0-253118303999/60", "hour": "0-253118303999/3600"}
+OPTIONAL = {
+    "substitutes_of",
+    "details",
+    "attachment",
+    "abstentions",
+}  # ENC-5: only in version 3 of a manifest
+LIMITS = {
+    "manifest": 2**22,
+    "drill": 2**26,
+    "close": 2**25,
+    "event": 2**14,
+    "seats": 2**24,
+    "minutes": 2**25,
+    "end": 2**26,
+}  # ENC-6; all others have 2^20
+NUMBERS = {
+    "count": f"0-{MAX}",
+    "positive": f"1-{MAX}",
+    "time": "0-253118303999",
+    "minute": "0-253118303999/60",
+    "hour": "0-253118303999/3600",
+}
 PATTERNS = {
-    "id": "[a-z0-9]([a-z0-9-]{0,62}[a-z0-9])?", "origin": "[a-z0-9][a-z0-9./-]{0,199}",
-    "file": "[a-z0-9][a-z0-9._-]{0,99}", "tie": "most-votes|most-candidates|oldest-candidate|lot",
+    "id": "[a-z0-9]([a-z0-9-]{0,62}[a-z0-9])?",
+    "origin": "[a-z0-9][a-z0-9./-]{0,199}",
+    "file": "[a-z0-9][a-z0-9._-]{0,99}",
+    "tie": "most-votes|most-candidates|oldest-candidate|lot",
     "role": "president|secretary|delegate|substitute|trustee|technician",
     "rule": "president-holds|secretary-holds|delegates-two-thirds|two-at-most|one-in-a-quorum|no-technician",
     "operation": "roll-imported|key-dealt|drill-passed|sealed|opened|closed|published|amended|tally-started|"
-                 "tally-finished|share-destroyed|act-withdrawn|settled|attendance-exported|integrity-checked|"
-                 "alert"}
+    "tally-finished|share-destroyed|act-withdrawn|settled|attendance-exported|integrity-checked|"
+    "alert",
+}
 SCALAR = r'(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|\w++)'
 first_copy = lru_cache(4096)(str)  # of a text that was seen lately
 PATTERNS["dotted"] = rf"{PATTERNS['id']}(\.{PATTERNS['id']})?"
@@ -385,13 +423,16 @@ def typed(kind: str, value: Any, bits: int, at: str) -> Any:
     if type(value) is dict and (sort := f"{kind}:{value.get(SORTS.get(kind, 'version'))}") in OBJECTS:
         kind = sort
     if fields := OBJECTS.get(kind):
-        check(type(value) is dict and fields.keys() - OPTIONAL <= value.keys() <= fields.keys(),
-              f"ENC-5 {at} (fields)")
+        check(
+            type(value) is dict and fields.keys() - OPTIONAL <= value.keys() <= fields.keys(),
+            f"ENC-5 {at} (fields)",
+        )
         if "parameters" in fields:  # manifest and keys name the set of their numbers
             check(typed("text", value["parameters"], 0, at) in SETS, f"PAR-1 {at}")
             bits = SETS[value["parameters"]]
-        return Object({name: typed(fields[name], value[name], bits, f"{at} {name}")
-                       for name in fields if name in value})
+        return Object(
+            {name: typed(fields[name], value[name], bits, f"{at} {name}") for name in fields if name in value}
+        )
     if kind[-1] == "?" and value == "":
         return value
     kind = kind.rstrip("?")
@@ -409,8 +450,12 @@ def typed(kind: str, value: Any, bits: int, at: str) -> Any:
         data = decode64(value + "=" * (-len(value) % 4), b"-_") if "=" not in value else b""
         lengths = {"digest": [32], "bytes64": [64], "signed": range(65)}.get(kind, [len(data)])
         right = (data or not value) and len(data) in lengths
-        widths = {"modn": bits // 8, "modn2": bits // 4, "challenge": KAPPA // 8,
-                  "selection": (bits // 2 + KAPPA + SIGMA) // 8}
+        widths = {
+            "modn": bits // 8,
+            "modn2": bits // 4,
+            "challenge": KAPPA // 8,
+            "selection": (bits // 2 + KAPPA + SIGMA) // 8,
+        }
         check(not right or len(data) == widths.get(kind, len(data)), f"PAR-3 {at}")
         value = int.from_bytes(data) if kind in widths else data
     check(right, f"ENC-5 {at}")
@@ -422,8 +467,11 @@ def shape(kind: str) -> str:
     kind, listed, size = {"struck": "count*1-1000"}.get(kind, kind).partition("*")
     if listed:
         return rf"\[(?>(?:{shape(kind)},?){{0,{size.split('-')[1]}}})\]"
-    sorts = ["".join(f'(?:"{name}":{shape(fields[name])},?)' + "?" * (name in OPTIONAL) for name in sorted(fields))
-             for title, fields in OBJECTS.items() if kind in (title, title.partition(":")[0])]
+    sorts = [
+        "".join(f'(?:"{name}":{shape(fields[name])},?)' + "?" * (name in OPTIONAL) for name in sorted(fields))
+        for title, fields in OBJECTS.items()
+        if kind in (title, title.partition(":")[0])
+    ]
     return rf"\{{(?>{'|'.join(sort + '(?=})' for sort in sorts)})\}}" if sorts else SCALAR
 
 
@@ -444,8 +492,12 @@ def canonical(value: Any) -> bytes:
 
 def parse(data: bytes, kind: str, bits: int, at: str) -> Object:
     """ENC: a document in its types, with its digest as `sha` and its bytes as `data`."""
-    small = len(data) <= 2**18  # arbitrary JSON can take 50 times its size, so more is parsed only if it has the shape
-    check(small or re.fullmatch(shape(f"evote/{kind}").encode(), data), f"ENC-5 {at} (fields, or their number)")
+    small = (
+        len(data) <= 2**18
+    )  # arbitrary JSON can take 50 times its size, so more is parsed only if it has the shape
+    check(
+        small or re.fullmatch(shape(f"evote/{kind}").encode(), data), f"ENC-5 {at} (fields, or their number)"
+    )
     try:
         plain = json.loads(data.decode(), object_hook=share_texts)
         is_canonical = canonical(plain) == data
@@ -459,7 +511,9 @@ def parse(data: bytes, kind: str, bits: int, at: str) -> Object:
 
 def statement(document: Object, domain: str, *signatures: str) -> bytes:
     """ACT-2, ACT-8, SHR-3, KEY-12: the 32 bytes that are signed: a document with its signatures empty."""
-    field = rf'("(?:{"|".join(signatures)})":)(?:(\[)[^]]*(])|(")[^"]*("))'  # no text holds an unescaped quote
+    field = (
+        rf'("(?:{"|".join(signatures)})":)(?:(\[)[^]]*(])|(")[^"]*("))'  # no text holds an unescaped quote
+    )
     return H(domain, re.sub(field.encode(), rb"\1\2\3\4\5", document.data))
 
 
@@ -483,7 +537,11 @@ class Record:
             data = file.read(limit)
             if self.online and file.length and len(data) < limit:
                 raise OSError(f"{path}: {file.length} bytes did not arrive")
-            if self.online and file.headers.get_content_type() == "text/html" and not re.search("(^|/|html?)$", path):
+            if (
+                self.online
+                and file.headers.get_content_type() == "text/html"
+                and not re.search("(^|/|html?)$", path)
+            ):
                 raise OSError(f"{path}: the server sent a web page in its place")
         return data
 
@@ -501,8 +559,10 @@ class Record:
                 found = [urllib.parse.unquote(link) + "@" * shown.endswith("@") for link, shown in links]
             else:
                 kinds = {stat.S_IFDIR: "/", stat.S_IFREG: ""}
-                found = [entry.name + kinds.get(stat.S_IFMT(entry.stat(follow_symlinks=False).st_mode), "@")
-                         for entry in os.scandir(self.root + folder)]
+                found = [
+                    entry.name + kinds.get(stat.S_IFMT(entry.stat(follow_symlinks=False).st_mode), "@")
+                    for entry in os.scandir(self.root + folder)
+                ]
             self.left |= {folder + name for name in found if LEFTOVER.fullmatch(re.sub("[/@]$", "", name))}
             found = [name for name in found if folder + name not in self.left]
             folders += [folder + name for name in found if name[-1] == "/"]
@@ -531,8 +591,11 @@ def person(name: str) -> tuple[str, ...]:
     """MAN-8: who somebody is: the words of the name in any order, without case and accents."""
     kinds = ((c, unicode.category(c)) for c in unicode.normalize("NFKD", name))
     folded = "".join(c if kind == "Cn" else c.casefold() for c, kind in kinds)  # Cn: not in Unicode 3.2
-    letters = (c if unicode.category(c)[0] in "LN" or unicode.category(c) == "Cn" else " "
-               for c in folded if not unicode.combining(c))
+    letters = (
+        c if unicode.category(c)[0] in "LN" or unicode.category(c) == "Cn" else " "
+        for c in folded
+        if not unicode.combining(c)
+    )
     return tuple(sorted(filter(None, "".join(letters).split(" ")))) or (name,)
 
 
@@ -553,8 +616,11 @@ def can_weigh(voters: int, weight: int) -> bool:
 def on_roll(roll: Object, voters: int, weight: int, each: dict[int, int]) -> bool:
     """ACT-3, ACT-4: whether these can be some of a roll's voters. `each` has their number for each weight."""
     sealed = sharing(roll, f"MAN-12 {roll.unit}")
-    return (can_weigh(voters, weight) and can_weigh(roll.voters - voters, roll.weight - weight)
-            and ("weights" not in roll or all(number <= sealed.get(x, 0) for x, number in each.items())))
+    return (
+        can_weigh(voters, weight)
+        and can_weigh(roll.voters - voters, roll.weight - weight)
+        and ("weights" not in roll or all(number <= sealed.get(x, 0) for x, number in each.items()))
+    )
 
 
 def merge(c: Object, ballots: dict[str, Counter], minimum: int, version: int) -> list[list[Object]]:
@@ -582,8 +648,19 @@ def questions(c: Object) -> list[Object]:
     if c.ballot == "questions":
         return [Object(q, name=f"{c.id}.{q.id}") for q in c.questions]
     rule = Object(c, rule="seats", struck="", quorum=Object(numerator=0, denominator=1))
-    return [Object(id=c.id, name=c.id, options=c.lists, drawing=c.drawing, least=1, most=1, blank=True,
-                   strike=False, result=rule)]
+    return [
+        Object(
+            id=c.id,
+            name=c.id,
+            options=c.lists,
+            drawing=c.drawing,
+            least=1,
+            most=1,
+            blank=True,
+            strike=False,
+            result=rule,
+        )
+    ]
 
 
 def ratio(item: Object) -> Fraction:
@@ -636,11 +713,20 @@ def plan(c: Object, room: int) -> Object:
         if not made.sums or c.b * (len(made.sums[-1].counters) + len(counters)) > room:
             made.sums.append(Object(form={}, counters=[]))
         last = made.sums[-1]
-        last.form, last.counters = plus(last.form, 1 << c.b * len(last.counters), form), last.counters + counters
+        last.form, last.counters = (
+            plus(last.form, 1 << c.b * len(last.counters), form),
+            last.counters + counters,
+        )
     forms, bits = sum(map(len, made.clauses)), 2 * (room + 2)
     length = forms * (bits // 4 + 32 + (bits // 2 + KAPPA + SIGMA) // 8) + made.ciphertexts * bits // 4
-    check(c.ballot == "list" or forms <= 750 and made.ciphertexts <= 200 and len(made.sums) <= 8
-          and length <= 750_000, f"QST-6 {c.id}")
+    check(
+        c.ballot == "list"
+        or forms <= 750
+        and made.ciphertexts <= 200
+        and len(made.sums) <= 8
+        and length <= 750_000,
+        f"QST-6 {c.id}",
+    )
     return made
 
 
@@ -662,13 +748,23 @@ def allocate(c: Object, lists: list[Object], votes: list[Fraction], total: int, 
     room = sizes if c.incomplete == "second" else [c.seats] * len(sizes)
     quotient = [min(v * c.seats // total, most) if total else 0 for v, most in zip(votes, room)]
     won = list(quotient)
-    ranks = {"most-votes": lambda i: votes[i], "most-candidates": lambda i: sizes[i], "oldest-candidate":
-             lambda i: (won[i] < sizes[i], won[i] < lists[i].free,  # SEA-19: full members count as the youngest
-                        -lists[i].candidates[won[i]].age_rank if won[i] < sizes[i] else 0)}
+    ranks = {
+        "most-votes": lambda i: votes[i],
+        "most-candidates": lambda i: sizes[i],
+        "oldest-candidate": lambda i: (
+            won[i] < sizes[i],
+            won[i] < lists[i].free,  # SEA-19: full members count as the youngest
+            -lists[i].candidates[won[i]].age_rank if won[i] < sizes[i] else 0,
+        ),
+    }
     while sum(won) < c.seats and (able := {i for i, v in enumerate(votes) if v and won[i] < room[i]}):
         waiting = waiting if able - waiting else set()  # SEA-10: a new round
-        claims = {i: (votes[i].numerator, votes[i].denominator * (won[i] + 1)) if averages
-                  else (int(votes[i]) * c.seats % total, c.seats) for i in sorted(able - waiting)}
+        claims = {
+            i: (votes[i].numerator, votes[i].denominator * (won[i] + 1))
+            if averages
+            else (int(votes[i]) * c.seats % total, c.seats)
+            for i in sorted(able - waiting)
+        }
         best = max(Fraction(*claim) for claim in claims.values())
         equal = tied = [i for i, claim in claims.items() if Fraction(*claim) == best]
         decided = "average" if averages else "remainder"
@@ -682,10 +778,17 @@ def allocate(c: Object, lists: list[Object], votes: list[Fraction], total: int, 
                 decided, drawn = "lot", [names[i] for i in equal]
                 drew = drew or drawn  # for the next seat of the same tie the winner is missing
                 equal = [names.index(by_lot(drawn, lots)[0])]
-        steps.append({
-            "seat": sum(won) + 1, "winner": names[equal[0]], "decided_by": decided,
-            "tied": [names[i] for i in tied] if len(tied) > 1 else [],
-            "claims": [{"list": names[i], "numerator": x, "denominator": y} for i, (x, y) in claims.items()]})
+        steps.append(
+            {
+                "seat": sum(won) + 1,
+                "winner": names[equal[0]],
+                "decided_by": decided,
+                "tied": [names[i] for i in tied] if len(tied) > 1 else [],
+                "claims": [
+                    {"list": names[i], "numerator": x, "denominator": y} for i, (x, y) in claims.items()
+                ],
+            }
+        )
         won[equal[0]] += 1
         waiting = waiting if averages else waiting | {equal[0]}
     return quotient, won, steps, drew
@@ -720,11 +823,24 @@ def seats(q: Object, found: Object, version: int, full: set[str]) -> list[str]:
         lists.append(Object(id=item.id, candidates=people, free=sum(x.name not in full for x in people)))
         means.append((ballots - Fraction(sum(struck), len(order))) * found.quorum)
     quotient, won, found.steps, drew = allocate(rule, lists, means, sum(found.votes), found.lots)
-    elected = [[x.name for x in item.candidates[: min(number, item.free)]] for item, number in zip(lists, won)]
-    found.lists = [Object(list=item.id, votes=found.votes[i], by_quotient=quotient[i], won=won[i],
-                          seats=len(elected[i]), elected=elected[i]) for i, item in enumerate(lists)]
-    found.unions = [{"union": name, "numerator": x.numerator, "denominator": x.denominator}
-                    for name, x in union_votes(q, found.votes, version).items()]
+    elected = [
+        [x.name for x in item.candidates[: min(number, item.free)]] for item, number in zip(lists, won)
+    ]
+    found.lists = [
+        Object(
+            list=item.id,
+            votes=found.votes[i],
+            by_quotient=quotient[i],
+            won=won[i],
+            seats=len(elected[i]),
+            elected=elected[i],
+        )
+        for i, item in enumerate(lists)
+    ]
+    found.unions = [
+        {"union": name, "numerator": x.numerator, "denominator": x.denominator}
+        for name, x in union_votes(q, found.votes, version).items()
+    ]
     found.vacant = rule.seats - sum(map(len, elected))
     return drew
 
@@ -738,7 +854,9 @@ def needed(rule: Object, **bases: int) -> int:
 def winners(q: Object, found: Object, least: int) -> list[str]:
     """SEA-16, SEA-17: add the winners, and who was tied, to what was found; who drew lots."""
     rule = q.result
-    votes = {name: v for name, v in zip(ids(q.options), found.votes) if name not in rule.get("abstentions", ())}
+    votes = {
+        name: v for name, v in zip(ids(q.options), found.votes) if name not in rule.get("abstentions", ())
+    }
     able = [name for name, v in votes.items() if v >= least]
     ranked = sorted(able, key=lambda name: -votes[name])
     if rule.rule == "answer":
@@ -749,7 +867,9 @@ def winners(q: Object, found: Object, least: int) -> list[str]:
     if len(ranked) > rule.seats and (last := votes[ranked[rule.seats - 1]]) == votes[ranked[rule.seats]]:
         found.tied = [name for name in able if votes[name] == last]
         ages = {item.id: [x.age_rank for x in item.candidates] for item in q.options}
-        order = by_lot(found.tied, found.lots) if drawn else sorted(found.tied, key=lambda name: min(ages[name]))
+        order = (
+            by_lot(found.tied, found.lots) if drawn else sorted(found.tied, key=lambda name: min(ages[name]))
+        )
         ranked = [name for name in ranked if votes[name] > last] + order
     found.winners = ranked[: rule.seats]
     found.vacant = rule.seats - len(found.winners)
@@ -758,10 +878,16 @@ def winners(q: Object, found: Object, least: int) -> list[str]:
 
 def motion(q: Object, found: Object, least: int) -> str:
     """SEA-20: in words, whether a motion was adopted; nothing if the question is no motion."""
-    sides = {word: side for side, words in enumerate(("no non against contre", "yes oui for pour"))
-             for word in words.split()}
-    answers = sorted((sides.get(" ".join(person(x.name)), -1), v, x.id) for x, v in zip(q.options, found.votes)
-                     if x.id not in q.result.get("abstentions", ()) and x.name.casefold() != "abstention")
+    sides = {
+        word: side
+        for side, words in enumerate(("no non against contre", "yes oui for pour"))
+        for word in words.split()
+    }
+    answers = sorted(
+        (sides.get(" ".join(person(x.name)), -1), v, x.id)
+        for x, v in zip(q.options, found.votes)
+        if x.id not in q.result.get("abstentions", ()) and x.name.casefold() != "abstention"
+    )
     if q.result.rule != "answer" or [side for side, _, _ in answers] != [0, 1]:
         return ""
     (_, against, _), (_, votes, yes) = answers
@@ -807,16 +933,28 @@ def pairs(contests: list[Object]) -> dict[str, str]:
 def audience(contests: list[Object]) -> dict[str, tuple[Fraction, Fraction]]:
     """SEA-21: share and weight of each union in a works council's first round; the weight is 0 below a tenth."""
     full = {*pairs(contests).values()}
-    counted = [c for c in contests if is_of_seats(c) and c.questions[0].result.quorum.numerator and (
-        c.id in full or c.questions[0].strike and "substitutes_of" not in c and named_for(c) != [SUBSTITUTE])]
+    counted = [
+        c
+        for c in contests
+        if is_of_seats(c)
+        and c.questions[0].result.quorum.numerator
+        and (
+            c.id in full
+            or c.questions[0].strike
+            and "substitutes_of" not in c
+            and named_for(c) != [SUBSTITUTE]
+        )
+    ]
     votes = Counter()
     for c in counted:
         votes.update(union_votes(c.questions[0], c.decided[0].votes, 3))
     if not (total := votes.total()) or any(c.withheld and c.questions[0].options for c in counted):
         return {}
     representative = {name: v for name, v in votes.items() if 10 * v >= total}
-    return {name: (v / total, v / sum(representative.values()) if name in representative else Fraction(0))
-            for name, v in votes.items()}
+    return {
+        name: (v / total, v / sum(representative.values()) if name in representative else Fraction(0))
+        for name, v in votes.items()
+    }
 
 
 # ---- The steps, in the order of «Record, verifying» --------------------------------------------------------
@@ -825,7 +963,9 @@ def audience(contests: list[Object]) -> dict[str, tuple[Fraction, Fraction]]:
 class Verifier:
     """One verification. What a step establishes becomes an attribute, which later steps need."""
 
-    def __init__(self, record: Record, until: str, election: bytes, run: Callable = map, tell: Any = id) -> None:
+    def __init__(
+        self, record: Record, until: str, election: bytes, run: Callable = map, tell: Any = id
+    ) -> None:
         """`run` is map, or that of a pool of processes: it computes powers, and nothing else. `tell` takes a line."""
         self.record, self.until, self.wanted, self.run, self.tell = record, until, election, run, tell
         self.unchecked = ""  # why, if something kept this program from judging
@@ -897,10 +1037,23 @@ class Verifier:
         for item in [*m.contests, *self.questions, *(q.result for q in self.questions)]:
             later = OPTIONAL & item.keys() or item.get("options") == [] or item.get("of") == "voters"
             check(m.version == 3 or not later, "ENC-5 manifest.json (needs version 3)")
-        self.professions = {(p.file, p.digest) for q in self.questions for x in q.options for p in x.professions}
-        self.professions |= {(q.attachment.file, q.attachment.digest) for q in self.questions if "attachment" in q}
-        check(distinct(ids(m.contests), ids(units), ids(m.policy.groups), ids(self.members), m.languages,
-                       [file for file, _ in self.professions]), "MAN-1 manifest")
+        self.professions = {
+            (p.file, p.digest) for q in self.questions for x in q.options for p in x.professions
+        }
+        self.professions |= {
+            (q.attachment.file, q.attachment.digest) for q in self.questions if "attachment" in q
+        }
+        check(
+            distinct(
+                ids(m.contests),
+                ids(units),
+                ids(m.policy.groups),
+                ids(self.members),
+                m.languages,
+                [file for file, _ in self.professions],
+            ),
+            "MAN-1 manifest",
+        )
         check(hours.opens < hours.closes <= hours.grace_ends <= hours.closes + 1800, "MAN-2 timetable")
         times = [hours.opens, *m.publication.times, hours.closes]
         check(all(a < b for a, b in pairwise(times)), "MAN-3 publication")
@@ -940,7 +1093,10 @@ class Verifier:
                 check(not rare, f"WGT-1 {c.id}")
                 check(len(c.units) == 1 or not any(0 < u.voters < minimum for u in c.units), f"WGT-7 {c.id}")
                 check(minimum >= 5 or self.manifest.mode == "TEST", f"WGT-8 {c.id}")
-            c.b, room = max(1, c.weight.bit_length()), SETS[self.manifest.parameters] // 2 - 2  # PAR-4: M = 2^b
+            c.b, room = (
+                max(1, c.weight.bit_length()),
+                SETS[self.manifest.parameters] // 2 - 2,
+            )  # PAR-4: M = 2^b
             check(c.version == 2 or c.b * (len(c.lists) + 1) <= room, f"MAN-6 {c.id}")
             check(distinct(ids(c.questions)), f"QST-1 {c.id}")
             for q in c.questions:
@@ -950,18 +1106,32 @@ class Verifier:
         named = Counter(c.get("substitutes_of") for c in self.manifest.contests)
         for c in [c for c in self.manifest.contests if "substitutes_of" in c]:
             full = self.contests.get(c.substitutes_of)
-            check(full and "substitutes_of" not in full and named[full.id] == 1 and is_of_seats(c)
-                  and is_of_seats(full), f"MAN-17 {c.id}")
-            here, there = (Counter(p.name for x in one.questions[0].options for p in x.candidates) for one in (c, full))
+            check(
+                full
+                and "substitutes_of" not in full
+                and named[full.id] == 1
+                and is_of_seats(c)
+                and is_of_seats(full),
+                f"MAN-17 {c.id}",
+            )
+            here, there = (
+                Counter(p.name for x in one.questions[0].options for p in x.candidates) for one in (c, full)
+            )
             check(all(here[name] == there[name] == 1 for name in here & there), f"MAN-17 {c.id}")
 
     def question_rules(self, c: Object, q: Object, room: int) -> None:
         """QST-1 to QST-5, QST-7, QST-9, QST-10, which a contest of lists keeps by itself."""
         rule, size = q.result, len(q.options)
         check(q.least <= q.most <= max(1, size) and len(q.name) <= 95, f"QST-1 {q.name}")
-        check(size or len(c.questions) == 1 and rule.rule in ("seats", "most-votes") and q.blank, f"QST-9 {q.name}")
+        check(
+            size or len(c.questions) == 1 and rule.rule in ("seats", "most-votes") and q.blank,
+            f"QST-9 {q.name}",
+        )
         apart = rule.get("abstentions")
-        check(not apart or apart == [x for x in ids(q.options) if x in apart] and len(apart) < size, f"QST-10 {q.name}")
+        check(
+            not apart or apart == [x for x in ids(q.options) if x in apart] and len(apart) < size,
+            f"QST-10 {q.name}",
+        )
         check(q.least or not q.blank, f"QST-2 {q.name}")
         check(q.least < size or q.blank, f"QST-3 {q.name}")
         able = q.blank and rule.get("method") == "highest-average" and c.b * (size + 1) <= room
@@ -969,10 +1139,13 @@ class Verifier:
         check(not q.strike or len(c.units) == 1 and c.weight == c.voters, f"QST-5 {q.name}")
         single = rule.rule in ("seats", "answer") or rule.get("grades")
         named = rule.rule == "seats" or "oldest-candidate" in rule.get("tie_rule", [])
-        check(all(ratio(rule[name]) <= 1 for name in ("majority", "quorum") if name in rule)
-              and (q.least == q.most == 1 or not single) and (all(x.candidates for x in q.options) or not named)
-              and (rule.rule != "answer" or 2 * ratio(rule.majority) >= 1 or self.manifest.version == 3),
-              f"QST-7 {q.name}")
+        check(
+            all(ratio(rule[name]) <= 1 for name in ("majority", "quorum") if name in rule)
+            and (q.least == q.most == 1 or not single)
+            and (all(x.candidates for x in q.options) or not named)
+            and (rule.rule != "answer" or 2 * ratio(rule.majority) >= 1 or self.manifest.version == 3),
+            f"QST-7 {q.name}",
+        )
 
     def option_rules(self, c: Object, q: Object) -> None:
         """MAN-1, MAN-10, MAN-14, MAN-15: of the lists of a contest, or the options of a question."""
@@ -987,14 +1160,26 @@ class Verifier:
         check(q.drawing or not needed, f"MAN-14 {q.name}")
         common = [item.unions for item in q.options if item.unions]
         parts = math.lcm(*(sum(union.parts for union in unions) for unions in common))
-        check(all(len(unions) > 1 and distinct(union.name for union in unions) for unions in common)
-              and parts * max(1, c.weight) <= MAX, f"MAN-15 {q.name}")
+        check(
+            all(len(unions) > 1 and distinct(union.name for union in unions) for unions in common)
+            and parts * max(1, c.weight) <= MAX,
+            f"MAN-15 {q.name}",
+        )
 
     def drawing_rules(self, d: Object, purpose: str, contest: str, lists: list[str], election: bytes) -> None:
         """LOT-1 to LOT-5: this was to be drawn, and the secrets give this order. LOT-8: a note tells it."""
         about, origin, items = f"drawing of {contest}", self.manifest.origin, sorted(lists)
-        same(d.subject, {"purpose": purpose, "origin": origin, "election": election or "", "contest": contest,
-                         "items": items}, f"LOT-1 {about}")
+        same(
+            d.subject,
+            {
+                "purpose": purpose,
+                "origin": origin,
+                "election": election or "",
+                "contest": contest,
+                "items": items,
+            },
+            f"LOT-1 {about}",
+        )
         check(sorted(d.order) == items and (d.version == 2) == ("." in contest), f"LOT-1 {about}")
         by_hand, told = d.method == "by-hand", [f"{about} ({purpose}, {d.method}): {', '.join(d.order)}"]
         right = d.witnesses and distinct(d.witnesses) if by_hand else d.attempts and not d.witnesses
@@ -1031,15 +1216,21 @@ class Verifier:
             held = sorted(member.index for member in group.members if member.role != "substitute")
             check(held == [*range(1, group.size + 1)] and group.threshold <= group.size, f"MAN-7 {group.id}")
         roles = Counter(member.role for member in members)
-        presidents, secretaries = ({person(x.name) for x in members if x.role == role}
-                                   for role in ("president", "secretary"))
+        presidents, secretaries = (
+            {person(x.name) for x in members if x.role == role} for role in ("president", "secretary")
+        )
         holds = {
-            "president-holds": presidents, "secretary-holds": secretaries - presidents,
+            "president-holds": presidents,
+            "secretary-holds": secretaries - presidents,
             "delegates-two-thirds": 3 * roles["delegate"] >= 2 * (len(members) - roles["substitute"]),
             "two-at-most": max(Counter(person(member.name) for member in members).values()) <= 2,
-            "one-in-a-quorum": all(distinct(who for who, _ in {(person(x.name), x.index) for x in g.members})
-                                   for g in policy.groups if g.threshold > 1),
-            "no-technician": not roles["technician"]}
+            "one-in-a-quorum": all(
+                distinct(who for who, _ in {(person(x.name), x.index) for x in g.members})
+                for g in policy.groups
+                if g.threshold > 1
+            ),
+            "no-technician": not roles["technician"],
+        }
         for rule in policy.shape_rules:
             check(holds[rule], f"MAN-8 {rule}")
         common = any(2 * group.threshold > group.size for group in policy.groups)
@@ -1059,9 +1250,10 @@ class Verifier:
         """3. The key is dealt by the policy."""
         keys, m, n = self.keys, self.manifest, int.from_bytes(self.keys.modulus)
         check(keys.mode == m.mode, "KEY-14 keys.json")
-        dealt, policy = ([(g.id, g.threshold, g.size, [(t.index, t.id, t.name, t.role) for t in g[who]])
-                          for g in groups]
-                         for groups, who in ((keys.groups, "trustees"), (m.policy.groups, "members")))
+        dealt, policy = (
+            [(g.id, g.threshold, g.size, [(t.index, t.id, t.name, t.role) for t in g[who]]) for g in groups]
+            for groups, who in ((keys.groups, "trustees"), (m.policy.groups, "members"))
+        )
         check(dealt == policy and keys.parameters == m.parameters, "KEY-8 keys.json")
         self.bits, self.trustees = SETS[m.parameters], {t.id: t for g in keys.groups for t in g.trustees}
         public = [trustee.key for trustee in self.trustees.values()]
@@ -1074,8 +1266,10 @@ class Verifier:
         self.verification = {}  # KEY-4: v_{g,i} of every position (g, i), in order
         for g, group in enumerate(keys.groups, 1):
             a = group.commitments
-            check(len(a) == group.threshold and self.invertible(*a) and all(x * x % n != 1 for x in a),
-                  f"KEY-7 commitments of {group.id}")
+            check(
+                len(a) == group.threshold and self.invertible(*a) and all(x * x % n != 1 for x in a),
+                f"KEY-7 commitments of {group.id}",
+            )
             for i in range(1, group.size + 1):
                 self.verification[g, i] = math.prod(pow(x, i**k, n) for k, x in enumerate(a)) % n
             for trustee in group.trustees:
@@ -1119,17 +1313,28 @@ class Verifier:
         people, holders = circle.participants, {t.key: (t.id, t.name) for t in self.trustees.values()}
         check(circle["keys"] == self.keys.sha and (circle.accepts_unreviewed or self.keys.mode == "TEST"), at)
         check(any(p.trustee for p in people) and distinct([p.key for p in people]), at)
-        check(all(holders.get(p.key, ("", p.name)) == (p.trustee, p.name) and usable(p.key) for p in people), at)
+        check(
+            all(holders.get(p.key, ("", p.name)) == (p.trustee, p.name) and usable(p.key) for p in people), at
+        )
         observers = [p.name for p in people if not p.trustee]
-        check(distinct(p.name.casefold() for p in people) and not {*observers} & {x for _, x in holders.values()}, at)
+        check(
+            distinct(p.name.casefold() for p in people)
+            and not {*observers} & {x for _, x in holders.values()},
+            at,
+        )
         named = [part for p in people for part in (p.name, p.trustee, p.key)]
-        message = H("circle-joined", circle.attempt, self.keys.sha, bytes([circle.accepts_unreviewed]), *named)
+        message = H(
+            "circle-joined", circle.attempt, self.keys.sha, bytes([circle.accepts_unreviewed]), *named
+        )
         check(all(signed(p.key, message, p.signature) for p in people), at)
         check(sorted(p.trustee for p in (*people, *circle.absent) if p.trustee) == sorted(self.trustees), at)
         for one in circle.absent:
             check(signed(self.trustees[one.trustee].key, H("circle-absent", one.trustee), one.signature), at)
-        kinds = {"trustees who took part": [p.name for p in people if p.trustee], "observers": observers,
-                 "absent trustees": [self.trustees[one.trustee].name for one in circle.absent]}
+        kinds = {
+            "trustees who took part": [p.name for p in people if p.trustee],
+            "observers": observers,
+            "absent trustees": [self.trustees[one.trustee].name for one in circle.absent],
+        }
         told = "; ".join(f"{kind}: {', '.join(names) or 'none'}" for kind, names in kinds.items())
         self.notes.append(f"key made by a circle, they state; {told}")
         unbound = "the seal does not bind circle.json: its observers may have been changed since"
@@ -1170,7 +1375,10 @@ class Verifier:
         t1, t2 = proof.value_commitment, proof.key_commitment
         check(len(z) == (self.keys.share_bits + KAPPA + SIGMA) // 8 + 1, f"PAR-3 {at}")
         z = int.from_bytes(z)
-        check(self.invertible(share, t1, t2) and z < 2 ** (self.keys.share_bits + KAPPA + SIGMA + 1), f"DEC-1 {at}")
+        check(
+            self.invertible(share, t1, t2) and z < 2 ** (self.keys.share_bits + KAPPA + SIGMA + 1),
+            f"DEC-1 {at}",
+        )
         check(2 * share < n, f"DEC-2 {at}")
         numbers = [be(number, self.bits // 8) for number in (key, share, t1, t2)]
         e = int.from_bytes(H(domain, *context, *(be(i, 4) for i in place), *numbers))
@@ -1183,7 +1391,9 @@ class Verifier:
         """5. The log is whole and signed."""
         size, root, cosigned = self.checkpoint("checkpoint", "REC-2")
         if self.witnesses and self.until in ("sealed", "open"):
-            self.notes.append(f"{cosigned} witnesses have cosigned this log, {self.manifest.witness_quorum} are needed")
+            self.notes.append(
+                f"{cosigned} witnesses have cosigned this log, {self.manifest.witness_quorum} are needed"
+            )
         entries, leaves, expected, level = [], [], set(), 0
         for start in range(0, size, 256):
             name = tile_name(start // 256, min(256, size - start))
@@ -1195,8 +1405,10 @@ class Verifier:
                 check(digest, f"BRD-8 entry {len(entries)}")
                 entries.append((entry[1], digest))
                 leaves.append(sha(b"\0" + line))
-        order = ("( seal( amend| event)*( open( ballot| amend| event)*"
-                 "( close( sum| share| result| amend| event)*( end)?)?)?)?")
+        order = (
+            "( seal( amend| event)*( open( ballot| amend| event)*"
+            "( close( sum| share| result| amend| event)*( end)?)?)?)?"
+        )
         check(re.fullmatch(order, "".join(f" {kind}" for kind, _ in entries)), "BRD-9 log")
         hashes = leaves
         while hashes:
@@ -1263,17 +1475,33 @@ class Verifier:
         """BAL-2 to BAL-4, SEL-1 to SEL-4."""
         contest, unit, n, nn = self.contests.get(ballot.contest), self.units.get(ballot.unit), self.n, self.nn
         check(ballot.election == self.election, f"BAL-2 {at}")
-        check(contest and unit in contest.units and ballot.weight in unit.weights
-              and ballot.version == contest.version and contest.questions[0].options, f"BAL-3 {at}")
+        check(
+            contest
+            and unit in contest.units
+            and ballot.weight in unit.weights
+            and ballot.version == contest.version
+            and contest.questions[0].options,
+            f"BAL-3 {at}",
+        )
         c = ballot.ciphertexts = ballot.get("ciphertexts") or [ballot.ciphertext]
         a, e, z = ballot.proof.a, ballot.proof.e, ballot.proof.z
         forms = [form for clause in contest.plan.clauses for form in clause]
         check(len(c) == contest.plan.ciphertexts and len(a) == len(e) == len(z) == len(forms), f"SEL-1 {at}")
-        check(all(0 < x < nn and math.gcd(x, n) == 1 for x in [*c, *a])
-              and all(x < 2 ** (self.bits // 2 + KAPPA + SIGMA) for x in z), f"SEL-2 {at}")
+        check(
+            all(0 < x < nn and math.gcd(x, n) == 1 for x in [*c, *a])
+            and all(x < 2 ** (self.bits // 2 + KAPPA + SIGMA) for x in z),
+            f"SEL-2 {at}",
+        )
         check(c[0] ** 2 % nn not in seen, f"BAL-4 {at}")
         seen.add(c[0] ** 2 % nn)
-        items = [self.election, contest.id, unit.id, be(ballot.weight, 8), be(len(forms), 4), be(contest.b, 4)]
+        items = [
+            self.election,
+            contest.id,
+            unit.id,
+            be(ballot.weight, 8),
+            be(len(forms), 4),
+            be(contest.b, 4),
+        ]
         items += [be(n, self.bits // 8), *(be(x, self.bits // 4) for x in [*c, *a])]
         challenge, parts = int.from_bytes(H("selection", *items)), iter(e)
         for clause in contest.plan.clauses:
@@ -1323,8 +1551,11 @@ class Verifier:
                     check(fresh and new.name == keys[1].name, f"ACT-7 {at}")
                     keys.append(new)
                 elif what == "hours":
-                    check(act.time < now.closes < change.closes <= change.grace_ends <= change.closes + 1800
-                          and now.grace_ends <= change.grace_ends, f"AMD-1 {at}")
+                    check(
+                        act.time < now.closes < change.closes <= change.grace_ends <= change.closes + 1800
+                        and now.grace_ends <= change.grace_ends,
+                        f"AMD-1 {at}",
+                    )
                     now.closes, now.grace_ends = change.closes, change.grace_ends
                 elif what == "software":
                     check(now.software != change.software, f"AMD-2 {at}")
@@ -1334,7 +1565,9 @@ class Verifier:
                     concerned = change.contests or able
                     check(concerned and concerned == [c for c in able if c in concerned], f"AMD-3 {at}")
                     now.suspended ^= {*concerned}
-                self.notes.append(f"amendment {number}: {json.dumps(json.loads(act.data)['change'])}: {act.reason}")
+                self.notes.append(
+                    f"amendment {number}: {json.dumps(json.loads(act.data)['change'])}: {act.reason}"
+                )
                 incident = {"what": what, "number": number, "time": act.time, "reason": act.reason}
                 self.incidents += [(incident, concerned)] * ("close" not in seen)
             if kind in ("amend", "close"):  # ACT-12
@@ -1360,7 +1593,10 @@ class Verifier:
         """7. What was closed is what the log has, and the turnout fits it."""
         if "close" not in self.place:
             for roll, box in zip(self.manifest.roll, self.boxes.values()):
-                check(on_roll(roll, box.ballots, box.weight, box.sharing), f"ACT-4 {roll.unit} (more than the roll)")
+                check(
+                    on_roll(roll, box.ballots, box.weight, box.sharing),
+                    f"ACT-4 {roll.unit} (more than the roll)",
+                )
             return
         close, size, at = self.close, self.place.get("ballot", -1) + 1, "checkpoints/close"
         same(close.ballots, {"size": size, "root": merkle(self.leaves[:size])}, "ACT-10 close.json")
@@ -1376,8 +1612,12 @@ class Verifier:
         for c, cells in zip(self.manifest.contests, [turnout.cells for turnout in close.turnout]):
             c.cells, c.marks = cells, [mark for mark in close.marks if self.units[mark.unit] in c.units]
             hours = [self.open.time // 3600 * 3600, *(cell.end for cell in cells)]
-            check([cell.start for cell in cells] == hours[:-1] and all(a < b for a, b in pairwise(hours))
-                  and hours[-1] == self.last // 3600 * 3600 + 3600, f"ACT-9 {c.id} (hours)")
+            check(
+                [cell.start for cell in cells] == hours[:-1]
+                and all(a < b for a, b in pairwise(hours))
+                and hours[-1] == self.last // 3600 * 3600 + 3600,
+                f"ACT-9 {c.id} (hours)",
+            )
             minimum = self.manifest.counting.minimum * (len(cells) > 1)
             check(all(cell.voters >= minimum for cell in cells), f"ACT-9 {c.id} (minimum)")
             voters = sum(mark.voters for mark in c.marks)
@@ -1433,16 +1673,26 @@ class Verifier:
         for c in self.manifest.contests:
             groups = merge(c, {unit: box.sharing for unit, box in self.boxes.items()}, minimum, version)
             c.withheld, ballots = not groups, sum(self.boxes[unit.id].ballots for unit in c.units)
-            self.notes += [f"{c.id}: {ballots} ballots, fewer than planned for a count"] * (0 < ballots < minimum)
+            self.notes += [f"{c.id}: {ballots} ballots, fewer than planned for a count"] * (
+                0 < ballots < minimum
+            )
             for group in groups:
                 boxes = [self.boxes[unit.id] for unit in group]
-                products = {k: math.prod(box.products.get(k, 1) for box in boxes) % self.nn
-                            for k in range(1, c.plan.ciphertexts + 1)}
+                products = {
+                    k: math.prod(box.products.get(k, 1) for box in boxes) % self.nn
+                    for k in range(1, c.plan.ciphertexts + 1)
+                }
                 for name, part in sum_names(c, group[0].id).items():
                     opened[name] = Object(
-                        self.closed, version=c.version, contest=c.id, unit=name, units=ids(group),
-                        ballots=sum(box.ballots for box in boxes), weight=sum(box.weight for box in boxes),
-                        ciphertext=self.encrypted(part.form, products))
+                        self.closed,
+                        version=c.version,
+                        contest=c.id,
+                        unit=name,
+                        units=ids(group),
+                        ballots=sum(box.ballots for box in boxes),
+                        weight=sum(box.weight for box in boxes),
+                        ciphertext=self.encrypted(part.form, products),
+                    )
         for name, total in opened.items():
             self.derived(f"sums/{name}.json", "sum", "SUM-3", **total)
         check({*self.below("sums/")} == {f"sums/{name}.json" for name in opened}, "SUM-3 sums")
@@ -1461,8 +1711,13 @@ class Verifier:
             check(signed(trustee.key, message, share.signature), f"SHR-3 {path}")
             check(trustee.position not in holders[unit], f"SHR-4 {path}")
             holders[unit][trustee.position] = trustee.id
-            context = [self.election, be(share.closing_size, 8), share.closing_root, unit,
-                       be(total.ciphertext, self.bits // 4)]
+            context = [
+                self.election,
+                be(share.closing_size, 8),
+                share.closing_root,
+                unit,
+                be(total.ciphertext, self.bits // 4),
+            ]
             x = total.ciphertext % self.n
             self.share_rules("decryption", context, x, trustee.position, share.proven, path)
             self.machines[trustee.id] = min(share.machine, self.machines.get(trustee.id, "own"))  # or common
@@ -1479,11 +1734,19 @@ class Verifier:
                     found[counter] += digit
             for q in c.questions:
                 marks = sum(found[q.id, x.id] for x in q.options) + q.most * found[q.id, "blank"]
-                check(q.least * weight <= marks <= q.most * weight
-                      and all(found[q.id, x.id, i] <= found[q.id, x.id]
-                              for x in q.options for i in range(len(x.candidates))), f"OPN-4 {group} ({q.name})")
+                check(
+                    q.least * weight <= marks <= q.most * weight
+                    and all(
+                        found[q.id, x.id, i] <= found[q.id, x.id]
+                        for x in q.options
+                        for i in range(len(x.candidates))
+                    ),
+                    f"OPN-4 {group} ({q.name})",
+                )
                 names = {x.id: len(x.candidates) for x in q.options}
-                stray = sum(n for x, n in found.items() if x[0] == q.id and x[2:] and x[2] >= names.get(x[1], 0))
+                stray = sum(
+                    n for x, n in found.items() if x[0] == q.id and x[2:] and x[2] >= names.get(x[1], 0)
+                )
                 told = f"{q.name}: ballots struck out names that do not exist ({stray} in all), perhaps as a signature"
                 self.notes += [told] * (stray > 0)  # QST-11
             counts[c.id] += found + Counter(weight=weight)  # RES-4
@@ -1511,11 +1774,22 @@ class Verifier:
         valid = counts["weight"] - blank - sum(counts[q.id, x] for x in rule.get("abstentions", ()))
         present = counts["weight"] if rule.rule == "answer" else valid  # SEA-15
         found = Object(
-            question=q.id, blank=blank, votes_cast=valid, votes=[counts[q.id, x.id] for x in q.options],
+            question=q.id,
+            blank=blank,
+            votes_cast=valid,
+            votes=[counts[q.id, x.id] for x in q.options],
             struck=[[counts[q.id, x.id, i] for i in range(len(x.candidates))] for x in q.options if q.strike],
             quorum=not c.withheld and ("quorum" not in rule or present >= ratio(rule.quorum) * c.weight),
-            lists=[], steps=[], unions=[], winners=[], tied=[], median=[], vacant=0,
-            lots=[name for drawing in lots for name in drawing.order], drawing=[drawing.sha for drawing in lots])
+            lists=[],
+            steps=[],
+            unions=[],
+            winners=[],
+            tied=[],
+            median=[],
+            vacant=0,
+            lots=[name for drawing in lots for name in drawing.order],
+            drawing=[drawing.sha for drawing in lots],
+        )
         if rule.rule == "seats":
             full = elected(self.contests[c.substitutes_of]) if "substitutes_of" in c else set()
             drew = seats(q, found, self.manifest.version, full)
@@ -1534,8 +1808,14 @@ class Verifier:
         found = c.decided = [self.decide(c, q) for q in c.questions]
         fields = {"questions": found} if c.version == 2 else c | found[0]
         names = OBJECTS["evote/seats" + ":2" * (c.version == 2)]
-        return Object({name: fields.get(name) for name in names}, type="evote/seats", version=c.version,
-                      election=self.election, contest=c.id, withheld=c.withheld)
+        return Object(
+            {name: fields.get(name) for name in names},
+            type="evote/seats",
+            version=c.version,
+            election=self.election,
+            contest=c.id,
+            withheld=c.withheld,
+        )
 
     def seats_and_minutes(self) -> None:
         """13. Seats and minutes follow from counts, manifest and acts."""
@@ -1545,24 +1825,58 @@ class Verifier:
             self.derived(f"seats/{c.id}.json", "seats", "SEA-9", **outcome)
             voters, weight = (sum(mark[field] for mark in c.marks) for field in ("voters", "weight"))
             if c.version == 1:
-                of_lists = {"quotient": {"numerator": outcome.votes_cast, "denominator": c.seats}, "shares": [
-                    {"list": x.id, "name": x.name, "share": {"numerator": y.votes, "denominator": outcome.votes_cast}}
-                    for x, y in zip(c.lists, outcome.lists)]}
+                of_lists = {
+                    "quotient": {"numerator": outcome.votes_cast, "denominator": c.seats},
+                    "shares": [
+                        {
+                            "list": x.id,
+                            "name": x.name,
+                            "share": {"numerator": y.votes, "denominator": outcome.votes_cast},
+                        }
+                        for x, y in zip(c.lists, outcome.lists)
+                    ],
+                }
             self.derived(
-                f"minutes/{c.id}.json", "minutes", "MIN-1", **self.closed, **of_lists, version=c.version,
-                mode=m.mode, event=m.event, body=c.body, college=c.college, contest=c.id, title=c.title,
-                opened=self.open.time, closed=self.close.time, manifest=m.sha, keys=self.keys.sha,
-                software=m.software, registered=c.voters, voters=voters, weight=weight, turnout=c.cells,
-                outcome=outcome, participation={"numerator": voters, "denominator": c.voters},
+                f"minutes/{c.id}.json",
+                "minutes",
+                "MIN-1",
+                **self.closed,
+                **of_lists,
+                version=c.version,
+                mode=m.mode,
+                event=m.event,
+                body=c.body,
+                college=c.college,
+                contest=c.id,
+                title=c.title,
+                opened=self.open.time,
+                closed=self.close.time,
+                manifest=m.sha,
+                keys=self.keys.sha,
+                software=m.software,
+                registered=c.voters,
+                voters=voters,
+                weight=weight,
+                turnout=c.cells,
+                outcome=outcome,
+                participation={"numerator": voters, "denominator": c.voters},
                 incidents=[incident for incident, concerned in self.incidents if c.id in concerned],
-                key_holders=[{"trustee": t.id, "name": t.name, "role": t.role, "machine": self.machines[t.id]}
-                             for t in self.trustees.values() if t.id in self.machines])
+                key_holders=[
+                    {"trustee": t.id, "name": t.name, "role": t.role, "machine": self.machines[t.id]}
+                    for t in self.trustees.values()
+                    if t.id in self.machines
+                ],
+            )
             for q, found in zip(c.questions, outcome.get("questions", [outcome])):
                 told = [f"{x.list} {x.votes} votes, {x.seats} seats" for x in found.lists]
                 told = told or [f"{x.id} {votes} votes" for x, votes in zip(q.options, found.votes)]
-                told += [f"{name}: {', '.join(found[name])}" for name in ("winners", "median") if found.get(name)]
+                told += [
+                    f"{name}: {', '.join(found[name])}" for name in ("winners", "median") if found.get(name)
+                ]
                 told += filter(None, [motion(q, found, q.needed)] if "needed" in q else [])
-                figures = "no quorum, " * (not found.get("quorum", True)) + "; ".join([f"blank {found.blank}", *told])
+                figures = "no quorum, " * (not found.get("quorum", True)) + "; ".join(
+                    [f"blank {found.blank}", *told]
+                )
                 state = "no candidates" if not q.options else "withheld" if c.withheld else figures
                 self.notes.append(f"{q.name}: {state}")
         self.note_rules()
@@ -1580,13 +1894,20 @@ class Verifier:
                 self.notes += [f"{name} is elected twice, in {other} and {c.id}"] * (other != c.id)
         for q, rule in [(q, q.result) for q in self.questions]:
             earlier = {
-                "empty ballots raise the majority":
-                    rule.rule == "most-votes" and not q.least and rule.majority.numerator and rule.of == "valid",
-                "abstentions are counted as an answer": rule.rule == "answer" and "abstentions" not in rule
-                    and any(x.name.casefold() == "abstention" for x in q.options),
-                "separate lists of one affiliation are added up":
-                    rule.rule == "seats" and m.version < 3 and separate_lists(q)}
-            self.notes += [f"{q.name}: {told}, as they no longer would" for told, holds in earlier.items() if holds]
+                "empty ballots raise the majority": rule.rule == "most-votes"
+                and not q.least
+                and rule.majority.numerator
+                and rule.of == "valid",
+                "abstentions are counted as an answer": rule.rule == "answer"
+                and "abstentions" not in rule
+                and any(x.name.casefold() == "abstention" for x in q.options),
+                "separate lists of one affiliation are added up": rule.rule == "seats"
+                and m.version < 3
+                and separate_lists(q),
+            }
+            self.notes += [
+                f"{q.name}: {told}, as they no longer would" for told, holds in earlier.items() if holds
+            ]
 
     def adoption(self) -> None:
         """14. The bureau adopted the minutes; statements on destroyed shares are their trustees'."""
@@ -1622,7 +1943,9 @@ def main() -> int:
     except (FileNotFoundError, NotADirectoryError):
         found = None
     if not found:  # a mistyped path says nothing of any record
-        mistake = f"{options.record} is no record: give the folder that holds seal.json, or its http(s) address"
+        mistake = (
+            f"{options.record} is no record: give the folder that holds seal.json, or its http(s) address"
+        )
         print(json.dumps({"verified": None, "refused": mistake})) if options.json else None
         parser.error(mistake)
     sys.stdout.reconfigure(errors="backslashreplace")
@@ -1641,8 +1964,17 @@ def main() -> int:
     tell("VERIFIED" if verified else unchecked if verifier.unchecked else "NOT VERIFIED")
     if options.json:
         failures = [dict(zip(("check", "subject", "sentence"), finding)) for finding in verifier.findings]
-        print(json.dumps({"verified": None if verifier.unchecked else verified, "election": found,
-                          "notes": verifier.notes, "failures": failures, "unchecked": verifier.unchecked}))
+        print(
+            json.dumps(
+                {
+                    "verified": None if verifier.unchecked else verified,
+                    "election": found,
+                    "notes": verifier.notes,
+                    "failures": failures,
+                    "unchecked": verifier.unchecked,
+                }
+            )
+        )
     return 3 if verifier.unchecked else int(not verified)
 
 

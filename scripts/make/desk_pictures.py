@@ -31,14 +31,16 @@ WIDEST, HIGHEST = 960, 900
 def main(target: str = "") -> None:
     """Hold the election twice."""
     sys.path.insert(0, str(ROOT / "tests"))
-    from support.browsing import chromium
     from support.desk_election import hold_election
+    from support.site_browser import chromium
 
     pictures, numbers = Path(target or ROOT / "docs" / "pictures" / "desk"), count(1)
     pictures.mkdir(parents=True, exist_ok=True)
 
     def take(wanted: set[str], at: Organiser, name: str) -> None:
-        if not target and (name not in wanted or (name == "count-choose" and at.page.locator(".fingerprint").count())):
+        if not target and (
+            name not in wanted or (name == "count-choose" and at.page.locator(".fingerprint").count())
+        ):
             return
         wanted.discard(name)
         at.run("scrollTo(0, 0)")
@@ -47,7 +49,9 @@ def main(target: str = "") -> None:
             image.save(pictures / f"{next(numbers):03}-{name}-{at.language}.png")
             return
         image = image.resize((WIDEST, image.height * WIDEST // image.width), Image.Resampling.LANCZOS)
-        image.crop((0, 0, WIDEST, min(image.height, HIGHEST))).save(pictures / f"{name}-{at.language}.webp", quality=75)
+        image.crop((0, 0, WIDEST, min(image.height, HIGHEST))).save(
+            pictures / f"{name}-{at.language}.webp", quality=75
+        )
 
     for language in ("fr", "en"):
         os.environ["LANGUAGE"] = language  # of the browser's own buttons

@@ -15,10 +15,10 @@ import time
 from pathlib import Path
 
 from evote import Office, verify_record
-from evote.manifest.template import demonstration
-from evote.trial.bureau import hold_ceremony, hold_tally, plan_voters
-from evote.trial.electorate import cast_all
-from evote.verify.local import local_engine
+from evote.demo.scripted_bureau import hold_ceremony, hold_tally, plan_voters
+from evote.demo.synthetic_voters import cast_all
+from evote.manifest.templates import demonstration
+from evote.verify.local_workers import local_engine
 
 RECORD = Path(__file__).parents[2] / "examples" / "record"
 CONTESTS = ("cspm-2", "csn", "cd")

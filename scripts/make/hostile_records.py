@@ -48,7 +48,7 @@ def main() -> None:
     """Make the missing records and write the archive."""
     sys.path[:0] = [str(ROOT / "tests")]
     from records.hostile import write_records
-    from records.packed import unpack_but
+    from records.selftest_archive import unpack_but
 
     with tempfile.TemporaryDirectory() as folder:
         records = Path(folder) / "records"

@@ -17,8 +17,8 @@ from typing import Any
 from pydantic.json_schema import GenerateJsonSchema, JsonSchemaValue
 from pydantic_core.core_schema import BeforeValidatorFunctionSchema, BytesSchema, ModelSchema, NullableSchema
 
-from evote.circle.invitation import Expected, Invitation
 from evote.encoding import Document
+from evote.keys.dkg.invitation import Expected, Invitation
 from evote.manifest import Draft, Drawing, Manifest
 from evote.record import (
     acts,
@@ -28,8 +28,8 @@ from evote.record import (
     events,
     keys,
     minutes,
+    share_statements,
     signatures,
-    statements,
     tally,
 )
 
@@ -40,9 +40,10 @@ DOCUMENTS: tuple[type[Document], ...] = (
     acts.Seal, Manifest, keys.KeyRecord, keys.CircleRecord, keys.Drill,
     acts.Opening, amendments.Amendment, ballot.Ballot, acts.Closing,
     tally.Sum, tally.DecryptionShare, tally.Result, Drawing, tally.SeatsRecord, minutes.Minutes, acts.MinutesAct,
-    tally.QuestionsRecord, minutes.QuestionMinutes, statements.ShareDestruction, events.Event, acts.End,
+    tally.QuestionsRecord, minutes.QuestionMinutes, share_statements.ShareDestruction, events.Event, acts.End,
     # what people hand to each other beside it
-    Draft, keys.DrillContribution, keys.DrillShares, signatures.ActSignature, statements.ShareCheck, keys.KeyShareFile,
+    Draft, keys.DrillContribution, keys.DrillShares, signatures.ActSignature, share_statements.ShareCheck,
+    keys.KeyShareFile,
     attendance.AttendanceProof, Invitation, Expected,
 )  # fmt: skip
 

@@ -24,7 +24,7 @@ from unittest.mock import patch
 from PIL import Image
 
 if TYPE_CHECKING:
-    from support.browsing import Person
+    from support.site_browser import Person
 
 ROOT = Path(__file__).parents[2]
 PICTURES = ROOT / "docs" / "pictures" / "voting-site"
@@ -74,9 +74,9 @@ def busy_election(folder: Path) -> None:
 
 def election_of_questions(folder: Path) -> None:
     """Make an election for a works council and a board, with a crowd that has voted."""
-    from evote.manifest.kinds import board, works_council
-    from evote.manifest.template import bureau_policy, template_draft
-    from evote.trial.bureau import plan_answers
+    from evote.demo.scripted_bureau import plan_answers
+    from evote.manifest.question_templates import board, works_council
+    from evote.manifest.templates import bureau_policy, template_draft
     from voting_site.demo import make_from
 
     contests = (works_council(0).contests[0], *board(0).contests)
@@ -106,8 +106,8 @@ def main(*arguments: str) -> None:
     """Visit every page, before the vote, during it and after."""
     target = [one for one in arguments if one != "--questions"]
     sys.path.insert(0, str(ROOT / "tests"))
-    from support import tour
-    from support.browsing import LARGE, PHONE, Person, VotingSite, chromium, voting_site
+    from support import site_tour
+    from support.site_browser import LARGE, PHONE, Person, VotingSite, chromium, voting_site
 
     pictures = Path(*target) if target else PICTURES
     pictures.mkdir(parents=True, exist_ok=True)
@@ -149,13 +149,13 @@ def main(*arguments: str) -> None:
         with voting_site(Path(folder) / "open", CHECK_MINUTES="1440") as site:
             references: list[str] = []
             for voter, officer in zip(people(site), people(site), strict=True):
-                for page in tour.the_guide(voter, references):
+                for page in site_tour.the_guide(voter, references):
                     take(voter, page)
-                for page in tour.the_office(officer):
+                for page in site_tour.the_office(officer):
                     take(officer, page)
             site.count()
             for person in people(site):
-                for page in tour.after_the_count(person, references[0]):
+                for page in site_tour.after_the_count(person, references[0]):
                     take(person, page)
 
 

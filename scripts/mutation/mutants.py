@@ -61,22 +61,24 @@ UNTOUCHED = (
 """What carries acts about, explains, remembers what was verified, or shares the work: nothing that judges."""
 TESTS = (
     "tests/vectors/test_vectors.py",
-    "tests/records/test_packed.py",
+    "tests/records/test_selftest_archive.py",
     *(f"tests/unit/{room}" for room in ROOMS),
     "tests/unit/keys/test_ceremony.py",
     *(
         f"tests/adversarial/test_{attack}.py"
         for attack in (
             "a05_weak_fiat_shamir", "a06_other_keys", "a07_misplaced_shares", "a10_dropped_ballot", "a11_disputes",
-            "a11_forged_complaints", "a20_share_indices", "a30_batches", "a32_second_forms", "a39_witnesses",
-            "a40_dead_keys", "a41_crooked_modulus", "a49_amendments", "a49_late_acts", "a53_reference_key",
-            "a58_unlawful_answers",
+            "a11_forged_complaints",
+            "a20_share_indices", "a30_batch_verification", "a32_non_canonical_encodings",
+            "a39_witnesses",
+            "a40_unusable_keys", "a41_malicious_modulus", "a49_amendments", "a49_late_acts", "a53_reference_key",
+            "a58_disallowed_answers",
         )
     ),
 )  # fmt: skip
 EXACT = (
     "tests/vectors/test_vectors.py",
-    "tests/records/test_packed.py",
+    "tests/records/test_selftest_archive.py",
     "tests/unit/manifest/test_announcements.py",
 )
 """Prover and verifier hash the same list: that an item is gone from it shows only where bytes were written down."""

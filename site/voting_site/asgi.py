@@ -27,11 +27,11 @@ pages: Any = WSGIMiddleware(get_wsgi_application(), workers=16)  # type: ignore[
 import voting_site.urls  # noqa: E402, F401 - now, and not for the first voter
 from evote.web import publishing  # noqa: E402 - after Django is set up
 from voting_site.accounts.sessions import forgetting  # noqa: E402
-from voting_site.box import make_api, places, proof_processes  # noqa: E402
+from voting_site.asset_digests import FOLDERS  # noqa: E402
+from voting_site.ballot_boxes import make_api, places, proof_processes  # noqa: E402
 from voting_site.desk.views import SECONDS_TO_RESTART, remove_what_was_left  # noqa: E402
-from voting_site.digests import FOLDERS  # noqa: E402
-from voting_site.office.watch import watching  # noqa: E402
-from voting_site.policy import HEADERS, POLICY, PUBLISHED_POLICY  # noqa: E402
+from voting_site.office.integrity_scheduler import watching  # noqa: E402
+from voting_site.security_headers import HEADERS, POLICY, PUBLISHED_POLICY  # noqa: E402
 
 INDEXED = (
     "/",

@@ -22,17 +22,17 @@ import time
 from pathlib import Path
 
 from evote.box import BallotBox
+from evote.demo.scripted_bureau import hold_ceremony, hold_tally, plan_answers
+from evote.demo.synthetic_voters import Plan, cast_all
 from evote.errors import EvoteError
 from evote.manifest import Draft
-from evote.manifest.kinds import KINDS
-from evote.manifest.template import bureau_policy, demonstration
-from evote.office.sealing import seal_election
-from evote.office.setup import configure_stores, create_election_folder, import_roll
-from evote.trial.bureau import hold_ceremony, hold_tally, plan_answers
-from evote.trial.electorate import Plan, cast_all
-from evote.verify.local import local_engine
+from evote.manifest.question_templates import KINDS
+from evote.manifest.templates import bureau_policy, demonstration
+from evote.office.setup.folder import configure_stores, create_election_folder, import_roll
+from evote.office.setup.sealing import seal_election
+from evote.verify.local_workers import local_engine
 from voting_site.configuration import FOLDER
-from voting_site.statements import bind_professions
+from voting_site.demo_statements import bind_professions
 
 PORT = int(os.environ.get("PORT", "8000"))
 PROVIDER_PORT = int(os.environ.get("PROVIDER_PORT", PORT + 1))
@@ -197,7 +197,7 @@ def serve(folder: Path, template: str | None = None) -> None:
     call_command(
         "load_accounts", str(folder / "voters.csv"), stdout=io.StringIO(), stderr=io.StringIO()
     )  # the crowd has no accounts
-    from voting_site.accounts.provider import serve_beside
+    from voting_site.accounts.demo_openid_provider import serve_beside
 
     if os.environ["OPENID"]:
         serve_beside(PROVIDER_PORT, folder / "voters.csv")

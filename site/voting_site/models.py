@@ -9,7 +9,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from voting_site.accounts.models import Account
-from voting_site.office.examining import UNCHECKED
+from voting_site.office.integrity_worker import UNCHECKED
 
 
 class Help(models.Model):

@@ -23,7 +23,7 @@ MOST_FILES: Final = 65_536  # open at once, connections among them; many systems
 LOGGING: Final[dict[str, Any]] = {  # that processes come and go; no request, and no address
     "version": 1,
     "disable_existing_loggers": False,
-    "formatters": {"bare": {"()": "voting_site.logs.BareFormatter"}},
+    "formatters": {"bare": {"()": "voting_site.log_formatter.BareFormatter"}},
     "handlers": {"console": {"class": "logging.StreamHandler", "formatter": "bare"}},
     "loggers": {"uvicorn": {"handlers": ["console"], "level": "INFO", "propagate": False}},
 }

@@ -11,7 +11,7 @@ from evote.errors import ParameterError
 from evote.languages import zone_of
 from voting_site import colours
 from voting_site.configuration import Configuration, WrongSetting
-from voting_site.logs import LOGGING  # noqa: F401 - a setting
+from voting_site.log_formatter import LOGGING  # noqa: F401 - a setting
 
 HERE = Path(__file__).parent
 given = Configuration()
@@ -83,7 +83,7 @@ OPENID_ACR = given.text("OPENID_ACR", usual["ACR"])
 OPENID_CLAIM = given.text("OPENID_CLAIM", usual["CLAIM"])  # what the column openid of the accounts holds
 OPENID_AUTH = given.text("OPENID_AUTH", usual["AUTH"])
 SEND_TEXT = given.text("SEND_TEXT") or (
-    "voting_site.accounts.sending.to_console" if TRIAL else given.needed("SEND_TEXT")
+    "voting_site.accounts.messaging.to_console" if TRIAL else given.needed("SEND_TEXT")
 )
 if SEND_TEXT == "none":
     SEND_TEXT = ""
@@ -107,7 +107,7 @@ INSTALLED_APPS = [
 MIDDLEWARE = [
     "django.middleware.security.SecurityMiddleware",
     "django.middleware.gzip.GZipMiddleware",
-    "voting_site.headers.headers",
+    "voting_site.middleware.headers",
     "django.contrib.sessions.middleware.SessionMiddleware",
     "django.middleware.locale.LocaleMiddleware",
     "django.middleware.common.CommonMiddleware",
@@ -123,18 +123,18 @@ TEMPLATES = [
         "OPTIONS": {
             "builtins": [
                 "django.templatetags.i18n",
-                "voting_site.asking",
-                "voting_site.assets",
-                "voting_site.hours",
-                "voting_site.figures",
-                "voting_site.titles",
+                "voting_site.question_text",
+                "voting_site.asset_tags",
+                "voting_site.time_formatting",
+                "voting_site.number_tags",
+                "voting_site.title_tags",
             ],
-            "libraries": {"desk": "voting_site.desk.pages"},
+            "libraries": {"desk": "voting_site.desk.view_support"},
             "context_processors": [
                 "django.template.context_processors.request",
                 "django.template.context_processors.i18n",
                 "django.contrib.auth.context_processors.auth",
-                "voting_site.context.everywhere",
+                "voting_site.page_context.everywhere",
                 "voting_site.pages.signing_out.page_context",
             ],
         },

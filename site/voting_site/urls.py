@@ -5,8 +5,17 @@ from __future__ import annotations
 
 from django.urls import include, path
 
-from voting_site.office import bureau, help_desk, looks, officers
-from voting_site.pages import attendance, offline, papers, program, results, texts, units, views
+from voting_site.office import attendance_lookup, bureau, help_desk, officer_sign_in
+from voting_site.pages import (
+    attendance,
+    counting_units,
+    custom_pages,
+    downloads,
+    offline_check_page,
+    results,
+    software_check,
+    views,
+)
 
 urlpatterns = [
     path("", views.home, name="home"),
@@ -18,24 +27,24 @@ urlpatterns = [
     path("attendance/", attendance.check, name="check-attendance"),
     path("lists/", views.lists, name="lists"),
     path("lists/<slug:place>/<slug:contest>/", views.contest_lists, name="contest-lists"),
-    path("lists/<slug:place>/<slug:contest>.pdf", papers.printed_lists, name="printed-lists"),
-    path("professions/<slug:place>/<str:file>", papers.profession, name="profession"),
+    path("lists/<slug:place>/<slug:contest>.pdf", downloads.printed_lists, name="printed-lists"),
+    path("professions/<slug:place>/<str:file>", downloads.profession, name="profession"),
     path("proof/", views.proof, name="proof"),
-    path("proof/offline.html", offline.offline, name="offline"),
-    path("proof/units.json", units.units),
+    path("proof/offline.html", offline_check_page.offline, name="offline"),
+    path("proof/units.json", counting_units.units),
     path("r", views.scanned),  # what QR codes hold
     path("copied/", views.copied, name="copied"),
     path("advice/", views.advice, name="advice"),
-    path("program/", program.program, name="program"),
-    path("program/SHA256SUMS", program.checksums, name="checksums"),
-    *(path(f"{page}/", texts.text_page, {"page": page}, name=page) for page in texts.TITLES),
-    path("emblem", texts.emblem, name="emblem"),
+    path("program/", software_check.program, name="program"),
+    path("program/SHA256SUMS", software_check.checksums, name="checksums"),
+    *(path(f"{page}/", custom_pages.text_page, {"page": page}, name=page) for page in custom_pages.TITLES),
+    path("emblem", custom_pages.emblem, name="emblem"),
     path("results/", results.results, name="results"),
-    path("office/", officers.office, name="office"),
-    path("office/sign-in/", officers.sign_in, name="officer-sign-in"),
-    path("office/desk/", include("voting_site.desk.server")),
+    path("office/", officer_sign_in.office, name="office"),
+    path("office/sign-in/", officer_sign_in.sign_in, name="officer-sign-in"),
+    path("office/desk/", include("voting_site.desk.server_views")),
     path("bureau/", bureau.bureau, name="bureau"),
-    path("bureau/attendance/", looks.attendance, name="looks"),
+    path("bureau/attendance/", attendance_lookup.attendance, name="looks"),
     path("help-desk/", help_desk.help_desk, name="help-desk"),
     path("help-desk/identifiers/", help_desk.callers, name="callers"),
 ]

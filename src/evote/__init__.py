@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import sys
 
-from evote.moved import MovedModules
+from evote._compat import MovedModules
 
 sys.meta_path.append(MovedModules())
 

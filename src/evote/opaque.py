@@ -6,21 +6,21 @@ Their names are public, for annotations. Pass the objects on unchanged: their me
 
 from __future__ import annotations
 
-from evote.board.reader import Bundle, LogPrefix
-from evote.box.premises import Premises
+from evote.board.log_reader import Bundle, LogPrefix
+from evote.box.context import Premises
+from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.cosignatures import WitnessKey
-from evote.crypto.group import PublicKey
-from evote.crypto.notes import NoteSigner
+from evote.crypto.signed_notes import NoteSigner
 from evote.manifest.ballot_plan import BallotPlan
-from evote.manifest.drawing import DrawingSecret
+from evote.manifest.lots import DrawingSecret
+from evote.office.lots.files import Announcement, Attendees, Commitment, Revelation
 from evote.proofs.decryption import Position
 from evote.proofs.modulus import ModulusCertificate
 from evote.proofs.selection import SelectionProof, SelectionStatement
 from evote.record.ballot import BallotProof
 from evote.record.key_share import KeyShare
 from evote.record.keys import CertificateRecord, DrillContribution, DrillShares, KeyShareSecret
-from evote.tally.draw_files import Announcement, Attendees, Commitment, Revelation
-from evote.verify.work.certificate import Certificate, History, PartsDone, VerifiedPart
+from evote.verify.parallel.cache import Certificate, History, PartsDone, VerifiedPart
 
 __all__ = [
     "Announcement",

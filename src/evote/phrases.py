@@ -159,3 +159,13 @@ def _rendered(value: object, translations: NullTranslations) -> object:
     if isinstance(value, int | float) and not isinstance(value, bool) and translations is not ENGLISH:
         return _Figure(value, translations)
     return value
+
+
+def printable(path: object) -> str:
+    """Return a path as text that any terminal can show, whatever bytes the name holds."""
+    try:
+        data = str(path).encode("utf-8", "surrogateescape")  # whatever the locale is
+    except UnicodeEncodeError:
+        data = str(path).encode("utf-8", "surrogatepass")
+    text = data.decode("utf-8", "backslashreplace")
+    return "".join(character if character.isprintable() else f"\\x{ord(character):02x}" for character in text)

@@ -13,9 +13,9 @@ from pathlib import Path
 from typing import Final
 
 from evote.crypto.transcript import framed_digest
-from evote.disk import is_folder, name_below, walk_files
-from evote.files import read_bounded
 from evote.manifest import Software
+from evote.storage.files import is_folder, read_bounded, walk_files
+from evote.storage.location import name_below
 
 _PACKAGE: Final = Path(__file__).parent
 _MAX_SOURCE_BYTES: Final = 16 << 20
@@ -53,7 +53,7 @@ def client_folder() -> Path:
 
 
 def _files(folder: Path, prefix: str = "") -> dict[str, Path]:
-    return {prefix + name_below(folder, found): Path(found.path) for found in walk_files(folder)}
+    return {prefix + name_below(folder, found.path): found.path for found in walk_files(folder)}
 
 
 def _sources() -> Iterator[bytes]:

@@ -28,7 +28,7 @@ def moved(ballot: bytes, change: dict[str, object]) -> bytes:
 
 
 @pytest.mark.parametrize(("change", "check"), MOVES)
-def test_a_moved_ballot_in_a_record_is_refused(tmp_path, change, check) -> None:
+def test_audit_rejects_ballot_with_changed_contest_unit_or_weight(tmp_path, change, check) -> None:
     world = small_world(tmp_path / "w", votes={"one-all": ["a", "b"], "two-x": ["c"]})
     honest = world.encrypt("two-x", "a")
     world.publish([honest])
@@ -49,7 +49,7 @@ def test_a_moved_ballot_in_a_record_is_refused(tmp_path, change, check) -> None:
         ({"weight": 2}, "BAL-3"),
     ],
 )
-def test_a_moved_ballot_is_refused_at_the_box(tmp_path, change, check) -> None:
+def test_box_rejects_ballot_with_changed_contest_unit_or_weight(tmp_path, change, check) -> None:
     folder = open_office(tmp_path / "e")
     with enter(folder) as box:
         ballot = encrypt(box, "ada", "two", "a").to_bytes()
@@ -61,7 +61,7 @@ def test_a_moved_ballot_is_refused_at_the_box(tmp_path, change, check) -> None:
         assert box.turnout() == {"one": 0, "two": 1}
 
 
-def test_a_ballot_of_the_same_contest_made_for_another_units_voter_is_refused(tmp_path) -> None:
+def test_box_rejects_ballot_made_for_voter_of_another_unit(tmp_path) -> None:
     with enter(open_office(tmp_path / "e")) as box:
         ballot = encrypt(box, "cyd", "two", "a").to_bytes()
         with pytest.raises(InvalidBallot) as caught:
@@ -70,7 +70,7 @@ def test_a_ballot_of_the_same_contest_made_for_another_units_voter_is_refused(tm
         box.cast("cyd", ballot)
 
 
-def test_a_ballot_moved_to_a_contest_without_the_voter_is_refused(tmp_path) -> None:
+def test_ballot_moved_to_ineligible_contest_raises_not_eligible(tmp_path) -> None:
     with enter(open_office(tmp_path / "e")) as box:
         ballot = encrypt(box, "dan", "two", "a").to_bytes()
         with pytest.raises(NotEligible) as caught:

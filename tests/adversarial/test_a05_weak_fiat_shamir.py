@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A5: weak Fiat-Shamir. Every item of every transcript counts; a hash of less is forged.
+"""A5: weak Fiat-Shamir. Challenges depend on every transcript item; omitting one allows a forgery.
 
 For each item there is a pair of moves that differ in this item alone: their challenges differ, and would be the
 same if the item were dropped.
@@ -12,8 +12,8 @@ from collections.abc import Callable, Sequence
 
 import pytest
 
+from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.fixed_base import base_table
-from evote.crypto.group import PublicKey
 from evote.crypto.integers import inverse, mpz, power, random_below, random_bits
 from evote.crypto.transcript import challenge
 from evote.errors import InvalidProof
@@ -36,7 +36,7 @@ from evote.proofs.selection import (
 )
 from support.forgery import deal_by_hand, hash_of_the_commitments_alone, refused
 from support.simulator import dealt
-from support.toys import TOY, factored_key, prove, restated, statement_of
+from support.toy_keys import TOY, factored_key, prove, restated, statement_of
 
 Items = tuple[str, tuple[bytes, ...]]
 
@@ -68,7 +68,7 @@ def check_that_each_item_counts(base: Items, variants: Sequence[Items]) -> None:
         assert challenge(domain, dropped[0]) == challenge(domain, dropped[1])
 
 
-def test_each_item_of_a_selection_counts() -> None:
+def test_selection_challenge_depends_on_every_transcript_item() -> None:
     statement, proof = prove(factored_key()[0], 1)
     verify_selection(statement, proof)
     moves = list(proof.commitments)
@@ -120,7 +120,7 @@ def last_items(context: DecryptionContext) -> list[Items]:
     ]
 
 
-def test_each_item_of_a_decryption_share_counts() -> None:
+def test_decryption_challenge_depends_on_every_transcript_item() -> None:
     key = dealt()[0].record.public_key
 
     def context(election=b"e" * 32, size=3, root=b"r" * 32, unit="u", ciphertext=11) -> DecryptionContext:
@@ -139,7 +139,7 @@ def test_each_item_of_a_decryption_share_counts() -> None:
     check_that_each_item_counts(base, [*map(decryption_items, first), *last_items(context())])
 
 
-def test_each_item_of_a_drill_share_counts() -> None:
+def test_drill_challenge_depends_on_every_transcript_item() -> None:
     key = dealt()[0].record.public_key
 
     def context(digest=b"k" * 32, index=1, value=11) -> DecryptionContext:
@@ -156,7 +156,7 @@ REPLAYS = {0: {"election": b"f" * 32}, 1: {"contest": "other"}, 2: {"unit": "oth
 
 
 @pytest.mark.parametrize("dropped", REPLAYS)
-def test_without_an_item_a_ballot_is_replayed_where_it_was_not_cast(dropped: int, monkeypatch) -> None:
+def test_ballot_proof_replay_succeeds_only_if_challenge_omits_an_item(dropped: int, monkeypatch) -> None:
     moved = lambda item: (dataclasses.replace(item[0], **REPLAYS[dropped]), item[1])  # noqa: E731
     honest = prove(factored_key()[0], 1)
     verify_selection(*honest)
@@ -172,7 +172,7 @@ def test_without_an_item_a_ballot_is_replayed_where_it_was_not_cast(dropped: int
     verify_selection(*moved(weak))  # what the item is for
 
 
-def test_a_hash_of_the_commitments_alone_is_forged_for_a_plaintext_that_is_no_option(monkeypatch) -> None:
+def test_forged_selection_proof_passes_only_under_weak_fiat_shamir(monkeypatch) -> None:
     """First the commitments, then their hash, then a ciphertext that fits: two lines of algebra."""
     key = factored_key()[0]
     powers = base_table(key)
@@ -194,7 +194,7 @@ def test_a_hash_of_the_commitments_alone_is_forged_for_a_plaintext_that_is_no_op
     assert find_invalid_selections([(statement, forged)])[0].check == "SEL-3"
 
 
-def test_without_the_share_in_the_hash_whoever_knows_the_factors_proves_a_wrong_share(monkeypatch) -> None:
+def test_forged_decryption_proof_passes_only_if_challenge_omits_the_share(monkeypatch) -> None:
     """t1 off by a factor first, then X_gi off by the root of it: the cheating dealer's way past the drill."""
     _, p, q = factored_key()
     keys, shares = deal_by_hand(p, q)
@@ -230,7 +230,7 @@ def test_without_the_share_in_the_hash_whoever_knows_the_factors_proves_a_wrong_
         decryption.verify_decryption(claimed, forged)
 
 
-def test_the_forgery_of_the_commitments_hash_needs_that_weakness_alone(monkeypatch) -> None:
+def test_honest_selection_proof_still_verifies_under_weak_fiat_shamir(monkeypatch) -> None:
     """Under the same weak hash the honest prover still verifies: nothing else was broken for the attack."""
     monkeypatch.setattr(selection, "challenge", hash_of_the_commitments_alone)
     key = factored_key()[0]

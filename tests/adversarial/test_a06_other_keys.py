@@ -13,18 +13,18 @@ from evote.proofs import selection
 from evote.proofs.decryption import verify_decryption
 from evote.proofs.modulus import prove_modulus, verify_modulus
 from evote.proofs.selection import verify_selection
+from evote.protocol.drill import drill_contexts, drill_items, drill_seed, verify_drill
+from evote.protocol.keys import verify_key_record
 from evote.record.ballot import Ballot
 from evote.record.election import PublicElection
 from evote.record.key_share import prove_share
 from evote.record.keys import DrillShares
-from evote.verify.drill import drill_contexts, drill_items, drill_seed, verify_drill
-from evote.verify.keys import verify_key_record
 from support.forgery import deal_by_hand, refused
 from support.simulator import PLAN, World, contest, dealt, draft, sealed_manifest
-from support.toys import factored_key, prove
+from support.toy_keys import factored_key, prove
 
 
-def test_a_selection_proof_holds_under_its_own_modulus_only() -> None:
+def test_selection_proof_is_rejected_under_another_modulus() -> None:
     key, other = factored_key()[0], factored_key(1)[0]
     statement, proof = prove(key, 1)
     verify_selection(statement, proof)
@@ -36,7 +36,7 @@ def test_a_selection_proof_holds_under_its_own_modulus_only() -> None:
         selection._verify_equations((dataclasses.replace(statement, key=other), proof))
 
 
-def test_a_modulus_certificate_is_of_one_modulus() -> None:
+def test_modulus_certificate_is_rejected_for_another_modulus() -> None:
     (key, p, q), other = factored_key(), factored_key(1)[0]
     certificate = prove_modulus(key, p, q)
     verify_modulus(key, certificate)
@@ -45,7 +45,7 @@ def test_a_modulus_certificate_is_of_one_modulus() -> None:
     assert caught.value.check in {"MOD-6", "MOD-7"}
 
 
-def test_a_ballot_of_another_key_record_is_of_another_election(tmp_path) -> None:
+def test_ballot_is_rejected_by_election_with_same_manifest_and_other_keys(tmp_path) -> None:
     """The election id covers the keys: an election with the same manifest and other keys has another id."""
     manifest = sealed_manifest(draft((contest("one"),)), {"one-all": (9, 9)})
     world = World(tmp_path / "w", manifest)
@@ -64,7 +64,7 @@ def test_a_ballot_of_another_key_record_is_of_another_election(tmp_path) -> None
         PublicElection(world.election.seal, manifest, keys)
 
 
-def test_a_key_record_with_the_same_modulus_and_other_shares_is_another_election() -> None:
+def test_drill_share_is_rejected_under_second_sharing_of_same_modulus() -> None:
     """Same n, dealt twice: nothing of the first deal is taken in the second."""
     _, p, q = factored_key()
     (one, shares), (two, _) = deal_by_hand(p, q), deal_by_hand(p, q)
@@ -85,7 +85,7 @@ def contributions(keys, shares):
     return [contribute_to_drill(keys, shares[name]) for name in shares]
 
 
-def test_the_drill_of_another_key_is_refused() -> None:
+def test_drill_is_rejected_for_another_key_record() -> None:
     deal, _, drill = dealt()
     verify_drill(deal.record, drill)
     keys, _ = deal_by_hand(*factored_key()[1:])

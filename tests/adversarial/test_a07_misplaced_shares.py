@@ -6,13 +6,13 @@ from __future__ import annotations
 import pytest
 
 from evote.errors import InvalidProof, VerificationError
+from evote.office.count.share_usage import ServedElections
 from evote.proofs.decryption import tally_context
+from evote.protocol.sums import find_invalid_shares, sum_context
 from evote.record.key_share import prove_share
 from evote.record.tally import DecryptionShare
-from evote.tally.memory import ServedElections
-from evote.tally.shares import decrypt_sums
+from evote.tally.decrypt import decrypt_sums
 from evote.verify import verify_closing
-from evote.verify.sums import find_invalid_shares, sum_context
 from support.simulator import CLOSES, World, small_world
 
 
@@ -51,12 +51,12 @@ def verdicts(world, closing, *shares: DecryptionShare) -> dict[tuple[str, str], 
     return {name: (type(error), error.check, error.subject) for name, error in found.items()}
 
 
-def test_every_honest_share_holds(world, closing, posted) -> None:
+def test_all_honest_decryption_shares_are_accepted(world, closing, posted) -> None:
     assert set(posted) == {(unit, name) for unit in ("one-all", "two-x") for name in world.shares}
     assert verdicts(world, closing, *posted.values()) == {}
 
 
-def test_the_share_of_another_sum_is_refused_and_its_trustee_named(world, closing, posted) -> None:
+def test_decryption_share_of_another_sum_is_rejected_naming_trustee(world, closing, posted) -> None:
     moved = signed(world, posted["one-all", "moreau"], unit="two-x")
     honest = [share for name, share in posted.items() if name != ("two-x", "moreau")]
     assert verdicts(world, closing, *honest, moved) == {
@@ -64,19 +64,21 @@ def test_the_share_of_another_sum_is_refused_and_its_trustee_named(world, closin
     }
 
 
-def test_the_share_of_another_trustee_is_refused_and_the_poster_named(world, closing, posted) -> None:
+def test_decryption_share_copied_from_another_trustee_is_rejected_naming_copier(
+    world, closing, posted
+) -> None:
     stolen = signed(world, posted["one-all", "petit"], trustee="moreau")
     assert verdicts(world, closing, stolen, posted["one-all", "petit"]) == {
         ("one-all", "moreau"): (InvalidProof, "DEC-3", "one-all/moreau")
     }
 
 
-def test_a_share_of_the_other_group_at_the_same_place_is_refused(world, closing, posted) -> None:
+def test_decryption_share_of_same_index_in_another_group_is_rejected(world, closing, posted) -> None:
     stolen = signed(world, posted["one-all", "lefevre"], trustee="moreau")  # 1.1 for 2.1
     assert verdicts(world, closing, stolen)["one-all", "moreau"][1] == "DEC-3"
 
 
-def test_a_right_share_made_with_a_foreign_key_share_is_refused(world, closing, posted) -> None:
+def test_decryption_share_made_with_another_trustees_key_share_is_rejected(world, closing, posted) -> None:
     """The first equation holds for any exponent; the second knows whose it must be."""
     liar = world.shares["moreau"]
     foreign = type(liar)(liar.position, liar.trustee, world.shares["petit"].secret, liar.signing_key)
@@ -92,14 +94,16 @@ def test_a_right_share_made_with_a_foreign_key_share_is_refused(world, closing, 
     [{"election": b"f" * 32}, {"closing_size": 1}, {"closing_root": b"r" * 32}],
     ids=lambda one: next(iter(one)),
 )
-def test_a_share_made_for_another_election_or_closing_is_refused(world, closing, posted, change) -> None:
+def test_decryption_share_labelled_for_another_election_or_closing_is_rejected(
+    world, closing, posted, change
+) -> None:
     share = signed(world, posted["one-all", "moreau"], **change)
     assert verdicts(world, closing, share) == {
         ("one-all", "moreau"): (VerificationError, "SHR-1", "one-all/moreau")
     }
 
 
-def test_a_proof_made_at_another_closing_is_refused_under_this_ones_name(world, closing, posted) -> None:
+def test_relabelled_decryption_proof_from_another_closing_is_rejected(world, closing, posted) -> None:
     """The trustee changes the labels back: the proof still says where it was made."""
     total = closing.sums["one-all"]
     for change in (
@@ -128,7 +132,7 @@ def test_a_proof_made_at_another_closing_is_refused_under_this_ones_name(world, 
         )
 
 
-def test_the_share_of_a_sum_that_is_not_opened_is_refused(world, closing, posted) -> None:
+def test_decryption_share_for_unit_without_a_sum_is_rejected(world, closing, posted) -> None:
     for unit in ("two-y", "nowhere"):
         share = signed(world, posted["one-all", "moreau"], unit=unit)
         assert verdicts(world, closing, share)[unit, "moreau"][:2] == (VerificationError, "SHR-1")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A9: the log is truncated, forked or rewritten; every earlier checkpoint tells."""
+"""A9: the log is truncated, forked or rewritten; any earlier checkpoint detects it."""
 
 from __future__ import annotations
 
@@ -36,27 +36,27 @@ def refuse(world: World, earlier: Checkpoint) -> None:
     assert caught.value.check == "BRD-15"
 
 
-def test_growth_is_accepted(world) -> None:
+def test_appended_log_is_consistent_with_earlier_checkpoint(world) -> None:
     earlier = world.reader().checkpoint
     world.reader().verify_extends(earlier)
     world.publish([world.encrypt("two-y", "a")])
     world.reader().verify_extends(earlier)
 
 
-def test_a_dropped_tail_is_refused(world) -> None:
+def test_truncated_log_is_rejected_against_earlier_checkpoint(world) -> None:
     earlier = world.reader().checkpoint
     world.carry_upwards(world.items()[:-1])
     refuse(world, earlier)
 
 
-def test_two_checkpoints_of_one_size_are_refused(world) -> None:
+def test_forked_log_of_same_size_is_rejected_against_earlier_checkpoint(world) -> None:
     earlier = world.reader().checkpoint
     world.carry_upwards([*world.items()[:-1], (Kind.BALLOT, world.encrypt("one-all", "c"))])
     assert world.reader().checkpoint.size == earlier.size
     refuse(world, earlier)
 
 
-def test_growth_of_another_history_is_refused(world) -> None:
+def test_longer_forked_log_is_rejected_against_earlier_checkpoint(world) -> None:
     earlier = world.reader().checkpoint
     more = [(Kind.BALLOT, world.encrypt("one-all", choice)) for choice in ("c", "c", "c")]
     world.carry_upwards([*world.items()[:-1], *more])
@@ -64,19 +64,19 @@ def test_growth_of_another_history_is_refused(world) -> None:
     refuse(world, earlier)
 
 
-def test_ballots_in_another_order_are_refused(world) -> None:
+def test_reordered_log_is_rejected_against_earlier_checkpoint(world) -> None:
     earlier = world.reader().checkpoint
     seal, opening, *ballots = world.items()
     world.carry_upwards([seal, opening, *reversed(ballots)])
     refuse(world, earlier)
 
 
-def test_the_checkpoint_of_another_log_is_refused(world) -> None:
+def test_checkpoint_with_another_log_origin_is_rejected(world) -> None:
     here = world.reader().checkpoint
     refuse(world, Checkpoint("vote.example.org/other", here.size, here.root))
 
 
-def test_an_old_checkpoint_over_the_present_files_is_refused(world) -> None:
+def test_audit_rejects_stale_checkpoint_with_current_log_files(world) -> None:
     old = (world.record.path / "checkpoint").read_bytes()
     world.publish([world.encrypt("two-y", "a")])
     assert audit_record(world.record.path, until="open").verified
@@ -88,7 +88,7 @@ def test_an_old_checkpoint_over_the_present_files_is_refused(world) -> None:
     }
 
 
-def test_a_new_checkpoint_over_the_files_of_before_is_refused(world, tmp_path) -> None:
+def test_audit_rejects_current_checkpoint_with_stale_log_files(world, tmp_path) -> None:
     before = world.copy(tmp_path / "before")
     world.publish([world.encrypt("two-y", "a")])
     for name in ("tile", "ballots"):
@@ -100,7 +100,7 @@ def test_a_new_checkpoint_over_the_files_of_before_is_refused(world, tmp_path) -
     }
 
 
-def test_a_ballot_dropped_after_the_closing_contradicts_the_closing_checkpoint(world) -> None:
+def test_ballot_dropped_after_closing_contradicts_closing_checkpoint(world) -> None:
     world.close()
     assert audit_record(world.record.path, until="closed").verified
     kept = world.record.bytes_of(layout.CLOSING_CHECKPOINT)

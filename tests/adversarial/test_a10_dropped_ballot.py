@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import pytest
 
-from evote.board.lookup import check_reference_in
+from evote.board.ballot_lookup import check_reference_in
 from evote.board.record_folder import RecordFolder
 from evote.verify import audit_record
 from support.honest_server import close_office, encrypt, enter, open_office, tree
@@ -50,19 +50,19 @@ def dropped(tmp_path_factory):
     return base / "published", receipts
 
 
-def test_nothing_else_shows_the_fraud(dropped) -> None:
+def test_audit_alone_misses_ballot_dropped_with_its_attendance_mark(dropped) -> None:
     """The server has taken care: marks and ballots agree, and the record verifies."""
     record, _ = dropped
     assert audit_record(record, until="closed").verified
 
 
-def test_the_reference_does(dropped) -> None:
+def test_reference_check_reports_dropped_ballot_as_missing(dropped) -> None:
     record, receipts = dropped
     assert judge(record, receipts["ada"].reference) == (True, "found")
     assert judge(record, receipts["bea"].reference) == (True, "missing")
 
 
-def test_no_complaint_can_be_made_up(dropped) -> None:
+def test_altered_reference_is_reported_as_invalid_not_missing(dropped) -> None:
     """So that «missing» accuses the server and nobody else."""
     record, receipts = dropped
     true = receipts["bea"].reference
@@ -76,7 +76,7 @@ def test_no_complaint_can_be_made_up(dropped) -> None:
         assert judge(record, made_up) == (False, "unknown")
 
 
-def test_judging_changes_nothing_and_needs_nothing_of_the_server(dropped) -> None:
+def test_reference_check_is_read_only_and_needs_only_public_record(dropped) -> None:
     record, receipts = dropped
     before = tree(record)
     assert not (record.parent / "private").exists()
@@ -84,7 +84,7 @@ def test_judging_changes_nothing_and_needs_nothing_of_the_server(dropped) -> Non
     assert tree(record) == before
 
 
-def test_before_its_time_a_ballot_is_pending_and_nobody_is_accused(tmp_path) -> None:
+def test_ballot_is_reported_pending_before_publication_deadline(tmp_path) -> None:
     folder = open_office(tmp_path / "e")
     with enter(folder) as box:
         ballot = encrypt(box, "ada", "one", "a")

@@ -11,7 +11,7 @@ from click.testing import CliRunner
 from evote.board import Entry, Kind
 from evote.cli import main
 from evote.crypto.merkle import leaf_hash
-from evote.crypto.notes import NoteSigner
+from evote.crypto.signed_notes import NoteSigner
 from evote.encoding import canonical_json
 from evote.errors import CouldNotCheck, EncodingError, VerificationError
 from evote.record.ballot import Ballot
@@ -56,7 +56,7 @@ def reasons(world: World, dispute: Dispute) -> str:
     return " ".join(map(str, settled(world, dispute).reasons))
 
 
-def test_a_ballot_in_the_box_a_pending_one_and_a_dropped_one(world) -> None:
+def test_dispute_verdict_distinguishes_published_pending_and_dropped_ballots(world) -> None:
     published = next(item.ballot for item in world.reader().items() if item.ballot)
     dropped = world.encrypt("one-all", "a")
     assert finding(world, complaint(world, published)) == "unfounded"
@@ -64,7 +64,7 @@ def test_a_ballot_in_the_box_a_pending_one_and_a_dropped_one(world) -> None:
     assert finding(world, complaint(world, dropped)) == "altered"
 
 
-def test_a_ballot_that_the_box_should_have_refused_is_called_one(world) -> None:
+def test_dispute_verdict_states_whether_ballot_is_valid(world) -> None:
     right = world.encrypt("one-all", "a")
     wrong = json.loads(right)
     wrong["weight"] += 1
@@ -72,7 +72,7 @@ def test_a_ballot_that_the_box_should_have_refused_is_called_one(world) -> None:
     assert "should have refused" in reasons(world, complaint(world, canonical_json(wrong)))
 
 
-def test_a_made_up_complaint_accuses_nobody(world) -> None:
+def test_forged_dispute_is_not_blamed_on_server(world) -> None:
     dropped, other = world.encrypt("one-all", "a"), world.encrypt("one-all", "a")
     stranger = NoteSigner.generate(world.election.manifest.origin + "/reference")
     assert finding(world, complaint(world, dropped, stranger)) == "forged"
@@ -82,7 +82,7 @@ def test_a_made_up_complaint_accuses_nobody(world) -> None:
     assert caught.value.check == "REF-9"
 
 
-def test_a_second_history_is_evidence_and_an_old_copy_is_none(world, tmp_path) -> None:
+def test_dispute_treats_forked_log_as_altered_and_stale_copy_as_unchecked(world, tmp_path) -> None:
     fork, older = world.copy(tmp_path / "fork"), world.copy(tmp_path / "older")
     fork.publish([fork.encrypt("one-all", "b")])
     newer = world.copy(tmp_path / "newer")
@@ -98,7 +98,7 @@ def test_a_second_history_is_evidence_and_an_old_copy_is_none(world, tmp_path) -
     assert finding(newer, foreign) == "unfounded"
 
 
-def test_a_dispute_file_holds_no_secret_and_is_read_strictly(world) -> None:
+def test_dispute_file_omits_nonce_and_is_parsed_strictly(world) -> None:
     data = complaint(world, world.encrypt("one-all", "a")).to_bytes()
     assert b"nonce" not in data
     for spoilt in (data + b"\n", data.replace(b'"version":1}', b'"version":2}')):
@@ -107,7 +107,7 @@ def test_a_dispute_file_holds_no_secret_and_is_read_strictly(world) -> None:
     assert canonical_json(Dispute.from_bytes(data).model_dump(mode="json", exclude_none=True)) == data
 
 
-def test_the_voter_complains_and_the_bureau_settles(world, tmp_path) -> None:
+def test_check_command_writes_dispute_file_and_reports_altered_box(world, tmp_path) -> None:
     ballot = world.encrypt("one-all", "a")
     (tmp_path / "ballot").write_bytes(ballot)
     reference, record = complaint(world, ballot).reference, str(world.record.path)

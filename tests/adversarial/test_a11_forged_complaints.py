@@ -11,10 +11,10 @@ from dataclasses import replace
 import pytest
 from click.testing import CliRunner
 
-from evote.board.lookup import check_reference_in
+from evote.board.ballot_lookup import check_reference_in
 from evote.cli import main
 from evote.crypto.merkle import leaf_hash
-from evote.crypto.notes import NoteSigner
+from evote.crypto.signed_notes import NoteSigner
 from evote.record.reference import Reference, sign_reference
 from support.honest_server import encrypt, enter, open_office
 from support.simulator import CLOSES, OPENS, dated, small_world
@@ -41,7 +41,7 @@ def verdict(world, reference: Reference | str, now: float = PUBLISH_BY + 1):
     return found.signature, found.presence
 
 
-def test_a_published_ballot_is_found_and_a_dropped_one_is_missing(world) -> None:
+def test_published_ballot_is_found_and_dropped_ballot_is_reported_missing(world) -> None:
     good = sign_reference(world.election, world.reference_signer, "one", published(world), PUBLISH_BY)
     assert verdict(world, good) == (True, "found")
     dropped = sign_reference(world.election, world.reference_signer, "one", b"d" * 32, PUBLISH_BY)
@@ -49,7 +49,7 @@ def test_a_published_ballot_is_found_and_a_dropped_one_is_missing(world) -> None
     assert verdict(world, dropped) == (True, "missing")
 
 
-def test_a_made_up_reference_is_invalid_and_never_missing(world) -> None:
+def test_forged_reference_is_reported_invalid_never_missing(world) -> None:
     good = sign_reference(world.election, world.reference_signer, "one", b"d" * 32, PUBLISH_BY)
     assert verdict(world, good) == (True, "missing")
     stranger = NoteSigner.generate(world.election.manifest.origin + "/reference")
@@ -71,7 +71,7 @@ def test_a_made_up_reference_is_invalid_and_never_missing(world) -> None:
         assert verdict(world, made_up, now=CLOSES * 2) == (False, "unknown")
 
 
-def test_the_signature_of_the_log_or_register_is_none_of_a_reference(world) -> None:
+def test_reference_signed_with_log_or_register_key_is_invalid(world) -> None:
     for signer in (world.log_signer, world.register_signer):
         other = sign_reference(world.election, signer, "one", b"d" * 32, PUBLISH_BY)
         good_id = sign_reference(world.election, world.reference_signer, "one", b"d" * 32, PUBLISH_BY).key_id
@@ -79,7 +79,7 @@ def test_the_signature_of_the_log_or_register_is_none_of_a_reference(world) -> N
         assert verdict(world, replace(other, key_id=good_id)) == (False, "unknown")
 
 
-def test_nothing_is_pending_once_the_vote_is_closed(world, tmp_path) -> None:
+def test_unpublished_ballot_is_missing_not_pending_after_closing(world, tmp_path) -> None:
     closed = world.copy(tmp_path / "w")
     dropped = sign_reference(world.election, world.reference_signer, "one", b"d" * 32, CLOSES + 1200)
     assert verdict(closed, dropped, OPENS + 1) == (True, "pending")
@@ -87,7 +87,7 @@ def test_nothing_is_pending_once_the_vote_is_closed(world, tmp_path) -> None:
     assert verdict(closed, dropped, OPENS + 1) == (True, "missing")
 
 
-def test_a_ballot_taken_out_of_the_box_is_missed_by_its_voter(tmp_path) -> None:
+def test_reference_check_detects_ballot_deleted_from_database(tmp_path) -> None:
     folder = open_office(tmp_path / "e")
     with enter(folder) as box:
         hers, his = encrypt(box, "ada", "one", "a"), encrypt(box, "bea", "one", "b")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A12: the verifier is told to ignore something; it knows no such file, field or name."""
+"""A12: unknown files or fields, such as a list of ballots to exclude, make the audit fail."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from evote.board import Kind
 from evote.record import layout
 from evote.record.acts import End
 from evote.verify import audit_record
-from evote.verify.published import committed_files
+from evote.verify.tally_files import committed_files
 from support.simulator import World, load_json, save_json, small_world
 
 
@@ -55,13 +55,13 @@ UNKNOWN = [
 
 
 @pytest.mark.parametrize("name", UNKNOWN)
-def test_an_unknown_file_is_refused(world, name) -> None:
+def test_audit_rejects_unknown_file_in_record(world, name) -> None:
     world.write(name, b"{}")
     assert "REC-1" in checks(world)
 
 
 @pytest.mark.parametrize("name", ["exclude.json", "sums/one-other.json"])
-def test_an_unknown_file_that_the_end_commits_to_is_refused(world, name) -> None:
+def test_audit_rejects_unknown_file_even_if_end_entry_commits_to_it(world, name) -> None:
     """Signed anew by the log's own key: its end names the file, and the verifier still does not know it."""
     kinds = [
         (Kind.SUM, "sums"),
@@ -89,13 +89,13 @@ def test_an_unknown_file_that_the_end_commits_to_is_refused(world, name) -> None
         ("ballots/skip", "BRD-14"),
     ],
 )
-def test_an_unknown_file_among_the_logs_is_refused(world, path, check) -> None:
+def test_audit_rejects_unknown_file_among_log_files(world, path, check) -> None:
     shutil.rmtree(world.private)  # a copy: at the office such a file may be of a publication under way
     world.write(path, b"")
     assert check in checks(world)
 
 
-def test_a_link_in_the_place_of_a_file_is_refused(world, tmp_path) -> None:
+def test_audit_rejects_symlink_in_place_of_record_file(world, tmp_path) -> None:
     path = world.record.path / layout.README
     (tmp_path / "elsewhere").write_bytes(path.read_bytes())
     path.unlink()
@@ -110,12 +110,12 @@ def test_a_link_in_the_place_of_a_file_is_refused(world, tmp_path) -> None:
     + [f"shares/one-all/{trustee}.json" for trustee in ("garnier", "moreau", "roux")],
 )
 @pytest.mark.parametrize("field", ["exclude", "skip", "ballots_to_ignore"])
-def test_an_unknown_field_is_refused(world, name, field) -> None:
+def test_audit_rejects_unknown_field_in_record_file(world, name, field) -> None:
     save_json(world.record.path / name, {**load_json(world.record.path / name), field: []})
     assert "ENC-5" in checks(world)
 
 
-def test_a_manifest_that_is_sealed_with_an_unknown_field_is_refused(world) -> None:
+def test_audit_rejects_sealed_manifest_with_unknown_field(world) -> None:
     path, seal = world.record.path / layout.MANIFEST, world.record.path / layout.SEAL
     data = save_json(path, {**load_json(path), "exclude": ["ballot 3"]})
     digest = base64.urlsafe_b64encode(hashlib.sha256(data).digest()).rstrip(b"=").decode()

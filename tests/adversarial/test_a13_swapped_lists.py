@@ -40,7 +40,7 @@ def publish_again(world: World, folder, manifest, ballots: list[bytes]):
 
 
 @pytest.mark.parametrize("change", [swapped, renamed])
-def test_every_ballot_fails_under_swapped_lists(tmp_path, change) -> None:
+def test_resealing_with_swapped_lists_invalidates_every_ballot(tmp_path, change) -> None:
     world = small_world(tmp_path / "w", votes=VOTES)
     world.close()
     assert audit_record(world.record.path, until="closed").verified
@@ -51,7 +51,7 @@ def test_every_ballot_fails_under_swapped_lists(tmp_path, change) -> None:
 
 
 @pytest.mark.parametrize("change", [swapped, renamed])
-def test_every_ballot_fails_when_its_election_is_rewritten_too(tmp_path, change) -> None:
+def test_ballots_relabelled_for_election_with_swapped_lists_fail_their_proofs(tmp_path, change) -> None:
     world = small_world(tmp_path / "w", votes=VOTES)
     target = World(tmp_path / "id", change(world))
     text = encode_base64url(target.election.id)
@@ -64,7 +64,7 @@ def test_every_ballot_fails_when_its_election_is_rewritten_too(tmp_path, change)
     assert {one.check for one in report.failures} == {"SEL-3"}
 
 
-def test_lists_swapped_under_the_old_seal_are_refused_at_once(tmp_path) -> None:
+def test_audit_rejects_lists_swapped_under_original_seal(tmp_path) -> None:
     world = small_world(tmp_path / "w", votes=VOTES)
     world.record.write("manifest.json", swapped(world))
     report = audit_record(world.record.path, until="open")

@@ -10,7 +10,7 @@ import pytest
 
 from evote.errors import StateError
 from evote.verify import audit_record
-from evote.verify.work.ballots import square_digest
+from evote.verify.parallel.ballots import square_digest
 from support.honest_server import encrypt, enter, open_office, put
 from support.simulator import CLOSES, World, contest, draft, sealed_manifest, small_world
 
@@ -43,18 +43,18 @@ def close(base: World, folder, **marks: tuple[int, int]):
         ("one_all", (4, 5), "ACT-3"),  # more weight than the roll has
     ],
 )
-def test_marks_that_are_not_those_of_the_ballots_are_refused(base, tmp_path, unit, marks, check) -> None:
+def test_audit_rejects_attendance_totals_that_differ_from_ballots(base, tmp_path, unit, marks, check) -> None:
     report = close(base, tmp_path / "w", **{unit: marks})
     assert [one.check for one in report.failures] == [check]
     assert unit.replace("_", "-") in report.failures[0].detail
 
 
-def test_marks_moved_between_units_are_refused(base, tmp_path) -> None:
+def test_audit_rejects_attendance_marks_moved_between_units(base, tmp_path) -> None:
     report = close(base, tmp_path / "w", two_x=(0, 0), two_y=(1, 1))
     assert [one.check for one in report.failures] == ["ACT-4"]
 
 
-def test_a_ballot_that_the_server_adds_is_refused(base, tmp_path) -> None:
+def test_audit_rejects_stuffed_ballot_without_attendance_mark(base, tmp_path) -> None:
     world = base.copy(tmp_path / "w")
     world.publish([world.encrypt("one-all", "a")])
     world.close({"one-all": (2, 2), "two-x": (1, 1), "two-y": (0, 0)})
@@ -62,7 +62,7 @@ def test_a_ballot_that_the_server_adds_is_refused(base, tmp_path) -> None:
     assert [one.check for one in report.failures] == ["ACT-4"]
 
 
-def test_a_full_box_cannot_be_stuffed_with_marks_either(tmp_path) -> None:
+def test_audit_rejects_more_attendance_marks_than_voters(tmp_path) -> None:
     plan = draft((contest("one"),))
     world = World(tmp_path / "w", sealed_manifest(plan, {"one-all": (2, 2)}))
     world.open()
@@ -96,7 +96,7 @@ def refuse_to_open(folder) -> None:
     assert caught.value.check == "BOX-4"
 
 
-def test_the_box_does_not_close_over_a_ballot_that_nobody_cast(tmp_path) -> None:
+def test_box_refuses_to_close_with_stuffed_ballot_in_database(tmp_path) -> None:
     folder = tmp_path / "e"
     voted(folder)
     with enter(folder) as box:
@@ -109,7 +109,7 @@ def test_the_box_does_not_close_over_a_ballot_that_nobody_cast(tmp_path) -> None
     refuse_to_open(folder)
 
 
-def test_the_box_does_not_close_over_a_ballot_that_is_gone(tmp_path) -> None:
+def test_box_refuses_to_close_with_ballot_deleted_from_database(tmp_path) -> None:
     folder = tmp_path / "e"
     ballots = voted(folder)
     with enter(folder) as box:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A15: the trustees' tool is asked for a single ballot, a sum less one ballot, a sum outside the plan, too early."""
+"""A15: trustees cannot be used as a decryption oracle for single ballots, forged sums or an open vote."""
 
 from __future__ import annotations
 
@@ -9,17 +9,17 @@ import json
 import pytest
 
 from evote.board import Kind
-from evote.board.inbox import inbox_folder
+from evote.board.trustee_inbox import inbox_folder
 from evote.encoding import canonical_json, encode_base64url
 from evote.errors import VerificationError
+from evote.office.count.pipeline import finish_tally, post_decryption_shares, start_tally
+from evote.office.count.share_usage import ServedElections
+from evote.protocol.sums import find_invalid_shares
 from evote.record import layout
 from evote.record.ballot import Ballot
 from evote.record.tally import DecryptionShare, Sum
-from evote.tally.memory import ServedElections
-from evote.tally.session import finish_tally, post_decryption_shares, start_tally
-from evote.tally.shares import decrypt_sums
+from evote.tally.decrypt import decrypt_sums
 from evote.verify import VerifiedClosing, audit_record, verify_closing
-from evote.verify.sums import find_invalid_shares
 from support.simulator import CLOSES, LAWFUL, World, small_world
 
 VOTES = {"one-all": ["a", "b", "a"], "two-x": ["c", "c"]}
@@ -37,7 +37,7 @@ def ballots_of(world: World, unit: str) -> list[bytes]:
 
 
 @pytest.mark.parametrize("stage", ["open", "voted"])
-def test_nothing_is_opened_before_the_closing(tmp_path, stage) -> None:
+def test_tally_and_decryption_are_rejected_before_closing(tmp_path, stage) -> None:
     world = small_world(tmp_path / "w", votes=VOTES if stage == "voted" else {})
     for ask in (
         lambda: start_tally(world.folder, lambda *_: None),
@@ -53,7 +53,7 @@ def test_nothing_is_opened_before_the_closing(tmp_path, stage) -> None:
     assert (world.folder / "inbox").exists() == (stage == "voted")
 
 
-def test_no_function_of_the_trustee_takes_a_number() -> None:
+def test_trustee_decryption_api_has_no_ciphertext_parameter() -> None:
     assert list(inspect.signature(decrypt_sums).parameters) == [
         "closing",
         "share",
@@ -83,7 +83,7 @@ FORGERIES = {
 
 @pytest.mark.parametrize("forgery", FORGERIES)
 @pytest.mark.parametrize("logged", [False, True])
-def test_a_forged_sum_in_the_record_is_not_what_the_trustee_opens(tmp_path, forgery, logged) -> None:
+def test_trustee_decrypts_recomputed_sum_not_forged_sum_in_record(tmp_path, forgery, logged) -> None:
     unit, chosen = FORGERIES[forgery]
     world = small_world(tmp_path / "w", votes=VOTES)
     world.close()
@@ -116,7 +116,7 @@ def test_a_forged_sum_in_the_record_is_not_what_the_trustee_opens(tmp_path, forg
     assert bool(checks) == logged
 
 
-def test_a_box_less_one_ballot_is_another_closing_and_so_refused(tmp_path) -> None:
+def test_trustee_refuses_to_decrypt_log_with_one_ballot_removed(tmp_path) -> None:
     """To open the sum less one ballot the board must close without it: then ballots and marks differ."""
     world = small_world(tmp_path / "w", votes=VOTES)
     less = world.copy(tmp_path / "less")
@@ -133,7 +133,7 @@ def test_a_box_less_one_ballot_is_another_closing_and_so_refused(tmp_path) -> No
     assert caught.value.check == "ACT-4"
 
 
-def test_a_ballot_that_is_no_choice_of_a_voter_spoils_the_record_before_anything_is_opened(tmp_path) -> None:
+def test_trustee_refuses_to_decrypt_log_containing_unproven_ciphertext(tmp_path) -> None:
     """A ciphertext the attacker wants opened cannot be published as a ballot: it lacks a proof."""
     world = small_world(tmp_path / "w", votes=VOTES)
     target = json.loads(world.ballots[0])
@@ -149,7 +149,7 @@ def test_a_ballot_that_is_no_choice_of_a_voter_spoils_the_record_before_anything
     assert caught.value.check == "SEL-3"
 
 
-def test_the_memory_is_written_before_anything_is_computed(tmp_path, monkeypatch) -> None:
+def test_key_share_usage_is_recorded_before_decryption_starts(tmp_path, monkeypatch) -> None:
     world = small_world(tmp_path / "w", votes=VOTES)
     world.close()
     closing, memory = verify_closing(world.record.path), ServedElections((tmp_path / "served",))
@@ -157,7 +157,7 @@ def test_the_memory_is_written_before_anything_is_computed(tmp_path, monkeypatch
     def fail(*_: object) -> None:
         raise RuntimeError("the power fails here")
 
-    monkeypatch.setattr("evote.tally.shares.prove_share", fail)
+    monkeypatch.setattr("evote.tally.decrypt.prove_share", fail)
     with pytest.raises(RuntimeError):
         decrypt_sums(closing, world.shares["moreau"], memory, CLOSES)
     assert (tmp_path / "served").exists()

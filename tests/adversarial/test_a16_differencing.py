@@ -7,9 +7,9 @@ import pytest
 
 from evote.errors import ParameterError
 from evote.manifest import CountingPlan, Unit, merge_small_units, verify_election
+from evote.office.count.pipeline import start_tally
 from evote.record import layout
 from evote.record.tally import SeatsRecord
-from evote.tally.session import start_tally
 from evote.verify import audit_record, verify_closing
 from support.simulator import World, contest, draft, sealed_manifest, small_world
 
@@ -29,7 +29,7 @@ def plan(
     )
 
 
-def test_disjoint_units_that_leave_nobody_out_are_accepted() -> None:
+def test_disjoint_units_covering_all_sections_are_accepted() -> None:
     verify_election(plan(("ab", ("a", "b"), ""), ("c", ("c",), "ab")))
 
 
@@ -47,13 +47,13 @@ def test_disjoint_units_that_leave_nobody_out_are_accepted() -> None:
         ((("a", ("a",), ""), ("bc", ("b", "c"), "z")), "MAN-5"),
     ],
 )
-def test_units_that_overlap_or_leave_a_section_out_are_refused(units, check) -> None:
+def test_units_that_overlap_or_omit_a_section_are_rejected(units, check) -> None:
     with pytest.raises(ParameterError) as caught:
         verify_election(plan(*units))
     assert caught.value.check == check
 
 
-def test_units_of_an_unknown_contest_are_refused() -> None:
+def test_counting_unit_of_unknown_contest_is_rejected() -> None:
     good = plan(("ab", ("a", "b"), ""), ("c", ("c",), "ab"))
     stray = Unit.make(id="x", contest="two", sections=("all",), merge_into="")
     with pytest.raises(ParameterError) as caught:
@@ -78,7 +78,7 @@ CHAIN = (("a", ("a",), ""), ("b", ("b",), "a"), ("c", ("c",), "b"))
         ((0, 0, 9), [["a", "b", "c"]]),
     ],
 )
-def test_units_below_the_minimum_are_merged(ballots, groups) -> None:
+def test_units_below_minimum_ballot_count_are_merged(ballots, groups) -> None:
     counted = dict(zip("abc", ballots, strict=True))
     found = merge_small_units(plan(*CHAIN), "one", counted)
     assert [[unit.id for unit in group] for group in found] == groups
@@ -88,7 +88,7 @@ def test_units_below_the_minimum_are_merged(ballots, groups) -> None:
 
 
 @pytest.mark.parametrize(("total", "opened"), [(0, True), (1, False), (2, False), (3, True)])
-def test_a_contest_below_the_minimum_is_withheld_unless_that_was_sealed(total, opened) -> None:
+def test_contest_below_minimum_is_withheld_unless_manifest_accepts_small_counts(total, opened) -> None:
     counted = {"a": total, "b": 0, "c": 0}
     assert bool(merge_small_units(plan(*CHAIN, accept_small=False), "one", counted)) == opened
     assert merge_small_units(plan(*CHAIN, accept_small=True), "one", counted)
@@ -101,7 +101,7 @@ def finished(folder, votes, **options) -> World:
     return world
 
 
-def test_no_sum_below_the_minimum_is_ever_opened(tmp_path) -> None:
+def test_tally_merges_small_unit_instead_of_decrypting_it_alone(tmp_path) -> None:
     votes = {"two-x": ["a"], "two-y": ["a", "b", "b", "c"], "one-all": ["a", "b", "c"]}
     world = finished(tmp_path / "w", votes, minimum=3)
     assert audit_record(world.record.path).verified
@@ -110,7 +110,7 @@ def test_no_sum_below_the_minimum_is_ever_opened(tmp_path) -> None:
     assert world.record.names_in("sums") == ["sums/one-all.json", "sums/two-x.json"]
 
 
-def test_a_withheld_contest_is_not_opened_and_the_record_still_verifies(tmp_path) -> None:
+def test_withheld_contest_is_not_decrypted_and_record_verifies(tmp_path) -> None:
     contests = (contest("one"), contest("two", accept_small=False))
     votes = {"two-all": ["a", "b"], "one-all": ["a", "b", "c"]}
     world = finished(tmp_path / "w", votes, minimum=3, contests=contests)
@@ -122,7 +122,7 @@ def test_a_withheld_contest_is_not_opened_and_the_record_still_verifies(tmp_path
     assert {one.votes for one in seats.lists} == {0}
 
 
-def test_a_share_of_a_withheld_sum_is_refused(tmp_path) -> None:
+def test_audit_rejects_decryption_share_of_withheld_contest(tmp_path) -> None:
     contests = (contest("one"), contest("two", accept_small=False))
     votes = {"two-all": ["a", "b"], "one-all": ["a", "b", "c"]}
     world = finished(tmp_path / "w", votes, minimum=3, contests=contests)
@@ -132,14 +132,14 @@ def test_a_share_of_a_withheld_sum_is_refused(tmp_path) -> None:
     assert "SHR-1" in {one.check for one in audit_record(world.record.path).failures}
 
 
-def test_a_small_contest_that_was_accepted_in_the_seal_is_opened_and_noted(tmp_path) -> None:
+def test_small_contest_allowed_by_manifest_verifies_with_a_note(tmp_path) -> None:
     world = finished(tmp_path / "w", {"one-all": ["a", "b"]}, minimum=3, contests=(contest("one"),))
     report = audit_record(world.record.path)
     assert report.verified
     assert any("With fewer than" in note for note in report.notes)
 
 
-def test_a_manifest_with_overlapping_units_does_not_verify(tmp_path) -> None:
+def test_audit_and_tally_reject_manifest_with_overlapping_units(tmp_path) -> None:
     bad = plan(("ab", ("a", "b"), ""), ("bc", ("b", "c"), "ab"), ("ca", ("c", "a"), "ab"))
     world = World(tmp_path / "w", sealed_manifest(bad, {"ab": (9, 9), "bc": (9, 9), "ca": (9, 9)}))
     world.open()

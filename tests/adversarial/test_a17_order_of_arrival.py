@@ -51,20 +51,20 @@ def dump(path) -> str:
 
 
 @pytest.mark.parametrize("every", [22, pytest.param(4, marks=pytest.mark.exhaustive)])
-def test_permuted_arrivals_leave_the_same_record(prepared, tmp_path, every) -> None:
+def test_record_is_independent_of_ballot_arrival_order(prepared, tmp_path, every) -> None:
     honest = run(prepared, tmp_path / "honest", (0, 1, 2, 3))
     for number, order in enumerate(itertools.islice(itertools.permutations(range(4)), 1, None, every)):
         other = run(prepared, tmp_path / str(number), order)
         assert other == honest  # record when published, record when closed, receipts
 
 
-def test_other_minutes_leave_the_same_record(prepared, tmp_path) -> None:
+def test_record_is_independent_of_ballot_arrival_times(prepared, tmp_path) -> None:
     assert run(prepared, tmp_path / "a", (3, 1, 0, 2), (1, 1, 1, 1)) == run(
         prepared, tmp_path / "b", (0, 1, 2, 3), (5, 17, 40, 59)
     )
 
 
-def test_the_box_itself_forgets_the_order(prepared, tmp_path) -> None:
+def test_closed_databases_are_independent_of_ballot_arrival_order(prepared, tmp_path) -> None:
     for name, order in (("a", (0, 1, 2, 3)), ("b", (3, 2, 1, 0))):
         run(prepared, tmp_path / name, order, (7, 7, 7, 7))
     for file in ("box.db", "register.db"):
@@ -72,7 +72,7 @@ def test_the_box_itself_forgets_the_order(prepared, tmp_path) -> None:
     assert (tmp_path / "a/private/box.db").read_bytes() == (tmp_path / "b/private/box.db").read_bytes()
 
 
-def test_a_ballot_in_another_batch_is_seen(prepared, tmp_path) -> None:
+def test_record_differs_when_ballot_is_published_in_later_batch(prepared, tmp_path) -> None:
     """What the record does tell, and is meant to: in which publication a ballot came."""
     folder, ballots = prepared
     copy(folder, tmp_path / "late")

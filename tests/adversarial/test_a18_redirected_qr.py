@@ -14,14 +14,14 @@ from click.testing import CliRunner
 from PIL import Image
 
 from evote.ballot.qr import qr_png
-from evote.board.lookup import check_reference_in
+from evote.board.ballot_lookup import check_reference_in
 from evote.board.record_folder import RecordFolder
 from evote.cli import main
 from evote.encoding import encode_base64url
 from evote.record.reference import Reference
 from support import honest_server as office
 from support.simulator import CLOSES
-from support.website import current_plan
+from support.web_api import current_plan
 
 HOST = "vote.example.org"
 
@@ -49,7 +49,7 @@ def verdict(record: RecordFolder, text: str):
     return check_reference_in(record, record.election(), text, CLOSES + 86400)
 
 
-def test_what_is_scanned_has_the_verdicts_of_the_reference(election) -> None:
+def test_scanned_qr_code_gets_same_verdict_as_its_reference(election) -> None:
     record, references = election
     for reference in references:
         found = verdict(record, scan(qr_png(reference, HOST)))
@@ -58,7 +58,7 @@ def test_what_is_scanned_has_the_verdicts_of_the_reference(election) -> None:
 
 
 @pytest.mark.parametrize("host", ["evil.example.com", "vote.example.org.evil.example.com", "10.6.6.6:8443"])
-def test_another_host_changes_no_verdict(election, host) -> None:
+def test_host_in_qr_code_does_not_affect_reference_verdict(election, host) -> None:
     record, (reference, _) = election
     honest = verdict(record, scan(qr_png(reference, HOST)))
     assert honest.presence == "found"
@@ -67,7 +67,7 @@ def test_another_host_changes_no_verdict(election, host) -> None:
         assert verdict(record, f"{address}{reference}") == honest
 
 
-def test_a_changed_fragment_is_invalid(election) -> None:
+def test_qr_code_with_altered_url_fragment_is_invalid(election) -> None:
     record, (reference, other) = election
     honest = scan(qr_png(reference, HOST))
     assert verdict(record, honest).signature
@@ -88,7 +88,7 @@ def test_a_changed_fragment_is_invalid(election) -> None:
     assert not verdict(record, scan(qr_png(spliced, HOST))).signature
 
 
-def test_a_second_reference_before_the_fragment_is_passed_over(election) -> None:
+def test_reference_in_url_path_or_query_is_ignored_for_fragment(election) -> None:
     """Pages read what follows the #, so that nobody is told of another ballot there than here."""
     record, (reference, other) = election
     honest = verdict(record, str(reference))
@@ -96,7 +96,7 @@ def test_a_second_reference_before_the_fragment_is_passed_over(election) -> None
         assert verdict(record, f"{hidden}{reference}") == honest
 
 
-def test_another_voters_code_is_seen_as_another_ballot(election) -> None:
+def test_other_voters_qr_code_shows_different_tracking_code(election) -> None:
     """A valid code of somebody else has valid verdicts: the short code tells that it is not the voter's own."""
     record, (reference, other) = election
     mine, shown = verdict(record, scan(qr_png(reference, HOST))), verdict(record, scan(qr_png(other, HOST)))
@@ -104,7 +104,7 @@ def test_another_voters_code_is_seen_as_another_ballot(election) -> None:
     assert shown.code != mine.code
 
 
-def test_the_command_line_draws_and_reads_it(tmp_path) -> None:
+def test_vote_command_writes_qr_code_that_check_command_accepts(tmp_path) -> None:
     folder = office.open_office(tmp_path / "election", current_plan())
     drawn = tmp_path / "code.png"
     vote = ["vote", str(folder), "--voter", "ada", "--contest", "one", "--choice", "a", "--qr", str(drawn)]

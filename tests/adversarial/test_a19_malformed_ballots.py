@@ -111,7 +111,7 @@ def office(tmp_path_factory):
 
 
 @pytest.mark.parametrize(("name", "spoil", "check"), CASES)
-def test_refused_at_cast_and_nothing_is_recorded(office, name, spoil, check) -> None:
+def test_box_rejects_malformed_ballot_and_stores_nothing(office, name, spoil, check) -> None:
     with enter(office) as box:
         ballot = encrypt(box, "ada", "two", "a").to_bytes()
         with pytest.raises(InvalidBallot) as caught:
@@ -122,7 +122,7 @@ def test_refused_at_cast_and_nothing_is_recorded(office, name, spoil, check) -> 
         assert box._premises.urn.store.count() == 0
 
 
-def test_the_ballot_as_it_was_is_taken(tmp_path) -> None:
+def test_box_accepts_unmodified_ballot(tmp_path) -> None:
     with enter(open_office(tmp_path / "e")) as box:
         box.cast("ada", encrypt(box, "ada", "two", "a").to_bytes())
         assert box.turnout()["two"] == 1
@@ -141,7 +141,7 @@ def base(tmp_path_factory):
     ("name", "spoil", "check"),
     [one for one in CASES if one[0] not in ("nothing", "too long", "a weight that is not the voter's")],
 )
-def test_found_by_the_verifier_if_planted(base, tmp_path, name, spoil, check) -> None:
+def test_audit_rejects_malformed_ballot_planted_in_log(base, tmp_path, name, spoil, check) -> None:
     world = base.copy(tmp_path / "w")
     world.publish([spoil(world.encrypt("two-x", "a"))])
     failures = audit_record(world.record.path, until="open").failures

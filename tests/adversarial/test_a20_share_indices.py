@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A20, in the library: indices of shares, wrong and missing shares, and who can open at all."""
+"""A20, in the library: share indices, wrong or missing shares, and which trustees can decrypt."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 
 from evote.crypto.integers import mpz, power, random_bits
 from evote.crypto.shamir import lagrange_at_zero
-from evote.crypto.threshold import combine_shares, root_from_combination
+from evote.crypto.threshold_roots import combine_shares, root_from_combination
 from evote.crypto.transcript import hash_to_unit
 from evote.errors import InvalidProof, ParameterError
 from evote.proofs.decryption import (
@@ -31,19 +31,19 @@ X = hash_to_unit(KEY.n, 64, b"a20", 0)
 
 
 @pytest.mark.parametrize("points", [(0,), (0, 1), (1, 1), (2, 3, 2), (-1, 2), (1, -1), (-24,)])
-def test_an_index_that_is_zero_negative_or_repeated_is_refused(points: tuple[int, ...]) -> None:
+def test_lagrange_rejects_zero_negative_or_repeated_index(points: tuple[int, ...]) -> None:
     assert lagrange_at_zero((1, 2), 24) == {1: 48, 2: -24}
     with refused(ParameterError, "KEY-3"):
         lagrange_at_zero(points, 24)
 
 
 @pytest.mark.parametrize("points", [(1, 26), (2, 7, 30), (1, 6)])
-def test_an_index_that_the_clearing_factor_does_not_serve_is_refused(points: tuple[int, ...]) -> None:
+def test_lagrange_rejects_index_not_covered_by_clearing_factor(points: tuple[int, ...]) -> None:
     with refused(ParameterError, "KEY-3"):
         lagrange_at_zero(points, 24)
 
 
-def test_a_trustee_beyond_the_group_has_no_position() -> None:
+def test_trustee_index_beyond_group_size_is_rejected() -> None:
     delegates = KEYS.groups[1]
     trustees = (*delegates.trustees[:3], delegates.trustees[3].replace(index=5))
     stretched = KEYS.replace(groups=(KEYS.groups[0], delegates.replace(trustees=trustees)))
@@ -66,7 +66,7 @@ def root_of(quorum: dict[int, dict[int, mpz]]) -> mpz:
     return root_from_combination(X, combine_shares(quorum, KEYS.clearing, KEY.n), KEYS.clearing, KEY.n)
 
 
-def test_the_twelve_lawful_quorums_give_the_one_root() -> None:
+def test_all_twelve_valid_quorums_compute_same_nth_root() -> None:
     quorums = [(head, *pair) for head in HEADS for pair in itertools.combinations(DELEGATES, 2)]
     roots = {root_of(shares_of(quorum)) for quorum in quorums}
     assert len(quorums) == 12
@@ -77,7 +77,7 @@ def test_the_twelve_lawful_quorums_give_the_one_root() -> None:
 @pytest.mark.parametrize(
     "trustees", [("lefevre", "garnier", "moreau"), ("moreau", "petit", "roux"), DELEGATES, HEADS]
 )
-def test_an_unlawful_set_does_not_open_whatever_it_tries(trustees) -> None:
+def test_trustees_without_quorum_cannot_compute_nth_root(trustees) -> None:
     """The policy is arithmetic: with every check of it bypassed, no choice of the set's shares gives the root."""
     everything = shares_of(trustees)
     for size in range(1, len(trustees) + 1):
@@ -87,7 +87,7 @@ def test_an_unlawful_set_does_not_open_whatever_it_tries(trustees) -> None:
     assert sum(map(len, everything.values())) == len(trustees)
 
 
-def test_both_heads_together_are_not_two_parts_of_one_polynomial() -> None:
+def test_threshold_one_group_members_hold_same_key_share() -> None:
     """A group of threshold 1 gives the same share twice: more of them add nothing."""
     assert SHARES["lefevre"].secret == SHARES["garnier"].secret
     both = {1: shares_of(HEADS)[1], 2: shares_of(DELEGATES[:2])[2]}
@@ -96,7 +96,7 @@ def test_both_heads_together_are_not_two_parts_of_one_polynomial() -> None:
     assert power(root_of(both), KEY.n, KEY.n) == X  # interpolation of a constant
 
 
-def test_more_delegates_than_needed_open_too_and_a_wrong_one_among_them_spoils_it() -> None:
+def test_oversized_quorum_decrypts_unless_one_decryption_share_is_wrong() -> None:
     quorum = {1: shares_of(HEADS[:1])[1], 2: shares_of(DELEGATES)[2]}
     assert power(root_of(quorum), KEY.n, KEY.n) == X
     quorum[2][3] = quorum[2][3] * 4 % KEY.n
@@ -112,7 +112,7 @@ def item_of(name: str):
 
 
 @pytest.mark.parametrize("wrong", range(6))
-def test_the_wrong_share_is_named_among_right_ones(wrong: int) -> None:
+def test_batch_verification_identifies_single_wrong_decryption_share(wrong: int) -> None:
     items = [item_of(name) for name in SHARES]
     assert find_invalid_decryptions(items) == {}
     statement, proof = items[wrong]
@@ -125,13 +125,13 @@ def test_the_wrong_share_is_named_among_right_ones(wrong: int) -> None:
 
 
 @pytest.mark.parametrize(("x", "w"), [(0, 1), (1, 0), (KEY.n, 1), (1, KEY.n)])
-def test_a_value_that_is_no_unit_has_no_root(x: int, w: int) -> None:
+def test_root_extraction_rejects_non_invertible_value(x: int, w: int) -> None:
     with refused(ParameterError, "PAR-3"):
         root_from_combination(mpz(x), mpz(w), KEYS.clearing, KEY.n)
 
 
 @pytest.mark.exhaustive
-def test_the_same_at_2048_bits() -> None:
+def test_only_valid_quorums_compute_nth_root_at_2048_bits() -> None:
     deal, shares, _ = dealt("evote-2048")
     keys, key = deal.record, deal.record.public_key
     value = hash_to_unit(key.n, 256, b"a20", 0)

@@ -8,15 +8,15 @@ import shutil
 import pytest
 
 from evote.board import Kind
-from evote.board.inbox import inbox_folder
+from evote.board.trustee_inbox import inbox_folder
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import StateError
 from evote.manifest import KeyPolicy, Member
-from evote.manifest.template import bureau_policy
+from evote.manifest.templates import bureau_policy
+from evote.office.count.pipeline import finish_tally, start_tally
+from evote.protocol.sums import find_invalid_shares
 from evote.record.tally import DecryptionShare
-from evote.tally.session import finish_tally, start_tally
 from evote.verify import audit_record, verify_closing
-from evote.verify.sums import find_invalid_shares
 from support.simulator import (
     LAWFUL,
     World,
@@ -138,7 +138,7 @@ WRONG = [
 
 
 @pytest.mark.parametrize(("spoil", "check"), WRONG)
-def test_a_quorum_and_one_wrong_share_succeeds_and_names_the_holder(world, spoil, check) -> None:
+def test_tally_with_quorum_succeeds_and_names_trustee_with_wrong_share(world, spoil, check) -> None:
     spoil(world, post(world, "petit"))
     outcome = finish_tally(world.folder, silent)
     assert len(outcome.refused) == 1
@@ -150,7 +150,7 @@ def test_a_quorum_and_one_wrong_share_succeeds_and_names_the_holder(world, spoil
 
 
 @pytest.mark.parametrize(("spoil", "check"), WRONG)
-def test_a_wrong_share_inside_the_only_quorum_is_named_in_the_refusal(world, spoil, check) -> None:
+def test_tally_fails_naming_trustee_whose_wrong_share_breaks_quorum(world, spoil, check) -> None:
     spoil(world, post(world, "petit"))
     shutil.rmtree(inbox_folder(world.folder, "roux"))
     with pytest.raises(StateError) as caught:
@@ -164,7 +164,7 @@ def test_a_wrong_share_inside_the_only_quorum_is_named_in_the_refusal(world, spo
 @pytest.mark.parametrize(
     "absent", [("garnier",), ("moreau", "roux"), ("moreau", "petit"), ("garnier", "moreau", "roux", "petit")]
 )
-def test_without_a_quorum_nothing_is_opened(world, absent) -> None:
+def test_tally_without_quorum_raises_and_writes_no_results(world, absent) -> None:
     for trustee in absent:
         shutil.rmtree(inbox_folder(world.folder, trustee))
     with pytest.raises(StateError) as caught:
@@ -173,7 +173,7 @@ def test_without_a_quorum_nothing_is_opened(world, absent) -> None:
     assert world.record.names_in("results") == []
 
 
-def test_a_quorum_of_one_sum_is_no_quorum_of_another(world) -> None:
+def test_tally_fails_if_one_sum_lacks_quorum(world) -> None:
     for trustee in ("moreau", "roux"):
         post(world, trustee, "two-x").unlink()
     with pytest.raises(StateError) as caught:
@@ -181,7 +181,7 @@ def test_a_quorum_of_one_sum_is_no_quorum_of_another(world) -> None:
     assert (caught.value.check, caught.value.subject) == ("RES-3", "two-x")
 
 
-def test_a_wrong_share_planted_in_the_record_is_named(world) -> None:
+def test_audit_names_trustee_of_wrong_decryption_share_in_record(world) -> None:
     finish_tally(world.folder, silent)
     path = world.record.path / "shares/one-all/petit.json"
     resign(world, path, "petit", proven=wrong_value(world, path))
@@ -189,7 +189,7 @@ def test_a_wrong_share_planted_in_the_record_is_named(world) -> None:
     assert [(one.check, one.subject) for one in found] == [("DEC-3", "one-all/petit")]
 
 
-def test_a_missing_share_planted_nowhere_is_missed_by_the_log(world) -> None:
+def test_audit_detects_decryption_share_deleted_from_record(world) -> None:
     finish_tally(world.folder, silent)
     (world.record.path / "shares/one-all/petit.json").unlink()
     assert {"REC-3", "END-2"} <= {one.check for one in audit_record(world.record.path).failures}
@@ -227,7 +227,7 @@ def only(world: World, *trustees: str) -> World:
     return world
 
 
-def test_the_substitute_holds_the_delegates_share(with_substitute) -> None:
+def test_substitute_has_delegates_key_share_but_own_signing_key(with_substitute) -> None:
     assert dealt("toy-512", policy_with_substitute())[1] is with_substitute.shares
     assert with_substitute.shares["vasseur"].secret == with_substitute.shares["moreau"].secret
     assert (
@@ -237,13 +237,13 @@ def test_the_substitute_holds_the_delegates_share(with_substitute) -> None:
 
 
 @pytest.mark.parametrize("holder", ["moreau", "vasseur"])
-def test_either_of_them_completes_a_quorum(with_substitute, tmp_path, holder) -> None:
+def test_either_delegate_or_substitute_completes_tally_quorum(with_substitute, tmp_path, holder) -> None:
     world = only(with_substitute.copy(tmp_path / "w"), "garnier", "roux", holder)
     assert finish_tally(world.folder, silent).refused == []
     assert audit_record(world.record.path).verified
 
 
-def test_delegate_and_substitute_count_once(with_substitute, tmp_path) -> None:
+def test_delegate_and_substitute_count_once_in_tally_quorum(with_substitute, tmp_path) -> None:
     world = only(with_substitute.copy(tmp_path / "w"), "garnier", "moreau", "vasseur")
     with pytest.raises(StateError) as caught:
         finish_tally(world.folder, silent)
@@ -251,7 +251,7 @@ def test_delegate_and_substitute_count_once(with_substitute, tmp_path) -> None:
     assert "SHR-4" in str(caught.value)
 
 
-def test_the_second_of_them_is_refused_and_the_tally_goes_on(with_substitute, tmp_path) -> None:
+def test_tally_skips_substitutes_duplicate_decryption_share_and_succeeds(with_substitute, tmp_path) -> None:
     world = with_substitute.copy(tmp_path / "w")
     outcome = finish_tally(world.folder, silent)
     assert len(outcome.refused) == 1
@@ -260,7 +260,7 @@ def test_the_second_of_them_is_refused_and_the_tally_goes_on(with_substitute, tm
     assert audit_record(world.record.path).verified
 
 
-def test_a_wrong_share_of_the_delegate_does_not_shut_the_substitute_out(with_substitute, tmp_path) -> None:
+def test_tally_uses_substitutes_decryption_share_when_delegates_is_wrong(with_substitute, tmp_path) -> None:
     world = with_substitute.copy(tmp_path / "w")
     path = post(world, "moreau")
     resign(world, path, "moreau", proven=wrong_value(world, path))
@@ -272,7 +272,7 @@ def test_a_wrong_share_of_the_delegate_does_not_shut_the_substitute_out(with_sub
     assert audit_record(world.record.path).verified
 
 
-def test_both_of_them_in_a_record_are_refused(with_substitute, tmp_path) -> None:
+def test_audit_rejects_decryption_shares_of_both_delegate_and_substitute(with_substitute, tmp_path) -> None:
     world = with_substitute.copy(tmp_path / "w")
     closing = verify_closing(world.record.path)
     paths = [post(world, trustee) for trustee in ("garnier", "moreau", "roux", "vasseur")]
@@ -286,21 +286,21 @@ def test_both_of_them_in_a_record_are_refused(with_substitute, tmp_path) -> None
     assert "SHR-4" in {one.check for one in audit_record(world.record.path).failures}
 
 
-def test_a_share_posted_twice_is_refused(world) -> None:
+def test_decryption_share_posted_twice_is_rejected(world) -> None:
     closing = verify_closing(world.record.path)
     share = DecryptionShare.from_bytes(post(world, "petit").read_bytes())
     invalid = find_invalid_shares(world.election, closing.sums, [share, share])
     assert [error.check for error in invalid.values()] == ["SHR-4"]
 
 
-def test_a_share_of_nobody_is_refused(world) -> None:
+def test_decryption_share_of_unknown_trustee_is_rejected(world) -> None:
     closing = verify_closing(world.record.path)
     share = DecryptionShare.from_bytes(post(world, "petit").read_bytes()).replace(trustee="nobody")
     invalid = find_invalid_shares(world.election, closing.sums, [share])
     assert [error.check for error in invalid.values()] == ["SHR-2"]
 
 
-def test_shares_in_the_log_outlive_the_inbox(world) -> None:
+def test_tally_rerun_uses_logged_decryption_shares_after_inbox_is_deleted(world) -> None:
     finish_tally(world.folder, silent)
     shutil.rmtree(world.folder / "inbox")
     assert finish_tally(world.folder, silent).ended

@@ -7,17 +7,17 @@ import dataclasses
 
 import pytest
 
-from evote.crypto.group import verification_base
+from evote.crypto.ciphertext_group import verification_base
 from evote.crypto.integers import inverse, mpz, power
-from evote.crypto.sealing import TOY_COST
+from evote.crypto.password_encryption import TOY_COST
 from evote.errors import FaultyTrustee, InvalidProof, ParameterError, VerificationError
-from evote.keys.share_file import open_key_share, seal_key_share, verify_key_share
-from evote.manifest.template import bureau_policy
+from evote.keys.share_encryption import open_key_share, seal_key_share, verify_key_share
+from evote.manifest.templates import bureau_policy
+from evote.protocol.keys import verify_key_record
 from evote.record.keys import KeyRecord
-from evote.verify.keys import verify_key_record
 from support.forgery import deal_by_hand, refused
 from support.simulator import PLAN, dealt
-from support.toys import factored_key
+from support.toy_keys import factored_key
 
 POLICY, CODE = bureau_policy(), "a long code"
 TRUSTEES = [member.id for _, member in POLICY.members]
@@ -49,7 +49,7 @@ def with_group(keys: KeyRecord, group: int, **changes: object) -> KeyRecord:
 
 
 @pytest.mark.parametrize("trustee", TRUSTEES)
-def test_an_altered_share_is_caught_by_its_holder_when_the_file_is_opened(trustee: str) -> None:
+def test_altered_key_share_is_detected_when_trustee_opens_share_file(trustee: str) -> None:
     _, p, q = factored_key()
     deal = dealt()[0]
     file = seal_key_share(deal.record, trustee, deal.secrets[trustee], CODE, TOY_COST)
@@ -79,14 +79,14 @@ def test_an_altered_share_is_caught_by_its_holder_when_the_file_is_opened(truste
 
 
 @pytest.mark.parametrize(("group", "index"), [(1, 0), (2, 0)])
-def test_a_constant_commitment_that_is_altered_is_caught_by_anyone(keys, group: int, index: int) -> None:
+def test_key_record_with_altered_constant_commitment_is_rejected(keys, group: int, index: int) -> None:
     v = verification_base(keys.public_key, keys.clearing)
     value = keys.commitments(group)[index] * v % keys.public_key.n
     with refused(InvalidProof, "KEY-6"):
         check(with_commitment(keys, group, index, value))
 
 
-def test_a_higher_commitment_that_is_altered_is_caught_by_every_holder(keys) -> None:
+def test_altered_higher_commitment_fails_every_key_share_of_its_group(keys) -> None:
     """The coefficient does not enter 1/n; the verification keys of its group do not fit the shares any more."""
     v = verification_base(keys.public_key, keys.clearing)
     altered = with_commitment(keys, 2, 1, keys.commitments(2)[1] * v % keys.public_key.n)
@@ -102,7 +102,7 @@ def test_a_higher_commitment_that_is_altered_is_caught_by_every_holder(keys) -> 
 
 
 @pytest.mark.parametrize("what", ["one more", "zero", "one", "the inverse of 2n"])
-def test_shares_of_another_exponent_are_caught_by_anyone(what: str) -> None:
+def test_key_record_sharing_wrong_secret_exponent_is_rejected(what: str) -> None:
     key, p, q = factored_key()
     order = (p >> 1) * (q >> 1)
     right = inverse(key.n, order)
@@ -121,7 +121,7 @@ def test_shares_of_another_exponent_are_caught_by_anyone(what: str) -> None:
         check(record)
 
 
-def test_commitments_are_counted_and_in_range(keys) -> None:
+def test_key_record_rejects_wrong_number_or_range_of_commitments(keys) -> None:
     n, own = keys.public_key.n, keys.groups[1].commitments
     for commitments in (own[:1], (*own, own[0])):
         with refused(VerificationError, "KEY-7"):
@@ -137,13 +137,13 @@ def test_commitments_are_counted_and_in_range(keys) -> None:
 
 
 @pytest.mark.parametrize("sign", [1, -1])
-def test_a_coefficient_of_zero_is_no_sharing(keys, sign: int) -> None:
+def test_key_record_with_zero_polynomial_coefficient_is_rejected(keys, sign: int) -> None:
     """With A_1 = +-1 every delegate holds the group's secret: a threshold in name only."""
     with refused(VerificationError, "KEY-7"):
         check(with_commitment(keys, 2, 1, sign % keys.public_key.n))
 
 
-def test_the_threshold_of_the_manifest_is_the_one_that_was_dealt(keys) -> None:
+def test_key_record_differing_from_manifest_policy_is_rejected(keys) -> None:
     lowered = with_group(keys, 2, threshold=1, commitments=keys.groups[1].commitments[:1])
     for other in (
         lowered,
@@ -161,7 +161,7 @@ def test_the_threshold_of_the_manifest_is_the_one_that_was_dealt(keys) -> None:
             check(other)
 
 
-def test_shares_are_bounded_as_the_ceremony_says_and_signing_keys_differ(keys) -> None:
+def test_key_record_rejects_bad_share_size_and_duplicate_or_weak_signing_keys(keys) -> None:
     for change in ({"share_bits": 511}, {"share_bits": 1024}, {"ceremony": "distributed"}):
         with refused(VerificationError, "KEY-7"):
             check(keys.replace(**change))
@@ -174,7 +174,7 @@ def test_shares_are_bounded_as_the_ceremony_says_and_signing_keys_differ(keys) -
         check(with_group(keys, 2, trustees=weak))
 
 
-def test_another_modulus_under_the_same_commitments_is_refused(keys) -> None:
+def test_key_record_with_substituted_or_malformed_modulus_is_rejected(keys) -> None:
     other, _ = deal_by_hand(*factored_key(1)[1:])
     for changes in ({"modulus": other.modulus}, {"modulus": other.modulus, "certificate": other.certificate}):
         with pytest.raises(VerificationError) as caught:
@@ -186,7 +186,7 @@ def test_another_modulus_under_the_same_commitments_is_refused(keys) -> None:
             check(keys.replace(modulus=modulus))
 
 
-def test_the_committed_secrets_add_up_to_one_over_n(keys) -> None:
+def test_committed_group_secrets_sum_to_inverse_of_modulus(keys) -> None:
     n = keys.public_key.n
     total = keys.commitments(1)[0] * keys.commitments(2)[0] % n
     assert power(total, n, n) == verification_base(keys.public_key, keys.clearing)

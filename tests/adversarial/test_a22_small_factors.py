@@ -6,17 +6,17 @@ from __future__ import annotations
 import gmpy2
 import pytest
 
-from evote.crypto.group import PublicKey
+from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.integers import mpz, power
 from evote.crypto.primes import small_primes
 from evote.errors import InvalidProof, VerificationError
 from evote.params import MOD_TRIAL_BOUND, parameter_set
 from evote.proofs.modulus import ModulusCertificate, prove_modulus, verify_modulus
+from evote.protocol.keys import verify_key_record
 from evote.record.keys import CertificateRecord
-from evote.verify.keys import verify_key_record
 from support.forgery import blum_prime, deal_by_hand, refused
 from support.simulator import PLAN, dealt
-from support.toys import TOY, factored_key
+from support.toy_keys import TOY, factored_key
 
 NOTHING = ModulusCertificate((), ())
 
@@ -31,7 +31,7 @@ def prime_completing(factor: mpz, bits: int = 512) -> mpz:
 
 
 @pytest.mark.parametrize("factor", [3, 5, 7, 65_537, 1_048_571, 1_048_573])
-def test_a_factor_below_the_bound_is_refused(factor: int) -> None:
+def test_modulus_with_factor_below_trial_division_bound_is_rejected(factor: int) -> None:
     key, p, q = factored_key()
     verify_modulus(key, prove_modulus(key, p, q))
     key = PublicKey(TOY, factor * prime_completing(mpz(factor)))
@@ -39,7 +39,7 @@ def test_a_factor_below_the_bound_is_refused(factor: int) -> None:
         verify_modulus(key, NOTHING)
 
 
-def test_sixteen_factors_as_in_the_attack_are_refused() -> None:
+def test_modulus_with_sixteen_small_factors_is_rejected() -> None:
     product = mpz(1)
     for prime in [prime for prime in small_primes() if prime > 60_000][:16]:
         product *= prime
@@ -49,7 +49,7 @@ def test_sixteen_factors_as_in_the_attack_are_refused() -> None:
         verify_modulus(key, NOTHING)
 
 
-def test_the_bound_is_sharp_and_the_next_prime_is_left_to_the_openings() -> None:
+def test_modulus_with_factor_just_above_trial_division_bound_is_accepted() -> None:
     """Just above the bound the certificate holds: such a modulus exists, and A41 shows what it cannot do."""
     assert small_primes()[-1] == 1_048_573 < MOD_TRIAL_BOUND
     factor = gmpy2.next_prime(mpz(MOD_TRIAL_BOUND))
@@ -60,7 +60,7 @@ def test_the_bound_is_sharp_and_the_next_prime_is_left_to_the_openings() -> None
     verify_modulus(key, prove_modulus(key, factor, q))
 
 
-def test_a_key_record_over_such_a_modulus_is_refused() -> None:
+def test_key_record_whose_modulus_has_small_factor_is_rejected() -> None:
     p = mpz(1_048_571)  # 3 modulo 4
     assert p % 4 == 3
     honest, _ = deal_by_hand(blum_prime(256), blum_prime(256))
@@ -71,7 +71,7 @@ def test_a_key_record_over_such_a_modulus_is_refused() -> None:
         verify_key_record(crooked, PLAN)
 
 
-def test_the_certificate_of_a_record_cannot_be_short() -> None:
+def test_key_record_with_truncated_modulus_certificate_is_rejected() -> None:
     """The record's format takes any number up to twice the right one; the verifier's constant decides."""
     keys = dealt()[0].record
     for roots, squares in (((), ()), (keys.certificate.roots[:-1], keys.certificate.square_roots)):
@@ -89,7 +89,7 @@ def test_the_certificate_of_a_record_cannot_be_short() -> None:
     assert not isinstance(caught.value, VerificationError)
 
 
-def test_the_negative_of_a_square_root_is_the_same_evidence() -> None:
+def test_modulus_certificate_accepts_negated_square_roots_but_not_nth_roots() -> None:
     key, p, q = factored_key()
     certificate = prove_modulus(key, p, q)
     verify_modulus(

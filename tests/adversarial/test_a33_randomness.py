@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A33: where secrets come from, and that none is used twice."""
+"""A33: secrets come from the operating system's random generator and are never reused."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def world(tmp_path_factory) -> World:
     return World(tmp_path_factory.mktemp("a33") / "w", sealed_manifest(plan, {"one-all": (9, 9)}))
 
 
-def test_the_two_sources_are_the_operating_systems() -> None:
+def test_random_number_functions_use_secrets_module() -> None:
     for source in (random_bits, random_below):
         assert "secrets." in inspect.getsource(source)
     values = {random_bits(256) for _ in range(100)}
@@ -38,7 +38,7 @@ def test_the_two_sources_are_the_operating_systems() -> None:
     assert random_below(mpz(1)) == 0
 
 
-def test_no_other_generator_is_imported_or_seeded() -> None:
+def test_library_imports_no_insecure_random_generator() -> None:
     forbidden = {"random", "numpy", "uuid", "time.time_ns"}
     for path in Path(evote.__file__).parent.rglob("*.py"):
         names, text = set(), path.read_text(encoding="utf-8")
@@ -58,7 +58,7 @@ def test_no_other_generator_is_imported_or_seeded() -> None:
         assert path.name == "demo.py" or not names & forbidden, path
 
 
-def test_no_two_ballots_share_a_number(world) -> None:
+def test_ballots_never_repeat_a_ciphertext_or_proof_value(world) -> None:
     seen: list[mpz] = []
     for _ in range(20):
         _, ciphertext, proof = opened(
@@ -68,7 +68,7 @@ def test_no_two_ballots_share_a_number(world) -> None:
     assert len(seen) == len(set(seen)) == 20 * (1 + 3 * 4)
 
 
-def test_a_retry_draws_everything_anew(world, monkeypatch) -> None:
+def test_prover_retry_draws_fresh_proof_randomness(world, monkeypatch) -> None:
     """The mask of the true branch is as large as can be: its response is too long, and nothing of this try is kept."""
     sizes = world.election.key.parameters
     limit = (mpz(1) << sizes.response_bits) - 1
@@ -90,7 +90,7 @@ def test_a_retry_draws_everything_anew(world, monkeypatch) -> None:
     assert len(kept & set(drawn[8:])) == 3 + 3
 
 
-def test_a_kept_mask_would_give_the_nonce_away(world) -> None:
+def test_reused_proof_mask_would_reveal_encryption_nonce(world) -> None:
     """Why: two responses of one mask and two challenges solve for the nonce, and with it for the vote."""
     key = world.election.key
     nonce, mask = random_bits(key.parameters.nonce_bits), random_bits(key.parameters.response_bits)
@@ -100,7 +100,7 @@ def test_a_kept_mask_would_give_the_nonce_away(world) -> None:
     assert power(key.base, nonce, key.square) == power(key.base, (z - y) // (e - f), key.square)
 
 
-def test_neither_choice_nor_nonce_is_shown_or_kept(world) -> None:
+def test_choice_repr_hides_vote_and_encrypted_ballot_keeps_no_secret(world) -> None:
     made = encrypt_ballot(world.election, SLOT, Choice.list("a"))
     assert "a" not in repr(Choice.list("a")).removeprefix("Choice")
     assert set(vars(made)) <= {"election", "ballot", "_bytes", "leaf_hash"}

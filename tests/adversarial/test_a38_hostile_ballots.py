@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A38: oversized, deeply nested and arbitrary bytes are cast; refused with a check, and quickly, by size first."""
+"""A38: oversized, deeply nested or arbitrary bytes cast as ballots are rejected cheaply."""
 
 from __future__ import annotations
 
@@ -41,11 +41,11 @@ def refused(box, data: bytes) -> str:
     ],
     ids=range(8),
 )
-def test_what_is_no_ballot(box, data, check) -> None:
+def test_casting_non_ballot_data_is_rejected_with_expected_check(box, data, check) -> None:
     assert refused(box, data) == check
 
 
-def test_ten_megabytes_are_refused_without_being_read(box) -> None:
+def test_ten_megabyte_ballot_is_rejected_without_parsing(box) -> None:
     data = b"x" * (10 << 20)
     assert len(data) > Ballot.max_bytes
     tracemalloc.start()
@@ -56,12 +56,12 @@ def test_ten_megabytes_are_refused_without_being_read(box) -> None:
 
 
 @given(st.binary(max_size=300))
-def test_arbitrary_bytes(box, data) -> None:
+def test_casting_arbitrary_bytes_fails_an_encoding_check(box, data) -> None:
     assert refused(box, data).startswith("ENC-")
 
 
 @given(st.data())
-def test_a_ballot_with_some_bytes_changed(box, data) -> None:
+def test_box_rejects_ballot_with_randomly_changed_bytes(box, data) -> None:
     good = bytearray(_ballot(box))
     for _ in range(data.draw(st.integers(1, 4))):
         place = data.draw(st.integers(0, len(good) - 1))
@@ -89,7 +89,7 @@ def _ballot(box) -> bytes:
     ],
     ids=["wrong items", "unknown keys"],
 )
-def test_a_megabyte_of_mistakes_is_not_listed(box, data) -> None:
+def test_ballot_with_many_schema_errors_is_rejected_in_bounded_memory(box, data) -> None:
     """Python objects for each of them would take hundreds of megabytes and seconds."""
     assert len(data) < Ballot.max_bytes
     tracemalloc.start()

@@ -11,9 +11,9 @@ import pytest
 
 from evote.board import Kind
 from evote.errors import StateError, StorageError
+from evote.office.count.pipeline import post_decryption_shares
+from evote.office.count.share_usage import ServedElections
 from evote.record import layout
-from evote.tally.memory import ServedElections
-from evote.tally.session import post_decryption_shares
 from evote.verify import verify_closing
 from support.simulator import CLOSES, World, small_world
 
@@ -49,7 +49,7 @@ def open_with(world: World, trustee: str, *places) -> None:
 
 
 @pytest.mark.parametrize("trustee", FIRST + SECOND)
-def test_a_share_serves_one_closing_root(views, tmp_path, trustee) -> None:
+def test_key_share_refuses_to_decrypt_for_second_closing_root(views, tmp_path, trustee) -> None:
     whole, less = views
     open_with(whole, trustee, tmp_path / "served")
     with pytest.raises(StateError) as caught:
@@ -60,7 +60,7 @@ def test_a_share_serves_one_closing_root(views, tmp_path, trustee) -> None:
 
 
 @pytest.mark.parametrize("kept", [0, 1])
-def test_one_place_of_the_memory_is_enough(views, tmp_path, kept) -> None:
+def test_one_surviving_share_usage_log_blocks_second_closing_root(views, tmp_path, kept) -> None:
     whole, less = views
     places = (tmp_path / "state" / "served", tmp_path / "usb" / "share.served")
     open_with(whole, "moreau", *places)
@@ -70,7 +70,7 @@ def test_one_place_of_the_memory_is_enough(views, tmp_path, kept) -> None:
     assert caught.value.check == "SHR-5"
 
 
-def test_without_a_place_to_remember_nothing_is_computed(views, tmp_path) -> None:
+def test_decryption_is_refused_when_share_usage_log_is_unwritable(views, tmp_path) -> None:
     whole, _ = views
     blocked = tmp_path / "file"
     blocked.write_bytes(b"")
@@ -80,6 +80,6 @@ def test_without_a_place_to_remember_nothing_is_computed(views, tmp_path) -> Non
     assert not (whole.folder / "inbox").exists()
 
 
-def test_the_closing_roots_that_are_read_aloud_differ(views) -> None:
+def test_split_views_of_log_have_different_closing_roots(views) -> None:
     whole, less = views
     assert verify_closing(whole.record.path).point.root != verify_closing(less.record.path).point.root

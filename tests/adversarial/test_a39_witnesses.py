@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A39, with witnesses: the holder of the log's key makes two boxes and wants both opened.
+"""A39, with witnesses: the holder of the log's key forks the log and wants both forks decrypted.
 
 Each box verifies by itself. The trustees' tools open only the one whose closing a quorum of witnesses has cosigned, and
 honest witnesses cosign one history. As many liars as two quorums share break it: that is shown, too.
@@ -12,16 +12,16 @@ from pathlib import Path
 import pytest
 
 from evote.board import Kind
-from evote.board.checkpoint import Checkpoint
-from evote.board.cosigned import merge_cosignatures
-from evote.board.cosigning import cosign_record
-from evote.board.witness import Witness
+from evote.board.witness.collector import cosign_record
+from evote.board.witness.quorum import merge_cosignatures
+from evote.board.witness.server import Witness
 from evote.crypto.cosignatures import WitnessSigner, add_cosignatures
-from evote.crypto.notes import split_note
+from evote.crypto.signed_notes import split_note
 from evote.errors import CouldNotCheck, InvalidSignature, StateError, VerificationError
+from evote.office.count.pipeline import finish_tally, post_decryption_shares, start_tally
+from evote.office.count.share_usage import ServedElections
 from evote.record import layout
-from evote.tally.memory import ServedElections
-from evote.tally.session import finish_tally, post_decryption_shares, start_tally
+from evote.record.checkpoint import Checkpoint
 from evote.verify import audit_record, verify_closing
 from support.simulator import CLOSES, World, small_world
 from support.witnesses import cosign_blindly, name_witnesses
@@ -74,7 +74,7 @@ def refused(world: World) -> set[str]:
     return found
 
 
-def test_honest_witnesses_cosign_one_of_two_boxes(views) -> None:
+def test_honest_witnesses_cosign_only_one_of_two_forked_logs(views) -> None:
     whole, less = views
     for number in (0, 1):
         honest(whole, number)
@@ -92,7 +92,7 @@ def test_honest_witnesses_cosign_one_of_two_boxes(views) -> None:
     )
 
 
-def test_without_a_quorum_nothing_is_opened(views) -> None:
+def test_closing_without_witness_quorum_is_rejected(views) -> None:
     whole, _ = views
     assert refused(whole) == {"ACT-6"}
     honest(whole, 1)
@@ -101,7 +101,7 @@ def test_without_a_quorum_nothing_is_opened(views) -> None:
     assert audit_record(whole.record.path, until="closed").verified
 
 
-def test_cosignatures_are_of_one_checkpoint(views) -> None:
+def test_cosignatures_copied_to_another_checkpoint_are_rejected(views) -> None:
     """Lines are carried from one box to the other: a known witness's wrong line rejects the note."""
     whole, less = views
     honest(whole, 0)
@@ -112,7 +112,7 @@ def test_cosignatures_are_of_one_checkpoint(views) -> None:
     assert refused(less) == {"WIT-3"}
 
 
-def test_strangers_and_one_witness_twice_are_no_quorum(views) -> None:
+def test_unknown_or_duplicated_witnesses_do_not_make_a_quorum(views) -> None:
     _, less = views
     honest(less, 2)
     names = [key.name for key in less.election.manifest.witness_keys]
@@ -122,14 +122,14 @@ def test_strangers_and_one_witness_twice_are_no_quorum(views) -> None:
     assert refused(less) == {"WIT-3"}
 
 
-def test_a_manifest_with_other_witnesses_is_another_election(views) -> None:
+def test_audit_rejects_manifest_with_witnesses_removed_after_sealing(views) -> None:
     _, less = views
     manifest = less.election.manifest.replace(witnesses=(), witness_quorum=0)
     less.record.write(layout.MANIFEST, manifest)
     assert "ACT-1" in {one.check for one in audit_record(less.record.path, until="closed").failures}
 
 
-def test_a_quorum_on_the_head_of_the_log_does_not_replace_one_on_the_closing(views) -> None:
+def test_witness_quorum_on_log_head_does_not_replace_quorum_on_closing(views) -> None:
     whole, _ = views
     honest(whole, 0)
     honest(whole, 1)
@@ -139,7 +139,7 @@ def test_a_quorum_on_the_head_of_the_log_does_not_replace_one_on_the_closing(vie
     assert refused(whole) == {"ACT-6"}
 
 
-def test_as_many_liars_as_two_quorums_share(tmp_path) -> None:
+def test_one_dishonest_witness_defeats_two_of_three_but_not_unanimous_quorum(tmp_path) -> None:
     """What the limitations say: 2 of 3 stand no liar, 3 of 3 stand two."""
     whole, less = make_views(tmp_path, 2)
     liar = WitnessSigner.load(tmp_path / "w2" / "witness.key")
@@ -160,7 +160,7 @@ def test_as_many_liars_as_two_quorums_share(tmp_path) -> None:
     assert refused(less) == {"ACT-6"}
 
 
-def test_a_log_that_was_sealed_again_under_the_same_name(tmp_path) -> None:
+def test_witness_refuses_second_log_with_same_origin(tmp_path) -> None:
     """A cosignature does not name the log's key: the witness cosigns one log of a name, whoever signs it."""
     Witness.create(tmp_path / "w0", "w")
     first = small_world(tmp_path / "first", votes={})

@@ -6,8 +6,8 @@ from __future__ import annotations
 import pytest
 
 from evote.errors import StateError, VerificationError
-from evote.tally.memory import ServedElections
-from evote.tally.session import post_decryption_shares, start_tally
+from evote.office.count.pipeline import post_decryption_shares, start_tally
+from evote.office.count.share_usage import ServedElections
 from evote.verify import audit_record, verify_closing
 from support.simulator import CLOSES, World, contest, draft, sealed_manifest, small_world
 
@@ -24,7 +24,7 @@ def opened_by(world: World, trustee: str, place) -> None:
     )
 
 
-def test_a_share_serves_one_election(tmp_path) -> None:
+def test_key_share_refuses_to_decrypt_second_election(tmp_path) -> None:
     first = small_world(tmp_path / "first", votes=VOTES)
     second = small_world(tmp_path / "second", votes=VOTES, title="Another election")
     assert first.election.keys == second.election.keys
@@ -38,14 +38,14 @@ def test_a_share_serves_one_election(tmp_path) -> None:
     assert not (second.folder / "inbox").exists()
 
 
-def test_a_ballot_of_the_first_election_is_none_of_the_second(tmp_path) -> None:
+def test_ballot_is_rejected_in_second_election_with_same_key(tmp_path) -> None:
     first = small_world(tmp_path / "first", votes=VOTES)
     second = small_world(tmp_path / "second", votes=VOTES, title="Another election")
     second.publish(first.ballots[:1])
     assert [one.check for one in audit_record(second.record.path, until="open").failures] == ["BAL-2"]
 
 
-def test_the_memory_outlives_the_election_folder(tmp_path, monkeypatch) -> None:
+def test_share_usage_log_in_state_folder_blocks_reuse_of_copied_key_share(tmp_path, monkeypatch) -> None:
     """The memory of a share file is in the user's state folder too, under the key and the trustee."""
     monkeypatch.setenv("EVOTE_STATE_HOME", str(tmp_path / "state"))
     first = small_world(tmp_path / "first", votes=VOTES)
@@ -65,7 +65,7 @@ def test_the_memory_outlives_the_election_folder(tmp_path, monkeypatch) -> None:
     assert caught.value.check == "SHR-5"
 
 
-def test_no_contest_is_opened_while_another_is_open(tmp_path) -> None:
+def test_no_contest_is_decrypted_before_whole_election_closes(tmp_path) -> None:
     """All contests of a key are in one election with one closing: before it, nothing of any is opened."""
     world = small_world(tmp_path / "w", votes={"one-all": ["a", "b"]})
     for ask in (
@@ -82,7 +82,7 @@ def test_no_contest_is_opened_while_another_is_open(tmp_path) -> None:
     assert set(verify_closing(world.record.path).sums) == {"one-all", "two-x"}
 
 
-def test_a_share_of_another_key_is_refused(tmp_path) -> None:
+def test_decryption_with_key_share_of_another_key_is_rejected(tmp_path) -> None:
     world = small_world(tmp_path / "w", votes=VOTES)
     policy = world.election.manifest.policy.replace(shape_rules=("president-holds",))
     plan = draft((contest("one"),), policy=policy)

@@ -35,7 +35,7 @@ def with_field(ballots: list[dict], field: str, values: list) -> list[dict]:
     return [{**one, field: value} for one, value in zip(ballots, values, strict=True)]
 
 
-def test_the_honest_board_is_accepted(tmp_path) -> None:
+def test_audit_accepts_ballots_with_unchanged_units_and_weights(tmp_path) -> None:
     assert publish(tmp_path / "w", lambda ballots: ballots).verified
 
 
@@ -50,7 +50,7 @@ def test_the_honest_board_is_accepted(tmp_path) -> None:
         ("weight", [1, 3, 1, 2, 3], 1),
     ],
 )
-def test_every_moved_ballot_fails(tmp_path, field, values, moved) -> None:
+def test_audit_rejects_every_ballot_with_swapped_unit_or_weight(tmp_path, field, values, moved) -> None:
     report = publish(tmp_path / "w", lambda ballots: with_field(ballots, field, values))
     refused = [one for one in report.failures if one.subject.startswith("ballot ")]
     assert [one.check for one in refused] == ["SEL-3"] * moved
@@ -64,13 +64,13 @@ def test_every_moved_ballot_fails(tmp_path, field, values, moved) -> None:
         ("weight", [7, 3, 1, 2, 2]),  # more than one voter can have, where three others have 1 or more
     ],
 )
-def test_a_place_that_the_contest_does_not_have_is_refused(tmp_path, field, values) -> None:
+def test_audit_rejects_ballot_with_unit_or_weight_impossible_in_contest(tmp_path, field, values) -> None:
     report = publish(tmp_path / "w", lambda ballots: with_field(ballots, field, values))
     refused = [one for one in report.failures if one.subject.startswith("ballot ")]
     assert [one.check for one in refused] == ["BAL-3"]
 
 
-def test_a_sum_that_counts_a_ballot_elsewhere_is_refused(tmp_path) -> None:
+def test_audit_rejects_sums_counting_ballot_in_wrong_unit(tmp_path) -> None:
     """The ballots are as cast; the published sums put one of them into the other unit."""
     from evote.record import layout
     from evote.record.ballot import Ballot

@@ -8,7 +8,7 @@ import json
 
 import pytest
 
-from evote.crypto.group import PublicKey, verification_base
+from evote.crypto.ciphertext_group import PublicKey, verification_base
 from evote.encoding import canonical_json
 from evote.errors import EncodingError
 from evote.proofs.decryption import DecryptionProof
@@ -36,11 +36,11 @@ FIELDS = {
 
 
 @pytest.mark.parametrize("kind", FIELDS, ids=lambda kind: kind.__name__)
-def test_documents_have_these_fields_and_no_others(kind) -> None:
+def test_proof_documents_have_exactly_the_expected_fields(kind) -> None:
     assert set(kind.model_fields) == FIELDS[kind]
 
 
-def test_proofs_in_memory_hold_their_moves_alone() -> None:
+def test_proof_classes_carry_no_keys_or_statement() -> None:
     moves = {
         SelectionProof: ["commitments", "challenges", "responses"],
         DecryptionProof: ["value_commitment", "key_commitment", "response"],
@@ -50,7 +50,7 @@ def test_proofs_in_memory_hold_their_moves_alone() -> None:
         assert [field.name for field in dataclasses.fields(kind)] == names
 
 
-def test_a_key_holds_its_modulus_and_derives_its_bases() -> None:
+def test_public_key_stores_modulus_and_derives_its_bases() -> None:
     assert [field.name for field in dataclasses.fields(PublicKey)] == ["parameters", "n"]
     keys = dealt()[0].record
     again = KeyRecord.from_bytes(keys.to_bytes())
@@ -65,7 +65,7 @@ def test_a_key_holds_its_modulus_and_derives_its_bases() -> None:
 @pytest.mark.parametrize(
     "field", ["key", "n", "g", "h", "base", "verification_key", "public_key", "options", "challenge"]
 )
-def test_a_ballot_that_brings_its_own_is_refused(tmp_path, field: str) -> None:
+def test_ballot_carrying_own_key_or_base_field_is_rejected(tmp_path, field: str) -> None:
     world = World(tmp_path / "w", sealed_manifest(draft((contest("one"),)), {"one-all": (9, 9)}))
     data = world.encrypt("one-all", "a")
     plain = json.loads(data)
@@ -79,7 +79,7 @@ def test_a_ballot_that_brings_its_own_is_refused(tmp_path, field: str) -> None:
 
 
 @pytest.mark.parametrize("field", ["v", "vi", "verification_key", "base", "value", "challenge"])
-def test_a_share_that_brings_its_own_is_refused(field: str) -> None:
+def test_drill_share_carrying_own_key_or_base_field_is_rejected(field: str) -> None:
     drill = json.loads(dealt()[2].to_bytes())
     shares = drill["shares"][0]
     DrillShares.from_bytes(canonical_json(shares))

@@ -14,7 +14,7 @@ from evote.manifest import Publication, Timetable
 from support.honest_server import close_office, encrypt, enter, open_office, two_contests
 
 
-def test_the_victim_makes_a_fresh_ballot(tmp_path) -> None:
+def test_voter_whose_ballot_was_stolen_can_cast_fresh_ballot(tmp_path) -> None:
     folder = open_office(tmp_path / "e")
     with enter(folder) as box:
         hers = encrypt(box, "ada", "one", "a")
@@ -30,7 +30,7 @@ def test_the_victim_makes_a_fresh_ballot(tmp_path) -> None:
     close_office(folder)
 
 
-def test_a_copy_of_a_published_ballot_is_one_too(tmp_path) -> None:
+def test_box_rejects_copy_of_published_ballot_as_duplicate(tmp_path) -> None:
     with enter(open_office(tmp_path / "e")) as box:
         hers = encrypt(box, "ada", "one", "a")
         box.cast("ada", hers.to_bytes())
@@ -40,7 +40,7 @@ def test_a_copy_of_a_published_ballot_is_one_too(tmp_path) -> None:
         assert caught.value.check == "BAL-4"
 
 
-def test_the_command_does_so_and_says_it(tmp_path, monkeypatch) -> None:
+def test_vote_command_warns_and_casts_fresh_ballot_after_interception(tmp_path, monkeypatch) -> None:
     """The thief is quicker than the command: he casts what it has encrypted before it does."""
     now = int(time.time())
     plan = two_contests(

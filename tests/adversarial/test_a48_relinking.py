@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A48: the record, as it grew, beside the whole attendance list with its times, tells whose ballot is whose.
+"""A48: an attacker with the log's history and the timed attendance list tries to link voters to ballots.
 
 It tells one in k, k counted in voters of the same contest and publication. (Witnesses add the times at which a log had a
 size; the attacker has the sizes here from the log itself.)
@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 from benchmarks.anonymity import Anonymity
 
-from adversarial.attacker import (
+from adversarial.linking_attack import (
     Mark,
     Vote,
     chance,
@@ -27,7 +27,7 @@ from adversarial.attacker import (
 )
 from evote.box.stores.slot_key import SlotKey
 from evote.manifest import Publication
-from support.polling import close, entered, polling_place
+from support.concurrent_voting import close, entered, polling_place
 from support.simulator import CLOSES, OPENS
 
 CONTESTS = ("one", "two")
@@ -98,12 +98,12 @@ def score(watched: Watched, batches: list[list[bytes]]) -> int:
     return sum(watched.vote.by_order(marks, batch) for marks, batch in pairs)
 
 
-def test_one_guess_in_k_is_right(watched) -> None:
+def test_linking_voters_to_published_ballots_is_no_better_than_chance(watched) -> None:
     assert score(watched, watched.batches) <= chance(CELLS)
     assert watched.vote.by_order(watched.vote.digests, chain(*watched.batches)) <= chance(CELLS)
 
 
-def test_k_is_the_voters_of_a_contest_and_publication(watched) -> None:
+def test_anonymity_set_is_voters_of_same_contest_and_publication(watched) -> None:
     cells = Counter(
         (slot, watched.vote.contest_of(digest))
         for slot, batch in enumerate(watched.batches)
@@ -113,7 +113,7 @@ def test_k_is_the_voters_of_a_contest_and_publication(watched) -> None:
     assert Anonymity(tuple(sorted(cells.values()))).right_guesses == CELLS
 
 
-def test_whoever_guesses_at_random_is_right_as_often_as_the_documentation_says(watched) -> None:
+def test_random_ballot_linking_succeeds_at_documented_rate(watched) -> None:
     """That is what «one in k» means, and what the attacks above are measured by."""
     rounds, right, source = 300, 0, random.Random(48)
     for _ in range(rounds):
@@ -133,7 +133,7 @@ def test_whoever_guesses_at_random_is_right_as_often_as_the_documentation_says(w
     assert abs(right / rounds - CELLS) < 6 * (CELLS / rounds) ** 0.5
 
 
-def test_a_voter_who_is_alone_in_a_publication_is_not_hidden(watched) -> None:
+def test_sole_voter_in_publication_batch_can_be_linked_to_ballots(watched) -> None:
     """The limit that the template's daily publication is chosen for."""
     (one, two), alone = watched.attendance[0], watched.batches[0]
     assert (
@@ -143,10 +143,10 @@ def test_a_voter_who_is_alone_in_a_publication_is_not_hidden(watched) -> None:
     )
 
 
-def test_with_the_slot_keys_every_ballot_is_relinked(watched) -> None:
+def test_attacker_with_slot_keys_links_every_ballot_to_its_voter(watched) -> None:
     assert watched.opened == VOTERS * len(CONTESTS)
 
 
-def test_with_the_order_of_arrival_every_ballot_is_relinked(watched) -> None:
+def test_attacker_with_arrival_order_links_every_ballot_to_its_voter(watched) -> None:
     arrivals = [[watched.vote.digests[mark] for mark in marks] for marks in watched.attendance]
     assert score(watched, arrivals) == VOTERS * len(CONTESTS)

@@ -11,11 +11,11 @@ from dataclasses import replace
 import pytest
 
 from evote.errors import InvalidSignature, VerificationError
-from evote.keys.acts import verify_proposed_amendment
 from evote.manifest import Software
+from evote.office.act_signing import verify_proposed_amendment
+from evote.office.count.pipeline import finish_tally, start_tally
 from evote.record import layout
-from evote.record.changes import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
-from evote.tally.session import finish_tally, start_tally
+from evote.record.amendment_changes import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.verify import audit_record, verify_closing
 from support.forgery import refused
 from support.simulator import CLOSES, LAWFUL, OPENS, World, contest, draft, sealed_manifest, small_world
@@ -59,7 +59,7 @@ def what_holds(world: World) -> tuple[int, str, bool]:
 
 
 @pytest.mark.parametrize("change", CHANGES, ids=lambda one: one.what)
-def test_the_bureau_amends_a_real_election_and_the_server_does_not(real, change: Change) -> None:
+def test_real_election_amendment_takes_effect_only_with_quorum_signatures(real, change: Change) -> None:
     before = what_holds(real)
     real.amend(real.act(change, LAWFUL))
     assert what_holds(real) != before
@@ -71,19 +71,19 @@ def test_the_bureau_amends_a_real_election_and_the_server_does_not(real, change:
 
 
 @pytest.mark.parametrize("change", CHANGES, ids=lambda one: one.what)
-def test_some_signatures_are_not_enough(world, change: Change) -> None:
+def test_audit_rejects_amendment_signed_by_less_than_quorum(world, change: Change) -> None:
     world.amend(world.act(change, FEW))
     assert checks(world) == [UNSIGNED]
 
 
 @pytest.mark.parametrize("change", CHANGES, ids=lambda one: one.what)
-def test_a_lawful_quorum_is_enough(world, change: Change) -> None:
+def test_audit_accepts_amendment_signed_by_quorum(world, change: Change) -> None:
     world.amend(world.act(change, LAWFUL))
     assert checks(world) == []
     assert "Amendment 1:" in notes(world)
 
 
-def test_a_vote_that_the_server_extended_is_judged_by_the_sealed_hours(world) -> None:
+def test_extension_without_quorum_is_rejected_and_closing_noted_as_late(world) -> None:
     world.amend(world.act(LATER, FEW))
     world.close(time=CLOSES + 3600)
     assert checks(world, "closed") == [UNSIGNED]
@@ -92,14 +92,14 @@ def test_a_vote_that_the_server_extended_is_judged_by_the_sealed_hours(world) ->
         verify_closing(world.record.path)
 
 
-def test_a_vote_that_the_bureau_extended_closes_in_time(world) -> None:
+def test_closing_within_hours_extended_by_quorum_is_not_late(world) -> None:
     world.amend(world.act(LATER, LAWFUL))
     world.close(time=CLOSES + 3600, hours=world.election.timetable)
     assert checks(world, "closed") == []
     assert "after the grace period" not in notes(world, "closed")
 
 
-def test_what_was_signed_for_one_change_serves_no_other(world) -> None:
+def test_amendment_altered_after_signing_is_rejected(world) -> None:
     world.amend(world.act(SUSPEND, LAWFUL))
     signed = world.act(RESUME, LAWFUL)
     assert checks(world) == []
@@ -115,7 +115,7 @@ def test_what_was_signed_for_one_change_serves_no_other(world) -> None:
         assert checks(other) == [UNSIGNED]
 
 
-def test_an_act_serves_once_and_in_one_election(world) -> None:
+def test_amendment_replayed_in_same_or_other_election_is_rejected(world) -> None:
     act = world.act(SUSPEND, LAWFUL)
     world.amend(act)
     world.amend(world.act(RESUME, LAWFUL))
@@ -140,7 +140,7 @@ def test_an_act_serves_once_and_in_one_election(world) -> None:
         (SuspendChange.make(contests=("three",)), "AMD-3"),
     ],
 )
-def test_no_quorum_can_sign_what_may_not_change(world, change: Change, check: str) -> None:
+def test_forbidden_amendment_is_rejected_at_proposal_and_audit(world, change: Change, check: str) -> None:
     right = world.act(LATER, LAWFUL)
     forged = right.replace(change=change, signatures=())
     with refused(VerificationError, check):  # no tool of a trustee signs it
@@ -150,7 +150,7 @@ def test_no_quorum_can_sign_what_may_not_change(world, change: Change, check: st
 
 
 @pytest.mark.parametrize("change", [LATER, SUSPEND], ids=lambda one: one.what)
-def test_nothing_is_extended_or_suspended_after_the_closing(world, change: Change) -> None:
+def test_extension_or_suspension_after_closing_is_rejected(world, change: Change) -> None:
     act = world.act(change, LAWFUL)
     early = world.copy(world.folder.parent / "early")
     early.amend(act)
@@ -161,7 +161,7 @@ def test_nothing_is_extended_or_suspended_after_the_closing(world, change: Chang
     assert checks(world, "closed") == ["AMD-4"]
 
 
-def test_nothing_is_amended_after_the_result(world) -> None:
+def test_amendment_after_published_result_is_rejected(world) -> None:
     """Else software would be changed behind the back of who signs minutes."""
     act = world.act(OTHER, LAWFUL)
     early = world.copy(world.folder.parent / "early")
@@ -177,19 +177,19 @@ def test_nothing_is_amended_after_the_result(world) -> None:
     assert checks(world, "closed") == ["AMD-4"]
 
 
-def test_a_change_of_software_may_follow_the_closing(world) -> None:
+def test_software_amendment_after_closing_is_accepted(world) -> None:
     world.close()
     world.amend(world.act(OTHER, LAWFUL))
     assert checks(world, "closed") == []
 
 
-def test_an_act_that_is_kept_back_is_missed(world) -> None:
+def test_audit_detects_amendment_file_removed_from_record(world) -> None:
     world.amend(world.act(SUSPEND, LAWFUL))
     (world.record.path / layout.amendment_path(1)).unlink()
     assert "ACT-7" in checks(world)
 
 
-def test_what_follows_a_wrong_act_changes_nothing(world) -> None:
+def test_amendments_following_invalid_amendment_have_no_effect(world) -> None:
     world.amend(world.act(SUSPEND, LAWFUL))
     right = world.election
     wrong = world.act(LATER, LAWFUL).replace(signatures=world.act(OTHER, LAWFUL).signatures)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A49, acts out of their time: dated ahead or back, too late, or taken back; whatever a clock showed, the box opens."""
+"""A49: misdated, late or withdrawn acts are handled correctly, and a wrong clock never blocks the tally."""
 
 from __future__ import annotations
 
@@ -7,19 +7,19 @@ from collections import Counter
 
 import pytest
 
-from evote.board.acts_folder import ActsFolder, amendment_name
+from evote.board.pending_acts import ActsFolder, amendment_name
 from evote.errors import StateError, VerificationError
-from evote.keys.acts import verify_waiting
 from evote.manifest import Software
+from evote.office.act_signing import verify_waiting
+from evote.office.count.pipeline import finish_tally, start_tally
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct
+from evote.record.amendment_changes import HoursChange, SoftwareChange, SuspendChange
 from evote.record.amendments import Amendment
-from evote.record.changes import HoursChange, SoftwareChange, SuspendChange
 from evote.record.events import withdrawal
 from evote.record.keys import Drill
 from evote.record.minutes import Minutes
 from evote.record.signatures import SignedAct
-from evote.tally.session import finish_tally, start_tally
 from evote.verify import audit_record
 from records.honest import sealed
 from support.forgery import refused
@@ -56,7 +56,7 @@ def propose(world: World, act: Amendment) -> ActsFolder:
 
 
 @pytest.mark.parametrize("time", [OPENS, CLOSES + YEAR])
-def test_an_amendment_of_any_time_is_in_the_minutes_and_blocks_nothing(world, time) -> None:
+def test_misdated_amendment_appears_in_minutes_and_does_not_block_tally(world, time) -> None:
     """A clock that was a year ahead for a moment neither hides an amendment nor keeps the box shut."""
     world.amend(world.act(OTHER, time=time))
     world.amend(world.act(LATER, time=NOW))
@@ -69,7 +69,7 @@ def test_an_amendment_of_any_time_is_in_the_minutes_and_blocks_nothing(world, ti
     assert len(told) == (time > NOW)
 
 
-def test_an_amendment_after_the_closing_is_not_in_the_minutes(world) -> None:
+def test_amendment_logged_after_closing_is_omitted_from_minutes(world) -> None:
     world.close()
     world.amend(world.act(OTHER, time=OPENS))  # dated back
     world.tally()
@@ -77,7 +77,7 @@ def test_an_amendment_after_the_closing_is_not_in_the_minutes(world) -> None:
     assert world.record.read(layout.minutes_path("one"), Minutes).incidents == ()
 
 
-def test_a_trustee_signs_no_time_to_come(world) -> None:
+def test_trustee_refuses_to_sign_future_dated_amendment(world) -> None:
     folder = propose(world, world.act(OTHER, time=NOW))
     verify_waiting(folder, "amend-1", NOW - 300)
     with refused(StateError, "ACT-12", "amend-1"):
@@ -87,7 +87,7 @@ def test_a_trustee_signs_no_time_to_come(world) -> None:
 # Too late
 
 
-def test_a_trustee_puts_no_closing_off_that_is_past(world) -> None:
+def test_trustee_refuses_to_sign_extension_after_closing_time(world) -> None:
     folder = propose(world, world.act(LATER, time=CLOSES - 60))
     verify_waiting(folder, "amend-1", CLOSES - 1)
     with refused(StateError, "AMD-1"):
@@ -95,7 +95,7 @@ def test_a_trustee_puts_no_closing_off_that_is_past(world) -> None:
 
 
 @pytest.mark.parametrize("change", [LATER, SUSPEND], ids=lambda one: one.what)
-def test_a_trustee_amends_no_closed_vote(world, change) -> None:
+def test_trustee_refuses_to_sign_extension_or_suspension_of_closed_election(world, change) -> None:
     folder = propose(world, world.act(change, time=NOW))
     verify_waiting(folder, "amend-1", NOW)
     world.close()
@@ -103,7 +103,7 @@ def test_a_trustee_amends_no_closed_vote(world, change) -> None:
         verify_waiting(folder, "amend-1", NOW)
 
 
-def test_a_trustee_amends_nothing_once_the_result_is_published(world) -> None:
+def test_trustee_refuses_to_sign_amendment_after_result_is_published(world) -> None:
     world.close()
     folder = propose(world, world.act(OTHER, time=NOW))
     verify_waiting(folder, "amend-1", NOW)
@@ -113,7 +113,7 @@ def test_a_trustee_amends_nothing_once_the_result_is_published(world) -> None:
 
 
 @pytest.mark.parametrize("opened", [False, True])
-def test_a_trustee_replaces_no_seal_of_a_vote_that_was_opened(tmp_path, opened) -> None:
+def test_trustee_refuses_to_reseal_opened_election(tmp_path, opened) -> None:
     world = sealed(tmp_path / "w", {"one-all": Counter({1: 5})}, (contest("one"),))
     if opened:
         world.open()
@@ -135,7 +135,7 @@ def take_back(world: World, name: str, act: SignedAct) -> None:
     world.note("act-withdrawn", detail=withdrawal(name, act))
 
 
-def test_signatures_of_an_amendment_that_was_taken_back_count_no_more(world) -> None:
+def test_withdrawn_amendment_is_rejected_by_trustee_and_audit(world) -> None:
     act = world.act(SUSPEND)
     honest = world.copy(world.folder.parent / "honest")
     take_back(honest, "amend-1", act)
@@ -149,14 +149,14 @@ def test_signatures_of_an_amendment_that_was_taken_back_count_no_more(world) -> 
     assert checks(world, "open") == [("ACT-11", layout.amendment_path(1))]
 
 
-def test_what_is_said_later_of_an_act_in_force_changes_nothing(world) -> None:
+def test_withdrawing_amendment_already_in_force_has_no_effect(world) -> None:
     act = world.act(SUSPEND)
     world.amend(act)
     take_back(world, "amend-1", act)
     assert checks(world, "open") == []
 
 
-def test_a_closing_that_was_taken_back_is_none(world) -> None:
+def test_audit_rejects_withdrawn_closing_act(world) -> None:
     honest = world.copy(world.folder.parent / "honest")
     honest.close()
     assert checks(honest, "closed") == []
@@ -165,7 +165,7 @@ def test_a_closing_that_was_taken_back_is_none(world) -> None:
     assert checks(world, "closed") == [("ACT-11", layout.CLOSE)]
 
 
-def test_minutes_that_were_taken_back_end_no_record(world) -> None:
+def test_audit_rejects_record_ended_with_withdrawn_minutes(world) -> None:
     """Else the server could keep the signatures, and leave out the remarks that the bureau wanted to add."""
     world.close()
     start_tally(world.folder, lambda *_: None)

@@ -15,11 +15,11 @@ from pathlib import Path
 import pytest
 
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
-from evote.box.premises import Premises
+from evote.box.context import Premises
 from evote.box.stores.roll import voter_salt
 from evote.crypto.merkle import inclusion_proof
 from evote.errors import VerificationError
-from evote.office.roll_import import parse_roll
+from evote.office.setup.roll_import import parse_roll
 from evote.record.acts import Closing
 from evote.record.attendance import AttendanceLine, AttendanceProof, unit_trees
 from evote.record.attendance_list import read_attendance_list
@@ -31,8 +31,8 @@ from evote.verify.claims.attendance import (
     verify_attendance_list,
     verify_roll,
 )
-from support.electorate import SALT, close, crowd, held, line, marked, seal
 from support.honest_server import ROLL, close_office, encrypt, enter, open_office
+from support.sealed_roll import SALT, close, crowd, held, line, marked, seal
 from support.simulator import OPENS
 
 ABSTAINER, VOTERS = "cyd", ("ada", "bea")
@@ -84,7 +84,7 @@ def refused(check: str, call, *arguments: object) -> None:
     assert caught.value.check == check
 
 
-def test_an_honest_server_proves_presence_and_absence(honest: Path) -> None:
+def test_honest_server_attendance_proofs_verify_for_voters_and_abstainer(honest: Path) -> None:
     for voter, present in (("ada", True), ("bea", True), (ABSTAINER, False)):
         election, closing, proof, lines = evidence(honest, voter)
         verify_attendance(election, closing, proof)
@@ -94,7 +94,7 @@ def test_an_honest_server_proves_presence_and_absence(honest: Path) -> None:
     assert {one.voter for one in lines if one.voted} == set(VOTERS)
 
 
-def test_an_abstainer_whom_the_server_voted_for_sees_the_mark(crooked: Path) -> None:
+def test_attendance_proof_shows_abstainer_that_server_voted_in_their_name(crooked: Path) -> None:
     election, closing, proof, lines = evidence(crooked, ABSTAINER)
     verify_attendance(election, closing, proof)
     assert proof.present
@@ -102,7 +102,7 @@ def test_an_abstainer_whom_the_server_voted_for_sees_the_mark(crooked: Path) -> 
     assert ABSTAINER in {one.voter for one in lines if one.voted}  # and so does the bureau
 
 
-def test_the_mark_cannot_be_denied_to_the_abstainer(crooked: Path) -> None:
+def test_server_cannot_forge_absence_proof_for_marked_abstainer(crooked: Path) -> None:
     """Another answer, salt, place, path; somebody else's proof under their name; a proof from another election."""
     election, closing, proof, lines = evidence(crooked, ABSTAINER)
     absent = proof.replace(present=False)
@@ -125,7 +125,7 @@ def test_the_mark_cannot_be_denied_to_the_abstainer(crooked: Path) -> None:
         refused("ATT-5", verify_attendance, election, closing, mixed)
 
 
-def test_an_absence_in_another_contest_or_election_is_none_here(crooked: Path, honest: Path) -> None:
+def test_absence_proof_from_another_contest_or_election_is_rejected(crooked: Path, honest: Path) -> None:
     election, closing, proof, _ = evidence(crooked, ABSTAINER)
     other, other_closing, elsewhere, _ = evidence(honest, ABSTAINER)
     verify_attendance(other, other_closing, elsewhere)
@@ -142,7 +142,7 @@ def test_an_absence_in_another_contest_or_election_is_none_here(crooked: Path, h
 
 
 @pytest.mark.parametrize("seed", range(5))
-def test_a_bureaus_list_with_one_voter_added_removed_or_changed_is_refused(crooked: Path, seed: int) -> None:
+def test_attendance_list_with_added_removed_or_changed_voter_is_rejected(crooked: Path, seed: int) -> None:
     election, closing, _, lines = evidence(crooked, ABSTAINER)
     verify_attendance_list(election, closing, lines)
     chosen = random.Random(seed).choice(lines)
@@ -160,7 +160,7 @@ def test_a_bureaus_list_with_one_voter_added_removed_or_changed_is_refused(crook
     refused("ATT-9", verify_attendance_list, election, closing, [*rest, turned])
 
 
-def test_a_list_without_the_abstainer_does_not_open_the_closing(crooked: Path) -> None:
+def test_attendance_list_hiding_forged_mark_contradicts_closing(crooked: Path) -> None:
     """The server shows the bureau a list in which nobody was wronged."""
     election, closing, _, lines = evidence(crooked, ABSTAINER)
     refused("ATT-9", verify_attendance_list, election, closing, marked(lines, ABSTAINER, 0))
@@ -170,7 +170,7 @@ def test_a_list_without_the_abstainer_does_not_open_the_closing(crooked: Path) -
     refused("ATT-9", verify_attendance_list, election, closing, swapped)
 
 
-def test_a_mark_that_is_nobodys_does_not_open_with_any_list() -> None:
+def test_closing_with_unattributed_attendance_mark_matches_no_attendance_list() -> None:
     """The server counts a mark for the ballot that it cast and marks no place: every voter is content, the bureau not."""
     truth = crowd(20, {1, 2, 3})
     election, honest_closing, trees = held(truth)
@@ -186,7 +186,7 @@ def test_a_mark_that_is_nobodys_does_not_open_with_any_list() -> None:
         refused("ATT-9", verify_attendance_list, election, crooked_closing, blamed)
 
 
-def test_a_voter_whom_the_server_sealed_twice_is_found_by_the_bureau() -> None:
+def test_roll_check_detects_voter_sealed_twice() -> None:
     """One place is marked, the other one proves absence; nothing but the bureau's look at the roll can tell."""
     twin = replace(line("v5", minute=OPENS), salt=voter_salt(SALT, "one", "a name of the server's own"))
     lines = [*crowd(8), twin]
@@ -209,7 +209,7 @@ def test_a_voter_whom_the_server_sealed_twice_is_found_by_the_bureau() -> None:
         refused("ATT-8", verify_attendance_list, election, closing, shown)
 
 
-def test_a_person_whom_the_server_invented_is_found_by_the_bureau() -> None:
+def test_comparison_with_roll_file_detects_invented_voter() -> None:
     invented = line("zoe", minute=OPENS)
     lines = [*crowd(8), invented]
     election, closing, _ = held(lines)
@@ -220,7 +220,7 @@ def test_a_person_whom_the_server_invented_is_found_by_the_bureau() -> None:
     refused("ATT-10", verify_roll_file, lines, roll)
 
 
-def test_paths_tell_nothing_of_neighbours_without_their_salts() -> None:
+def test_attendance_proof_path_hides_neighbours_without_their_salts() -> None:
     """The same two people beside the reader, voted or not: paths differ and nothing in them can be recomputed."""
     seen = set()
     for voted in (set(), {1}, {2}, {1, 2}):
@@ -234,7 +234,7 @@ def test_paths_tell_nothing_of_neighbours_without_their_salts() -> None:
     assert len(seen) == 4
 
 
-def test_another_seal_over_the_same_roll_has_other_marks() -> None:
+def test_same_roll_under_another_seal_has_different_attendance_root() -> None:
     lines = crowd(4, {1})
     first, second = seal(lines), seal(lines)
     assert first.manifest.roll == second.manifest.roll

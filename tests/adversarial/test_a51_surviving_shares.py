@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A51: a key share survives the count. It is destroyed by its holder, not before, and the record says so."""
+"""A51: trustees destroy their key shares only once they are no longer needed, and the record states it."""
 
 from __future__ import annotations
 
@@ -9,14 +9,14 @@ from pathlib import Path
 import pytest
 
 from cli.conftest import make_stages, run, succeed
-from evote.board.inbox import inbox_folder, post
 from evote.board.record_folder import RecordFolder
+from evote.board.trustee_inbox import inbox_folder, post
 from evote.errors import StateError
-from evote.keys.statements import state_destruction, verify_not_needed
+from evote.office.ceremony.share_statements import state_destruction, verify_not_needed
 from evote.record import layout
 from evote.record.acts import MinutesAct
+from evote.record.share_statements import ShareDestruction
 from evote.record.signatures import ActSignature
-from evote.record.statements import ShareDestruction
 from evote.verify import audit_record
 from support.honest_server import copy
 from support.simulator import dealt
@@ -80,7 +80,7 @@ def sign(folder: Path, trustee: str) -> None:
 
 
 @pytest.mark.parametrize("stage", ["sealed", "opened", "closed", "quorum", "waiting"])
-def test_a_share_that_is_needed_is_not_destroyed(at, stage: str) -> None:
+def test_destroying_key_share_that_is_still_needed_is_rejected(at, stage: str) -> None:
     folder = at(stage)
     before = share(folder, "moreau").read_bytes()
     refused = destroy(folder, "moreau")
@@ -89,7 +89,7 @@ def test_a_share_that_is_needed_is_not_destroyed(at, stage: str) -> None:
     assert not (inbox_folder(folder, "moreau") / "destroyed.json").exists()
 
 
-def test_after_the_minutes_are_signed_it_is_destroyed_and_the_record_says_so(at) -> None:
+def test_key_share_destruction_after_signing_minutes_is_recorded(at) -> None:
     folder = at("waiting")
     secret = share(folder, "moreau").read_bytes()
     sign(folder, "moreau")
@@ -114,7 +114,7 @@ def test_after_the_minutes_are_signed_it_is_destroyed_and_the_record_says_so(at)
     assert operations.count("share-destroyed") == 2
 
 
-def test_minutes_stay_once_a_signer_has_destroyed_the_share(at) -> None:
+def test_minutes_cannot_be_withdrawn_after_signer_destroys_key_share(at) -> None:
     """Else nobody could sign others in that trustee's place, and the record would never end."""
     folder = at("waiting")
     sign(folder, "moreau")
@@ -130,7 +130,7 @@ def test_minutes_stay_once_a_signer_has_destroyed_the_share(at) -> None:
     assert audit_record(folder / "record").verified
 
 
-def test_what_is_destroyed_neither_signs_nor_decrypts(at) -> None:
+def test_destroyed_key_share_cannot_sign_or_decrypt(at) -> None:
     folder = at("ended")
     assert destroy(folder, "moreau").exit_code == 0
     for command in (("share", "check"), ("tally", "decrypt"), ("sign",)):
@@ -139,7 +139,7 @@ def test_what_is_destroyed_neither_signs_nor_decrypts(at) -> None:
     assert destroy(folder, "moreau").exit_code == 1
 
 
-def test_after_the_end_it_is_destroyed_and_the_statement_is_posted(at) -> None:
+def test_destroying_key_share_after_tally_posts_destruction_statement(at) -> None:
     folder = at("ended")
     assert destroy(folder, "roux").exit_code == 0
     statement = ShareDestruction.from_bytes((inbox_folder(folder, "roux") / "destroyed.json").read_bytes())
@@ -147,7 +147,7 @@ def test_after_the_end_it_is_destroyed_and_the_statement_is_posted(at) -> None:
     assert json.loads(succeed("share", "status", folder, "--json"))["destroyed"] == ["roux"]
 
 
-def test_a_medium_that_is_destroyed_by_hand(at) -> None:
+def test_destroy_by_hand_keeps_key_share_file_and_records_method(at) -> None:
     folder = at("ended")
     assert destroy(folder, "roux", "--by-hand").exit_code == 0
     assert share(folder, "roux").exists()
@@ -155,7 +155,7 @@ def test_a_medium_that_is_destroyed_by_hand(at) -> None:
     assert statement.method == "by-hand"
 
 
-def test_an_end_that_is_made_up_lets_nobody_destroy(at, stages) -> None:
+def test_forged_end_or_minutes_do_not_permit_key_share_destruction(at, stages) -> None:
     """A copy of the record with an `end` that does not verify, or a minutes act that others signed."""
     folder = at("closed")
     (folder / "record" / "end.json").write_bytes((stages["ended"] / "record" / "end.json").read_bytes())
@@ -174,7 +174,7 @@ def test_an_end_that_is_made_up_lets_nobody_destroy(at, stages) -> None:
     assert "[KEY-12]" in destroy(folder, "moreau").stderr
 
 
-def test_the_minutes_of_another_election_let_nobody_destroy(at) -> None:
+def test_minutes_of_another_election_do_not_permit_key_share_destruction(at) -> None:
     folder = at("waiting")
     election, moreau = RecordFolder(folder / "record").election(), dealt()[1]["moreau"]
     path = folder / "acts" / "minutes.json"
@@ -201,7 +201,7 @@ FORGERIES = {
 
 
 @pytest.mark.parametrize("name", FORGERIES)
-def test_a_forged_statement_is_refused_by_office_and_verifier(at, name: str) -> None:
+def test_forged_share_destruction_statement_is_rejected_by_tally_and_audit(at, name: str) -> None:
     folder = at("waiting")
     election = RecordFolder(folder / "record").election()
     right = state_destruction(election, dealt()[1]["moreau"], 7, "overwritten")

@@ -7,14 +7,14 @@ import pytest
 
 from evote.box import BallotBox
 from evote.errors import StateError
-from support.device import Device, check_receipt
 from support.honest_server import close_office, encrypt, enter, open_office
 from support.simulator import OPENS
+from support.voter_client import Device, check_receipt
 from support.waiting import wait_until
-from support.website import connect, current_plan, head, make_app, serve
+from support.web_api import connect, current_plan, head, make_app, serve
 
 
-def test_the_same_receipt_again_without_signing_in(tmp_path) -> None:
+def test_receipt_is_retrievable_from_ballot_bytes_without_sign_in(tmp_path) -> None:
     folder = open_office(tmp_path / "e")
     with enter(folder) as box:
         ballot = encrypt(box, "ada", "one", "a")
@@ -27,7 +27,7 @@ def test_the_same_receipt_again_without_signing_in(tmp_path) -> None:
         ballot.check_receipt(receipt)
 
 
-def test_only_for_ballots_that_the_box_holds(tmp_path) -> None:
+def test_receipt_request_for_uncast_ballot_raises_state_error(tmp_path) -> None:
     folder = open_office(tmp_path / "e")
     with enter(folder) as box:
         cast, kept = encrypt(box, "ada", "one", "a").to_bytes(), encrypt(box, "ada", "one", "a").to_bytes()
@@ -38,7 +38,7 @@ def test_only_for_ballots_that_the_box_holds(tmp_path) -> None:
             assert caught.value.check == "BOX-6"
 
 
-def test_after_the_closing_the_record_says_it(tmp_path) -> None:
+def test_after_closing_receipt_request_fails_but_ballot_is_found_in_record(tmp_path) -> None:
     folder = open_office(tmp_path / "e")
     with enter(folder) as box:
         ballot = encrypt(box, "ada", "one", "a")
@@ -54,7 +54,7 @@ def test_after_the_closing_the_record_says_it(tmp_path) -> None:
 
 
 @pytest.mark.e2e
-def test_over_http_a_lost_answer_is_asked_for_again_by_nobody_in_particular(tmp_path) -> None:
+def test_lost_receipt_is_retrievable_over_http_without_authentication(tmp_path) -> None:
     folder = open_office(tmp_path / "e", current_plan())
     with BallotBox.open(folder) as box, serve(make_app(folder, box)) as url:
         with Device(url, {"Authorization": "Bearer ada"}) as ada:

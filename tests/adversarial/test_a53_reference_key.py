@@ -13,15 +13,15 @@ import pytest
 
 from evote.ballot import Choice, encrypt_ballot
 from evote.board import Kind
-from evote.board.lookup import check_reference_in
+from evote.board.ballot_lookup import check_reference_in
 from evote.crypto.merkle import leaf_hash
-from evote.crypto.notes import NoteSigner
+from evote.crypto.signed_notes import NoteSigner
 from evote.encoding import encode_base64url
 from evote.errors import BoardInconsistency, FaultyBoard, InvalidSignature, StateError, VerificationError
-from evote.keys.acts import sign_act, verify_proposed_amendment
+from evote.office.act_signing import sign_act, verify_proposed_amendment
 from evote.record import layout
+from evote.record.amendment_changes import ReferenceKeyChange
 from evote.record.ballot import Slot
-from evote.record.changes import ReferenceKeyChange
 from evote.record.reference import Receipt, current_reference_key, sign_reference, verify_reference
 from evote.record.signatures import TrusteeSignature
 from evote.verify import audit_record
@@ -74,7 +74,7 @@ def checks(world: World, until: str = "open") -> list[str]:
 
 
 @pytest.mark.parametrize(("cause", "dropped"), [("lost", "missing"), ("stolen", "unknown")])
-def test_references_before_and_after_are_told_apart(world, cause, dropped) -> None:
+def test_reference_verdict_distinguishes_old_and_new_key_after_rotation(world, cause, dropped) -> None:
     """REF-7"""
     old = dated(world, PUBLISH_BY + 60).reference_signer
     assert verdict(world, old, DROPPED) == (True, "missing", False)
@@ -88,7 +88,7 @@ def test_references_before_and_after_are_told_apart(world, cause, dropped) -> No
     assert verdict(world, old, DROPPED, PUBLISH_BY)[1] == ("pending" if cause == "lost" else "unknown")
 
 
-def test_each_verdict_has_its_own_words(world) -> None:
+def test_current_withdrawn_and_forged_reference_keys_get_distinct_messages(world) -> None:
     old = world.reference_signer
 
     def words(signer: NoteSigner, leaf: bytes) -> tuple[str, str]:
@@ -106,7 +106,7 @@ def test_each_verdict_has_its_own_words(world) -> None:
     assert words(old, published(world))[1] == words(world.reference_signer, published(world))[1]
 
 
-def test_keys_are_changed_again_and_each_keeps_its_cause(world) -> None:
+def test_repeated_reference_key_rotations_keep_each_withdrawal_cause(world) -> None:
     signers = [world.reference_signer]
     for cause in ("stolen", "lost", "stolen"):
         world.amend(world.amendment(cause))
@@ -123,7 +123,7 @@ def test_keys_are_changed_again_and_each_keeps_its_cause(world) -> None:
     ]  # fmt: skip
 
 
-def test_a_device_takes_a_receipt_by_the_key_in_use_alone(world) -> None:
+def test_device_accepts_receipt_only_under_current_reference_key(world) -> None:
     slot = Slot("one", "all", "one-all", 1)
     old = world.reference_signer
     world.amend(world.amendment("lost"))
@@ -142,7 +142,7 @@ def test_a_device_takes_a_receipt_by_the_key_in_use_alone(world) -> None:
         ballot.check_receipt(receipt(NoteSigner.generate(old.name)))
 
 
-def test_a_record_with_a_new_key_is_verified_to_its_end(world) -> None:
+def test_record_with_rotated_reference_keys_verifies_completely(world) -> None:
     world.amend(world.amendment("stolen"))
     world.close()
     world.amend(world.amendment("lost", time=CLOSES))
@@ -161,7 +161,7 @@ def real(tmp_path) -> World:
     return World(tmp_path / "r", sealed_manifest(draft((contest("one"),), mode="REAL"), {"one-all": (3, 3)}))
 
 
-def test_an_act_that_nobody_signed_changes_no_key_of_a_real_election(tmp_path) -> None:
+def test_unsigned_reference_key_rotation_is_rejected_in_real_election(tmp_path) -> None:
     world = real(tmp_path)
     world.open()
     old = world.reference_signer
@@ -180,7 +180,7 @@ def test_an_act_that_nobody_signed_changes_no_key_of_a_real_election(tmp_path) -
 @pytest.mark.parametrize(
     "trustees", [LAWFUL, ("lefevre", "petit", "fontaine"), ("garnier", "lefevre", *LAWFUL[1:])]
 )
-def test_a_lawful_quorum_changes_the_key_of_a_real_election(tmp_path, trustees) -> None:
+def test_quorum_can_rotate_reference_key_in_real_election(tmp_path, trustees) -> None:
     world = real(tmp_path)
     world.amend(world.amendment("lost", trustees))
     _ = world.election.in_force
@@ -193,7 +193,9 @@ def test_a_lawful_quorum_changes_the_key_of_a_real_election(tmp_path, trustees) 
     ids="-".join,
 )
 @pytest.mark.parametrize("mode", ["REAL", "TEST"])
-def test_some_signatures_are_not_enough(tmp_path, world, mode, trustees) -> None:
+def test_reference_key_rotation_signed_by_less_than_quorum_is_rejected(
+    tmp_path, world, mode, trustees
+) -> None:
     here = real(tmp_path) if mode == "REAL" else world
     here.amend(here.amendment("lost", trustees))
     with refused(VerificationError, "ACT-8"):
@@ -202,12 +204,12 @@ def test_some_signatures_are_not_enough(tmp_path, world, mode, trustees) -> None
         assert checks(here) == ["ACT-8"]
 
 
-def test_a_test_election_may_do_without_signatures(world) -> None:
+def test_unsigned_reference_key_rotation_is_accepted_in_test_mode(world) -> None:
     world.amend(world.amendment("lost", trustees=()))
     assert checks(world) == []
 
 
-def test_a_trustee_is_counted_once(world) -> None:
+def test_reference_key_rotation_with_duplicated_signature_is_rejected(world) -> None:
     act = world.amendment("lost", ("garnier", "moreau"))
     mine = act.signatures[1]
     world.amend(act.replace(signatures=(*act.signatures, mine)))
@@ -215,7 +217,7 @@ def test_a_trustee_is_counted_once(world) -> None:
 
 
 @pytest.mark.parametrize("who", ["nobody", "fontaine"])
-def test_a_signature_under_another_name_is_refused(world, who) -> None:
+def test_reference_key_rotation_with_misattributed_signature_is_rejected(world, who) -> None:
     act = world.amendment("lost")
     first, *others = act.signatures
     world.amend(
@@ -227,7 +229,7 @@ def test_a_signature_under_another_name_is_refused(world, who) -> None:
     assert checks(world) == ["ACT-8"]
 
 
-def test_the_services_own_keys_do_not_sign_for_trustees(world) -> None:
+def test_reference_key_rotation_signed_with_server_keys_is_rejected(world) -> None:
     act = world.amendment("stolen", trustees=())
     forged = tuple(
         TrusteeSignature.make(trustee=name, signature=signer.key.sign(act.signed_bytes()))
@@ -250,7 +252,7 @@ def test_the_services_own_keys_do_not_sign_for_trustees(world) -> None:
     ],
     ids=lambda change: next(iter(change)),
 )
-def test_every_field_is_signed(world, change) -> None:
+def test_reference_key_rotation_with_field_changed_after_signing_is_rejected(world, change) -> None:
     act = world.amendment("lost")
     changed = act.replace(**change)
     assert changed.signed_bytes() != act.signed_bytes()
@@ -259,21 +261,21 @@ def test_every_field_is_signed(world, change) -> None:
     assert checks(world)[0] in ("ACT-7", "ACT-8")
 
 
-def test_the_cause_is_signed(world) -> None:
+def test_changing_key_rotation_cause_from_lost_to_stolen_is_rejected(world) -> None:
     """A server that would have lost keys' references forgotten cannot call the key stolen."""
     act = world.amendment("lost")
     world.amend(act.replace(change=act.change.replace(cause="stolen")))
     assert checks(world) == ["ACT-8"]
 
 
-def test_an_act_of_another_election_is_refused(world, tmp_path) -> None:
+def test_reference_key_rotation_from_another_election_is_rejected(world, tmp_path) -> None:
     other = small_world(tmp_path / "other", votes={})
     world._next_signer = world.reference_signer
     world.amend(other.amendment("lost"))
     assert checks(world) == ["ACT-7"]
 
 
-def test_an_act_serves_once(world) -> None:
+def test_replayed_reference_key_rotation_is_rejected(world) -> None:
     act = world.amendment("lost")
     world.amend(act)
     world.amend(world.amendment("stolen", number=2))
@@ -285,7 +287,7 @@ def test_an_act_serves_once(world) -> None:
 
 
 @pytest.mark.parametrize("whose", ["log", "register", "reference"])
-def test_a_key_that_serves_something_else_is_refused(world, whose) -> None:
+def test_reusing_another_server_key_as_reference_key_is_rejected(world, whose) -> None:
     signer = getattr(world, f"{whose}_signer")
     key = NoteSigner(world.election.manifest.origin + "/reference", signer.key).note_key.to_text()
     change = ReferenceKeyChange.make(key=key, cause="lost")
@@ -296,7 +298,7 @@ def test_a_key_that_serves_something_else_is_refused(world, whose) -> None:
     assert checks(world) == ["ACT-7"]
 
 
-def test_a_withdrawn_key_does_not_come_back(world) -> None:
+def test_reinstating_withdrawn_reference_key_is_rejected(world) -> None:
     first = world.reference_signer
     world.amend(world.amendment("lost"))
     change = ReferenceKeyChange.make(key=first.note_key.to_text(), cause="lost")
@@ -304,7 +306,7 @@ def test_a_withdrawn_key_does_not_come_back(world) -> None:
     assert checks(world) == ["ACT-7"]
 
 
-def test_a_key_under_another_name_is_refused(world) -> None:
+def test_new_reference_key_with_wrong_name_is_rejected(world) -> None:
     change = ReferenceKeyChange.make(
         key=NoteSigner.generate("other/reference").note_key.to_text(), cause="lost"
     )
@@ -312,7 +314,7 @@ def test_a_key_under_another_name_is_refused(world) -> None:
     assert checks(world) == ["ACT-7"]
 
 
-def test_an_amendment_that_is_kept_back_makes_no_reference_invalid(world) -> None:
+def test_hidden_key_rotation_makes_reference_check_raise_board_inconsistency(world) -> None:
     """A server hides the act, so that good references would look made up, or lost ones like evidence."""
     world.amend(world.amendment("lost"))
     good, dropped = (
@@ -327,7 +329,7 @@ def test_an_amendment_that_is_kept_back_makes_no_reference_invalid(world) -> Non
     assert check_reference_in(world.record, hidden, encode_base64url(b"\x01" * 119), 0).signature is False
 
 
-def test_an_act_that_the_log_does_not_name_makes_no_ballot_missing(world) -> None:
+def test_unlogged_key_rotation_makes_reference_check_raise_board_inconsistency(world) -> None:
     old = world.reference_signer
     act = world.amendment("stolen")
     world.record.write(layout.amendment_path(1), act)
@@ -337,7 +339,7 @@ def test_an_act_that_the_log_does_not_name_makes_no_ballot_missing(world) -> Non
     assert "REC-3" in checks(world)
 
 
-def test_two_acts_in_another_order_are_refused(world) -> None:
+def test_audit_rejects_key_rotations_logged_out_of_order(world) -> None:
     first = world.amendment("lost")
     world.record.write(layout.amendment_path(1), first)
     world.election = replace(world.election, amendments=(first,))
@@ -351,7 +353,7 @@ def test_two_acts_in_another_order_are_refused(world) -> None:
 # The trustees' tool
 
 
-def test_a_trustee_signs_only_what_is_next(world) -> None:
+def test_trustee_signs_only_next_amendment_of_own_election(world) -> None:
     act = world.amendment("lost", trustees=())
     moreau = world.shares["moreau"]
     verify_proposed_amendment(world.election, act)
@@ -367,7 +369,7 @@ def test_a_trustee_signs_only_what_is_next(world) -> None:
         verify_proposed_amendment(world.election, act)
 
 
-def test_a_share_of_another_election_does_not_sign(world) -> None:
+def test_signing_amendment_with_foreign_key_share_is_rejected(world) -> None:
     act = world.amendment("lost", trustees=())
     share = world.shares["moreau"]
     other = replace(share, trustee=share.trustee.replace(key=b"k" * 32))

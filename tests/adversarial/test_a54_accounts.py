@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A54: strangers learn from the site's accounts who may vote, take one over, or lock its voter out.
 
-What they try through an identity provider is in tests/site/test_identity.py.
+What they try through an identity provider is in tests/site/test_openid.py.
 """
 # ruff: noqa: F811 - imported fixtures are named as arguments
 
@@ -22,16 +22,16 @@ from threading import Event
 import httpx
 import pytest
 
-from support import in_process
-from support.browsing import PEOPLE, VotingSite, open_election, voting_site
-from support.in_process import messages_sent
+from support import django_in_process
+from support.django_in_process import messages_sent
 from support.local_site import LocalSite, site, start_site  # noqa: F401 - fixtures
+from support.site_browser import PEOPLE, VotingSite, open_election, voting_site
+from support.site_client import Stranger, other, signed_in
 from support.site_stages import (
     PASSWORD,
 )
-from support.stranger import Stranger, other, signed_in
 from support.waiting import DEADLINE, wait_until
-from voting_site.accounts.numbers import normal_identifier, normal_number
+from voting_site.accounts.identifiers import normal_identifier, normal_number
 
 ANNA, HUGO, LINA = (PEOPLE[name] for name in ("anna", "hugo", "lina"))
 
@@ -49,7 +49,7 @@ def seen(answer: httpx.Response) -> tuple[object, ...]:
     return hidden.sub("", str(steps)), hidden.sub("", answer.text)
 
 
-def test_answers_do_not_tell_who_exists(site: LocalSite) -> None:
+def test_sign_in_and_recovery_responses_do_not_reveal_account_existence(site: LocalSite) -> None:
     answers = [
         Stranger(site).ask(*who)
         for who in (
@@ -81,7 +81,7 @@ def slow_site(tmp_path: Path) -> Iterator[VotingSite]:
 
 
 @pytest.mark.timing
-def test_times_do_not_tell_who_exists(slow_site: VotingSite) -> None:
+def test_sign_in_response_times_do_not_reveal_account_existence(slow_site: VotingSite) -> None:
     """The quickest of some answers differ by less than it takes to hash a password or to send a mail."""
     quickest = dict.fromkeys(product(("ask", "code"), (HUGO["identifier"], "NOBODY22")), 1e9)
 
@@ -107,14 +107,16 @@ def test_times_do_not_tell_who_exists(slow_site: VotingSite) -> None:
     raise AssertionError(quickest)
 
 
-def test_no_answer_waits_for_a_message_or_makes_fewer_rows_for_nobody(
+def test_sign_in_never_waits_for_sms_and_writes_same_rows_for_unknown_voter(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """What would make times differ, without measuring any."""
     from voting_site.accounts.models import Code, Trial
 
     answered, stranger = Event(), Stranger(site).visit("/sign-in/")
-    monkeypatch.setattr(in_process, "send_text", lambda *_: answered_first.append(answered.wait(DEADLINE)))
+    monkeypatch.setattr(
+        django_in_process, "send_text", lambda *_: answered_first.append(answered.wait(DEADLINE))
+    )
     answered_first: list[bool] = []
     for made, identifier in enumerate((HUGO["identifier"], "NOBODY22"), 1):
         form = {
@@ -129,7 +131,7 @@ def test_no_answer_waits_for_a_message_or_makes_fewer_rows_for_nobody(
     assert answered_first == [True]
 
 
-def test_a_code_is_good_once_for_one_browser_and_the_voter_is_told(site: LocalSite) -> None:
+def test_sign_in_code_works_once_in_one_browser_and_voter_is_notified(site: LocalSite) -> None:
     anna, thief = Stranger(site), Stranger(site)
     code = anna.code_of(ANNA)
     thief.ask("NOBODY22", ANNA["number"])
@@ -144,13 +146,13 @@ def test_a_code_is_good_once_for_one_browser_and_the_voter_is_told(site: LocalSi
     assert not anna.enters(code)
 
 
-def test_a_week_of_guessing_finds_no_code(site: LocalSite) -> None:
+def test_sign_in_code_is_long_enough_to_resist_a_week_of_guessing(site: LocalSite) -> None:
     """Who holds a voter's letter can try five times with each of twenty codes, every hour; more are twice as long."""
     guesses = 7 * 24 * 20 * 5
     assert guesses / 10 ** len(Stranger(site).code_of(ANNA)) < 0.001
 
 
-def test_a_voter_is_told_of_a_recovery(site: LocalSite) -> None:
+def test_voter_id_recovery_emails_the_id_and_notifies_by_sms(site: LocalSite) -> None:
     stranger = Stranger(site).visit("/sign-in/").follow("I cannot find my voter ID")
     page = stranger.fill(number=LINA["number"]).press("Send me my voter ID").response.text
     (sent,), (told,) = site.mails_to(LINA["email"]), site.texts_to(LINA["phone"])
@@ -158,7 +160,7 @@ def test_a_voter_is_told_of_a_recovery(site: LocalSite) -> None:
     assert [LINA["identifier"] in one for one in (sent.body, told, page)] == [True, False, False]
 
 
-def test_an_identifier_is_sent_three_times_an_hour_and_strangers_see_no_difference(site: LocalSite) -> None:
+def test_voter_id_recovery_is_silently_limited_to_three_emails_per_hour(site: LocalSite) -> None:
     answers = [Stranger(site).post("/recover/", number=LINA["number"]) for _ in range(4)]
     assert len({seen(answer) for answer in answers}) == 1
     assert len(site.mails_to(LINA["email"])) == 3
@@ -167,8 +169,8 @@ def test_an_identifier_is_sent_three_times_an_hour_and_strangers_see_no_differen
     assert len(site.mails_to(LINA["email"])) == 4
 
 
-def test_an_address_asks_for_200_identifiers_an_hour_and_still_signs_in(site: LocalSite) -> None:
-    from voting_site.accounts.limits import within_limit
+def test_ip_address_is_limited_to_200_recoveries_per_hour_but_can_sign_in(site: LocalSite) -> None:
+    from voting_site.accounts.rate_limits import within_limit
 
     hospital = Stranger(site, "198.51.100.7")
     within_limit("recoveries from 198.51.100.7", 200, count=199)
@@ -181,7 +183,7 @@ def test_an_address_asks_for_200_identifiers_an_hour_and_still_signs_in(site: Lo
     assert hospital.enters(hospital.code_of(HUGO))
 
 
-def test_a_code_ends_after_a_quarter_of_an_hour(site: LocalSite) -> None:
+def test_sign_in_code_expires_after_15_minutes(site: LocalSite) -> None:
     for seconds, good in ((899, True), (900, False)):
         anna = Stranger(site)
         code = anna.code_of(ANNA)
@@ -189,7 +191,7 @@ def test_a_code_ends_after_a_quarter_of_an_hour(site: LocalSite) -> None:
         assert anna.enters(code) == good
 
 
-def test_five_wrong_codes_end_one_and_no_stranger_ends_a_voters(site: LocalSite) -> None:
+def test_five_wrong_attempts_void_sign_in_code_of_that_browser_only(site: LocalSite) -> None:
     for wrong, good in ((4, True), (5, False)):
         lina, thief = Stranger(site), Stranger(site)
         code = lina.code_of(LINA)
@@ -201,7 +203,7 @@ def test_five_wrong_codes_end_one_and_no_stranger_ends_a_voters(site: LocalSite)
         assert lina.enters(code) == good
 
 
-def test_who_tries_numbers_sends_no_code_and_uses_up_none(site: LocalSite) -> None:
+def test_guessing_professional_numbers_sends_no_sms_and_spares_voters_quota(site: LocalSite) -> None:
     colleague = Stranger(site)
     for trial in range(21):
         colleague.ask(HUGO["identifier"], f"{30000 + trial}", follow=False)
@@ -210,7 +212,7 @@ def test_who_tries_numbers_sends_no_code_and_uses_up_none(site: LocalSite) -> No
 
 
 @pytest.mark.resilience
-def test_limits_hold_over_processes_and_lock_nobody_else_out(tmp_path: Path) -> None:
+def test_sign_in_rate_limits_span_processes_without_locking_voter_out(tmp_path: Path) -> None:
     open_election()  # before the clock is read
     alike = {"SECRET": "shared", "clock": time.time()}  # their hour does not end
     with voting_site(tmp_path / "open", **alike) as one, voting_site(tmp_path / "open", **alike) as another:
@@ -238,7 +240,7 @@ def test_limits_hold_over_processes_and_lock_nobody_else_out(tmp_path: Path) -> 
 
 
 @pytest.mark.resilience
-def test_who_tries_officers_names_keeps_no_voter_waiting(site: LocalSite) -> None:
+def test_officer_sign_in_flood_is_rate_limited_for_its_ip_address_only(site: LocalSite) -> None:
     """A password takes long to check: many at once took every thread of the site."""
     stranger = Stranger(site, "198.51.100.8")
     stranger.http.get("/sign-in/")
@@ -255,7 +257,7 @@ def test_who_tries_officers_names_keeps_no_voter_waiting(site: LocalSite) -> Non
     )
 
 
-def test_an_address_fails_30_sign_ins_of_officers_an_hour_and_no_more(site: LocalSite) -> None:
+def test_ip_address_is_limited_to_30_failed_officer_sign_ins_per_hour(site: LocalSite) -> None:
     def sign_in(password: str, address: str = "198.51.100.8") -> tuple[int, str]:
         answer = Stranger(site, address).post("/office/sign-in/", username="member", password=password)
         return answer.status_code, answer.url.path
@@ -274,8 +276,8 @@ def test_an_address_fails_30_sign_ins_of_officers_an_hour_and_no_more(site: Loca
     assert sign_in(PASSWORD) == (200, "/bureau/")
 
 
-@pytest.mark.timing  # always: providers that hang, in tests/site/test_codes.py and test_identity.py
-def test_providers_that_answer_nothing_stop_no_code(tmp_path: Path) -> None:
+@pytest.mark.timing  # always: providers that hang, in tests/site/test_sign_in_codes.py and test_openid.py
+def test_unresponsive_mail_and_openid_providers_do_not_block_sign_in_codes(tmp_path: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as mute:
         port = mute.getsockname()[1]
         providers = {
@@ -294,7 +296,7 @@ def test_providers_that_answer_nothing_stop_no_code(tmp_path: Path) -> None:
             assert "The service that confirms your identity is not answering." in answer.text
 
 
-def test_nobody_fills_a_mailbox_with_proofs_of_attendance(
+def test_attendance_proof_emails_and_downloads_are_rate_limited(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site("voted")
@@ -310,7 +312,7 @@ def test_nobody_fills_a_mailbox_with_proofs_of_attendance(
     assert [voter.http.get(f"{address}.pdf").status_code for _ in range(21)] == [200] * 20 + [429]
 
 
-def test_rows_of_strangers_make_signing_in_no_slower(site: LocalSite) -> None:
+def test_expiry_queries_on_rate_limit_and_sign_in_code_tables_use_index(site: LocalSite) -> None:
     """Each trial is a row for an hour; what is old is found without reading them all."""
     with sqlite3.connect(site.folder / "site.db") as database:
         for table, column in (("accounts_trial", "hour"), ("accounts_code", "made")):
@@ -344,7 +346,7 @@ def test_rows_of_strangers_make_signing_in_no_slower(site: LocalSite) -> None:
         ("8 10003456789", "10003456789"),
     ],
 )
-def test_a_professional_number_has_one_form(typed: str, stored: str) -> None:
+def test_professional_number_is_normalised(typed: str, stored: str) -> None:
     assert normal_number(typed) == stored
 
 
@@ -364,10 +366,10 @@ def test_a_professional_number_has_one_form(typed: str, stored: str) -> None:
         "12345/",
     ],
 )
-def test_what_is_no_professional_number_is_refused(typed: str) -> None:
+def test_invalid_professional_number_raises_value_error(typed: str) -> None:
     with pytest.raises(ValueError, match=re.escape(typed)):
         normal_number(typed)
 
 
-def test_an_identifier_has_one_form() -> None:
+def test_voter_id_is_normalised() -> None:
     assert normal_identifier(" anna-7k2m ") == ANNA["identifier"]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A5, A6, A7, A15, A16, A20, A21 as a commission meets them: through the commands, which refuse and say who it was.
+"""A5, A6, A7, A15, A16, A20, A21 through the command line, which rejects them and names the culprit.
 
 The rows are worked out in the library elsewhere; here each stands once, one change away from what is accepted, and what
 counts is the exit status, the rule in the sentence, and the name of the trustee.
@@ -17,22 +17,22 @@ import pytest
 from adversarial.test_a20_wrong_shares_in_a_tally import policy_with_substitute, wrong_value
 from cli.conftest import run
 from evote.board import Kind
-from evote.board.inbox import inbox_folder
 from evote.board.record_folder import RecordFolder
-from evote.crypto.sealing import TOY_COST
+from evote.board.trustee_inbox import inbox_folder
+from evote.crypto.password_encryption import TOY_COST
 from evote.crypto.transcript import challenge
 from evote.encoding import canonical_json, decode_base64url
-from evote.keys.ceremony import ceremony_folder
 from evote.keys.dealer import deal_keys
-from evote.keys.share_file import seal_key_share
+from evote.keys.share_encryption import seal_key_share
 from evote.manifest import CountingPlan, Unit
+from evote.office.ceremony.dealing import ceremony_folder
 from evote.proofs import decryption, selection
+from evote.protocol.sums import sum_context
 from evote.record import layout
 from evote.record.key_share import KeyShare, prove_share
 from evote.record.keys import KeyShareFile
 from evote.record.tally import DecryptionShare, Result
 from evote.verify import verify_closing
-from evote.verify.sums import sum_context
 from support.honest_server import set_up, two_contests
 from support.simulator import LAWFUL, World, contest, dealt, draft, small_world
 
@@ -135,7 +135,7 @@ def weak(module, dropped: int, monkeypatch) -> None:
 
 
 @pytest.mark.parametrize("dropped", [0, 2, 7])
-def test_a05_a_ballot_proved_with_a_weak_hash_keeps_the_box_from_being_counted(
+def test_a05_tally_commands_reject_ballot_proved_with_weak_fiat_shamir(
     tmp_path, monkeypatch, dropped: int
 ) -> None:
     world = small_world(tmp_path / "w", votes=VOTES)
@@ -154,7 +154,7 @@ def test_a05_a_ballot_proved_with_a_weak_hash_keeps_the_box_from_being_counted(
 
 
 @pytest.mark.parametrize("dropped", [0, 3, 8])
-def test_a05_a_decryption_share_proved_with_a_weak_hash_is_named(world, monkeypatch, dropped: int) -> None:
+def test_a05_tally_names_trustee_whose_proof_uses_weak_fiat_shamir(world, monkeypatch, dropped: int) -> None:
     total = verify_closing(world.record.path).sums["one-all"]
     with monkeypatch.context() as patch:
         weak(decryption, dropped, patch)
@@ -163,7 +163,7 @@ def test_a05_a_decryption_share_proved_with_a_weak_hash_is_named(world, monkeypa
     is_caught(world, "DEC-3")
 
 
-def test_a06_a_ballot_of_another_key_is_refused(tmp_path) -> None:
+def test_a06_tally_commands_reject_ballot_encrypted_under_another_key(tmp_path) -> None:
     """The other election has the same manifest, but for its keys: its id is another one, and so is every hash."""
     one = small_world(tmp_path / "one", votes=VOTES)
     two = small_world(tmp_path / "two", votes=VOTES, policy=policy_with_substitute())
@@ -178,7 +178,7 @@ def test_a06_a_ballot_of_another_key_is_refused(tmp_path) -> None:
         refuses(run("tally", "start", copy.folder), check)
 
 
-def test_a06_a_share_file_of_another_key_is_refused_with_its_holder(world) -> None:
+def test_a06_tally_decrypt_rejects_share_file_of_another_key(world) -> None:
     other = deal_keys(world.election.manifest)
     file = seal_key_share(other.record, "moreau", other.secrets["moreau"], "code of moreau", TOY_COST)
     (world.folder / "shares" / "moreau.share").write_bytes(file.to_bytes())
@@ -188,17 +188,17 @@ def test_a06_a_share_file_of_another_key_is_refused_with_its_holder(world) -> No
 # A7, A20: shares of another sum, trustee or closing; wrong, missing and duplicate shares
 
 
-def test_a07_the_share_of_another_sum_is_named(world) -> None:
+def test_a07_tally_names_trustee_posting_decryption_share_of_another_sum(world) -> None:
     lie(world, proven=DecryptionShare.from_bytes(posted(world, "petit", "two-x").read_bytes()).proven)
     is_caught(world, "DEC-3")
 
 
-def test_a07_the_share_of_another_trustee_is_named(world) -> None:
+def test_a07_tally_names_trustee_posting_another_trustees_decryption_share(world) -> None:
     lie(world, proven=DecryptionShare.from_bytes(posted(world, "roux").read_bytes()).proven)
     is_caught(world, "DEC-3")
 
 
-def test_a07_the_file_of_another_trustee_is_named(world) -> None:
+def test_a07_tally_names_trustee_posting_another_trustees_signed_file(world) -> None:
     shutil.copy(posted(world, "roux"), posted(world, "petit"))
     is_caught(world, "SHR-1")
 
@@ -206,24 +206,24 @@ def test_a07_the_file_of_another_trustee_is_named(world) -> None:
 @pytest.mark.parametrize(
     "change", [{"election": b"o" * 32}, {"closing_size": 1}, {"closing_root": b"r" * 32}]
 )
-def test_a07_a_share_for_another_election_or_closing_is_named(world, change) -> None:
+def test_a07_tally_names_trustee_posting_share_for_another_election_or_closing(world, change) -> None:
     lie(world, **change)
     is_caught(world, "SHR-1")
 
 
-def test_a07_a_share_made_with_a_foreign_key_share_is_named(world) -> None:
+def test_a07_tally_names_trustee_using_another_trustees_key_share(world) -> None:
     liar, total = world.shares["petit"], verify_closing(world.record.path).sums["one-all"]
     foreign = KeyShare(liar.position, liar.trustee, world.shares["roux"].secret, liar.signing_key)
     lie(world, proven=prove_share(world.election.keys, foreign, sum_context(world.election, total)))
     is_caught(world, "DEC-4")
 
 
-def test_a20_a_wrong_share_is_named(world) -> None:
+def test_a20_tally_names_trustee_posting_wrong_decryption_share(world) -> None:
     lie(world, proven=wrong_value(world, posted(world, "petit")))
     is_caught(world, "DEC-3")
 
 
-def test_a20_a_missing_share_is_asked_for_by_name(world) -> None:
+def test_a20_tally_finish_names_trustees_whose_decryption_shares_are_missing(world) -> None:
     for trustee in ("petit", "roux"):
         shutil.rmtree(inbox_folder(world.folder, trustee))
     refuses(run("tally", "finish", world.folder), "RES-3", "Claire Petit", "Samir Roux", "Lucie Fontaine")
@@ -232,7 +232,7 @@ def test_a20_a_missing_share_is_asked_for_by_name(world) -> None:
     succeeds(run("tally", "finish", world.folder))
 
 
-def test_a20_a_share_that_claims_another_index_does_not_open(world) -> None:
+def test_a20_tally_decrypt_rejects_key_share_file_with_altered_index(world) -> None:
     """0, one's neighbour's, one that nobody has: the header is sealed with the secret."""
     path = world.folder / "shares" / "moreau.share"
     file = KeyShareFile.from_bytes(path.read_bytes())
@@ -246,7 +246,7 @@ def test_a20_a_share_that_claims_another_index_does_not_open(world) -> None:
     refuses(with_share("tally decrypt", world.folder, "moreau"), "KEY-9")
 
 
-def test_a20_delegate_and_substitute_are_no_quorum_together(tmp_path) -> None:
+def test_a20_tally_finish_counts_delegate_and_substitute_once(tmp_path) -> None:
     plan = two_contests(policy=policy_with_substitute())
     world = closed(
         small_world(tmp_path / "w", votes={"one-all": ["a", "b"]}, contests=plan.contests, policy=plan.policy)
@@ -263,7 +263,7 @@ def test_a20_delegate_and_substitute_are_no_quorum_together(tmp_path) -> None:
 # A15: the trustee's tool as an oracle
 
 
-def test_a15_nothing_is_decrypted_before_the_closing(tmp_path) -> None:
+def test_a15_tally_decrypt_is_rejected_before_closing(tmp_path) -> None:
     world = small_world(tmp_path / "w", votes=VOTES)
     seal_shares(world.folder)
     refuses(with_share("tally decrypt", world.folder, "moreau"), "END-1")
@@ -275,7 +275,7 @@ def test_a15_nothing_is_decrypted_before_the_closing(tmp_path) -> None:
 @pytest.mark.parametrize(
     ("unit", "ballots"), [("one-all", slice(0, 1)), ("one-all", slice(0, 2)), ("two-y", slice(0, 1))]
 )
-def test_a15_a_forged_sum_in_the_log_is_not_what_a_trustee_opens(tmp_path, unit, ballots) -> None:
+def test_a15_tally_decrypt_ignores_forged_sum_in_log(tmp_path, unit, ballots) -> None:
     """A single ballot; the sum less one ballot; a sum that is not in the plan. The log's own key signs it."""
     world = closed(small_world(tmp_path / "w", votes=VOTES))
     honest = verify_closing(world.record.path).sums
@@ -302,7 +302,7 @@ def test_a15_a_forged_sum_in_the_log_is_not_what_a_trustee_opens(tmp_path, unit,
     )
 
 
-def test_a15_a_box_less_one_ballot_is_refused(tmp_path) -> None:
+def test_a15_tally_decrypt_rejects_log_with_one_ballot_removed(tmp_path) -> None:
     world = small_world(tmp_path / "w", votes=VOTES)
     less = world.copy(tmp_path / "less")
     less.carry_upwards(
@@ -344,7 +344,7 @@ DISJOINT = (("ab", ("a", "b"), ""), ("c", ("c",), "ab"))
         ((("ab", ("a", "b"), ""), ("c", ("c",), "c")), "MAN-5"),
     ],
 )
-def test_a16_overlapping_units_are_never_sealed(tmp_path, units, check) -> None:
+def test_a16_seal_command_rejects_overlapping_units(tmp_path, units, check) -> None:
     folder = set_up(tmp_path / "e", plan_of(*DISJOINT), ROLL)
     manifest = folder / "manifest.json"
     value = json.loads(manifest.read_text())
@@ -360,7 +360,7 @@ def test_a16_overlapping_units_are_never_sealed(tmp_path, units, check) -> None:
     succeeds(run("seal", folder))
 
 
-def test_a16_small_units_are_opened_together_or_not_at_all(tmp_path) -> None:
+def test_a16_tally_commands_merge_or_withhold_small_units(tmp_path) -> None:
     contests = (contest("one", sections=("a", "b")), contest("two", accept_small=False))
     votes = {"one-a": ["a"], "one-b": ["b", "b", "c"], "two-all": ["a", "b"]}
     world = closed(small_world(tmp_path / "w", votes=votes, contests=contests, minimum=3))
@@ -385,7 +385,7 @@ def ceremony(tmp_path) -> Path:
     return folder
 
 
-def test_a21_an_altered_share_is_caught_by_its_holder_before_the_sealing(ceremony) -> None:
+def test_a21_ceremony_check_rejects_altered_key_share(ceremony) -> None:
     assert "is valid" in succeeds(with_share("ceremony check", ceremony, "moreau"))
     deal = dealt()[0]
     number = bytearray(deal.secrets["moreau"].key_share)
@@ -402,7 +402,7 @@ def test_a21_an_altered_share_is_caught_by_its_holder_before_the_sealing(ceremon
 
 
 @pytest.mark.parametrize("group", [0, 1])
-def test_a21_an_altered_commitment_is_caught_by_anyone(ceremony, group: int) -> None:
+def test_a21_ceremony_and_seal_commands_reject_altered_key_commitment(ceremony, group: int) -> None:
     path = ceremony_folder(ceremony) / "keys.json"
     keys = dealt()[0].record
     value = json.loads(path.read_bytes())
@@ -418,7 +418,7 @@ def test_a21_an_altered_commitment_is_caught_by_anyone(ceremony, group: int) -> 
     succeeds(with_share("ceremony check", ceremony, "moreau"))
 
 
-def test_the_record_of_an_honest_count_is_read_by_everybody(world) -> None:
+def test_honest_tally_finishes_and_passes_verify_command(world) -> None:
     """The world of these tests is one in which nothing is wrong but what they change."""
     succeeds(run("tally", "finish", world.folder))
     assert RecordFolder(world.record.path).has(layout.END)

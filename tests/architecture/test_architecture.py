@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The house keeps its rules: rooms, doors, names, identifiers."""
+"""Architecture rules: import layers, public names, rule identifiers and generated pages."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ SOURCES = sorted((ROOT / "src" / "evote").rglob("*.py"))
 
 
 @pytest.mark.e2e  # in the default run, test.sh calls lint-imports itself
-def test_rooms_import_downwards_only() -> None:
+def test_package_imports_respect_layer_contracts() -> None:
     script = "from importlinter.cli import lint_imports; raise SystemExit(lint_imports())"
     run = subprocess.run(
         [sys.executable, "-c", script], cwd=ROOT, capture_output=True, text=True, check=False
@@ -34,7 +34,7 @@ def test_rooms_import_downwards_only() -> None:
 
 
 @pytest.mark.smoke
-def test_the_verifier_loads_nothing_that_encrypts_decrypts_or_votes() -> None:
+def test_verifier_imports_no_encryption_decryption_or_voting_module() -> None:
     script = "import sys, evote.verify; print(*sorted(sys.modules))"
     run = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True)
     loaded = set(run.stdout.split())
@@ -51,13 +51,13 @@ def test_the_verifier_loads_nothing_that_encrypts_decrypts_or_votes() -> None:
     }
 
 
-def test_the_public_names_are_there_and_documented() -> None:
+def test_public_names_are_exported_and_documented() -> None:
     assert dir(evote) == sorted(evote.__all__)
     for name in evote.__all__:
         assert getattr(evote, name).__doc__
 
 
-def test_sources_hold_no_assert_and_name_their_licence() -> None:
+def test_sources_have_licence_header_and_no_assert() -> None:
     for path in SOURCES:
         text = path.read_text(encoding="utf-8")
         assert text.startswith("# SPDX-License-Identifier: GPL-3.0-or-later\n"), path
@@ -93,7 +93,7 @@ def catalogue() -> list[str]:
     return found
 
 
-def test_the_catalogue_holds_every_check_of_the_code_once_and_no_other() -> None:
+def test_check_catalogue_lists_exactly_the_rule_ids_in_sources() -> None:
     raised: set[str] = set()
     for path in SOURCES:
         raised |= set(re.findall(r'"([A-Z]{3}-\d+)"', path.read_text(encoding="utf-8")))
@@ -101,7 +101,7 @@ def test_the_catalogue_holds_every_check_of_the_code_once_and_no_other() -> None
     assert sorted(raised) == sorted(catalogue())
 
 
-def test_every_rule_is_specified_and_defined_once() -> None:
+def test_every_rule_id_is_specified_and_defined_once() -> None:
     """A rule of its own is a heading, or bold at the beginning of a paragraph."""
     rules = specification()[1]
     assert set(catalogue()) <= set(re.findall(r"[A-Z]{3}-\d+", rules))
@@ -110,7 +110,7 @@ def test_every_rule_is_specified_and_defined_once() -> None:
     assert sorted(defined) == sorted(set(defined))
 
 
-def test_the_specification_holds_the_note_to_the_reader_byte_for_byte() -> None:
+def test_specification_quotes_record_readme_byte_for_byte() -> None:
     """REC-5: who writes a verifier has nothing but the pages."""
     page = (ROOT / "docs" / "spec" / "record.md").read_text(encoding="utf-8")
     annex = page.partition("## Annex: README.txt\n")[2]
@@ -118,7 +118,7 @@ def test_the_specification_holds_the_note_to_the_reader_byte_for_byte() -> None:
     assert hashlib.sha256(README_TEXT).hexdigest() in annex
 
 
-def test_the_specification_names_every_domain_of_a_hash() -> None:
+def test_specification_lists_every_hash_domain_separator() -> None:
     """FS-2: its two tables are complete."""
     page = (ROOT / "docs" / "spec" / "transcript.md").read_text(encoding="utf-8")
     used = {
@@ -130,7 +130,7 @@ def test_the_specification_names_every_domain_of_a_hash() -> None:
     assert used == set(re.findall(r"`(?:evote/v1|…)/([a-z-]+)`", page)) - {"example"}
 
 
-def test_no_document_carries_keys_or_bases_of_its_own() -> None:
+def test_ballot_and_tally_documents_carry_no_keys_or_bases() -> None:
     """A45: verification keys and bases are derived; a proof that brought its own would verify anything."""
     from evote.record.ballot import Ballot, BallotProof
     from evote.record.keys import ProvenShare
@@ -145,18 +145,18 @@ def test_no_document_carries_keys_or_bases_of_its_own() -> None:
     }  # fmt: skip
 
 
-def test_texts_for_people_are_literals_that_a_catalogue_can_hold() -> None:
+def test_user_messages_are_translatable_string_literals() -> None:
     """LNG-1: no f-string or computed string is given where a text for people is due."""
     assert runpy.run_path(str(ROOT / "scripts" / "make" / "catalogues.py"))["main"](["--faults"]) == 0
 
 
-def test_every_room_is_on_the_map() -> None:
+def test_contributing_guide_lists_every_package() -> None:
     page, source = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8"), ROOT / "src" / "evote"
     rooms = {door.parent.relative_to(source).as_posix() for door in source.glob("*/**/__init__.py")}
     assert rooms == set(re.findall(r"(?m)^\| `([a-z/]+)/` \|", page))
 
 
-def test_nothing_but_its_tests_reaches_into_the_command_line() -> None:
+def test_examples_and_scripts_do_not_import_cli_internals() -> None:
     """Within `src`, the layers of `lint-imports` see to it."""
     for folder in ("examples", "benchmarks", "scripts", "tools"):
         for path in (ROOT / folder).rglob("*.py"):
@@ -165,7 +165,7 @@ def test_nothing_but_its_tests_reaches_into_the_command_line() -> None:
             ), path
 
 
-def test_no_imports_run_in_a_circle() -> None:
+def test_library_has_no_import_cycles() -> None:
     graph = grimp.build_graph("evote", exclude_type_checking_imports=True, cache_dir=None)
     order = TopologicalSorter({one: graph.find_modules_directly_imported_by(one) for one in graph.modules})
     assert set(order.static_order()) == graph.modules
@@ -173,7 +173,7 @@ def test_no_imports_run_in_a_circle() -> None:
 
 @pytest.mark.smoke
 @pytest.mark.parametrize("language", ["en", "fr"])
-def test_help_loads_no_library_but_click(language: str) -> None:
+def test_cli_help_imports_no_third_party_package_except_click(language: str) -> None:
     script = """import sys
 before = set(sys.modules)
 from evote.__main__ import main
@@ -193,7 +193,7 @@ finally:
     assert not loaded & {"sqlite3", "ssl"}
 
 
-def test_modules_that_released_examples_import_keep_their_names() -> None:
+def test_module_paths_used_by_released_examples_still_resolve() -> None:
     released = """board.files:write_durably box.lists:bind_profession box.ports:BoxStore box.setup:seal_election
         box.setup:import_roll cli.console:progress_bar cli.demo:hold_ceremony cli.demo:hold_tally
         cli.documents:all_documents cli.electorate:cast_all cli.engine:local_engine documents.paper:render_pdf
@@ -201,6 +201,6 @@ def test_modules_that_released_examples_import_keep_their_names() -> None:
     assert all(callable(resolve_name(f"evote.{name}")) for name in released.split())
 
 
-def test_the_reference_pages_are_those_of_the_code() -> None:
+def test_generated_reference_pages_are_up_to_date() -> None:
     stale = runpy.run_path(str(ROOT / "scripts" / "make" / "reference.py"))["stale_pages"]()
     assert stale == [], "run: python scripts/make/reference.py"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The pages for experts name only what exists: files, headings, rules, tests, commands; and leave no article or objective out."""
+"""The compliance pages cite only things that exist, and cover every legal article and CNIL objective."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def functions(path: Path) -> set[str]:
 
 
 @every_page
-def test_every_link_leads_somewhere(page: Path) -> None:
+def test_compliance_page_links_resolve(page: Path) -> None:
     assert links(page)
     for text, target, anchor in links(page):
         assert target.is_file(), (text, target)
@@ -58,7 +58,7 @@ def test_every_link_leads_somewhere(page: Path) -> None:
 
 
 @every_page
-def test_every_test_that_is_named_is_in_the_file_that_is_linked(page: Path) -> None:
+def test_tests_cited_in_compliance_pages_exist_in_linked_files(page: Path) -> None:
     text = page.read_text(encoding="utf-8")
     named = [(name.strip("`"), target) for name, target, _ in links(page) if name.startswith("`test_")]
     assert len(named) == len(re.findall(r"\btest_\w+`", text))
@@ -67,7 +67,7 @@ def test_every_test_that_is_named_is_in_the_file_that_is_linked(page: Path) -> N
 
 
 @every_page
-def test_every_rule_that_is_named_is_defined_on_the_page_that_is_linked(page: Path) -> None:
+def test_rules_cited_in_compliance_pages_are_defined_on_linked_pages(page: Path) -> None:
     text = page.read_text(encoding="utf-8")
     named = [(name, target) for name, target, _ in links(page) if re.fullmatch(r"[A-Z]{3}-\d+", name)]
     assert len(named) == len(re.findall(r"\b(?!SHA)[A-Z]{3}-\d+", text))
@@ -77,7 +77,7 @@ def test_every_rule_that_is_named_is_defined_on_the_page_that_is_linked(page: Pa
 
 
 @every_page
-def test_every_command_that_is_named_is_one(page: Path) -> None:
+def test_commands_cited_in_compliance_pages_exist(page: Path) -> None:
     for typed in re.findall(r"`evote ([a-z][a-z -]*)`", page.read_text(encoding="utf-8")):
         name, command, rest = main.resolve_command(click.Context(main), typed.split())
         while isinstance(command, click.Group) and rest and not rest[0].startswith("-"):
@@ -87,7 +87,7 @@ def test_every_command_that_is_named_is_one(page: Path) -> None:
 
 
 @every_page
-def test_attacks_are_those_of_their_page(page: Path) -> None:
+def test_attacks_cited_in_compliance_pages_match_attack_catalogue(page: Path) -> None:
     listed = (ROOT / "docs" / "attacks.md").read_text(encoding="utf-8")
     for name, target, _ in links(page):
         if re.fullmatch(r"A\d\d", name):
@@ -95,7 +95,7 @@ def test_attacks_are_those_of_their_page(page: Path) -> None:
             assert f"adversarial/{target.name}" in listed
 
 
-def test_no_article_of_the_code_is_left_out() -> None:
+def test_compliance_page_covers_every_r211_legal_article() -> None:
     named: set[int] = set()
     for cell in re.findall(r"^\| \*\*(R211-[^*]+)\*\*", CODE.read_text(encoding="utf-8"), re.MULTILINE):
         numbers = [int(number) for number in re.findall(r"R211-(\d+)", cell)]
@@ -103,21 +103,21 @@ def test_no_article_of_the_code_is_left_out() -> None:
     assert named == set(range(503, 585))
 
 
-def test_every_objective_has_one_row() -> None:
+def test_every_cnil_objective_has_one_compliance_row() -> None:
     named = re.findall(r"^\| \*\*(\d-\d\d)\*\*", CNIL.read_text(encoding="utf-8"), re.MULTILINE)
     assert named == [
         f"{level}-{number:02}" for level, most in OBJECTIVES.items() for number in range(1, most + 1)
     ]
 
 
-def test_every_objective_is_marked_as_second_hand() -> None:
+def test_every_cnil_objective_is_marked_as_from_secondary_source() -> None:
     """Remove a mark only after comparing its row with the CNIL's own text."""
     marked = re.findall(r"^\| \*\*\d-\d\d\*\* † ", CNIL.read_text(encoding="utf-8"), re.MULTILINE)
     assert len(marked) == sum(OBJECTIVES.values())
 
 
 @pytest.mark.parametrize("page", [CNIL, CODE], ids=lambda page: page.name)
-def test_what_is_covered_names_a_test_and_what_is_not_says_what_remains(page: Path) -> None:
+def test_compliance_rows_cite_a_test_or_state_remaining_gap(page: Path) -> None:
     rows = re.findall(r"^\| \*\*(.+)\|(.+)\|(.+)\|(.+)\|$", page.read_text(encoding="utf-8"), re.MULTILINE)
     assert rows
     for requirement, verdict, evidence, remains in rows:

@@ -42,7 +42,7 @@ def build(folder: Path, mode: int, time: int) -> dict[str, bytes]:
 
 
 @pytest.mark.exhaustive
-def test_a_wheel_is_built_twice_alike_and_runs_alone(tmp_path: Path) -> None:
+def test_wheel_builds_reproducibly_and_runs_standalone(tmp_path: Path) -> None:
     (tmp_path / "one").mkdir()
     (tmp_path / "another").mkdir()
     built = build(tmp_path / "one", 0o644, 1_700_000_000)
@@ -72,7 +72,7 @@ def test_a_wheel_is_built_twice_alike_and_runs_alone(tmp_path: Path) -> None:
 
 
 @pytest.mark.smoke
-def test_what_an_installed_package_says_holds_without_a_clone() -> None:
+def test_installed_package_metadata_and_hints_do_not_assume_a_clone() -> None:
     assert not [path for path in (ROOT / "src").rglob("*.py") if "pip install '.[" in path.read_text()]
     assert not re.search(r"\]\((?!https://)", metadata("evote").json["description"])
     assert "evote-verify-record" in {one.name for one in files("evote")}
@@ -82,7 +82,7 @@ def test_what_an_installed_package_says_holds_without_a_clone() -> None:
 
 
 @pytest.mark.exhaustive
-def test_the_lowest_versions_that_are_allowed_work(tmp_path: Path) -> None:
+def test_release_tests_pass_with_lowest_allowed_dependency_versions(tmp_path: Path) -> None:
     subprocess.run(
         [ROOT / "scripts" / "lowest.sh", "tests/released"],
         env=os.environ | {"VENV": str(tmp_path / "lowest")},

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.manifest.template import bureau_policy
+from evote.manifest.templates import bureau_policy
 from support import simulator
 from support.ports import reserved_port
 
@@ -62,7 +62,7 @@ def outcomes(output: str) -> dict[str, str]:
 
 
 @pytest.mark.smoke
-def test_the_default_tier_refuses_processes_connections_and_sleeps(tmp_path: Path) -> None:
+def test_default_tier_forbids_subprocesses_connections_and_sleeps(tmp_path: Path) -> None:
     refused = dict.fromkeys(
         ("sleep", "process", "worker", "shared_service", "connection", "swallowed"), "refused"
     )
@@ -70,7 +70,7 @@ def test_the_default_tier_refuses_processes_connections_and_sleeps(tmp_path: Pat
 
 
 @pytest.mark.smoke
-def test_the_closest_marker_chooses_the_tier(tmp_path: Path) -> None:
+def test_closest_pytest_marker_selects_the_tier(tmp_path: Path) -> None:
     assert outcomes(run_pytest(tmp_path, GUARDED, "--tier", "e2e").stdout) == {"tier[0]": "passed"}
     assert {"plain", "tier[0]", "tier[1]"} <= set(
         outcomes(run_pytest(tmp_path, GUARDED, "--run-slow").stdout)
@@ -78,7 +78,7 @@ def test_the_closest_marker_chooses_the_tier(tmp_path: Path) -> None:
 
 
 @pytest.mark.e2e
-def test_the_completeness_check_fails_a_green_run_that_misses_something(tmp_path: Path) -> None:
+def test_completeness_check_fails_passing_run_with_untested_features(tmp_path: Path) -> None:
     done = run_pytest(tmp_path, PARTIAL, "-psupport.completeness", "--complete")
     assert (outcomes(done.stdout), done.returncode) == ({"some": "passed"}, 1)
     missed, rule = set(done.stdout.splitlines()), re.search(r"refused by (\S+)", done.stdout)[1]
@@ -87,7 +87,7 @@ def test_the_completeness_check_fails_a_green_run_that_misses_something(tmp_path
     assert not {"command evote new", "name allocate_seats", f"rule {rule}"} & missed
 
 
-def test_a_reserved_port_is_free_only_for_a_server_that_asks_for_it() -> None:
+def test_reserved_port_can_be_bound_only_with_address_reuse() -> None:
     port = reserved_port()
     with socket.socket() as other, pytest.raises(OSError, match="in use"):
         other.bind(("127.0.0.1", port))
@@ -95,7 +95,7 @@ def test_a_reserved_port_is_free_only_for_a_server_that_asks_for_it() -> None:
         assert server.getsockname()[1] == port
 
 
-def test_every_worker_deals_the_same_toy_key() -> None:
+def test_every_pytest_worker_generates_same_toy_key() -> None:
     """Elections that are built once are used with `dealt()` of whichever worker runs the test."""
     here, elsewhere = (
         simulator.dealt()[0],

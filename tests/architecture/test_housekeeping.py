@@ -24,7 +24,7 @@ def read(name: str) -> str:
     return (ROOT / name).read_text(encoding="utf-8")
 
 
-def test_all_packages_have_the_version_that_the_library_reports() -> None:
+def test_all_package_versions_match_library_version() -> None:
     library, site = (
         tomllib.loads(read(name))["project"] for name in ("pyproject.toml", "site/pyproject.toml")
     )
@@ -34,7 +34,7 @@ def test_all_packages_have_the_version_that_the_library_reports() -> None:
     assert re.search(r"(?m)^## ([\d.]+)", read("CHANGELOG.md"))[1] == evote.__version__
 
 
-def test_changelog_and_security_policy_name_the_releases_that_are_tested() -> None:
+def test_changelog_and_security_policy_list_tested_releases() -> None:
     tested = {one.parent.name for one in ROOT.glob("tests/released/*/names.txt")}
     supported = read("SECURITY.md").partition("## Supported versions")[2].partition("\n## ")[0]
     assert set(re.findall(r"(?m)^## .*commit (\w+)", read("CHANGELOG.md"))) == tested
@@ -44,7 +44,7 @@ def test_changelog_and_security_policy_name_the_releases_that_are_tested() -> No
 
 @pytest.mark.smoke
 @pytest.mark.skipif(not shutil.which("git"), reason="needs git")
-def test_a_checkout_with_windows_line_endings_keeps_the_record(tmp_path: Path) -> None:
+def test_git_autocrlf_checkout_leaves_record_bytes_unchanged(tmp_path: Path) -> None:
     shutil.copy(ROOT / ".gitattributes", tmp_path)
     shutil.copytree(ROOT / "examples" / "record", tmp_path / "record")
     for words in ("init -q", "add .", "-c core.autocrlf=true checkout-index --all --prefix=windows/"):
@@ -83,7 +83,7 @@ def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Clone:
     return made
 
 
-def test_a_script_installs_once(clone: Clone) -> None:
+def test_scripts_skip_already_installed_packages(clone: Clone) -> None:
     demo, desk, tests = [".[documents]"], [".", "./site"], [".[dev]", "./site"]
     assert [clone.installs(*parts) for parts in (demo, demo, desk, desk, demo)] == [
         True,
@@ -95,7 +95,7 @@ def test_a_script_installs_once(clone: Clone) -> None:
     assert [clone.installs(*parts) for parts in (tests, tests, desk, demo)] == [True, False, False, False]
 
 
-def test_the_development_tools_include_the_extras_that_count_as_installed_with_them() -> None:
+def test_dev_extra_includes_documents_and_docs_extras() -> None:
     extras = tomllib.loads(read("pyproject.toml"))["project"]["optional-dependencies"]
     assert {*extras["documents"], *extras["docs"]} <= set(extras["dev"])
 
@@ -109,7 +109,7 @@ def test_the_development_tools_include_the_extras_that_count_as_installed_with_t
         ("pyproject.toml", "line-length = 110", "line-length = 100", False),
     ],
 )
-def test_only_changed_requirements_are_installed_again(
+def test_scripts_reinstall_only_when_requirements_change(
     clone: Clone, name: str, old: str, new: str, again: bool
 ) -> None:
     assert clone.installs(".", "./site")
@@ -117,7 +117,7 @@ def test_only_changed_requirements_are_installed_again(
     assert clone.installs(".", "./site") == again
 
 
-def test_a_failed_installation_is_not_remembered(clone: Clone) -> None:
+def test_scripts_retry_installation_after_failure(clone: Clone) -> None:
     clone.status = 1
     assert clone.installs(".")
     clone.status = 0
@@ -126,7 +126,7 @@ def test_a_failed_installation_is_not_remembered(clone: Clone) -> None:
 
 @pytest.mark.smoke
 @pytest.mark.parametrize("script", ["demo.sh", "desk.sh", "voting_site.sh"])
-def test_a_script_runs_its_program_in_the_callers_folder(script: str, tmp_path: Path) -> None:
+def test_launcher_scripts_run_in_callers_working_directory(script: str, tmp_path: Path) -> None:
     (programs := tmp_path / "venv" / "bin").mkdir(parents=True)
     for name, text in {"python": "", "pip": "", "evote": "pwd", "evote-site": "pwd"}.items():
         (programs / name).write_text(f"#!/bin/sh\n{text}\n")

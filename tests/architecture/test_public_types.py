@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whatever a public name takes, returns or raises is public too."""
+"""Every type that a public function takes, returns or raises is exported too."""
 
 from __future__ import annotations
 
@@ -84,18 +84,18 @@ def hidden_types(names: list[object], public: list[object]) -> dict[str, str]:
     }
 
 
-def test_every_type_of_a_public_name_is_public() -> None:
+def test_types_in_public_signatures_are_exported() -> None:
     names = exported(*PACKAGES)
     assert hidden_types(names, names + exported("evote.opaque")) == {}
 
 
-def test_a_hidden_type_would_be_noticed() -> None:
+def test_public_type_check_detects_unexported_types() -> None:
     found = hidden_types([evote.BallotBox], [])
     assert found["evote.box.alerts.Alert"] == "BallotBox.open"
     assert {"evote.record.acts.Closing", "evote.errors.AlreadyVoted", "evote.box.phase.Phase"} < set(found)
 
 
-def test_every_error_is_exported() -> None:
+def test_every_error_class_is_exported() -> None:
     kinds = {
         name for name, one in vars(errors).items() if inspect.isclass(one) and issubclass(one, Exception)
     }
@@ -105,11 +105,11 @@ def test_every_error_is_exported() -> None:
 @pytest.mark.parametrize(
     "name", ["QuestionOutcome", "Seal", "Opening", "Closing", "Amendment", "Phrase", "Alert", "WrongFile"]
 )
-def test_the_reference_describes_it(name: str) -> None:
+def test_python_reference_documents_public_classes(name: str) -> None:
     assert f"\n### {name}\n\n```python\nclass {name}" in REFERENCE.read_text(encoding="utf-8")
 
 
-def test_names_for_annotations_can_be_imported() -> None:
+def test_public_names_for_type_annotations_are_importable() -> None:
     from evote.ballot import base_table
     from evote.box import AlertKind, VoterStatus
     from evote.box.stores import Attendance

@@ -18,7 +18,9 @@ ROOT = Path(__file__).parents[2]
 README = (ROOT / "README.md").read_text(encoding="utf-8")
 
 
-def test_the_python_example_runs(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_readme_python_example_runs(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     (program,) = re.findall(r"(?s)```python\n(.*?)```", README)
     monkeypatch.chdir(ROOT)
     exec(program, names := {})
@@ -29,7 +31,7 @@ def test_the_python_example_runs(monkeypatch: pytest.MonkeyPatch, capsys: pytest
     assert verify_selections([election.selection_item(Ballot.from_bytes(names["ballot"].to_bytes()))]) is None
 
 
-def test_every_script_that_it_names_can_be_run() -> None:
+def test_scripts_named_in_readme_are_executable() -> None:
     scripts = set(re.findall(r"\./(scripts/\w+\.sh)", README))
     assert len(scripts) == 4
     assert all(os.access(ROOT / one, os.X_OK) for one in scripts)
@@ -37,7 +39,7 @@ def test_every_script_that_it_names_can_be_run() -> None:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("source", [str(ROOT), f"git+{ROOT.as_uri()}"], ids=["path", "git"])
-def test_pip_and_uvx_install_it(source: str, tmp_path: Path) -> None:
+def test_package_installs_and_runs_with_pip_and_uvx(source: str, tmp_path: Path) -> None:
     def run(*command: str | Path) -> str:
         return subprocess.run(command, cwd=tmp_path, stdout=subprocess.PIPE, text=True, check=True).stdout
 

@@ -12,13 +12,13 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
-from evote.box.premises import Premises
+from evote.box.context import Premises
 from evote.cli import main
-from evote.crypto.sealing import TOY_COST
-from evote.keys.share_file import seal_key_share
+from evote.crypto.password_encryption import TOY_COST
+from evote.keys.share_encryption import seal_key_share
 from evote.manifest import Draft, Mode, Publication, Timetable
 from support.honest_server import copy, seal_past_the_rules, set_up, tree
-from support.scripted import ScriptedTerminal
+from support.scripted_terminal import ScriptedTerminal
 from support.shared import built_once
 from support.simulator import contest, dealt, draft, post_signatures
 from support.terminal import BaseTerminal, Terminal

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Acts of the bureau by the command line: proposed, signed on machines of their own, put into force."""
+"""Bureau acts on the command line: proposed, signed on the trustees' machines, then applied."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ from evote.board import Entry, Kind, LogWriter
 from evote.board.record_folder import RecordFolder
 from evote.box.service_keys import load_service_keys
 from evote.manifest import Publication, Timetable
-from evote.office import sealing
-from evote.office.preparation import build_manifest
+from evote.office.setup import sealing
+from evote.office.setup.validation import build_manifest
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, UnitMarks
 from evote.record.turnout import turnout_span
@@ -72,7 +72,7 @@ def waits(folder: Path) -> list[dict[str, object]]:
     return json.loads(succeed("status", folder, "--json"))["waits"]
 
 
-def test_a_rehearsal_is_signed_from_the_seal_to_the_minutes(at, tmp_path) -> None:
+def test_signed_rehearsal_needs_quorum_for_seal_opening_closing_and_minutes(at, tmp_path) -> None:
     folder, home = at("ready"), tmp_path / "stick"
     said = refused("ACT-8", "seal", folder, "--signed")
     assert "the election 'Election of the tests, CSPM' is sealed, with a key of 512 bits." in said
@@ -132,7 +132,7 @@ def test_a_rehearsal_is_signed_from_the_seal_to_the_minutes(at, tmp_path) -> Non
     assert waits(folder) == []
 
 
-def test_remarks_change_until_somebody_has_signed(at, tmp_path) -> None:
+def test_minutes_remarks_cannot_change_once_signed_unless_withdrawn(at, tmp_path) -> None:
     folder = at("quorum")
     refused("ACT-8", "tally", "finish", folder, "--signed", "--remarks", "One.")
     remarks = tmp_path / "remarks.txt"
@@ -162,7 +162,7 @@ def test_remarks_change_until_somebody_has_signed(at, tmp_path) -> None:
     assert run("tally", "finish", folder, "--remarks", "x", "--remarks-file", remarks).exit_code == 2
 
 
-def test_one_command_signs_everything_that_waits(at) -> None:
+def test_sign_command_signs_all_pending_acts(at) -> None:
     folder = at("voted")
     succeed("amend", "reference-key", folder, "--cause", "lost", "--reason", "r")
     refused("ACT-8", "close", folder, "--signed")
@@ -177,7 +177,7 @@ def test_one_command_signs_everything_that_waits(at) -> None:
     assert "amendment" not in only
 
 
-def test_who_signs_sees_what_is_signed_in_groups_of_four(at) -> None:
+def test_sign_shows_act_digest_and_election_id_in_groups_of_four(at) -> None:
     folder = at("voted")
     refused("ACT-8", "close", folder, "--signed")
     act = RecordFolder(folder / "acts").read("close.json", Closing)
@@ -190,7 +190,7 @@ def test_who_signs_sees_what_is_signed_in_groups_of_four(at) -> None:
     assert said.index("What is signed") < said.index("Signed by")
 
 
-def test_what_is_not_signed(at, tmp_path, stages) -> None:
+def test_sign_rejects_missing_or_altered_act_and_wrong_credentials(at, tmp_path, stages) -> None:
     folder = at("voted")
     shares = folder / "shares"
     moreau = ("--share", shares / "moreau.share", "--code-file", shares / "moreau.code")
@@ -234,7 +234,7 @@ def test_what_is_not_signed(at, tmp_path, stages) -> None:
     assert run("sign", folder, *moreau).exit_code == 1
 
 
-def test_a_folder_that_cannot_be_written_is_named_before_a_code_is_asked_for(at, tmp_path) -> None:
+def test_sign_reports_unwritable_inbox_before_asking_for_activation_code(at, tmp_path) -> None:
     folder = at("voted")
     refused("ACT-8", "close", folder, "--signed")
     (folder / "inbox").write_text("a file where a folder should be: as good as read-only")
@@ -250,7 +250,7 @@ def test_a_folder_that_cannot_be_written_is_named_before_a_code_is_asked_for(at,
     assert (folder / "inbox" / "moreau" / "sign-close.json").is_file()
 
 
-def test_a_closing_that_is_taken_back_lets_people_vote(at) -> None:
+def test_withdrawing_proposed_closing_lets_voting_resume(at) -> None:
     folder = at("voted")
     refused("ACT-8", "close", folder, "--signed")
     sign(folder, "moreau")
@@ -281,7 +281,7 @@ def test_a_closing_that_is_taken_back_lets_people_vote(at) -> None:
         pytest.param("finish", marks=pytest.mark.exhaustive),
     ],
 )
-def test_a_signed_act_is_killed_at_any_step_and_done_again(at, tmp_path, step, every) -> None:
+def test_signed_act_completes_on_rerun_after_kill_at_any_step(at, tmp_path, step, every) -> None:
     folder = at({"seal": "ready", "open": "sealed", "close": "voted", "finish": "quorum"}[step])
     command = ("tally", "finish") if step == "finish" else (step,)
     refused("ACT-8", *command, folder, "--signed")
@@ -325,7 +325,7 @@ def real(request, clock, tmp_path, monkeypatch) -> Path:
     return folder
 
 
-def test_a_real_election_is_the_bureaus_from_the_seal_to_the_minutes(
+def test_real_election_requires_bureau_signatures_from_seal_to_minutes(
     real, clock, tmp_path, monkeypatch
 ) -> None:
     folder, home = real, tmp_path / "stick"
@@ -379,7 +379,7 @@ def forged(folder: Path) -> Path:
     return folder
 
 
-def test_a_seal_without_weights_is_not_signed_but_proposed_again(at, monkeypatch) -> None:
+def test_proposed_seal_without_weights_must_be_proposed_again_before_signing(at, monkeypatch) -> None:
     def of_version_1(premises):
         made = build_manifest(premises)
         return made.replace(version=1, roll=tuple(one.replace(weights=None) for one in made.roll))
@@ -398,7 +398,7 @@ def test_a_seal_without_weights_is_not_signed_but_proposed_again(at, monkeypatch
     assert RecordFolder(folder / "record").election().manifest.seals_weights
 
 
-def test_who_signs_a_seal_reads_the_minimum_and_where_it_does_not_hold(tmp_path) -> None:
+def test_signing_seal_shows_minimum_ballot_count_and_exempt_contests(tmp_path) -> None:
     contests = (contest("one", accept_small=False), contest("two", sections=("x", "y")))
     folder = set_up(tmp_path / "election", draft(contests, minimum=3))
     write_shares(folder)
@@ -409,7 +409,7 @@ def test_who_signs_a_seal_reads_the_minimum_and_where_it_does_not_hold(tmp_path)
     assert "two-y, weight 3 (1 voter)" in said
 
 
-def test_who_seals_by_command_reads_that_few_voters_may_leave_no_result(tmp_path) -> None:
+def test_seal_warns_that_low_turnout_may_leave_no_result(tmp_path) -> None:
     contests = (contest("one", accept_small=False), contest("two", sections=("x", "y")))
     folder = set_up(tmp_path / "election", draft(contests, minimum=3))
     (tmp_path / "roll.csv").write_text(ROLL)

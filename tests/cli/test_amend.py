@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A new reference key by the command line, and the log of operations that a whole election leaves."""
+"""Replacing the reference key by amendment, and the log of operations, on the command line."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 
 from evote.board.record_folder import RecordFolder
-from evote.crypto.notes import NoteSigner
+from evote.crypto.signed_notes import NoteSigner
 from evote.errors import StateError
-from evote.office import setup
-from evote.office.sealing import seal_election
+from evote.office.setup import folder as setup
+from evote.office.setup.sealing import seal_election
 from evote.record.reference import current_reference_key
 from support.kills import SLOW, deaths
 
@@ -68,7 +68,7 @@ def checked(folder: Path, text: str) -> dict[str, object]:
     return json.loads(run("check", text, "--record", folder / "record", "--json").stdout)
 
 
-def test_a_stolen_key_is_replaced_while_the_vote_is_open(at) -> None:
+def test_stolen_reference_key_can_be_replaced_while_vote_is_open(at) -> None:
     """BOX-14"""
     folder = at("opened")
     before = cast(folder, "ada", "one")
@@ -88,7 +88,7 @@ def test_a_stolen_key_is_replaced_while_the_vote_is_open(at) -> None:
     assert thief.note_key != NoteSigner.load(folder / "private" / "reference.key").note_key
 
 
-def test_a_key_file_that_is_gone_is_replaced(at) -> None:
+def test_lost_reference_key_can_be_replaced_by_amendment(at) -> None:
     folder = at("opened")
     before = cast(folder, "ada", "one")
     (folder / "private" / "reference.key").unlink()
@@ -98,7 +98,7 @@ def test_a_key_file_that_is_gone_is_replaced(at) -> None:
     assert (checked(folder, before)["presence"], checked(folder, before)["withdrawn"]) == ("pending", True)
 
 
-def test_trustees_sign_copies_on_machines_of_their_own(at, tmp_path) -> None:
+def test_amendment_signed_on_trustees_own_machines_is_applied(at, tmp_path) -> None:
     folder = at("voted")
     name = propose(folder)
     for place, trustee in enumerate(LAWFUL):
@@ -119,7 +119,7 @@ def test_trustees_sign_copies_on_machines_of_their_own(at, tmp_path) -> None:
     assert [one.trustee for one in election.amendments[0].signatures] == list(LAWFUL)
 
 
-def test_everything_can_be_done_again(at) -> None:
+def test_proposing_and_signing_amendment_twice_changes_nothing(at) -> None:
     folder = at("voted")
     name = propose(folder)
     file = folder / "acts" / f"{name}.json"
@@ -151,7 +151,7 @@ def refused(check: str, *arguments: object) -> None:
     assert f"[{check}]" in result.stderr, result.stderr
 
 
-def test_refusals(at, tmp_path) -> None:
+def test_amendment_commands_reject_missing_quorum_missing_key_and_replay(at, tmp_path) -> None:
     folder = at("voted")
     name = propose(folder)
     sign(folder, name, "garnier")
@@ -174,7 +174,7 @@ def test_refusals(at, tmp_path) -> None:
     refused("ACT-8", "withdraw", folder, name)
 
 
-def test_an_amendment_can_be_taken_back_until_a_quorum_has_signed(at) -> None:
+def test_amendment_can_be_withdrawn_before_quorum_has_signed(at) -> None:
     folder = at("voted")
     name = propose(folder)
     sign(folder, name, "garnier")
@@ -187,7 +187,7 @@ def test_an_amendment_can_be_taken_back_until_a_quorum_has_signed(at) -> None:
     refused("ACT-8", "withdraw", folder, "recount")
 
 
-def test_a_signed_amendment_whose_key_is_lost_makes_way_for_another(at) -> None:
+def test_signed_amendment_with_lost_key_can_be_withdrawn_and_replaced(at) -> None:
     folder = at("voted")
     name = proposed(folder)
     (folder / "private" / "reference.key.new").unlink()
@@ -200,11 +200,11 @@ def test_a_signed_amendment_whose_key_is_lost_makes_way_for_another(at) -> None:
 
 
 @pytest.mark.parametrize("stage", ["ready", "ended"])
-def test_there_is_a_time_to_amend(at, stage) -> None:
+def test_key_amendment_is_rejected_before_sealing_and_after_tally(at, stage) -> None:
     refused("ACT-7", "amend", "reference-key", at(stage), "--cause", "lost", "--reason", "r")
 
 
-def test_an_unsigned_act_is_for_tests_only(at, stages, tmp_path) -> None:
+def test_unsigned_amendment_is_accepted_only_in_test_mode(at, stages, tmp_path) -> None:
     folder = at("voted")
     propose(folder)
     succeed("amend", "apply", folder)  # mode TEST
@@ -214,14 +214,14 @@ def test_an_unsigned_act_is_for_tests_only(at, stages, tmp_path) -> None:
     assert not (tmp_path / "real" / "record" / "amendments").exists()
 
 
-def test_a_signed_act_changes_the_key_of_a_real_election(stages, tmp_path) -> None:
+def test_signed_amendment_replaces_reference_key_of_real_election(stages, tmp_path) -> None:
     shutil.copytree(stages["real"], tmp_path / "real")
     proposed(tmp_path / "real")
     succeed("amend", "apply", tmp_path / "real")
     assert keys(tmp_path / "real") == (True, False)
 
 
-def test_sealing_again_leaves_no_key_waiting(at) -> None:
+def test_resealing_discards_pending_reference_key(at) -> None:
     folder = at("sealed")
     propose(folder)
     manifest = folder / "manifest.json"
@@ -239,7 +239,7 @@ def test_sealing_again_leaves_no_key_waiting(at) -> None:
 
 @pytest.mark.resilience
 @pytest.mark.parametrize("every", [7, SLOW])
-def test_applying_is_killed_at_any_step_and_done_again(at, tmp_path, every) -> None:
+def test_key_amendment_applies_once_after_kill_at_any_step(at, tmp_path, every) -> None:
     folder = at("voted")
     proposed(folder)
     found = deaths("amend", folder, tmp_path / "work", every)
@@ -252,7 +252,7 @@ def test_applying_is_killed_at_any_step_and_done_again(at, tmp_path, every) -> N
 # The log of operations
 
 
-def test_a_whole_election_leaves_its_operations(stages) -> None:
+def test_events_lists_all_operations_of_finished_election(stages) -> None:
     for place in (stages["ended"], stages["ended"] / "record"):
         rows = json.loads(succeed("events", place, "--json"))["events"]
         noted = [row["operation"] for row in rows]
@@ -264,7 +264,7 @@ def test_a_whole_election_leaves_its_operations(stages) -> None:
         assert "sealed" in lines[1]
 
 
-def test_the_actor_is_named(at) -> None:
+def test_actor_option_is_recorded_in_operations_log(at) -> None:
     folder = at("ready")
     succeed("seal", folder, "--actor", "Paul Garnier")
     succeed("open", folder, "--actor", "Paul Garnier")
@@ -273,13 +273,13 @@ def test_the_actor_is_named(at) -> None:
     assert run("seal", folder, "--actor", "").exit_code == 1
 
 
-def test_no_operation_tells_of_a_voter_or_a_contest(stages) -> None:
+def test_operations_log_names_no_voter_or_counting_unit(stages) -> None:
     text = succeed("events", stages["ended"], "--json")
     for word in ("ada", "bea", "dan", "one-all", "two-x"):
         assert not re.search(rf"\b{word}\b", text)  # «ada» and «bea» also occur within digests
 
 
-def test_sealing_again_keeps_the_operations(at) -> None:
+def test_resealing_preserves_operations_log(at) -> None:
     folder = at("sealed")
     manifest = folder / "manifest.json"
     manifest.write_text(manifest.read_text().replace("Election of the tests", "Another election"))
@@ -292,7 +292,7 @@ def test_sealing_again_keeps_the_operations(at) -> None:
 
 
 @pytest.mark.parametrize("place", ["private", "record"])
-def test_a_damaged_log_of_operations_is_refused(at, place) -> None:
+def test_events_rejects_operations_log_with_missing_entry(at, place) -> None:
     """EVT-3"""
     folder = at("ended")
     (folder / place / "events" / "2.json").unlink()
@@ -300,7 +300,7 @@ def test_a_damaged_log_of_operations_is_refused(at, place) -> None:
     refused("ACT-1", "events", folder / "shares")
 
 
-def test_a_damaged_journal_stops_the_closing_before_it_begins(at) -> None:
+def test_close_with_damaged_journal_fails_before_writing_closing(at) -> None:
     folder = at("opened")
     kept = (folder / "private" / "events" / "2.json").rename(folder / "kept.json")
     refused("EVT-1", "close", folder)

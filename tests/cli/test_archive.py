@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The bundle that is kept: complete, sealed where it must be, every alteration named; and its destruction in time."""
+"""The election archive: contents, encrypted roll, tamper detection, and the purge after retention."""
 
 from __future__ import annotations
 
@@ -17,12 +17,10 @@ import time_machine
 from click.testing import CliRunner
 
 from evote.cli import main
-from evote.crypto.sealing import TOY_COST
+from evote.crypto.password_encryption import TOY_COST
 from evote.errors import ParameterError, StateError, StorageError, VerificationError
-from evote.files import write_durably
-from evote.office.archive import ArchiveOrder, Lock, make_archive, pack_record
-from evote.office.bundle import audit_bundle, open_bundle, open_sealed_roll
-from evote.office.purge import (
+from evote.office.archive.copy_search import find_ballots
+from evote.office.archive.purge import (
     delete_due,
     hold_purge,
     items_left,
@@ -31,8 +29,10 @@ from evote.office.purge import (
     two_years_after,
     unknown_files,
 )
-from evote.office.remains import find_ballots
+from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
+from evote.office.archive.writer import ArchiveOrder, Lock, make_archive, pack_record
 from evote.record.archive import Archive
+from evote.storage.files import write_durably
 from evote.verify import audit_record
 from support.honest_server import copy, tree
 from support.shared import built_once
@@ -74,7 +74,7 @@ def findings(path: Path) -> list[tuple[str, str]]:
 
 
 @pytest.mark.parametrize("kind", ["folder", "tar"])
-def test_a_bundle_is_complete_and_right(made, kind: str, tmp_path) -> None:
+def test_archive_contains_verifiable_record_documents_and_operations(made, kind: str, tmp_path) -> None:
     assert findings(made[kind]) == []
     folder = made[kind]
     if kind == "tar":
@@ -87,7 +87,7 @@ def test_a_bundle_is_complete_and_right(made, kind: str, tmp_path) -> None:
     assert (folder / "operations" / "1.json").is_file()
 
 
-def test_nothing_secret_is_in_clear(made) -> None:
+def test_archive_contains_no_secret_in_plaintext(made) -> None:
     """No key of the service, no name of a voter, no code."""
     office = made["office"]
     secrets = [path.read_bytes().strip() for path in (office / "private").glob("*.key")]
@@ -106,14 +106,14 @@ def test_nothing_secret_is_in_clear(made) -> None:
 
 @pytest.mark.parametrize("kind", ["folder", "tar"])
 @pytest.mark.parametrize("code", [CODE, "another good code"])
-def test_either_holder_opens_the_roll(made, kind: str, code: str) -> None:
+def test_either_activation_code_decrypts_archived_roll(made, kind: str, code: str) -> None:
     with open_bundle(made[kind]) as bundle:
         roll = open_sealed_roll(bundle, code).decode()
     assert roll.startswith("voter_id,name,contest")
     assert "ada,Ada,one" in roll
 
 
-def test_a_wrong_code_opens_nothing(made) -> None:
+def test_archived_roll_rejects_wrong_activation_code(made) -> None:
     with open_bundle(made["folder"]) as bundle, pytest.raises(StateError) as refused:
         open_sealed_roll(bundle, "the wrong code")
     assert refused.value.check == "KEY-9"
@@ -125,7 +125,7 @@ def altered(made, tmp_path, change) -> Path:
     return path
 
 
-def test_the_sealed_roll_cannot_be_altered(made, tmp_path) -> None:
+def test_altered_archived_roll_fails_audit_and_decryption(made, tmp_path) -> None:
     def flip(path: Path) -> None:
         file = path / "sealed" / "roll.bin"
         data = bytearray(file.read_bytes())
@@ -163,12 +163,12 @@ ALTERATIONS = {
 
 
 @pytest.mark.parametrize("name", ALTERATIONS)
-def test_every_alteration_is_named(made, tmp_path, name: str) -> None:
+def test_archive_audit_names_each_altered_file(made, tmp_path, name: str) -> None:
     change, expected = ALTERATIONS[name]
     assert findings(altered(made, tmp_path, change)) == expected
 
 
-def test_a_link_is_no_file_of_a_bundle(made, tmp_path) -> None:
+def test_archive_audit_rejects_symlink(made, tmp_path) -> None:
     (outside := tmp_path / "outside").write_text("not of the bundle")
     path = altered(made, tmp_path, lambda p: (p / "record" / "link").symlink_to(outside))
     with open_bundle(path) as bundle, pytest.raises(VerificationError) as refused:
@@ -177,7 +177,7 @@ def test_a_link_is_no_file_of_a_bundle(made, tmp_path) -> None:
 
 
 @pytest.mark.parametrize("kind", [tarfile.SYMTYPE, tarfile.LNKTYPE, tarfile.DIRTYPE, tarfile.FIFOTYPE])
-def test_a_hostile_tar_file(tmp_path, kind: bytes) -> None:
+def test_tar_archive_with_non_regular_member_is_rejected(tmp_path, kind: bytes) -> None:
     (outside := tmp_path / "outside").write_text("not of the bundle")
     with tarfile.open(tmp_path / "bad.tar", "w") as tar:
         member = tarfile.TarInfo("bad/contents.json")
@@ -190,7 +190,9 @@ def test_a_hostile_tar_file(tmp_path, kind: bytes) -> None:
 
 @pytest.mark.parametrize("kind", [tarfile.REGTYPE, tarfile.XHDTYPE, tarfile.GNUTYPE_LONGNAME])
 @pytest.mark.parametrize("size", [-1536, 1 << 70])
-def test_a_tar_file_with_sizes_that_cannot_be(tmp_path, kind: bytes, size: int) -> None:
+def test_tar_archive_with_negative_or_huge_size_raises_storage_error(
+    tmp_path, kind: bytes, size: int
+) -> None:
     member = tarfile.TarInfo("bad/README.txt")
     path = tmp_path / "bad.tar"
     path.write_bytes(member.tobuf() + bytes(1024))
@@ -203,7 +205,7 @@ def test_a_tar_file_with_sizes_that_cannot_be(tmp_path, kind: bytes, size: int) 
     assert refused.value.check == "ARC-1"
 
 
-def test_headers_within_headers_and_files_longer_than_any_disk(tmp_path) -> None:
+def test_tar_archive_with_nested_or_sparse_headers_raises_storage_error(tmp_path) -> None:
     path, member = tmp_path / "bad.tar", tarfile.TarInfo("bad/README.txt")
     member.type, member.size = tarfile.GNUTYPE_LONGNAME, 3
     path.write_bytes((member.tobuf() + b"bad".ljust(512, b"\0")) * 3000)
@@ -215,7 +217,7 @@ def test_headers_within_headers_and_files_longer_than_any_disk(tmp_path) -> None
         pass
 
 
-def test_a_file_twice_or_cut_off(made, tmp_path) -> None:
+def test_tar_archive_with_duplicate_member_or_truncation_is_rejected(made, tmp_path) -> None:
     twice = tmp_path / "twice.tar"
     shutil.copy(made["tar"], twice)
     with tarfile.open(twice, "a") as tar:
@@ -233,7 +235,7 @@ def test_a_file_twice_or_cut_off(made, tmp_path) -> None:
         pass
 
 
-def test_a_tar_file_is_the_same_for_the_same_files(made, tmp_path) -> None:
+def test_tar_archive_headers_and_order_are_reproducible(made, tmp_path) -> None:
     """But for the roll, which is sealed anew each time, and what names it: no times, no users, one order."""
     make_archive(copy(made["office"], tmp_path / "office"), tmp_path / "bundle.tar", order())
     heads = []
@@ -245,14 +247,14 @@ def test_a_tar_file_is_the_same_for_the_same_files(made, tmp_path) -> None:
     assert [one[0] for one in heads[0][:-1]] == sorted(one[0] for one in heads[0][:-1])
 
 
-def test_no_bundle_before_the_end(at, tmp_path) -> None:
+def test_archiving_before_tally_raises_state_error(at, tmp_path) -> None:
     with pytest.raises(StateError) as refused:
         make_archive(at("closed"), tmp_path / "bundle", order())
     assert refused.value.check == "ARC-4"
     assert not list(tmp_path.glob("*bundle*"))
 
 
-def test_nothing_is_overwritten_and_nothing_half_is_left(at, tmp_path, monkeypatch) -> None:
+def test_failed_archiving_overwrites_nothing_and_leaves_no_partial_file(at, tmp_path, monkeypatch) -> None:
     office = at("ended")
     (tmp_path / "bundle.tar").write_bytes(b"kept")
     with pytest.raises(StorageError) as refused:
@@ -268,17 +270,17 @@ def test_nothing_is_overwritten_and_nothing_half_is_left(at, tmp_path, monkeypat
     def full(*_: object) -> None:
         raise OSError(28, "No space left on device")
 
-    monkeypatch.setattr("evote.office.archive._FolderSink.add", full)
+    monkeypatch.setattr("evote.office.archive.writer._FolderSink.add", full)
     with pytest.raises(StorageError):
         make_archive(office, tmp_path / "bundle", order())
     assert not list(tmp_path.glob(".*part")) + list(tmp_path.glob("bundle"))
 
 
-def test_codes_are_never_shown() -> None:
+def test_archive_request_repr_hides_activation_codes() -> None:
     assert CODE not in repr(order())
 
 
-def test_the_commands(at, tmp_path) -> None:
+def test_archive_commands_create_verify_and_decrypt_roll(at, tmp_path) -> None:
     office, bundle = at("ended"), tmp_path / "bundle.tar"
     (tmp_path / "codes").write_text(f"president\t{CODE}\n")
     alone = run("archive", office, "--out", bundle, "--codes", tmp_path / "codes")
@@ -301,7 +303,7 @@ def test_the_commands(at, tmp_path) -> None:
     assert run("purge", office, "--delete", "--yes").exit_code == 1
 
 
-def test_two_people_are_asked_for_a_code_and_either_opens_the_roll(at, tmp_path) -> None:
+def test_archive_prompts_for_two_activation_codes_that_each_decrypt_roll(at, tmp_path) -> None:
     """ARC-2"""
     office, bundle, codes = (
         at("ended"),
@@ -319,7 +321,7 @@ def test_two_people_are_asked_for_a_code_and_either_opens_the_roll(at, tmp_path)
             assert open_sealed_roll(opened, code)
 
 
-def test_what_is_not_due_is_refused_before_anybody_is_asked(at) -> None:
+def test_purge_before_due_date_is_rejected_without_prompting(at) -> None:
     """ARC-5"""
     found = run("purge", at("ended"), "--delete")
     assert (found.exit_code, found.stdout) == (1, "")
@@ -329,13 +331,13 @@ def test_what_is_not_due_is_refused_before_anybody_is_asked(at) -> None:
 # Two years later
 
 
-def test_two_years_are_two_years() -> None:
+def test_two_year_retention_uses_calendar_years() -> None:
     assert two_years_after(1_718_722_800) == 1_781_794_800  # 18 June 2024 and 2026, 15:00 UTC
     assert two_years_after(1_709_164_800) == 1_772_323_200  # 29 February 2024, 1 March 2026
 
 
 @pytest.mark.parametrize("kind", ["office", "folder"])
-def test_what_is_due_is_deleted_and_what_is_kept_is_kept(made, tmp_path, kind: str) -> None:
+def test_purge_when_due_deletes_ballots_and_keeps_minutes(made, tmp_path, kind: str) -> None:
     folder = copy(made[kind], tmp_path / "copy")
     purge = read_purge(folder)
     assert {one.id for one in items_left(folder, purge)} >= {"ballots", "backups", "share-media"}
@@ -355,7 +357,7 @@ def test_what_is_due_is_deleted_and_what_is_kept_is_kept(made, tmp_path, kind: s
     assert read_purge(folder) == done
 
 
-def test_purge_deletes_when_it_is_due_not_held_and_confirmed(made, tmp_path, terminal) -> None:
+def test_purge_deletes_only_when_due_not_on_hold_and_confirmed(made, tmp_path, terminal) -> None:
     folder = copy(made["office"], tmp_path / "office")
     due, ballots = read_purge(folder).due, folder / "record" / "ballots"
     delete = ("purge", folder, "--delete")
@@ -377,7 +379,7 @@ def test_purge_deletes_when_it_is_due_not_held_and_confirmed(made, tmp_path, ter
     assert ("ballots" in left, "backups" in left, "share-media" in left) == (False, False, True)
 
 
-def test_no_ballot_is_left_where_purge_says_that_they_are_destroyed(made, tmp_path) -> None:
+def test_purge_deletes_known_ballot_copies_and_reports_unknown_ones(made, tmp_path) -> None:
     """The archive for everybody, certificates, what interrupted commands left; and what only people know is named."""
     office = copy(made["office"], tmp_path / "office")
     pack_record(office, office / "published" / "record.tar")
@@ -406,7 +408,7 @@ def test_no_ballot_is_left_where_purge_says_that_they_are_destroyed(made, tmp_pa
         assert f"--done {left})" in said
 
 
-def test_what_cannot_be_read_is_not_said_to_be_free_of_ballots(made, tmp_path) -> None:
+def test_purge_look_warns_that_unreadable_files_may_hold_ballots(made, tmp_path) -> None:
     (tmp_path / "cut.gz").write_bytes(gzip.compress(b"ballots" * 1000)[:20])
     said = succeed("purge", made["office"], "--look", tmp_path, "--look", tmp_path / "unplugged")
     for name in ("cut.gz", "unplugged"):
@@ -414,7 +416,7 @@ def test_what_cannot_be_read_is_not_said_to_be_free_of_ballots(made, tmp_path) -
     assert "No ballot of this election" not in said
 
 
-def test_a_record_for_everybody_names_no_user_and_no_hour(made, tmp_path) -> None:
+def test_public_record_tar_hides_file_owners_and_modification_times(made, tmp_path) -> None:
     """ARC-4"""
     pack_record(made["office"], tmp_path / "record.tar")
     closed = read_purge(made["office"]).closed
@@ -428,8 +430,8 @@ def test_a_record_for_everybody_names_no_user_and_no_hour(made, tmp_path) -> Non
     assert tree(tmp_path / "record") == tree(made["office"] / "record")
 
 
-def test_a_deletion_that_is_interrupted_goes_on(made, tmp_path, monkeypatch) -> None:
-    from evote.office import purge as module
+def test_interrupted_purge_completes_on_rerun(made, tmp_path, monkeypatch) -> None:
+    from evote.office.archive import purge as module
 
     folder = copy(made["folder"], tmp_path / "copy")
     due, count, remove = read_purge(folder).due, iter(range(1000)), module.remove_file
@@ -448,7 +450,7 @@ def test_a_deletion_that_is_interrupted_goes_on(made, tmp_path, monkeypatch) -> 
     assert not (folder / "sealed").exists()
 
 
-def test_nothing_is_destroyed_while_it_is_contested(made, tmp_path) -> None:
+def test_purge_on_legal_hold_raises_state_error(made, tmp_path) -> None:
     folder = copy(made["folder"], tmp_path / "copy")
     due = read_purge(folder).due
     hold_purge(folder, "contested before the court")
@@ -459,7 +461,7 @@ def test_nothing_is_destroyed_while_it_is_contested(made, tmp_path) -> None:
     assert delete_due(folder, by="bea", now=due).done
 
 
-def test_what_people_destroy_is_noted(made, tmp_path) -> None:
+def test_manually_destroyed_item_is_removed_from_purge_list(made, tmp_path) -> None:
     folder = copy(made["folder"], tmp_path / "copy")
     purge = note_destroyed(folder, "share-media", by="bea", now=9, remark="six sticks cut")
     assert "share-media" not in {one.id for one in items_left(folder, purge)}
@@ -472,13 +474,13 @@ def test_what_people_destroy_is_noted(made, tmp_path) -> None:
     assert read_purge(made["tar"]).due == purge.due
 
 
-def test_no_list_without_a_closing(at) -> None:
+def test_purge_list_before_closing_raises_state_error(at) -> None:
     with pytest.raises(StateError) as refused:
         read_purge(at("opened"))
     assert refused.value.check == "ARC-5"
 
 
-def test_archives_in_archives_and_links_are_named_as_not_read(made, tmp_path) -> None:
+def test_ballot_search_reports_nested_archives_and_symlinks_as_unread(made, tmp_path) -> None:
     record, election = made["office"] / "record", read_purge(made["office"]).election
     look, inner = tmp_path / "look", tmp_path / "record.tar.gz"
     with tarfile.open(inner, "w:gz") as archive:
@@ -501,7 +503,7 @@ def test_archives_in_archives_and_links_are_named_as_not_read(made, tmp_path) ->
     assert look / "www" not in dict(find_ballots([look, record], election))
 
 
-def test_a_tar_file_is_on_the_medium_before_it_has_its_name(made, tmp_path, monkeypatch) -> None:
+def test_packed_record_tar_is_fsynced(made, tmp_path, monkeypatch) -> None:
     synced = set()
     monkeypatch.setattr(os, "fsync", lambda descriptor: synced.add(os.fstat(descriptor).st_ino))
     pack_record(made["office"], tmp_path / "record.tar")

@@ -15,7 +15,7 @@ import pytest
 
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.box.premises import Premises
+from evote.box.context import Premises
 from evote.crypto.merkle import leaf_hash, root_of
 from evote.crypto.transcript import framed_digest
 from support.honest_server import ROLL, encrypt
@@ -46,7 +46,7 @@ def refused(check: str, *arguments: object, status: int = 1) -> None:
 
 
 @pytest.mark.parametrize("stage", ["closed", "ended"])
-def test_voters_are_told_what_the_closing_says_of_them(at, stage) -> None:
+def test_attendance_check_reports_whether_voter_is_marked(at, stage) -> None:
     folder = at(stage)
     before = contents(folder)
     for voter, contest, sentence in (
@@ -63,7 +63,7 @@ def test_voters_are_told_what_the_closing_says_of_them(at, stage) -> None:
     assert contents(folder) == before
 
 
-def test_the_note_that_a_voter_gets_at_once_is_checked_too(at, tmp_path) -> None:
+def test_attendance_check_accepts_signed_note_and_rejects_altered_one(at, tmp_path) -> None:
     """ATT-12"""
     folder, file = at("opened"), tmp_path / "attendance.txt"
     with BallotBox.open(folder) as box:
@@ -81,7 +81,7 @@ def test_the_note_that_a_voter_gets_at_once_is_checked_too(at, tmp_path) -> None
     refused("BRD-6", "attendance", "check", file, "--record", folder / "record")
 
 
-def test_a_proof_is_printed_and_answered_for_scripts(at) -> None:
+def test_attendance_prove_prints_proof_and_check_returns_json(at) -> None:
     folder = at("closed")
     printed = succeed("attendance", "prove", folder, "--voter", "cyd", "--contest", "one")
     file = prove(folder, "cyd")
@@ -91,7 +91,7 @@ def test_a_proof_is_printed_and_answered_for_scripts(at) -> None:
     assert (answer["voter"], answer["present"]) == ("cyd", False)
 
 
-def test_a_changed_proof_is_refused(at) -> None:
+def test_attendance_check_rejects_altered_proof(at) -> None:
     folder = at("closed")
     file = prove(folder, "ada")
     honest = file.read_text()
@@ -108,7 +108,7 @@ def test_a_changed_proof_is_refused(at) -> None:
         refused(check, *arguments) if check else succeed(*arguments)
 
 
-def test_the_list_is_secret_and_opens_the_closing(at) -> None:
+def test_exported_attendance_list_is_private_and_verifies_against_closing(at) -> None:
     folder = at("closed")
     out, said = export(folder)
     before = contents(folder)
@@ -139,7 +139,7 @@ def test_the_list_is_secret_and_opens_the_closing(at) -> None:
     refused("ATT-10", *arguments, "--roll", roll)
 
 
-def test_the_list_holds_the_salts_and_entries_of_the_specification(at) -> None:
+def test_attendance_list_salts_and_entries_match_specification(at) -> None:
     """ATT-1, ATT-2"""
     folder = at("sealed")
     with Premises.enter(folder) as premises:
@@ -156,7 +156,7 @@ def test_the_list_holds_the_salts_and_entries_of_the_specification(at) -> None:
     assert (sealed.unit, sealed.root) == ("two-y", root_of([leaf_hash(one) for one in sorted(entries)]))
 
 
-def test_before_the_opening_the_list_is_checked_against_the_seal(at) -> None:
+def test_attendance_list_before_opening_is_checked_against_seal_only(at) -> None:
     folder = at("sealed")
     out, _ = export(folder)
     said = succeed("attendance", "check-list", out, "--record", folder / "record")
@@ -172,7 +172,7 @@ def test_before_the_opening_the_list_is_checked_against_the_seal(at) -> None:
         ("voted", "export", "ATT-11"),
     ],
 )
-def test_what_is_too_early_is_refused_and_changes_nothing(at, stage, command, check) -> None:
+def test_premature_attendance_prove_or_export_fails_without_changes(at, stage, command, check) -> None:
     folder = at(stage)
     before = contents(folder)
     out = folder.parent / "out"
@@ -182,7 +182,7 @@ def test_what_is_too_early_is_refused_and_changes_nothing(at, stage, command, ch
     assert contents(folder) == before
 
 
-def test_a_proof_against_a_record_without_closing(at, stages) -> None:
+def test_attendance_check_against_unclosed_record_exits_with_2(at, stages) -> None:
     file = prove(at("closed"), "ada")
     result = run("attendance", "check", file, "--record", stages["opened"] / "record")
     assert result.exit_code == 2
@@ -190,7 +190,7 @@ def test_a_proof_against_a_record_without_closing(at, stages) -> None:
     assert result.stderr.rstrip().endswith("[REC-2]")
 
 
-def test_what_is_no_list_is_said_once(at) -> None:
+def test_malformed_attendance_list_gives_one_error_with_line_number(at) -> None:
     folder = at("closed")
     (folder / "x.csv").write_text("a,b\n")
     result = run("attendance", "check-list", folder / "x.csv", "--record", folder / "record")
@@ -198,7 +198,7 @@ def test_what_is_no_list_is_said_once(at) -> None:
     assert "line 1:" in result.stderr
 
 
-def test_other_refusals(at) -> None:
+def test_attendance_commands_reject_bad_voter_folder_reason_or_file_size(at) -> None:
     folder = at("closed")
     refused("BOX-7", "attendance", "prove", folder, "--voter", "zoe", "--contest", "one")
     refused("BOX-7", "attendance", "prove", folder, "--voter", "dan", "--contest", "one")

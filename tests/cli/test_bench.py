@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote bench` measures whatever it is asked for and says so as a table or as JSON."""
+"""`evote bench` prints its measurements as a table or as JSON."""
 
 from __future__ import annotations
 
@@ -7,8 +7,8 @@ import json
 
 import pytest
 
+from evote.demo.timings import Bench, Figure, in_turns, table_memory
 from evote.errors import ParameterError, StateError
-from evote.trial.measures import Bench, Figure, in_turns, table_memory
 
 from .conftest import run, succeed
 
@@ -16,7 +16,7 @@ SMALL = ("bench", "--parameters", "toy-512", "--lists", 3, "--rounds", 1)
 SINGLE = {"encrypt_table", "encrypt_cold", "verify_cast", "verify_alone", "sum", "share"}
 
 
-def test_json_has_every_figure_with_its_ratio() -> None:
+def test_bench_json_contains_every_measurement_with_speedup() -> None:
     found = json.loads(succeed(*SMALL, "--ballots", 4, "--ballots", 2, "--json"))
     assert set(found) == {
         "parameters", "lists", "rounds", "ballot_bytes", "machine", "naive", "figures", "table",
@@ -35,12 +35,12 @@ def test_json_has_every_figure_with_its_ratio() -> None:
 
 
 @pytest.mark.e2e
-def test_batches_of_100_and_1000_are_measured_by_default() -> None:
+def test_bench_measures_batches_of_100_and_1000_by_default() -> None:
     figures = json.loads(succeed(*SMALL, "--json"))["figures"]
     assert set(figures) == SINGLE | {"verify_batch_100", "verify_batch_1000"}
 
 
-def test_the_table_names_every_figure() -> None:
+def test_bench_table_names_every_measurement() -> None:
     printed = succeed(*SMALL, "--ballots", 3)
     for words in (
         "using the table",
@@ -58,11 +58,11 @@ def test_the_table_names_every_figure() -> None:
 @pytest.mark.parametrize(
     "wrong", [("--parameters", "toy-1"), ("--lists", 0), ("--ballots", 1), ("--rounds", 0), ("more",)]
 )
-def test_wrong_usage_exits_with_2(wrong: tuple[object, ...]) -> None:
+def test_bench_with_invalid_arguments_exits_with_2(wrong: tuple[object, ...]) -> None:
     assert run("bench", *wrong).exit_code == 2
 
 
-def test_counters_that_do_not_fit_are_refused_in_one_sentence() -> None:
+def test_bench_rejects_more_lists_than_fit_in_plaintext() -> None:
     result = run("bench", "--parameters", "toy-512", "--lists", 255)
     assert result.exit_code == 1
     assert "MAN-6" in result.stderr
@@ -70,7 +70,7 @@ def test_counters_that_do_not_fit_are_refused_in_one_sentence() -> None:
         Bench("toy-512", 255, 1000)
 
 
-def test_a_wrong_ballot_measures_nothing() -> None:
+def test_bench_raises_state_error_on_invalid_ballot_proof() -> None:
     bench = Bench("toy-512", 2, 10)
     good, other = bench.encrypt(0), bench.encrypt(1)
     statement, _ = bench.read(good)
@@ -80,7 +80,7 @@ def test_a_wrong_ballot_measures_nothing() -> None:
         bench.verify_batch([good, other])
 
 
-def test_the_sum_is_the_sum_and_the_share_is_proved() -> None:
+def test_bench_computes_correct_sum_and_valid_decryption_proof() -> None:
     from evote.proofs.decryption import verify_decryption
 
     bench = Bench("toy-512", 2, 10)
@@ -91,7 +91,7 @@ def test_the_sum_is_the_sum_and_the_share_is_proved() -> None:
     verify_decryption(*bench.decrypt(*tally.products))
 
 
-def test_ratios_and_the_least_of_several_rounds() -> None:
+def test_bench_interleaves_rounds_and_computes_speedup() -> None:
     assert Figure(seconds=2.0, naive=5.0).times == 2.5
     done: list[str] = []
     seen: list[tuple[int, int]] = []
@@ -105,7 +105,7 @@ def test_ratios_and_the_least_of_several_rounds() -> None:
     assert set(least) == {"a", "b"}
 
 
-def test_the_table_takes_what_its_numbers_take() -> None:
+def test_bench_table_memory_exceeds_raw_size_of_precomputed_numbers() -> None:
     key = Bench("toy-512", 2, 10).key
     rows = -(-(key.parameters.response_bits + 152) // 8)
     assert table_memory(key) > rows * 256 * 2 * key.parameters.number_bytes

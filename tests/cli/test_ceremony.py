@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The ceremony at the command line: nothing that somebody may still need is lost."""
+"""The key ceremony commands: dealing, activation codes and the drill."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import shutil
 
 import pytest
 
-from evote.manifest.draft import read_draft
+from evote.board.draft_file import read_draft
 from evote.record.keys import DrillShares, KeyRecord
 from support.honest_server import copy, tree
 from support.simulator import dealt
@@ -35,7 +35,7 @@ def refused(result, check: str) -> None:
     assert f"[{check}]" in result.stderr
 
 
-def test_a_key_is_dealt_anew_into_an_empty_folder_only(at, tmp_path) -> None:
+def test_dealing_new_key_requires_again_flag_and_empty_folder(at, tmp_path) -> None:
     folder = at("ready")
     before = (folder / "ceremony" / "keys.json").read_bytes()
     refused(deal(folder, tmp_path), "KEY-8")
@@ -52,7 +52,7 @@ def test_a_key_is_dealt_anew_into_an_empty_folder_only(at, tmp_path) -> None:
 
 
 @pytest.mark.parametrize("stage", ["opened", "voted", "closed", "ended"])
-def test_no_key_is_dealt_once_the_vote_was_opened(at, tmp_path, stage: str) -> None:
+def test_key_dealing_is_rejected_after_vote_opens(at, tmp_path, stage: str) -> None:
     folder = at(stage)
     before = tree(folder / "ceremony")
     refused(deal(folder, tmp_path, "--again"), "KEY-8")
@@ -60,20 +60,20 @@ def test_no_key_is_dealt_once_the_vote_was_opened(at, tmp_path, stage: str) -> N
     assert not (tmp_path / "out").exists()
 
 
-def test_codes_are_each_holders_own(at, tmp_path) -> None:
+def test_key_dealing_rejects_duplicate_activation_codes(at, tmp_path) -> None:
     folder = at("ready")
     same = "".join(f"{trustee}\tone code for all\n" for trustee in TRUSTEES)
     refused(deal(folder, tmp_path, "--again", text=same), "KEY-9")
     assert not (tmp_path / "out").exists()
 
 
-def test_a_sealed_election_does_not_open_with_another_key(at, tmp_path) -> None:
+def test_open_rejects_key_dealt_after_sealing(at, tmp_path) -> None:
     folder = at("sealed")
     assert deal(folder, tmp_path, "--again").exit_code == 0
     refused(run("open", folder), "ACT-2")
 
 
-def test_trustees_check_and_drill(at, tmp_path) -> None:
+def test_drill_passes_after_all_trustees_contribute_and_post_shares(at, tmp_path) -> None:
     """Twice each: the first time a contribution, the second time the shares; then the drill opens."""
     folder = at("undrilled")
     shutil.rmtree(folder / "inbox", ignore_errors=True)
@@ -107,7 +107,7 @@ def test_trustees_check_and_drill(at, tmp_path) -> None:
     assert dealt()[0].record.digest()
 
 
-def test_a_faulty_share_of_the_drill_is_named_and_made_again(at) -> None:
+def test_drill_names_trustee_with_invalid_share_and_passes_after_repost(at) -> None:
     folder = at("undrilled")
 
     def check(trustee: str) -> None:
@@ -128,7 +128,7 @@ def test_a_faulty_share_of_the_drill_is_named_and_made_again(at) -> None:
     assert "with every required quorum" in succeed("ceremony", "drill", folder)
 
 
-def test_a_code_file_is_read_as_editors_of_windows_write_it(at) -> None:
+def test_activation_code_file_with_bom_and_crlf_is_accepted(at) -> None:
     folder = at("undrilled")
     code = folder / "shares" / "moreau.code"
     code.write_bytes(b"\xef\xbb\xbf" + code_of("moreau").encode() + b"\r\n")
@@ -136,7 +136,7 @@ def test_a_code_file_is_read_as_editors_of_windows_write_it(at) -> None:
     assert "is valid" in succeed("ceremony", "check", folder, "--share", share, "--code-file", code)
 
 
-def test_a_ballot_file_gives_the_receipt_again(at, tmp_path) -> None:
+def test_recasting_saved_ballot_returns_same_receipt(at, tmp_path) -> None:
     folder = at("opened")
     vote = (
         "vote",
@@ -157,7 +157,7 @@ def test_a_ballot_file_gives_the_receipt_again(at, tmp_path) -> None:
     refused(run(*vote[:-2]), "BOX-7")
 
 
-def test_a_kept_ballot_is_never_cast_for_another_choice_or_contest(at, tmp_path) -> None:
+def test_saved_ballot_is_never_cast_for_another_choice_or_contest(at, tmp_path) -> None:
     folder, kept = at("sealed"), tmp_path / "ballot"
     vote = ("vote", folder, "--voter", "ada", "--contest", "one", "--ballot", kept, "--choice")
     refused(run(*vote, "a"), "BOX-8")
@@ -171,7 +171,7 @@ def test_a_kept_ballot_is_never_cast_for_another_choice_or_contest(at, tmp_path)
     refused(run(*other), "BOX-6")
 
 
-def test_one_key_has_one_fingerprint_wherever_it_is_shown(at, stages, tmp_path) -> None:
+def test_all_commands_show_same_key_fingerprint(at, stages, tmp_path) -> None:
     """KEY-7"""
     folder, ready = at("undrilled"), copy(stages["ready"], tmp_path / "ready")
     share = folder / "shares" / "moreau"
@@ -186,7 +186,7 @@ def test_one_key_has_one_fingerprint_wherever_it_is_shown(at, stages, tmp_path) 
         assert wanted in re.sub(r"<[^>]+>|\s", "", said)
 
 
-def test_the_bureau_reads_the_candidates_before_it_signs_the_seal(at) -> None:
+def test_seal_proposal_shows_all_lists_and_candidates(at) -> None:
     folder = at("ready")
     said = run("seal", folder, "--signed").stdout
     for contest in read_draft(folder).contests:
@@ -195,7 +195,7 @@ def test_the_bureau_reads_the_candidates_before_it_signs_the_seal(at) -> None:
             assert f"{number}. {one.name}: {candidates}" in said
 
 
-def test_a_key_that_is_dealt_after_the_sealing_is_sealed_before_the_vote_opens(at, tmp_path) -> None:
+def test_status_requires_drill_and_resealing_after_new_key(at, tmp_path) -> None:
     """BOX-18: what is advised is not refused."""
     folder = at("sealed")
     assert deal(folder, tmp_path, "--again").exit_code == 0

@@ -12,8 +12,8 @@ import pytest
 from click.testing import CliRunner, Result
 
 from evote.cli import demo, main
-from evote.manifest.template import demonstration
-from evote.trial.electorate import Plan
+from evote.demo.synthetic_voters import Plan
+from evote.manifest.templates import demonstration
 from evote.verify import audit
 
 SMALL = ("--parameters", "toy-512", "--workers", "1", "--seed", "1")
@@ -50,7 +50,7 @@ def plan_votes(monkeypatch, votes: dict[str, list[str]]) -> None:
     monkeypatch.setattr(demo, "plan_voters", lambda *_: Plan(choices))
 
 
-def test_last_screen_has_winners_verdict_minutes_and_a_command_that_works(monkeypatch) -> None:
+def test_demo_ends_with_winners_verdict_minutes_and_working_verify_command(monkeypatch) -> None:
     first, second, third = LISTS[:3]
     plan_votes(
         monkeypatch,
@@ -90,7 +90,7 @@ def test_last_screen_has_winners_verdict_minutes_and_a_command_that_works(monkey
 
 
 @pytest.mark.usefixtures("without_typst")
-def test_longest_result_fits_a_screen_in_french_with_minutes_in_html(monkeypatch) -> None:
+def test_longest_french_demo_summary_fits_80_by_24_screen(monkeypatch) -> None:
     monkeypatch.setenv("LANGUAGE", "fr")
     plan_votes(
         monkeypatch, dict.fromkeys(("cspm-1", "cspm-2", "cspm-3", "cd"), LISTS[:5]) | {"csn": LISTS[:3]}
@@ -104,7 +104,7 @@ def test_longest_result_fits_a_screen_in_french_with_minutes_in_html(monkeypatch
 
 
 @pytest.mark.usefixtures("without_typst")
-def test_final_verification_is_the_only_one_after_the_count_and_trusts_nothing(monkeypatch) -> None:
+def test_demo_verifies_final_record_once_without_cache(monkeypatch) -> None:
     audits, examine = [], audit.examine
 
     def noting(path, until, means, progress):
@@ -117,7 +117,7 @@ def test_final_verification_is_the_only_one_after_the_count_and_trusts_nothing(m
     assert any(line.startswith("    Median grade: ") for line in last_screen(result))
 
 
-def test_damaged_record_ends_without_winners_or_minutes(monkeypatch) -> None:
+def test_demo_with_damaged_record_shows_no_winners_or_minutes(monkeypatch) -> None:
     monkeypatch.setattr(
         demo, "say_results", lambda *_: Path("my vote/record/results/stray.json").write_text("{}")
     )
@@ -129,7 +129,7 @@ def test_damaged_record_ends_without_winners_or_minutes(monkeypatch) -> None:
     assert not list(Path("my vote").glob("minutes-*"))
 
 
-def test_counts_that_differ_from_the_choices_are_never_verified(monkeypatch) -> None:
+def test_demo_fails_when_counts_differ_from_simulated_votes(monkeypatch) -> None:
     votes = Plan.votes
     monkeypatch.setattr(Plan, "votes", lambda *given: tuple(replace(one, blank=9) for one in votes(*given)))
     result = run_demo("--voters", "1", "--lists", "3")
@@ -149,14 +149,14 @@ def test_interrupted_demo_names_its_folder_and_does_not_promise_to_resume(monkey
     assert "run the command again" not in result.output
 
 
-def test_command_to_verify_is_spelled_out_under_uvx(monkeypatch) -> None:
+def test_demo_prints_full_executable_path_under_uvx(monkeypatch) -> None:
     assert demo._own_command() == "evote"
     monkeypatch.setenv("UV", "/usr/bin/uv")
     monkeypatch.setattr(sys, "argv", ["/cache/bin/evote"])
     assert demo._own_command() == "/cache/bin/evote"
 
 
-def test_one_voter_is_counted_in_the_singular(monkeypatch, without_typst) -> None:
+def test_demo_with_one_voter_uses_singular_forms(monkeypatch, without_typst) -> None:
     plan_votes(monkeypatch, {one.id: [LISTS[0]] for one in demonstration(0, "toy-512", 10).contests})
     said = run_demo().stdout
     assert "A roll of 1 elector\n" in said

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote minutes` and `evote results`: on any copy of a record, and never silently of a wrong one."""
+"""`evote minutes` and `evote results` work on any copy of a record and flag an invalid one."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ import pypdfium2
 import pytest
 import typst
 
-from evote.board.journal import Journal
+from evote.board.operations_journal import Journal
 from evote.board.record_folder import RecordFolder
 from evote.record import layout
 from evote.record.minutes import Minutes
-from support import gazette
+from support import sample_results
 from support.honest_server import copy
 
 from .conftest import run, succeed
@@ -36,7 +36,7 @@ def made(folder) -> set[str]:
     return {path.name for path in folder.iterdir()}
 
 
-def test_minutes_of_a_copy_of_a_record(record, tmp_path) -> None:
+def test_minutes_command_writes_html_and_pdf_from_record_copy(record, tmp_path) -> None:
     out = tmp_path / "out"
     said = succeed("--lang", "en", "minutes", record, "--out", out)
     assert made(out) == {"minutes-en.html", "minutes-en.pdf"}
@@ -56,15 +56,15 @@ def test_minutes_of_a_copy_of_a_record(record, tmp_path) -> None:
         assert len(document) >= 5
 
 
-def test_minutes_of_an_election_folder_in_its_languages(stages, tmp_path) -> None:
+def test_minutes_default_to_election_languages(stages, tmp_path) -> None:
     succeed("minutes", stages["ended"], "--out", tmp_path / "out", "--html")
     assert made(tmp_path / "out") == {"minutes-fr.html"}
     assert '<html lang="fr">' in (tmp_path / "out" / "minutes-fr.html").read_text()
 
 
-def test_without_typst_all_html_is_there_and_one_sentence_says_what_is_missing(tmp_path, monkeypatch) -> None:
+def test_minutes_without_typst_writes_html_and_exits_with_one_line_error(tmp_path, monkeypatch) -> None:
     """DOC-3"""
-    monkeypatch.setattr("evote.cli.documents._read", lambda *_: gazette.reading())
+    monkeypatch.setattr("evote.cli.documents._read", lambda *_: sample_results.reading())
     monkeypatch.setitem(sys.modules, "typst", None)
     found = run("minutes", tmp_path, "--out", tmp_path / "out")
     assert found.exit_code == 1
@@ -73,7 +73,7 @@ def test_without_typst_all_html_is_there_and_one_sentence_says_what_is_missing(t
     assert found.stderr.count("\n") == 1
 
 
-def test_the_minutes_say_how_the_software_is_recognised(stages, tmp_path) -> None:
+def test_minutes_identify_software_by_digest(stages, tmp_path) -> None:
     """DOC-6: no name that anybody could register elsewhere, but release and digest."""
     succeed("--lang", "en", "minutes", stages["ended"], "--out", tmp_path, "--html")
     html = (tmp_path / "minutes-en.html").read_text()
@@ -83,7 +83,7 @@ def test_the_minutes_say_how_the_software_is_recognised(stages, tmp_path) -> Non
     assert digest in re.sub(r"<[^>]+>|\s+", " ", html).replace("  ", " ")
 
 
-def test_french_minutes_tell_the_operations_in_french(stages, tmp_path) -> None:
+def test_french_minutes_translate_operation_details(stages, tmp_path) -> None:
     """DOC-6, EVT-2"""
     folder = stages["ended"]
     succeed("minutes", folder, "--out", tmp_path, "--html")
@@ -94,7 +94,7 @@ def test_french_minutes_tell_the_operations_in_french(stages, tmp_path) -> None:
     assert "4 électeurs, 7 bulletins à déposer." in html
 
 
-def test_one_contest_as_pictures(record, tmp_path) -> None:
+def test_minutes_for_one_contest_are_written_as_html_and_png(record, tmp_path) -> None:
     out = tmp_path / "out"
     succeed("--lang", "en", "minutes", record, "--out", out, "--contest", "two", "--png", "--html")
     html = (out / "minutes-en.html").read_text()
@@ -106,14 +106,14 @@ def test_one_contest_as_pictures(record, tmp_path) -> None:
     assert (out / pictures[0]).read_bytes().startswith(b"\x89PNG")
 
 
-def test_operations_alone(record, tmp_path) -> None:
+def test_minutes_operations_option_omits_count(record, tmp_path) -> None:
     succeed("--lang", "en", "minutes", record, "--out", tmp_path / "out", "--operations", "--html")
     html = (tmp_path / "out" / "minutes-en.html").read_text()
     assert "Log of operations" in html
     assert "Minutes of the count" not in html
 
 
-def test_another_zone(record, tmp_path) -> None:
+def test_minutes_zone_option_changes_times_and_rejects_unknown_zone(record, tmp_path) -> None:
     succeed("minutes", record, "--out", tmp_path / "a", "--html", "--zone", "UTC")
     succeed("minutes", record, "--out", tmp_path / "b", "--html", "--zone", "Asia/Tokyo")
     one, two = ((tmp_path / name / "minutes-fr.html").read_text() for name in "ab")
@@ -121,7 +121,7 @@ def test_another_zone(record, tmp_path) -> None:
     assert "[DOC-2]" in run("minutes", record, "--out", tmp_path / "c", "--html", "--zone", "Nowhere").stderr
 
 
-def test_a_record_that_is_wrong_gives_documents_that_say_so(record, tmp_path) -> None:
+def test_minutes_of_invalid_record_are_marked_not_verified(record, tmp_path) -> None:
     name = layout.minutes_path("one")
     minutes = Minutes.from_bytes((record / name).read_bytes())
     (record / name).write_bytes(minutes.replace(registered=minutes.registered + 1).to_bytes())
@@ -133,7 +133,7 @@ def test_a_record_that_is_wrong_gives_documents_that_say_so(record, tmp_path) ->
     assert "MIN-1" in html
 
 
-def test_unverified_documents_replace_no_earlier_ones(record, tmp_path) -> None:
+def test_unverified_documents_do_not_overwrite_verified_ones(record, tmp_path) -> None:
     """DOC-4"""
     out = tmp_path / "out"
     commands = (
@@ -150,9 +150,9 @@ def test_unverified_documents_replace_no_earlier_ones(record, tmp_path) -> None:
     assert "NOT VERIFIED" in (out / "minutes-en.unverified.html").read_text()
 
 
-def test_printing_a_name_without_a_font_gives_a_warning(tmp_path, monkeypatch) -> None:
+def test_pdf_minutes_warn_about_name_without_font(tmp_path, monkeypatch) -> None:
     """DOC-3"""
-    reading = gazette.reading()
+    reading = sample_results.reading()
     reading = replace(reading, events=(reading.events[0].replace(actor="முருகன்"),))
     monkeypatch.setattr("evote.cli.documents._read", lambda *_: reading)
     monkeypatch.setattr(typst, "compile", partial(typst.compile, ignore_system_fonts=True))
@@ -162,7 +162,7 @@ def test_printing_a_name_without_a_font_gives_a_warning(tmp_path, monkeypatch) -
     assert "apt install fonts-noto-core" in found.stderr
 
 
-def test_lists_to_put_up_before_the_vote(stages, tmp_path) -> None:
+def test_lists_print_shows_all_candidates_in_order_with_election_id(stages, tmp_path) -> None:
     """DOC-8"""
     succeed("--lang", "en", "lists", "print", stages["sealed"], "--out", tmp_path)
     assert made(tmp_path) == {"lists-en.html", "lists-en.pdf"}
@@ -175,7 +175,7 @@ def test_lists_to_put_up_before_the_vote(stages, tmp_path) -> None:
     assert "TEST" in html
 
 
-def test_lists_of_one_contest_and_of_none(stages, tmp_path) -> None:
+def test_lists_print_filters_by_contest_and_rejects_unknown_contest(stages, tmp_path) -> None:
     succeed(
         "--lang", "en", "lists", "print", stages["sealed"], "--out", tmp_path, "--contest", "two", "--html"
     )
@@ -196,7 +196,7 @@ def waiting(stages, tmp_path_factory):
     return folder
 
 
-def test_minutes_that_wait_for_signatures_are_verified_drafts(waiting, tmp_path) -> None:
+def test_unsigned_minutes_are_verified_and_marked_draft(waiting, tmp_path) -> None:
     said = succeed("--lang", "en", "minutes", waiting, "--out", tmp_path / "out", "--html")
     assert "Wrote" in said
     html = (tmp_path / "out" / "minutes-en.html").read_text()
@@ -207,7 +207,7 @@ def test_minutes_that_wait_for_signatures_are_verified_drafts(waiting, tmp_path)
     assert (answer["verified"], answer["ended"], answer["signed"]) == (True, False, False)
 
 
-def test_the_count_of_a_draft_is_verified_too(waiting, tmp_path) -> None:
+def test_draft_minutes_with_wrong_figures_are_marked_not_verified(waiting, tmp_path) -> None:
     record = shutil.copytree(waiting / "record", tmp_path / "record")
     name = layout.minutes_path("one")
     minutes = Minutes.from_bytes((record / name).read_bytes())
@@ -221,24 +221,24 @@ def test_the_count_of_a_draft_is_verified_too(waiting, tmp_path) -> None:
 
 @pytest.mark.parametrize("command", ["minutes", "results"])
 @pytest.mark.parametrize("stage", ["opened", "closed"])
-def test_there_are_no_minutes_before_the_count(stages, tmp_path, stage, command) -> None:
+def test_minutes_and_results_are_rejected_before_tally(stages, tmp_path, stage, command) -> None:
     options = ("--out", tmp_path / "out") if command == "minutes" else ()
     result = run(command, stages[stage], *options)
     assert (result.exit_code, "[DOC-4]" in result.stderr) == (1, True)
     assert not (tmp_path / "out").exists()
 
 
-def test_no_record_no_minutes(tmp_path) -> None:
+def test_minutes_command_without_record_exits_with_1(tmp_path) -> None:
     result = run("minutes", tmp_path, "--out", tmp_path / "out")
     assert (result.exit_code, "[ACT-1]" in result.stderr) == (1, True)
 
 
-def test_an_unknown_contest(record, tmp_path) -> None:
+def test_minutes_command_rejects_unknown_contest(record, tmp_path) -> None:
     result = run("minutes", record, "--out", tmp_path / "out", "--contest", "three")
     assert (result.exit_code, "[MAN-1]" in result.stderr) == (1, True)
 
 
-def test_results_for_programs(record, tmp_path) -> None:
+def test_results_command_exports_json_csv_and_excel_csv(record, tmp_path) -> None:
     answer = json.loads(succeed("results", record))
     assert [one["contest"] for one in answer["contests"]] == ["one", "two"]
     assert (answer["verified"], answer["mode"]) == (True, "TEST")
@@ -249,13 +249,13 @@ def test_results_for_programs(record, tmp_path) -> None:
     assert (tmp_path / "results.csv").read_bytes().startswith(b"\xef\xbb\xbfelection;")
 
 
-def test_results_for_people(record) -> None:
+def test_results_table_has_human_readable_headings(record) -> None:
     lines = succeed("--lang", "en", "results", record, "--table").lstrip("\ufeff").splitlines()
     assert lines[0].startswith('"Contest","College","Question","Registered","Voters","Blank votes"')
     assert lines[1].startswith('"Contest one",')
 
 
-def test_results_of_a_wrong_record(record) -> None:
+def test_results_of_invalid_record_are_unverified_and_exit_with_1(record) -> None:
     (record / layout.README).write_bytes(b"")
     result = run("results", record)
     assert result.exit_code == 1

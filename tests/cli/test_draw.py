@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
+from evote.board.draft_file import read_draft
 from evote.board.record_folder import RecordFolder
 from evote.manifest import Drawing
-from evote.manifest.draft import read_draft
 from evote.record import layout
 from evote.record.tally import SeatsRecord
 from support.honest_server import copy, set_up
@@ -64,7 +64,7 @@ def folder(at) -> Path:
     return at("ready")
 
 
-def test_the_order_of_the_lists_is_drawn_and_sealed(folder: Path) -> None:
+def test_drawn_list_order_is_stored_and_sealed(folder: Path) -> None:
     said = draw(folder)
     one = read_draft(folder).contest("one")
     order = [entry.id for entry in one.lists]
@@ -81,7 +81,7 @@ def draw_again_says(folder: Path) -> str:
     return succeed(*step(folder, "finish"))
 
 
-def test_the_announcement_is_the_one_that_the_record_gives(folder: Path) -> None:
+def test_announced_commitments_digest_matches_stored_drawing(folder: Path) -> None:
     for person in PEOPLE:
         succeed(*step(folder, "commit", person))
     said = succeed(*step(folder, "announce"))
@@ -94,7 +94,7 @@ def test_the_announcement_is_the_one_that_the_record_gives(folder: Path) -> None
     assert digest in "".join(said.split())
 
 
-def test_lists_that_were_moved_after_the_drawing_are_refused(folder: Path) -> None:
+def test_seal_rejects_lists_reordered_after_drawing(folder: Path) -> None:
     draw(folder)
     path = folder / "manifest.json"
     fields = json.loads(path.read_text())
@@ -106,7 +106,7 @@ def test_lists_that_were_moved_after_the_drawing_are_refused(folder: Path) -> No
     succeed("seal", folder)
 
 
-def test_a_drawing_that_was_touched_is_refused(folder: Path) -> None:
+def test_seal_rejects_altered_drawing_result(folder: Path) -> None:
     draw(folder)
     path = folder / "manifest.json"
     fields = json.loads(path.read_text())
@@ -117,7 +117,7 @@ def test_a_drawing_that_was_touched_is_refused(folder: Path) -> None:
     assert "[LOT-4]" in refusal("seal", folder)
 
 
-def test_steps_out_of_order_are_refused(folder: Path) -> None:
+def test_draw_commands_out_of_order_are_rejected(folder: Path) -> None:
     assert "[MAN-1]" in refusal(*step(folder, "announce", contest_id="three"))
     assert "[LOT-6]" in refusal(*step(folder, "announce"))
     assert "[LOT-6]" in refusal(*step(folder, "finish"))
@@ -140,7 +140,7 @@ def test_steps_out_of_order_are_refused(folder: Path) -> None:
     assert len(drawing.attempts) == 2
 
 
-def test_all_contests_are_drawn_at_once(folder: Path) -> None:
+def test_draw_without_contest_option_draws_all_contests(folder: Path) -> None:
     def everything(name: str, person: str = "") -> str:
         return succeed(*(one for one in step(folder, name, person) if one not in ("--contest", "one")))
 
@@ -164,7 +164,7 @@ def test_all_contests_are_drawn_at_once(folder: Path) -> None:
     succeed("seal", folder)
 
 
-def test_by_hand(folder: Path) -> None:
+def test_draw_by_hand_stores_list_order_and_witnesses(folder: Path) -> None:
     hand = [
         "draw",
         "by-hand",
@@ -184,7 +184,7 @@ def test_by_hand(folder: Path) -> None:
     succeed("seal", folder)
 
 
-def test_a_participant_brings_files_from_a_machine_of_their_own(folder: Path, tmp_path: Path) -> None:
+def test_draw_accepts_commitment_and_reveal_from_participant_machine(folder: Path, tmp_path: Path) -> None:
     own, salt = tmp_path / "own", tmp_path / "samir"
     succeed("export", folder, own)
     here = step(own, "commit", PEOPLE[1], secret=salt)
@@ -206,7 +206,7 @@ def test_a_participant_brings_files_from_a_machine_of_their_own(folder: Path, tm
     assert read_draft(folder).contest("one").drawing
 
 
-def test_the_bureau_cannot_learn_a_secret_by_an_announcement_of_its_own(folder: Path, tmp_path: Path) -> None:
+def test_draw_reveal_rejects_announcement_other_than_public_one(folder: Path, tmp_path: Path) -> None:
     """Announced to one person alone, it would let the bureau choose its own secret before the public drawing."""
     own, salt = tmp_path / "own", tmp_path / "samir"
     succeed("export", folder, own)
@@ -233,7 +233,9 @@ def test_the_bureau_cannot_learn_a_secret_by_an_announcement_of_its_own(folder: 
     assert "[LOT-7]" in refusal(*reveal, "--announced", noted)
 
 
-def test_a_participant_is_asked_whether_this_was_read_aloud(terminal, folder: Path, tmp_path: Path) -> None:
+def test_draw_reveal_requires_confirming_announcement_was_read_aloud(
+    terminal, folder: Path, tmp_path: Path
+) -> None:
     own, salt = tmp_path / "own", tmp_path / "samir"
     succeed("export", folder, own)
     succeed(*step(own, "commit", PEOPLE[1], secret=salt))
@@ -251,7 +253,7 @@ def test_a_participant_is_asked_whether_this_was_read_aloud(terminal, folder: Pa
 
 
 @on_both_terminals()
-def test_words_are_typed_twice_and_not_shown(terminal, folder: Path) -> None:
+def test_draw_passphrase_is_typed_twice_without_echo(terminal, folder: Path) -> None:
     def session(name: str, *answers: str) -> str:
         arguments = ["draw", name, str(folder), "--contest", "one", "--participant", PEOPLE[0]]
         person = terminal(folder.parent, *arguments)
@@ -266,7 +268,7 @@ def test_words_are_typed_twice_and_not_shown(terminal, folder: Path) -> None:
     session("reveal", "a secret phrase")
 
 
-def test_after_the_opening_the_order_stays(folder: Path) -> None:
+def test_drawing_list_order_is_rejected_after_vote_opens(folder: Path) -> None:
     succeed("seal", folder)
     succeed("open", folder)
     assert "[BOX-3]" in refusal(*step(folder, "commit", PEOPLE[0]))
@@ -296,7 +298,7 @@ def make_tied(base: Path) -> None:
         succeed("tally", "decrypt", made, *share_options(made, trustee))
 
 
-def test_a_tie_is_drawn_by_its_participants_and_verified(tied: Path) -> None:
+def test_tie_is_broken_by_commit_reveal_drawing_that_verifies(tied: Path) -> None:
     """LOT-8"""
     assert "[LOT-6]" in refusal(*step(tied, "commit", PEOPLE[0]))  # nobody knows of a tie yet
     said = refusal("tally", "finish", tied)
@@ -318,7 +320,7 @@ def test_a_tie_is_drawn_by_its_participants_and_verified(tied: Path) -> None:
     assert succeed("verify", record.path).count("Lots for the tie in one were drawn from the secrets of") == 1
 
 
-def test_a_drawing_of_a_tie_by_hand(tied: Path) -> None:
+def test_tie_drawn_by_hand_is_shown_to_signers_and_recorded(tied: Path) -> None:
     refusal("tally", "finish", tied)
     hand = ["draw", "by-hand", tied, "--witness", "Anne Lefèvre", "--witness", "Samir Roux"]
     assert "[LOT-6]" in refusal(*hand, "--contest", "two", "--order", "a,b")
@@ -339,7 +341,7 @@ def test_a_drawing_of_a_tie_by_hand(tied: Path) -> None:
     assert (drawing.method, drawing.witnesses, drawing.order) == ("by-hand", PEOPLE, ("c", "a"))
 
 
-def test_a_drawing_that_was_begun_is_not_passed_over(tied: Path) -> None:
+def test_announced_drawing_must_be_voided_before_drawing_by_hand(tied: Path) -> None:
     """The office forgets what several people have announced, and draws by hand: the names stay in the drawing."""
     refusal("tally", "finish", tied)
     for person in PEOPLE:
@@ -357,7 +359,7 @@ def test_a_drawing_that_was_begun_is_not_passed_over(tied: Path) -> None:
     )
 
 
-def test_what_was_drawn_is_not_drawn_again_by_hand(tied: Path) -> None:
+def test_finished_drawing_cannot_be_redrawn_by_hand(tied: Path) -> None:
     refusal("tally", "finish", tied)
     draw(tied)
     hand = ["draw", "by-hand", tied, "--contest", "one", "--witness", "Anne Lefèvre"]

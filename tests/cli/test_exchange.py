@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Between office and trustees by a stick: everything public goes out, everything right comes back, whatever the stick does."""
+"""`evote export` and `evote collect` exchange files with trustees, even on a faulty USB drive."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from evote.board.inbox import inbox_folder, post
-from evote.board.journal import Journal
+from evote.board.operations_journal import Journal
+from evote.board.trustee_inbox import inbox_folder, post
 from evote.errors import StateError, StorageError
-from evote.office import exchange
-from evote.office.exchange import collect_posts, export_election
+from evote.office import file_exchange
+from evote.office.file_exchange import collect_posts, export_election
 from evote.record.keys import DrillContribution, DrillShares
-from evote.record.statements import ShareCheck, sign_statement
+from evote.record.share_statements import ShareCheck, sign_statement
 from evote.record.tally import DecryptionShare
 from support.honest_server import copy, tree
 from support.shared import built_once
@@ -34,7 +34,7 @@ def refusals(found) -> dict[str, str]:
     return {name: error.check for name, error in found.refused}
 
 
-def test_a_drill_held_on_sticks(at, tmp_path) -> None:
+def test_drill_passes_with_files_exchanged_by_usb_drive(at, tmp_path) -> None:
     """One stick goes round for the contributions and again for the shares; the office holds the drill."""
     office, stick = at("undrilled"), tmp_path / "stick"
     shutil.rmtree(office / "inbox", ignore_errors=True)
@@ -49,14 +49,14 @@ def test_a_drill_held_on_sticks(at, tmp_path) -> None:
     assert "with every required quorum" in succeed("ceremony", "drill", office)
 
 
-def test_what_somebody_left_beside_the_ceremony_is_not_carried_away(at, tmp_path) -> None:
+def test_export_omits_key_share_left_in_ceremony_folder(at, tmp_path) -> None:
     office, stick = at("undrilled"), tmp_path / "stick"
     shutil.copy(office / "shares" / "moreau.share", office / "ceremony" / "moreau.share")
     succeed("export", office, stick)
     assert {path.name for path in (stick / "ceremony").iterdir()} == {"keys.json"}
 
 
-def test_decryption_on_a_stick_that_the_office_reads_only(at, tmp_path) -> None:
+def test_collect_imports_decryption_shares_without_changing_usb_drive(at, tmp_path) -> None:
     office, stick = at("closed"), tmp_path / "stick"
     succeed("tally", "start", office)
     succeed("export", office, stick)
@@ -69,7 +69,7 @@ def test_decryption_on_a_stick_that_the_office_reads_only(at, tmp_path) -> None:
     assert "VERIFIED" in succeed("tally", "finish", office).upper()
 
 
-def test_a_trustee_who_posts_elsewhere_leaves_the_stick_as_it_is(at, tmp_path) -> None:
+def test_trustee_commands_with_out_option_leave_usb_drive_unchanged(at, tmp_path) -> None:
     office, stick, out = at("closed"), tmp_path / "stick", tmp_path / "out"
     succeed("tally", "start", office)
     succeed("export", office, stick)
@@ -81,7 +81,7 @@ def test_a_trustee_who_posts_elsewhere_leaves_the_stick_as_it_is(at, tmp_path) -
     assert (len(found.brought), found.refused) == (3, [])  # the check, and two sums
 
 
-def test_nothing_is_posted_through_a_link(at, tmp_path) -> None:
+def test_share_check_refuses_to_write_through_symlinked_inbox(at, tmp_path) -> None:
     folder, elsewhere = at("sealed"), tmp_path / "elsewhere"
     elsewhere.mkdir()
     (folder / "inbox").symlink_to(elsewhere)
@@ -90,7 +90,7 @@ def test_nothing_is_posted_through_a_link(at, tmp_path) -> None:
     assert not list(elsewhere.iterdir())
 
 
-def test_a_key_dealt_on_another_machine_comes_back(at, tmp_path) -> None:
+def test_collect_imports_key_dealt_on_another_machine(at, tmp_path) -> None:
     office, stick = at("ready"), tmp_path / "stick"
     shutil.rmtree(office / "ceremony")
     succeed("export", office, stick)
@@ -114,7 +114,7 @@ def test_a_key_dealt_on_another_machine_comes_back(at, tmp_path) -> None:
     assert not (stick / "private").exists()
 
 
-def test_what_was_posted_for_an_earlier_key_goes_from_the_stick(drilled, tmp_path) -> None:
+def test_export_removes_files_posted_for_previous_key(drilled, tmp_path) -> None:
     office, stick = drilled
     collect_posts(office, stick)
     codes = write_codes(tmp_path / "codes")
@@ -125,7 +125,7 @@ def test_what_was_posted_for_an_earlier_key_goes_from_the_stick(drilled, tmp_pat
     assert (again.brought, again.refused) == ([], [])
 
 
-def test_the_signature_of_an_act_that_is_in_force_is_not_asked_for_any_more(at, tmp_path) -> None:
+def test_collect_skips_signatures_of_act_already_in_force(at, tmp_path) -> None:
     office, stick = at("ready"), tmp_path / "stick"
     run("seal", office, "--signed")
     export_election(office, stick)
@@ -137,7 +137,7 @@ def test_the_signature_of_an_act_that_is_in_force_is_not_asked_for_any_more(at, 
     assert (found.brought, found.refused, len(found.kept)) == ([], [], 3)
 
 
-def test_no_key_comes_after_the_opening(at, tmp_path) -> None:
+def test_collect_rejects_new_key_after_vote_opens(at, tmp_path) -> None:
     office, stick = at("opened"), tmp_path / "stick"
     succeed("export", office, stick)
     codes = write_codes(tmp_path / "codes")
@@ -163,14 +163,14 @@ def drilled(stages, tmp_path_factory, tmp_path) -> tuple[Path, Path]:
     return copy(built / "election", tmp_path / "election"), copy(built / "stick", tmp_path / "stick")
 
 
-def test_everything_right_is_brought_once(drilled) -> None:
+def test_collect_imports_each_valid_file_only_once(drilled) -> None:
     office, stick = drilled
     assert len(collect_posts(office, stick).brought) == 12
     again = collect_posts(office, stick)
     assert (len(again.brought), len(again.kept), again.refused) == (0, 12, [])
 
 
-def test_a_hostile_stick(drilled) -> None:
+def test_collect_rejects_malicious_files_and_imports_valid_ones(drilled) -> None:
     """Every bad file is named, every good one is brought, nothing outside the stick is touched."""
     office, stick = drilled
     moreau, petit, roux = (inbox_folder(stick, name) for name in ("moreau", "petit", "roux"))
@@ -204,7 +204,7 @@ def test_a_hostile_stick(drilled) -> None:
     assert "exceeds the limit" in str(dict(found.refused)["inbox/garnier/drill-contribution.json"])
 
 
-def test_a_good_file_is_not_replaced_by_a_worse_one(drilled) -> None:
+def test_collect_never_overwrites_valid_inbox_file_with_invalid_one(drilled) -> None:
     """EXC-3"""
     office, stick = drilled
     collect_posts(office, stick)
@@ -222,7 +222,7 @@ def test_a_good_file_is_not_replaced_by_a_worse_one(drilled) -> None:
     assert tree(office / "inbox") == before
 
 
-def test_a_bad_file_is_replaced_by_a_good_one(drilled) -> None:
+def test_collect_replaces_damaged_inbox_file_with_valid_one(drilled) -> None:
     office, stick = drilled
     collect_posts(office, stick)
     before = tree(office / "inbox")
@@ -232,7 +232,7 @@ def test_a_bad_file_is_replaced_by_a_good_one(drilled) -> None:
     assert tree(office / "inbox") == before
 
 
-def test_shares_of_the_present_drill_take_the_place_of_those_of_an_earlier_one(drilled) -> None:
+def test_collect_replaces_shares_of_earlier_drill_with_current_ones(drilled) -> None:
     office, stick = drilled
     collect_posts(office, stick)
     earlier = inbox_folder(office, "petit") / "drill-shares.json"
@@ -247,7 +247,7 @@ def test_shares_of_the_present_drill_take_the_place_of_those_of_an_earlier_one(d
     assert earlier.read_bytes() == (inbox_folder(stick, "petit") / "drill-shares.json").read_bytes()
 
 
-def test_a_wrong_decryption_share_is_named_and_a_right_one_stays(at, tmp_path) -> None:
+def test_collect_rejects_forged_decryption_share_and_keeps_valid_one(at, tmp_path) -> None:
     office, stick = at("quorum"), tmp_path / "stick"
     export_election(office, stick)
     assert not list((stick / "inbox").rglob("one-all.json"))  # shares of sums are not handed round
@@ -267,10 +267,10 @@ def test_a_wrong_decryption_share_is_named_and_a_right_one_stays(at, tmp_path) -
     assert (len(found.kept), found.brought, found.refused) == (1, [], [])
 
 
-def test_a_later_check_replaces_an_earlier_one(at, tmp_path) -> None:
+def test_collect_keeps_latest_key_share_check_statement(at, tmp_path) -> None:
     office, stick = at("sealed"), tmp_path / "stick"
     export_election(office, stick)
-    election, key = exchange.PostedFiles.of(office).election, dealt()[1]["moreau"].signing_key
+    election, key = file_exchange.PostedFiles.of(office).election, dealt()[1]["moreau"].signing_key
     for time, brought in ((1000, 1), (900, 0), (2000, 1)):
         bare = ShareCheck.make(election=election.id, trustee="moreau", time=time, signature=b"")
         post(stick, "moreau", "checked.json", sign_statement(bare, key))
@@ -280,23 +280,23 @@ def test_a_later_check_replaces_an_earlier_one(at, tmp_path) -> None:
     assert refusals(collect_posts(office, stick)) == {"inbox/moreau/checked.json": "KEY-10"}
 
 
-def test_a_stick_that_is_not_there(at, tmp_path) -> None:
+def test_collect_from_missing_usb_drive_raises_storage_error(at, tmp_path) -> None:
     with pytest.raises(StorageError) as refused:
         collect_posts(at("sealed"), tmp_path / "nowhere")
     assert refused.value.check == "EXC-2"
 
 
-def test_a_stick_that_is_pulled_out(drilled, monkeypatch) -> None:
+def test_collect_resumes_after_usb_drive_removal(drilled, monkeypatch) -> None:
     """What was brought before stays; done again, the rest comes."""
     office, stick = drilled
-    real, count = exchange.read_bounded, iter(range(1000))
+    real, count = file_exchange.read_bounded, iter(range(1000))
 
     def failing(path: Path, limit: int) -> bytes:
         if path.is_relative_to(stick) and next(count) >= 5:
             raise StorageError("Input/output error", subject=str(path))
         return real(path, limit)
 
-    monkeypatch.setattr(exchange, "read_bounded", failing)
+    monkeypatch.setattr(file_exchange, "read_bounded", failing)
     with pytest.raises(StorageError, match="Input/output error"):
         collect_posts(office, stick)
     monkeypatch.undo()
@@ -304,16 +304,16 @@ def test_a_stick_that_is_pulled_out(drilled, monkeypatch) -> None:
     assert 0 < len(found.brought) == 12 - len(found.kept) < 12
 
 
-def test_an_export_that_was_interrupted_is_done_again(at, tmp_path, monkeypatch) -> None:
+def test_interrupted_export_writes_only_missing_files_on_rerun(at, tmp_path, monkeypatch) -> None:
     office, stick = at("voted"), tmp_path / "stick"
-    real, count = exchange.write_durably, iter(range(1000))
+    real, count = file_exchange.write_durably, iter(range(1000))
 
     def failing(path: Path, data: bytes) -> None:
         if next(count) == 7:
             raise StorageError("No space left on device", subject=str(path))
         real(path, data)
 
-    monkeypatch.setattr(exchange, "write_durably", failing)
+    monkeypatch.setattr(file_exchange, "write_durably", failing)
     with pytest.raises(StorageError):
         export_election(office, stick)
     monkeypatch.undo()
@@ -323,7 +323,7 @@ def test_an_export_that_was_interrupted_is_done_again(at, tmp_path, monkeypatch)
     assert export_election(office, stick).written == 0
 
 
-def test_what_the_office_has_no_more_goes_from_the_stick(at, tmp_path) -> None:
+def test_export_removes_stale_record_files_from_usb_drive(at, tmp_path) -> None:
     office, stick = at("opened"), tmp_path / "stick"
     export_election(office, stick)
     (stick / "record" / "tile" / "0" / "x001").mkdir(parents=True)
@@ -333,7 +333,7 @@ def test_what_the_office_has_no_more_goes_from_the_stick(at, tmp_path) -> None:
 
 
 @pytest.mark.parametrize("where", ["record", "acts", "inbox", "ceremony", "record/events"])
-def test_an_export_follows_no_link(at, tmp_path, where: str) -> None:
+def test_export_rejects_symlinks_on_usb_drive(at, tmp_path, where: str) -> None:
     office, stick, elsewhere = at("opened"), tmp_path / "stick", tmp_path / "elsewhere"
     elsewhere.mkdir()
     export_election(office, stick)
@@ -345,7 +345,7 @@ def test_an_export_follows_no_link(at, tmp_path, where: str) -> None:
     assert not list(elsewhere.iterdir())
 
 
-def test_where_an_export_would_destroy_something(at, tmp_path) -> None:
+def test_export_refuses_to_overwrite_office_folder_or_other_election(at, tmp_path) -> None:
     office = at("opened")
     for target in (office, office / "below"):
         with pytest.raises(StateError) as refused:
@@ -365,7 +365,7 @@ def test_where_an_export_would_destroy_something(at, tmp_path) -> None:
 
 
 @pytest.mark.parametrize("do", [collect_posts, export_election])
-def test_where_there_is_no_election(tmp_path, do) -> None:
+def test_export_and_collect_without_election_raise_state_error(tmp_path, do) -> None:
     (tmp_path / "stick" / "inbox").mkdir(parents=True)
     (tmp_path / "nothing").mkdir()
     with pytest.raises(StateError) as refused:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What researchers look into a record with: `evote verify --explain` and `evote inspect`."""
+"""`evote verify --explain` and `evote inspect` show the equations and files of a record."""
 
 from __future__ import annotations
 
@@ -34,12 +34,12 @@ def explained(rule: str, record: Path, status: int = 0) -> dict[str, str]:
 @pytest.mark.parametrize(
     ("rule", "equations"), [("SEL-4", 4), ("DEC-3", 1), ("DEC-4", 1), ("OPN-2", 2), ("SUM-3", 2)]
 )
-def test_both_sides_of_an_equation_are_shown(world, rule, equations) -> None:
+def test_verify_explain_shows_both_sides_of_each_equation(world, rule, equations) -> None:
     values = list(explained(rule, world.record.path).values())
     assert sum(len(one) > 100 and one == other for one, other in pairwise(values)) >= equations
 
 
-def test_the_ballot_that_is_wrong_is_the_example(tmp_path) -> None:
+def test_verify_explain_uses_failing_ballot_as_example(tmp_path) -> None:
     world = small_world(tmp_path / "w", votes={"one-all": ["a"]})
     honest = selection.selection_challenge
     with pytest.MonkeyPatch.context() as patch:
@@ -50,7 +50,7 @@ def test_the_ballot_that_is_wrong_is_the_example(tmp_path) -> None:
     assert values["Σ e_i mod 2^256"] != values["H(evote/v1/selection, …)"]
 
 
-def test_the_rule_alone_needs_no_record() -> None:
+def test_verify_explain_without_record_prints_rule() -> None:
     assert "(H^(z_i))²" in succeed("verify", "--explain", "SEL-4")
     assert run("verify").exit_code == 2
     assert (
@@ -59,21 +59,21 @@ def test_the_rule_alone_needs_no_record() -> None:
     assert run("verify", "--explain", "SEL-99").exit_code == 1
 
 
-def test_every_file_of_a_record_can_be_shown(world) -> None:
+def test_inspect_recognises_every_record_file(world) -> None:
     for path in filter(Path.is_file, world.record.path.rglob("*")):
         said = succeed("inspect", path)
         assert said.startswith("SHA-256: ")
         assert "another kind" not in said
 
 
-def test_a_time_that_no_calendar_has_is_shown_as_it_is(tmp_path) -> None:
+def test_inspect_shows_out_of_range_timestamp_as_number(tmp_path) -> None:
     path = tmp_path / "open.json"
     for time, said in ((1_718_089_200, "2024"), (10**30, str(10**30))):
         path.write_text(json.dumps({"type": "evote/open", "time": time}), encoding="utf-8")
         assert said in succeed("inspect", path)
 
 
-def test_what_is_damaged_is_one_sentence(world, tmp_path) -> None:
+def test_inspect_of_damaged_file_gives_one_line_error(world, tmp_path) -> None:
     for path in filter(Path.is_file, world.record.path.rglob("*")):
         copy = tmp_path / path.relative_to(world.record.path)
         copy.parent.mkdir(parents=True, exist_ok=True)
@@ -85,7 +85,7 @@ def test_what_is_damaged_is_one_sentence(world, tmp_path) -> None:
             assert len(done.stderr.splitlines()) == 1
 
 
-def test_an_explanation_names_its_own_findings_apart_from_others(world, tmp_path) -> None:
+def test_verify_explain_separates_requested_rule_from_other_failures(world, tmp_path) -> None:
     record = shutil.copytree(world.record.path, tmp_path / "record")
     said = succeed("verify", record, "--explain", "sel-4")
     assert "No violation of SEL-4 was found." in said

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from evote.board.record_folder import RecordFolder
-from evote.documents.acts import hour_everywhere
+from evote.documents.act_text import hour_everywhere
 from evote.languages import own_zone
 from evote.record.election import PublicElection
 from support.kills import SLOW, deaths
@@ -65,7 +65,7 @@ def verified(folder: Path, until: str) -> bool:
 # Hours
 
 
-def test_the_vote_closes_later(at) -> None:
+def test_amend_hours_postpones_closing_time(at) -> None:
     folder = at("voted")
     before = election(folder).timetable
     closes = before.closes + 3600
@@ -85,14 +85,14 @@ def test_the_vote_closes_later(at) -> None:
     assert verified(folder, "closed")
 
 
-def test_an_hour_without_an_offset_is_local(at) -> None:
+def test_amend_hours_reads_time_without_offset_as_local(at) -> None:
     folder = at("opened")
     succeed("amend", "hours", folder, "--closes", "2086-06-18 18:00:30", "--reason", "r")
     succeed("amend", "apply", folder)
     assert election(folder).timetable.closes == datetime(2086, 6, 18, 16, 0, 30, tzinfo=UTC).timestamp()
 
 
-def test_grace_can_be_named(at) -> None:
+def test_amend_hours_sets_end_of_grace_period(at) -> None:
     folder = at("opened")
     closes = election(folder).timetable.closes + 600
     until = datetime.fromtimestamp(closes + 1800, tz=UTC).isoformat()
@@ -101,7 +101,7 @@ def test_grace_can_be_named(at) -> None:
     assert election(folder).timetable.grace_ends == closes + 1800
 
 
-def test_a_second_amendment_does_not_take_the_place_of_the_first(at) -> None:
+def test_new_amendment_is_rejected_while_another_is_pending(at) -> None:
     folder = at("opened")
     later = local(election(folder).timetable.closes + 600)
     succeed("amend", "hours", folder, "--closes", later, "--reason", "no network")
@@ -110,7 +110,7 @@ def test_a_second_amendment_does_not_take_the_place_of_the_first(at) -> None:
     succeed("suspend", folder, "--contest", "one", "--reason", "a wrong list")
 
 
-def test_refused_hours(at) -> None:
+def test_amend_hours_rejects_invalid_times_empty_reason_and_closed_vote(at) -> None:
     folder = at("opened")
     hours = election(folder).timetable
     record = contents(folder / "record")
@@ -130,14 +130,14 @@ def test_refused_hours(at) -> None:
 @pytest.mark.parametrize(
     "text", ["", "tonight", "18:00", "2086-06-18", "2086-06-31 18:00", "2086-06-18 25:00"]
 )
-def test_an_hour_must_be_whole(at, text) -> None:
+def test_amend_hours_rejects_incomplete_or_invalid_datetime(at, text) -> None:
     result = run("amend", "hours", at("opened"), "--closes", text, "--reason", "r")
     assert result.exit_code == 2
     assert "2024-06-18 18:00" in result.stderr
 
 
 @pytest.mark.usefixtures("paris")
-def test_an_hour_that_comes_twice_is_asked_for_again(at) -> None:
+def test_amend_hours_requires_offset_during_daylight_saving_change(at) -> None:
     folder = at("opened")
     for doubtful in ("2086-10-27 02:30", "2086-03-31 02:30"):  # twice, and never
         result = run("amend", "hours", folder, "--closes", doubtful, "--reason", "r")
@@ -152,7 +152,7 @@ def test_an_hour_that_comes_twice_is_asked_for_again(at) -> None:
 # Suspension
 
 
-def test_a_contest_is_suspended_and_resumed(at) -> None:
+def test_suspended_contest_rejects_ballots_until_resumed(at) -> None:
     """AMD-5"""
     folder = at("voted")
     said = succeed("suspend", folder, "--contest", "one", "--reason", "a name is wrong")
@@ -176,7 +176,7 @@ def test_a_contest_is_suspended_and_resumed(at) -> None:
     assert verified(folder, "closed")
 
 
-def test_everything_is_suspended_and_closes_in_time(at) -> None:
+def test_fully_suspended_election_rejects_ballots_and_can_close(at) -> None:
     folder = at("voted")
     succeed("suspend", folder, "--reason", "alarm")
     succeed("amend", "apply", folder)
@@ -187,7 +187,7 @@ def test_everything_is_suspended_and_closes_in_time(at) -> None:
     assert verified(folder, "closed")
 
 
-def test_refused_suspensions(at) -> None:
+def test_redundant_unknown_or_late_suspend_and_resume_are_rejected(at) -> None:
     folder = at("voted")
     refused("AMD-3", "resume", folder, "--reason", "r")
     refused("MAN-1", "suspend", folder, "--contest", "three", "--reason", "r")
@@ -203,7 +203,7 @@ def test_refused_suspensions(at) -> None:
 
 
 @pytest.mark.parametrize("command", [["suspend"], ["amend", "hours", "--closes", "2099-01-01 00:00"]])
-def test_nothing_changes_while_a_closing_waits_for_signatures(at, stages, command) -> None:
+def test_amendments_are_rejected_while_closing_awaits_signatures(at, stages, command) -> None:
     folder = at("voted")
     waiting = folder / "acts" / "close.json"
     waiting.parent.mkdir()
@@ -213,7 +213,7 @@ def test_nothing_changes_while_a_closing_waits_for_signatures(at, stages, comman
     succeed(*command, folder, "--reason", "r")
 
 
-def test_nothing_is_amended_once_the_result_is_published(at, stages) -> None:
+def test_amendments_are_rejected_after_results_are_published(at, stages) -> None:
     folder = at("quorum")
     arguments = ["amend", "reference-key", folder, "--cause", "lost", "--reason", "r"]
     succeed(*arguments)
@@ -225,7 +225,7 @@ def test_nothing_is_amended_once_the_result_is_published(at, stages) -> None:
 # A real election
 
 
-def test_the_bureau_suspends_a_real_election_on_machines_of_its_own(stages, tmp_path) -> None:
+def test_suspending_real_election_requires_quorum_of_signatures(stages, tmp_path) -> None:
     folder, stick = tmp_path / "real", tmp_path / "stick"
     shutil.copytree(stages["real"], folder)
     succeed("suspend", folder, "--contest", "one", "--reason", "a name is wrong")
@@ -259,7 +259,7 @@ def test_the_bureau_suspends_a_real_election_on_machines_of_its_own(stages, tmp_
 # Software
 
 
-def test_other_software_is_accepted(at, monkeypatch) -> None:
+def test_software_amendment_clears_software_changed_alert(at, monkeypatch) -> None:
 
     folder = at("voted")
     refused("AMD-2", "amend", "software", folder, "--reason", "the same")
@@ -287,7 +287,9 @@ def test_other_software_is_accepted(at, monkeypatch) -> None:
         pytest.param("software", marks=pytest.mark.exhaustive),
     ],
 )
-def test_applying_is_killed_at_any_step_and_done_again(at, tmp_path, monkeypatch, change, every) -> None:
+def test_hours_suspension_or_software_amendment_applies_once_after_kill(
+    at, tmp_path, monkeypatch, change, every
+) -> None:
 
     folder = at("voted")
     closes = local(election(folder).timetable.closes + 600)

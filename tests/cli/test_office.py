@@ -12,17 +12,17 @@ from pathlib import Path
 import pytest
 import time_machine
 
-from evote import files
+from evote.board.draft_file import read_draft
 from evote.board.record_folder import RecordFolder
 from evote.manifest import roll_digest
-from evote.manifest.draft import read_draft
+from evote.storage import folder as folder_storage
 from support.honest_server import ROLL
 from support.simulator import OPENS
 
 from .conftest import contents, run, succeed
 
 
-def test_a_new_election_is_a_rehearsal_that_opens_on_the_hour_a_day_later(tmp_path) -> None:
+def test_new_election_defaults_to_test_mode_opening_next_day(tmp_path) -> None:
     with time_machine.travel(OPENS + 1800, tick=False):
         succeed("new", tmp_path / "e", "--template", "small")
     draft = read_draft(tmp_path / "e")
@@ -33,7 +33,7 @@ def test_a_new_election_is_a_rehearsal_that_opens_on_the_hour_a_day_later(tmp_pa
     assert not (tmp_path / "f").exists()
 
 
-def test_the_roll_goes_to_the_store_that_was_named(tmp_path) -> None:
+def test_roll_import_writes_to_configured_register_database(tmp_path) -> None:
     folder, register, box = tmp_path / "e", tmp_path / "register.db", tmp_path / "box.db"
     succeed("new", folder, "--template", "small")
     same = run("stores", folder, "--register", f"sqlite:///{box}", "--box", f"sqlite:///{box}")
@@ -46,13 +46,13 @@ def test_the_roll_goes_to_the_store_that_was_named(tmp_path) -> None:
     assert not (folder / "private" / "register.db").exists()
 
 
-def test_the_stores_of_a_sealed_election_stay(at, tmp_path) -> None:
+def test_changing_databases_after_sealing_is_rejected(at, tmp_path) -> None:
     refused = run("stores", at("sealed"), "--box", f"sqlite:///{tmp_path / 'box.db'}")
     assert (refused.exit_code, "[ACT-1]" in refused.stderr) == (1, True)
     assert not (tmp_path / "box.db").exists()
 
 
-def test_the_roll_that_is_shown_is_the_sealed_one_until_another_is_imported(at, tmp_path) -> None:
+def test_roll_show_digest_matches_seal_until_new_import(at, tmp_path) -> None:
     folder = at("sealed")
     sealed = roll_digest(RecordFolder(folder / "record").election().manifest.roll).hex()
     shown = json.loads(succeed("roll", "show", folder, "--json"))
@@ -70,7 +70,7 @@ def test_the_roll_that_is_shown_is_the_sealed_one_until_another_is_imported(at, 
     assert json.loads(succeed("roll", "show", folder, "--json"))["digest"] != sealed
 
 
-def test_a_profession_de_foi_is_copied_and_its_digest_kept(at, tmp_path) -> None:
+def test_lists_profession_copies_statement_and_stores_digest(at, tmp_path) -> None:
     folder, file = at("ready"), tmp_path / "statement.txt"
     file.write_bytes(b"Vote for us.")
     digest = hashlib.sha256(b"Vote for us.").digest()
@@ -90,7 +90,7 @@ def test_integrity_exits_with_1_once_the_record_is_damaged(at) -> None:
     assert "record-wrong" in {one["kind"] for one in json.loads(found.stdout)["alerts"]}
 
 
-def test_an_early_closing_is_confirmed_at_a_terminal(at, terminal) -> None:
+def test_early_closing_requires_confirmation_at_terminal(at, terminal) -> None:
     folder = at("voted")
     for answer, status in (("no", 1), ("yes", 0)):
         person = terminal(folder, "close", ".")
@@ -109,11 +109,11 @@ def test_an_early_closing_is_confirmed_at_a_terminal(at, terminal) -> None:
         ("quorum", "tally finish", "end"),
     ],
 )
-def test_a_command_that_is_interrupted_at_its_third_write_is_run_again(
+def test_office_command_interrupted_mid_write_succeeds_on_rerun(
     at, monkeypatch, stage, command, until
 ) -> None:
     """A sample in this process; the tiers `resilience` and `exhaustive` kill real processes."""
-    folder, create, written = at(stage), files.create_file, count(1)
+    folder, create, written = at(stage), folder_storage.create_file, count(1)
     if command == "amend apply":
         succeed("suspend", folder, "--reason", "alarm")
 
@@ -123,7 +123,7 @@ def test_a_command_that_is_interrupted_at_its_third_write_is_run_again(
         create(path, data, mode=mode)
 
     with monkeypatch.context() as patch:
-        patch.setattr(files, "create_file", interrupted)
+        patch.setattr(folder_storage, "create_file", interrupted)
         assert run(*command.split(), folder).exit_code == 3
     succeed(*command.split(), folder)
     succeed("verify", folder / "record", "--until", until)

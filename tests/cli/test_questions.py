@@ -14,13 +14,13 @@ from unittest.mock import Mock
 import pytest
 
 from evote import Office
+from evote.board.draft_file import read_draft, write_draft
 from evote.encoding import canonical_json
-from evote.files import write_durably
-from evote.manifest.draft import read_draft, write_draft
-from evote.manifest.kinds import KINDS
-from evote.manifest.template import bureau_policy
-from evote.office.setup import voter_ids
-from evote.tally.session import Outcome
+from evote.manifest.question_templates import KINDS
+from evote.manifest.templates import bureau_policy
+from evote.office.count.pipeline import Outcome
+from evote.office.setup.folder import voter_ids
+from evote.storage.files import write_durably
 from support.second_verifier import SECOND
 from support.shared import built_once
 from support.simulator import LAWFUL, dealt
@@ -113,7 +113,7 @@ def hold_council(base: Path) -> None:
     hold_tally(folder)
 
 
-def test_results_for_programs(council: Path) -> None:
+def test_works_council_results_export_strike_outs_and_quorum(council: Path) -> None:
     members, substitutes = (
         one["questions"][0] for one in json.loads(succeed("results", council))["contests"]
     )
@@ -131,16 +131,16 @@ def test_results_for_programs(council: Path) -> None:
     ]
 
 
-def test_the_verifier_accepts_it(council: Path) -> None:
+def test_verifier_accepts_works_council_record(council: Path) -> None:
     assert succeed("verify", council / "record").rstrip().endswith("VERIFIED")
 
 
 @pytest.mark.e2e
-def test_the_second_verifier_accepts_it(council: Path) -> None:
+def test_second_verifier_accepts_works_council_record(council: Path) -> None:
     assert second_accepts(council)
 
 
-def test_the_table_for_the_states_form(council: Path) -> None:
+def test_results_cerfa_prints_figures_for_official_form(council: Path) -> None:
     lines = succeed("results", council, "--cerfa").splitlines()
     assert lines[1].startswith("TEST;")
     for line in (
@@ -156,7 +156,7 @@ def test_the_table_for_the_states_form(council: Path) -> None:
         assert line in lines
 
 
-def test_the_minutes_show_every_step_in_both_languages(council: Path, tmp_path: Path) -> None:
+def test_works_council_minutes_show_seat_allocation_in_both_languages(council: Path, tmp_path: Path) -> None:
     succeed("minutes", council, "--html", "--pdf", "--out", tmp_path)
     succeed("lists", "print", council, "--html", "--out", tmp_path)
     english, french = (text_of(tmp_path / f"minutes-{language}.html") for language in ("en", "fr"))
@@ -172,7 +172,7 @@ def test_the_minutes_show_every_step_in_both_languages(council: Path, tmp_path: 
     assert "You may strike out names" in text_of(tmp_path / "lists-en.html")
 
 
-def test_the_second_round_is_held_for_the_vacant_seats(council: Path, tmp_path: Path) -> None:
+def test_second_round_fills_vacant_seats_with_same_roll(council: Path, tmp_path: Path) -> None:
     second = tmp_path / "second"
     assert "suppleants: 4 seats" in succeed("new", second, "--second-round", council)
     draft, before = read_draft(second), read_draft(council)
@@ -188,18 +188,20 @@ def test_the_second_round_is_held_for_the_vacant_seats(council: Path, tmp_path: 
     assert (refusal.exit_code, "BOX-21" in refusal.output, (tmp_path / "third").exists()) == (1, True, False)
 
 
-def test_a_second_round_follows_the_seal_and_resumes(council: Path, tmp_path: Path, monkeypatch) -> None:
+def test_second_round_creation_uses_sealed_manifest_and_resumes_after_interrupt(
+    council: Path, tmp_path: Path, monkeypatch
+) -> None:
     first, second = shutil.copytree(council, tmp_path / "first"), tmp_path / "second"
     write_draft(first, read_draft(first).replace(title="Never sealed"))
     with monkeypatch.context() as patch:
-        patch.setattr("evote.office.second_round.import_roll", Mock(side_effect=KeyboardInterrupt))
+        patch.setattr("evote.office.setup.second_round.import_roll", Mock(side_effect=KeyboardInterrupt))
         assert run("new", second, "--second-round", first).exit_code
     succeed("new", second, "--second-round", first)
     assert (read_draft(second).title, len(voter_ids(second))) == ("CSE, second tour", 14)
     assert "BOX-12" in run("new", second, "--second-round", first).output
 
 
-def test_a_second_round_without_candidates_cannot_be_sealed(tmp_path: Path) -> None:
+def test_second_round_without_candidates_cannot_be_sealed(tmp_path: Path) -> None:
     """The contest is one of lists, whose only list has one name for three seats."""
     folder, second = prepared(tmp_path / "first", "small", "voter_id,name\nv0,Ada\n"), tmp_path / "second"
     (tmp_path / "lists.csv").write_text("contest,list,candidate,age\ncomite,a,Bea,1\n")
@@ -219,7 +221,7 @@ def test_a_second_round_without_candidates_cannot_be_sealed(tmp_path: Path) -> N
 @pytest.mark.parametrize(
     "change", [{"vacant": 1 << 52}, {"winners": ["nobody"]}, {"struck": []}, {"votes": [1]}]
 )
-def test_minutes_that_do_not_fit_their_question_are_refused(
+def test_minutes_command_rejects_outcome_inconsistent_with_question(
     council: Path, tmp_path: Path, change: dict
 ) -> None:
     path = shutil.copytree(council / "record", tmp_path / "record") / "minutes" / "titulaires.json"
@@ -230,7 +232,7 @@ def test_minutes_that_do_not_fit_their_question_are_refused(
     assert (result.exit_code, "DOC-4" in result.output) == (1, True)
 
 
-def test_people_who_stand_alone_need_no_list(tmp_path: Path) -> None:
+def test_lists_import_accepts_individual_candidates_without_list(tmp_path: Path) -> None:
     folder, table = tmp_path / "e", tmp_path / "names.csv"
     succeed("new", folder, "--template", "association")
     people = ("Émile;Zola", "Anaïs;Nin", "George;Sand", "Victor;Hugo", "Marie;Noël")
@@ -246,7 +248,7 @@ def test_people_who_stand_alone_need_no_list(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("second_verifier", [False, pytest.param(True, marks=pytest.mark.e2e)])
-def test_a_tie_between_names_is_drawn_and_the_elected_do_not_stand_again(
+def test_candidate_tie_is_drawn_and_second_round_excludes_elected(
     tmp_path: Path, second_verifier: bool
 ) -> None:
     folder = prepared(
@@ -293,14 +295,14 @@ def test_a_tie_between_names_is_drawn_and_the_elected_do_not_stand_again(
 
 @pytest.mark.e2e
 @pytest.mark.parametrize("template", sorted(KINDS))
-def test_a_template_is_held_from_beginning_to_end(tmp_path: Path, template: str) -> None:
+def test_demo_of_every_template_ends_verified(tmp_path: Path, template: str) -> None:
     said = succeed("demo", tmp_path / "e", "--template", template, "--parameters", "toy-512", "--voters", 8)
     assert re.search(r"counts? match(es)? what the synthetic voters chose", said)
     assert "\nVERIFIED\n" in said
 
 
 @pytest.mark.exhaustive
-def test_a_works_council_of_300_voters_at_full_strength(tmp_path: Path) -> None:
+def test_works_council_demo_with_300_voters_and_full_size_key_completes(tmp_path: Path) -> None:
     succeed("demo", tmp_path / "e", "--template", "works-council", "--voters", 300)
     succeed("minutes", tmp_path / "e", "--out", tmp_path)
     assert [len(one.candidates) for one in read_draft(tmp_path / "e").options] == [12] * 10
@@ -308,7 +310,7 @@ def test_a_works_council_of_300_voters_at_full_strength(tmp_path: Path) -> None:
     assert (tmp_path / "minutes-fr.pdf").exists()
 
 
-def test_a_text_is_attached_to_a_motion(tmp_path: Path) -> None:
+def test_lists_text_attaches_file_and_paragraph_to_motion(tmp_path: Path) -> None:
     folder, file = tmp_path / "e", tmp_path / "accord.pdf"
     file.write_bytes(b"%PDF")
     succeed("new", folder, "--template", "referendum")

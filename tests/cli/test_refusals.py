@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every refusal is one sentence on standard error, an exit status, and nothing changed on disk."""
+"""A rejected command prints one sentence on standard error, exits non-zero and changes no file."""
 
 from __future__ import annotations
 
@@ -222,7 +222,7 @@ def assert_is_one_sentence(stderr: str, check: str) -> None:
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_a_refusal_is_one_sentence_and_changes_nothing(at, name) -> None:
+def test_rejected_command_prints_one_sentence_and_changes_nothing(at, name) -> None:
     stage, arguments_of, check = CASES[name]
     folder = at(stage)
     arguments = arguments_of(folder)
@@ -235,7 +235,7 @@ def test_a_refusal_is_one_sentence_and_changes_nothing(at, name) -> None:
 
 
 @pytest.mark.parametrize("missing", ["garnier", "moreau"])
-def test_finish_without_a_quorum_opens_nothing(at, missing) -> None:
+def test_tally_finish_without_quorum_fails_without_changes(at, missing) -> None:
     folder = at("quorum")
     for path in (folder / "inbox" / missing).iterdir():
         path.unlink()
@@ -247,21 +247,21 @@ def test_finish_without_a_quorum_opens_nothing(at, missing) -> None:
     assert contents(folder) == before
 
 
-def test_sealing_twice_gives_the_same_seal(at) -> None:
+def test_sealing_twice_changes_nothing(at) -> None:
     folder = at("sealed")
     before = contents(folder)
     succeed("seal", folder)
     assert contents(folder) == before
 
 
-def test_closing_twice_changes_nothing(at) -> None:
+def test_closing_vote_twice_changes_nothing(at) -> None:
     folder = at("closed")
     before = contents(folder)
     succeed("close", folder)
     assert contents(folder) == before
 
 
-def test_publish_now_publishes_at_once_in_a_test_election(at) -> None:
+def test_publish_now_publishes_ballots_immediately_in_test_election(at) -> None:
     folder = at("voted")
     for count in (3, 0):
         assert re.search(rf"\b{count}\b", succeed("publish", folder, "--now"))
@@ -270,7 +270,7 @@ def test_publish_now_publishes_at_once_in_a_test_election(at) -> None:
     assert "Traceback" not in result.stderr
 
 
-def test_a_share_that_served_another_box_is_refused(at, tmp_path) -> None:
+def test_decrypt_rejects_key_share_already_used_for_another_closing_root(at, tmp_path) -> None:
     folder = at("closed")
     succeed(*with_share("tally", "decrypt", folder))
     served = next((folder / "shares").glob("moreau.share*.served"))
@@ -287,7 +287,7 @@ def test_a_share_that_served_another_box_is_refused(at, tmp_path) -> None:
 @pytest.mark.parametrize(
     "arguments", [["vote"], ["nonsense"], ["verify", "x", "--until", "noon"], ["tally"], []]
 )
-def test_a_command_that_is_no_command_is_explained(arguments) -> None:
+def test_invalid_command_line_exits_with_2_without_traceback(arguments) -> None:
     result = run(*arguments)
     assert result.exit_code == 2
     assert "Traceback" not in result.output
@@ -295,7 +295,7 @@ def test_a_command_that_is_no_command_is_explained(arguments) -> None:
 
 @pytest.mark.e2e
 @pytest.mark.parametrize("name", ["an unknown voter", "open twice", "a wrong code in the tally"])
-def test_the_same_from_a_process_of_its_own(at, tmp_path, name) -> None:
+def test_rejected_command_in_subprocess_prints_one_sentence_and_exits_with_1(at, tmp_path, name) -> None:
     stage, arguments_of, check = CASES[name]
     folder = at(stage)
     before = contents(folder)
@@ -314,7 +314,7 @@ def test_the_same_from_a_process_of_its_own(at, tmp_path, name) -> None:
 @pytest.mark.parametrize(
     "command", [("vote",), ("close",), ("open",), ("attendance", "export"), ("tally", "start"), ("publish",)]
 )
-def test_before_the_sealing_every_command_says_so(at, command) -> None:
+def test_commands_before_sealing_report_election_not_sealed_or_open(at, command) -> None:
     folder = at("ready")
     options = {"vote": vote(folder)[2:], "attendance": ["--out", folder / "x", "--reason", "why"]}
     result = run(*command, folder, *options.get(command[0], []))
@@ -322,7 +322,7 @@ def test_before_the_sealing_every_command_says_so(at, command) -> None:
     assert ("not open yet" if command == ("publish",) else "not sealed yet") in result.stderr
 
 
-def test_status_of_an_open_vote(at, stages, tmp_path) -> None:
+def test_status_of_open_vote_shows_turnout_and_next_publication(at, stages, tmp_path) -> None:
     folder = at("voted")
     state = json.loads(succeed("status", folder, "--json"))
     assert state["next publication"] < state["closes"]
@@ -333,13 +333,13 @@ def test_status_of_an_open_vote(at, stages, tmp_path) -> None:
     assert "turnout" not in said
 
 
-def test_closing_again_after_the_count_leads_to_verification(at) -> None:
+def test_close_after_tally_suggests_verify(at) -> None:
     said = succeed("close", at("ended"))
     assert "evote verify" in said
     assert "tally start" not in said
 
 
-def test_publication_waits_for_a_store_that_is_away(at, tmp_path, monkeypatch) -> None:
+def test_publish_watch_retries_until_database_is_available(at, tmp_path, monkeypatch) -> None:
     folder = at("opened")
     store = folder / "private" / "register.db"
     store.rename(tmp_path / "away.db")
@@ -359,7 +359,7 @@ def test_publication_waits_for_a_store_that_is_away(at, tmp_path, monkeypatch) -
         lambda: rename_table("away", "state"),
         close,
     ]
-    monkeypatch.setattr("evote.cli.service.time", SimpleNamespace(sleep=lambda _: pauses.pop(0)()))
+    monkeypatch.setattr("evote.cli.operator_commands.time", SimpleNamespace(sleep=lambda _: pauses.pop(0)()))
     lines = succeed("publish", folder, "--watch").splitlines()
     assert [line.partition(";")[0] for line in lines] == [
         "Not published", "Ballots published: 0.", "Not published", "Publication is working again.",
@@ -367,7 +367,7 @@ def test_publication_waits_for_a_store_that_is_away(at, tmp_path, monkeypatch) -
     assert not pauses
 
 
-def test_publication_goes_on_during_the_grace_period(at, monkeypatch) -> None:
+def test_publish_watch_keeps_running_during_grace_period(at, monkeypatch) -> None:
     folder, phases = at("opened"), []
     with BallotBox.open(folder) as box, time_machine.travel(box.public.timetable.closes + 1, tick=False):
 
@@ -375,6 +375,6 @@ def test_publication_goes_on_during_the_grace_period(at, monkeypatch) -> None:
             phases.append(box.phase)
             box.close_vote()
 
-        monkeypatch.setattr("evote.cli.service.time", SimpleNamespace(sleep=pause))
+        monkeypatch.setattr("evote.cli.operator_commands.time", SimpleNamespace(sleep=pause))
         succeed("publish", folder, "--watch")
     assert phases == [Phase.GRACE]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote demo`, and in it the election of June 2024: the figures, and the whole chain at several sizes."""
+"""`evote demo --replay` reproduces the June 2024 election at several sizes."""
 
 from __future__ import annotations
 
@@ -15,19 +15,19 @@ import pytest
 
 from evote.board.record_folder import RecordFolder
 from evote.cli.demo import _close
+from evote.demo import synthetic_voters
+from evote.demo.june_2024 import plan_2024
+from evote.demo.synthetic_voters import Plan
 from evote.errors import NotEligible, ParameterError, StateError
 from evote.manifest import verify_election
-from evote.manifest.figures_2024 import COLLEGES, FEWEST_VOTERS, VOTERS, apportion, turnout_2024
-from evote.manifest.template import cspm_2024, replay_2024
+from evote.manifest.june_2024_figures import COLLEGES, FEWEST_VOTERS, VOTERS, apportion, turnout_2024
+from evote.manifest.templates import cspm_2024, replay_2024
 from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.tally import Result, SeatsRecord
 from evote.seats import ListTally, allocate_seats
-from evote.trial import electorate
-from evote.trial.electorate import Plan
-from evote.trial.june_2024 import plan_2024
 from evote.verify import audit_record
-from evote.verify.local import local_engine
+from evote.verify.local_workers import local_engine
 
 from .conftest import run, succeed
 
@@ -66,7 +66,7 @@ def verify_replay(folder: Path, plan: Plan) -> None:
     assert audit_record(folder / "record").verified
 
 
-def test_the_published_figures() -> None:
+def test_published_2024_votes_give_proclaimed_seats() -> None:
     first, second, _ = COLLEGES
     assert sum(college.electors for college in COLLEGES) == 94_379
     assert sum(second.votes) == 7_289
@@ -77,7 +77,7 @@ def test_the_published_figures() -> None:
     assert seats_of(first.votes) == seats_of(second.votes) == PROCLAIMED
 
 
-def test_the_plan_at_its_real_size() -> None:
+def test_full_size_replay_plan_matches_2024_counts() -> None:
     draft, plan = replay_2024(OPENS, "evote-3072"), plan_for(None)
     assert plan.electors == 94_379
     assert len(plan.choices) == VOTERS == round(94_379 / 10)
@@ -88,7 +88,7 @@ def test_the_plan_at_its_real_size() -> None:
         assert plan.counts(contest) == turnout_2024().counts[contest.id]
 
 
-def test_everybody_votes_in_the_contests_of_their_college_and_discipline() -> None:
+def test_replay_voters_vote_in_contests_of_own_college_and_discipline() -> None:
     plan = plan_for(None)
     kinds = Counter(tuple(chosen) for chosen in plan.choices.values())
     assert len(kinds) == 7 + 7 + 1
@@ -102,7 +102,7 @@ def test_everybody_votes_in_the_contests_of_their_college_and_discipline() -> No
             assert [one.rpartition("-")[0] for one in others] == (["csn-hu"] if college == "cspm-1" else [])
 
 
-def test_the_roll_names_every_elector_once() -> None:
+def test_replay_roll_lists_every_elector_once() -> None:
     plan = plan_for(None)
     header, *lines = csv.reader(io.StringIO(plan.roll().decode()))
     assert header == ["voter_id", "name", "contests"]
@@ -112,7 +112,7 @@ def test_the_roll_names_every_elector_once() -> None:
     }
 
 
-def test_the_seed_moves_who_votes_what_and_no_count() -> None:
+def test_replay_seed_changes_individual_choices_but_not_counts() -> None:
     one, other = plan_for(300, 1), plan_for(300, 2)
     assert one == plan_for(300, 1)
     assert one.choices != other.choices
@@ -121,7 +121,7 @@ def test_the_seed_moves_who_votes_what_and_no_count() -> None:
 
 
 @pytest.mark.parametrize("start", range(60, 80))
-def test_every_scale_keeps_size_order_and_proclaimed_seats(start: int) -> None:
+def test_scaled_replay_keeps_size_list_ranking_and_proclaimed_seats(start: int) -> None:
     for voters in (*range(start, 1_200, 20), *range(1_200 + start, VOTERS, 997)):
         turnout = turnout_2024(voters)
         assert sum(group.voters for group in turnout.groups) == voters
@@ -134,19 +134,19 @@ def test_every_scale_keeps_size_order_and_proclaimed_seats(start: int) -> None:
 
 
 @pytest.mark.parametrize("voters", [0, FEWEST_VOTERS - 1, VOTERS + 1])
-def test_other_sizes_are_refused(voters: int) -> None:
+def test_replay_turnout_rejects_voter_count_out_of_range(voters: int) -> None:
     with pytest.raises(ParameterError, match="60 to 9438 voters"):
         turnout_2024(voters)
 
 
-def test_shares_by_largest_remainder() -> None:
+def test_apportion_distributes_by_largest_remainder() -> None:
     assert apportion(10, (1, 1, 1)) == (4, 3, 3)
     assert apportion(5, (57, 31, 12)) == (3, 1, 1)
     assert apportion(0, (3, 4)) == (0, 0)
     assert apportion(7, (3, 4)) == (3, 4)
 
 
-def test_the_replayed_election_has_the_contests_of_2024_and_other_hours() -> None:
+def test_replay_draft_keeps_2024_contests_with_new_timetable() -> None:
     real, replayed = cspm_2024(OPENS), replay_2024(OPENS, "evote-3072")
     verify_election(replayed)
     assert replayed.mode == "TEST"
@@ -158,7 +158,7 @@ def test_the_replayed_election_has_the_contests_of_2024_and_other_hours() -> Non
 
 
 @pytest.mark.e2e
-def test_the_replay_of_2024_scaled_down(tmp_path: Path) -> None:
+def test_scaled_down_2024_replay_gives_proclaimed_seats(tmp_path: Path) -> None:
     said = succeed(
         "demo", "--replay", "cspm-2024", tmp_path / "election",
         "--voters", 120, "--parameters", "toy-512", "--seed", 1, "--workers", 1,
@@ -176,7 +176,9 @@ def test_the_replay_of_2024_scaled_down(tmp_path: Path) -> None:
 
 
 @pytest.mark.e2e
-def test_other_seats_than_the_proclaimed_ones_fail(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_replay_fails_when_seats_differ_from_proclaimed(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     first, *rest = COLLEGES
     monkeypatch.setattr("evote.cli.demo.COLLEGES", (replace(first, proclaimed=(2, 3, 0, 0, 0)), *rest))
     result = run(
@@ -190,8 +192,10 @@ def test_other_seats_than_the_proclaimed_ones_fail(tmp_path: Path, monkeypatch: 
 
 
 @pytest.mark.e2e
-def test_several_processes_cast_the_ballots(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(electorate, "_WORTH_WORKERS", 1)
+def test_replay_with_worker_processes_gives_planned_counts(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(synthetic_voters, "_WORTH_WORKERS", 1)
     succeed(
         "demo", "--replay", "cspm-2024", tmp_path / "election",
         "--voters", 60, "--parameters", "toy-512", "--seed", 1, "--workers", 2,
@@ -200,15 +204,15 @@ def test_several_processes_cast_the_ballots(tmp_path: Path, monkeypatch: pytest.
 
 
 @pytest.mark.e2e
-def test_a_refusal_in_another_process_arrives(at, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(electorate, "_WORTH_WORKERS", 1)
+def test_demo_cast_error_in_worker_process_reaches_caller(at, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(synthetic_voters, "_WORTH_WORKERS", 1)
     plan = Plan({f"nobody-{number}": {"one": "a"} for number in range(100)})
     with local_engine(2) as engine, pytest.raises(NotEligible, match="not on the roll"):
-        electorate.cast_all(at("opened"), plan, engine, lambda *_: None)
+        synthetic_voters.cast_all(at("opened"), plan, engine, lambda *_: None)
 
 
 @pytest.mark.e2e
-def test_the_plain_demonstration(tmp_path: Path) -> None:
+def test_demo_ends_verified_and_refuses_existing_election_folder(tmp_path: Path) -> None:
     said = succeed("demo", tmp_path / "election", "--voters", 7, "--lists", 3, "--parameters", "toy-512")
     assert "7 electors, 7 voters" in said
     assert "\nVERIFIED\n" in said
@@ -218,7 +222,7 @@ def test_the_plain_demonstration(tmp_path: Path) -> None:
 
 
 @pytest.mark.e2e
-def test_a_demonstration_with_one_voter(tmp_path: Path) -> None:
+def test_demo_with_one_voter_ends_verified(tmp_path: Path) -> None:
     assert "\nVERIFIED\n" in succeed("demo", tmp_path / "one", "--voters", 1, "--parameters", "toy-512")
 
 
@@ -230,7 +234,9 @@ def test_a_demonstration_with_one_voter(tmp_path: Path) -> None:
         (("--lists", 5), 2, "omit --lists"),
     ],
 )
-def test_a_replay_refuses_what_does_not_fit(tmp_path: Path, arguments, status: int, sentence: str) -> None:
+def test_replay_rejects_out_of_range_voters_and_lists_option(
+    tmp_path: Path, arguments, status: int, sentence: str
+) -> None:
     result = run("demo", "--replay", "cspm-2024", tmp_path / "election", *arguments)
     assert result.exit_code == status
     assert sentence in result.stderr
@@ -238,13 +244,13 @@ def test_a_replay_refuses_what_does_not_fit(tmp_path: Path, arguments, status: i
 
 
 @pytest.mark.exhaustive
-def test_the_replay_of_2024_at_its_real_size(tmp_path: Path) -> None:
+def test_full_size_2024_replay_gives_planned_counts(tmp_path: Path) -> None:
     said = succeed("demo", "--replay", "cspm-2024", tmp_path / "election", "--seed", 1)
     assert "94,379 electors, 9,438 voters, 25,418 ballots." in said
     verify_replay(tmp_path / "election", plan_for(None))
 
 
-def test_a_demonstration_that_loses_a_ballot_stops(at) -> None:
+def test_demo_closing_raises_state_error_for_missing_ballot(at) -> None:
     folder = at("voted")
     with pytest.raises(StateError) as caught:
         _close(folder, ["made up"])

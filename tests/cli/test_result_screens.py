@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the count and the demo say aloud about works councils and general meetings."""
+"""Result summaries printed by the tally and the demo for works councils and general meetings."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ from pathlib import Path
 from types import SimpleNamespace
 
 from evote.cli.demo_summary import winner_lines
-from evote.sessions.results import say_results
-from support import readings
+from evote.wizard.results_summary import say_results
+from support import sample_question_results
 
-from .answering import answering
+from .scripted_answers import answering
 
 
 def screens(reading) -> tuple[str, list[str]]:
@@ -20,8 +20,8 @@ def screens(reading) -> tuple[str, list[str]]:
     return " ".join(seen.text.split()), list(winner_lines(manifest, manifest.contests, outcome))
 
 
-def test_count_of_a_works_council_looks_across_its_contests() -> None:
-    count, demo = screens(readings.works_council())
+def test_works_council_summary_shows_double_wins_quorum_and_union_shares() -> None:
+    count, demo = screens(sample_question_results.works_council())
     for text in (count, " ".join(" ".join(demo).split())):
         assert "Agnès Curien (Alpha – Bêta) is elected as a full member" in text
         assert "The quorum is not reached: 11 valid votes, 15 needed." in text
@@ -30,8 +30,8 @@ def test_count_of_a_works_council_looks_across_its_contests() -> None:
     assert "Epsilon: 9.91%, less than 10%." in count
 
 
-def test_count_of_a_general_meeting_adopts_and_rejects() -> None:
-    count, demo = screens(readings.general_meeting())
+def test_general_meeting_summary_shows_rejected_motion_and_elected_pairs() -> None:
+    count, demo = screens(sample_question_results.general_meeting())
     assert "Abstention: 1 vote Rejected: 7 for, 3 against, 1 abstention, 8 needed." in count
     assert [line.strip() for line in demo[-3:]] == [
         "Elected (2 pairs):",

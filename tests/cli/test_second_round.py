@@ -13,9 +13,9 @@ import pytest
 from evote import BallotBox, Choice, Office, encrypt_ballot
 from evote.errors import NotOpen
 from evote.manifest import Draft
-from evote.manifest.kinds import works_council
-from evote.manifest.template import bureau_policy, template_draft
-from evote.office.setup import voter_ids
+from evote.manifest.question_templates import works_council
+from evote.manifest.templates import bureau_policy, template_draft
+from evote.office.setup.folder import voter_ids
 from support.forgery import refused
 from support.shared import built_once
 
@@ -117,7 +117,7 @@ def test_box_neither_offers_nor_accepts_a_ballot_without_candidates(rounds: Path
             box.cast("v0", other.replace(contest="suppleants-c", unit="suppleants-c").to_bytes())
 
 
-def test_second_round_looks_across_each_pair(second: Office) -> None:
+def test_second_round_draft_accounts_for_paired_member_and_substitute_seats(second: Office) -> None:
     draft, nobody = second.draft, ["À compléter"]
     assert standing(draft) == {
         "suppleants-a": (2, ["Cyd"]),
@@ -130,7 +130,7 @@ def test_second_round_looks_across_each_pair(second: Office) -> None:
     assert sorted(voter_ids(second.folder)) == list(VOTERS)
 
 
-def test_elected_candidates_who_stand_again_are_named(rounds: Path, tmp_path: Path) -> None:
+def test_second_round_flags_already_elected_candidates(rounds: Path, tmp_path: Path) -> None:
     first, folder = shutil.copytree(rounds / "first", tmp_path / "first"), tmp_path / "second"
     assert "Dan was elected substitute" in run("new", folder, "--second-round", first).output
     (tmp_path / "new.csv").write_text(HEAD + "suppleants-a,Libre,Bea,1\n")
@@ -148,7 +148,7 @@ def test_elected_candidates_who_stand_again_are_named(rounds: Path, tmp_path: Pa
     assert "Dan was elected substitute" in succeed("seal", folder)
 
 
-def test_contest_without_candidates_is_filled_in_the_second_round(second: Office) -> None:
+def test_contest_without_candidates_can_be_filled_in_second_round(second: Office) -> None:
     second.import_lists(HEAD + "suppleants-c,Libre,Hal,1\n")
     second.declare_no_candidates("suppleants-b")
     opened(second)
@@ -156,7 +156,7 @@ def test_contest_without_candidates_is_filled_in_the_second_round(second: Office
     assert '"Hal"' in succeed("results", second.folder)
 
 
-def test_terminal_asks_before_taking_anybody_off(terminal, tmp_path: Path) -> None:
+def test_lists_import_asks_before_removing_candidates(terminal, tmp_path: Path) -> None:
     office = prepared(tmp_path / "e", {"titulaires-a": {"Nord": "Ada Bea"}})
     (tmp_path / "new.csv").write_text(HEAD + "titulaires-a,Libre,Cyd,1\n")
     for answer, status, names in (("no", 1, ["Ada", "Bea"]), ("yes", 0, ["Cyd"])):
@@ -166,9 +166,7 @@ def test_terminal_asks_before_taking_anybody_off(terminal, tmp_path: Path) -> No
     assert "Taken off the ballot: Cyd" in run("lists", "none", office.folder, "titulaires-a").output
 
 
-def test_version_2_record_with_double_mandates_gets_a_lawful_second_round(
-    tmp_path: Path, monkeypatch
-) -> None:
+def test_second_round_resolves_double_mandates_of_version_2_record(tmp_path: Path, monkeypatch) -> None:
     """Ada's second seat goes to Cyd, who is next on her list; Eve's list has nobody else."""
     office = prepared(
         tmp_path / "first",
@@ -183,7 +181,7 @@ def test_version_2_record_with_double_mandates_gets_a_lawful_second_round(
     office.revise(
         Draft.from_edited_text(re.sub(r',\s*"substitutes_of": "[^"]*"', "", manifest.read_text()).encode())
     )
-    monkeypatch.setattr("evote.office.preparation.complete_draft", lambda draft: draft, raising=False)
+    monkeypatch.setattr("evote.office.setup.validation.complete_draft", lambda draft: draft, raising=False)
     opened(office)
     assert office.election.manifest.version == 2
     counted(
@@ -196,17 +194,17 @@ def test_version_2_record_with_double_mandates_gets_a_lawful_second_round(
         assert words in result.output
 
 
-def test_ceremony_review_refuses_invented_candidates(terminal, tmp_path: Path) -> None:
+def test_ceremony_wizard_flags_template_candidates_in_real_election(terminal, tmp_path: Path) -> None:
     Office.create(tmp_path / "e", works_council(present_draft().timetable.opens).replace(mode="REAL"))
     terminal(tmp_path, "ceremony", "e").see("invented candidates of the template")
 
 
-def test_contest_without_candidates_awaits_no_votes(rounds: Path, tmp_path: Path) -> None:
+def test_status_lists_contest_without_candidates_separately(rounds: Path, tmp_path: Path) -> None:
     said = succeed("status", shutil.copytree(rounds / "open", tmp_path / "open"))
     assert ("no votes yet  5 contests\n" in said, "no candidates  suppleants-c\n" in said) == (True, True)
 
 
-def test_contest_without_candidates_has_no_ballots_to_reveal(tmp_path: Path) -> None:
+def test_contest_without_candidates_is_left_out_of_ballot_totals_and_warnings(tmp_path: Path) -> None:
     office = prepared(tmp_path / "e", {"titulaires-a": {"Nord": "Ada", "Sud": "Bea"}, "suppleants-a": {}})
     office.declare_no_candidates("suppleants-a")
     (tmp_path / "roll.csv").write_text("voter_id,name,contests\nv0,V,titulaires-a;suppleants-a\n")
@@ -223,7 +221,7 @@ def test_contest_without_candidates_has_no_ballots_to_reveal(tmp_path: Path) -> 
     assert not [one for one in office.verify(until="sealed").notes if "suppleants" in one]
 
 
-def test_missing_candidates_are_named_once_and_awaited(second: Office) -> None:
+def test_status_and_checklist_report_contest_awaiting_candidates(second: Office) -> None:
     assert "Still missing: the candidates of suppleants-b\n" in succeed("status", second.folder)
     hold_ceremony(second.folder)
     assert second.agenda().step == "import_lists"
@@ -231,7 +229,7 @@ def test_missing_candidates_are_named_once_and_awaited(second: Office) -> None:
     assert str(wrong.failure).startswith("suppleants-b has no candidates yet")
 
 
-def test_second_round_is_the_last_that_is_offered(second: Office, tmp_path: Path) -> None:
+def test_no_further_round_is_suggested_after_second_round(second: Office, tmp_path: Path) -> None:
     first = tmp_path / "first"
     said = succeed("tally", "finish", first)
     assert (f"--second-round {first}\n" in said, f"evote results {first} --cerfa" in said) == (True, True)
@@ -247,7 +245,7 @@ def test_second_round_is_the_last_that_is_offered(second: Office, tmp_path: Path
     assert Office(tmp_path / "third").draft.title == "CSE, tour supplémentaire"
 
 
-def test_voter_is_told_about_strike_outs_and_contests(rounds: Path, tmp_path: Path) -> None:
+def test_vote_command_explains_invalid_strike_outs_and_unknown_contest(rounds: Path, tmp_path: Path) -> None:
     vote = ("vote", shutil.copytree(rounds / "open", tmp_path / "open"), "--contest", "titulaires-a")
     assert "titulaires-a: only names" in run(*vote, "--voter", "v0", "--choice", "nord:3").output
     assert "titulaires-a, suppleants-a" in run(*vote[:3], "typo", "--voter", "v0").output

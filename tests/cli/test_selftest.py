@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.cli.verifying import selftest
+from evote.cli.verify import selftest
 
 from .conftest import run, succeed
 
@@ -38,7 +38,7 @@ def use(unpacked, monkeypatch):
     return using
 
 
-def test_valid_and_forged_records_are_told_apart(use) -> None:
+def test_selftest_accepts_valid_record_and_rejects_forged_one(use) -> None:
     use("merged", "prime-power")
     valid, forged, verdict = succeed("selftest").splitlines()
     assert (valid[:14], valid.endswith("Verified.")) == ("ok     merged:", True)
@@ -47,14 +47,14 @@ def test_valid_and_forged_records_are_told_apart(use) -> None:
 
 
 @pytest.mark.parametrize("told", [{"right": True}, {"checks": ["SUM-3"]}], ids=["verdict", "reason"])
-def test_another_verdict_or_reason_fails(use, told) -> None:
+def test_selftest_fails_on_unexpected_verdict_or_rule(use, told) -> None:
     use("prime-power", **told)
     result = run("selftest", "--json")
     assert (result.exit_code, json.loads(result.stdout)["passed"]) == (1, False)
 
 
 @pytest.mark.parametrize(("status", "verdict"), [(0, True), (1, False), (2, None), (3, None)])
-def test_another_verifier_is_judged_by_its_exit_status(use, monkeypatch, status, verdict) -> None:
+def test_selftest_judges_external_verifier_by_exit_status(use, monkeypatch, status, verdict) -> None:
     use("prime-power", until="closed", election="ab")
     commands = []
 
@@ -69,7 +69,7 @@ def test_another_verifier_is_judged_by_its_exit_status(use, monkeypatch, status,
     assert result.exit_code == (0 if verdict is False else 1)
 
 
-def test_records_are_unpacked_only_into_a_new_folder(use, tmp_path) -> None:
+def test_selftest_refuses_to_unpack_into_existing_folder(use, tmp_path) -> None:
     use("merged")
     assert run("selftest", "--out", tmp_path).exit_code == 1
     assert not (tmp_path / "merged").exists()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A holder's commands for their share: show, check at any time, recode; what is known of all shares."""
+"""The `evote share` commands: show, check, recode, destroy and status."""
 
 from __future__ import annotations
 
@@ -9,16 +9,16 @@ import shutil
 
 import pytest
 
-from evote.board.inbox import inbox_folder, post
-from evote.keys.share_file import open_key_share, read_share_file
-from evote.record.statements import ShareCheck, ShareDestruction, sign_statement
+from evote.board.trustee_inbox import inbox_folder, post
+from evote.keys.share_encryption import open_key_share, read_share_file
+from evote.record.share_statements import ShareCheck, ShareDestruction, sign_statement
 from support.simulator import dealt
 
 from .conftest import code_of, contents, on_both_terminals, run, share_options, succeed, write_codes
 
 
 @on_both_terminals()
-def test_a_random_code_is_offered_first_and_taken_off_the_screen(terminal, at, tmp_path) -> None:
+def test_recode_offers_random_activation_code_and_clears_it_from_screen(terminal, at, tmp_path) -> None:
     """KEY-13"""
     share = at("ready") / "shares" / "moreau.share"
     holder = terminal(
@@ -40,13 +40,13 @@ def test_a_random_code_is_offered_first_and_taken_off_the_screen(terminal, at, t
     open_key_share(dealt()[0].record, read_share_file(share), code)
 
 
-def test_show_needs_no_code(at) -> None:
+def test_share_show_names_trustee_without_activation_code(at) -> None:
     said = succeed("share", "show", at("ready") / "shares" / "moreau.share")
     assert "Philippe Moreau (delegate)" in said
     assert code_of("moreau") not in said
 
 
-def test_another_code_opens_the_share(at, tmp_path) -> None:
+def test_recoded_key_share_opens_only_with_new_activation_code(at, tmp_path) -> None:
     folder = at("sealed")
     share, old = folder / "shares" / "moreau.share", folder / "shares" / "moreau.code"
     (tmp_path / "new").write_text("a code that is new\n")
@@ -57,7 +57,7 @@ def test_another_code_opens_the_share(at, tmp_path) -> None:
 
 
 @pytest.mark.parametrize("stage", ["sealed", "opened", "voted", "closed"])
-def test_a_share_is_checked_at_any_time_after_the_sealing(at, stage: str) -> None:
+def test_key_share_check_works_at_every_stage_after_sealing(at, stage: str) -> None:
     folder = at(stage)
     shutil.rmtree(folder / "inbox", ignore_errors=True)
     state = json.loads(succeed("share", "status", folder, "--json"))
@@ -70,7 +70,7 @@ def test_a_share_is_checked_at_any_time_after_the_sealing(at, stage: str) -> Non
     assert "A lawful quorum of shares has been checked" in succeed("share", "status", folder)
 
 
-def test_the_check_of_the_ceremony_goes_on_after_the_sealing(at) -> None:
+def test_ceremony_check_after_sealing_records_key_share_as_checked(at) -> None:
     """The same command at any time; `evote status` says what the statements show."""
     folder = at("opened")
     shutil.rmtree(folder / "inbox", ignore_errors=True)
@@ -80,7 +80,7 @@ def test_the_check_of_the_ceremony_goes_on_after_the_sealing(at) -> None:
     assert "1 share checked" in succeed("status", folder)
 
 
-def test_a_share_of_another_key_is_not_the_sealed_one(at, tmp_path) -> None:
+def test_share_check_rejects_key_share_of_unsealed_key(at, tmp_path) -> None:
     folder = at("sealed")
     codes = write_codes(tmp_path / "codes")
     succeed("ceremony", "deal", folder, "--out", tmp_path / "again", "--codes", codes, "--again")
@@ -92,7 +92,7 @@ def test_a_share_of_another_key_is_not_the_sealed_one(at, tmp_path) -> None:
     assert not (inbox_folder(folder, "moreau") / "checked.json").exists()
 
 
-def test_only_what_trustees_signed_counts(at) -> None:
+def test_share_status_ignores_forged_or_misfiled_statements(at) -> None:
     """A statement of another trustee's key, of another election, or filed under another name is as good as none."""
     folder = at("sealed")
     succeed("share", "check", folder, *share_options(folder, "moreau"))
@@ -108,7 +108,7 @@ def test_only_what_trustees_signed_counts(at) -> None:
     assert list(json.loads(succeed("share", "status", folder, "--json"))["checked"]) == ["moreau"]
 
 
-def test_whether_the_tally_is_still_possible(at) -> None:
+def test_share_status_exits_with_1_when_destroyed_shares_leave_no_quorum(at) -> None:
     """Both of the bureau or three of four delegates gone, and no count is possible; statements of others do not matter."""
     folder = at("sealed")
     election = bytes.fromhex(json.loads(succeed("status", folder, "--json"))["election"])
@@ -128,7 +128,7 @@ def test_whether_the_tally_is_still_possible(at) -> None:
 
 
 @pytest.mark.parametrize("by_hand", [False, True])
-def test_a_share_is_destroyed_after_the_count(at, by_hand: bool) -> None:
+def test_share_destroy_after_tally_records_destruction(at, by_hand: bool) -> None:
     folder = at("ended")
     succeed("share", "destroy", folder, *share_options(folder, "moreau"), *["--by-hand"] * by_hand)
     statement = ShareDestruction.from_bytes((inbox_folder(folder, "moreau") / "destroyed.json").read_bytes())
@@ -138,7 +138,7 @@ def test_a_share_is_destroyed_after_the_count(at, by_hand: bool) -> None:
 
 
 @pytest.mark.parametrize("stage", ["opened", "quorum"])
-def test_a_share_that_may_still_be_needed_is_not_destroyed(at, stage: str) -> None:
+def test_share_destroy_is_rejected_before_tally_finishes(at, stage: str) -> None:
     folder = at(stage)
     before = contents(folder)
     refused = run("share", "destroy", folder, *share_options(folder, "moreau"))

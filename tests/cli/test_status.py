@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote status`: in every state, what waits and exactly the command that comes next; and that command works."""
+"""`evote status` reports what is pending in every state and suggests a next command that works."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def state_of(folder: Path) -> dict[str, Any]:
         ("ended", "tallied", "verify {}/record", "verify {}/record"),
     ],
 )
-def test_the_next_command_is_named_with_the_folder(
+def test_status_suggests_next_command_at_every_stage(
     at, stage: str, phase: str, command: str, session: str
 ) -> None:
     folder = at(stage)
@@ -52,7 +52,7 @@ def test_the_next_command_is_named_with_the_folder(
 
 
 @pytest.mark.parametrize("stage", ["ready", "sealed", "closed", "quorum", "ended"])
-def test_the_command_that_is_named_works(at, stage: str) -> None:
+def test_command_suggested_by_status_succeeds(at, stage: str) -> None:
     folder = at(stage)
     program, *arguments = state_of(folder)["next"].split(" ")
     assert program == "evote"
@@ -62,7 +62,7 @@ def test_the_command_that_is_named_works(at, stage: str) -> None:
         assert state_of(folder)["next"] != before
 
 
-def test_it_names_who_is_missing_in_the_drill(at) -> None:
+def test_status_names_trustees_missing_from_drill(at) -> None:
     folder = at("undrilled")
     shutil.rmtree(folder / "inbox", ignore_errors=True)
     everybody = ["lefevre", "garnier", "moreau", "petit", "roux", "fontaine"]
@@ -75,7 +75,7 @@ def test_it_names_who_is_missing_in_the_drill(at) -> None:
     assert "contributions to the drill: Anne Lefèvre, Paul Garnier, Claire Petit" in succeed("status", folder)
 
 
-def test_it_names_who_is_missing_in_the_count(at) -> None:
+def test_status_names_trustees_who_have_not_decrypted(at) -> None:
     folder = at("quorum")
     shutil.rmtree(folder / "inbox" / "roux")
     state = state_of(folder)
@@ -85,14 +85,14 @@ def test_it_names_who_is_missing_in_the_count(at) -> None:
     assert "1 more of the delegates: Claire Petit, Samir Roux, Lucie Fontaine" in said
 
 
-def test_a_damaged_share_in_the_inbox_does_not_count(at) -> None:
+def test_status_ignores_damaged_decryption_share(at) -> None:
     folder = at("quorum")
     path = next((folder / "inbox" / "roux").glob("one*.json"))
     path.write_bytes(path.read_bytes()[:-1])
     assert [one["kind"] for one in state_of(folder)["waits"]] == ["decryption-shares"]
 
 
-def test_a_closing_that_was_interrupted_is_named(at) -> None:
+def test_status_suggests_close_after_interrupted_closing(at) -> None:
     folder = at("closed")
     (folder / "record" / layout.CLOSING_CHECKPOINT).unlink()
     state = state_of(folder)
@@ -110,7 +110,7 @@ def test_a_closing_that_was_interrupted_is_named(at) -> None:
         ("ended", "tallied", "verify"),
     ],
 )
-def test_on_a_trustees_copy_the_trustees_session_is_named(
+def test_status_on_exported_copy_suggests_trustee_command(
     at, tmp_path, stage: str, phase: str, session: str
 ) -> None:
     stick = tmp_path / "stick"
@@ -121,7 +121,7 @@ def test_on_a_trustees_copy_the_trustees_session_is_named(
     assert not (stick / "private").exists()
 
 
-def test_without_roll_or_key_the_first_step_is_named(at) -> None:
+def test_status_reports_missing_roll_before_missing_key(at) -> None:
     folder = at("ready")
     shutil.rmtree(folder / "ceremony")
     assert [one["kind"] for one in state_of(folder)["waits"]] == ["key"]
@@ -129,11 +129,11 @@ def test_without_roll_or_key_the_first_step_is_named(at) -> None:
     assert [one["kind"] for one in state_of(folder)["waits"]] == ["roll"]
 
 
-def test_a_folder_that_is_none_is_refused(tmp_path: Path) -> None:
+def test_status_rejects_non_election_folder(tmp_path: Path) -> None:
     assert run("status", tmp_path).exit_code == 1
 
 
-def test_without_the_service_the_record_says_what_comes_next(at) -> None:
+def test_status_without_private_folder_derives_next_step_from_record(at) -> None:
     """The server is lost, or this is a trustee's copy: nothing is made anew, and the count goes on."""
     for stage, command in (
         ("opened", "verify {}/record --until open"),
@@ -156,7 +156,7 @@ def test_without_the_service_the_record_says_what_comes_next(at) -> None:
     assert set(state["waits"][0]["missing"]) == {"lefevre", "garnier", "moreau", "petit", "roux", "fontaine"}
 
 
-def test_a_sealing_that_was_interrupted_is_done_again(at) -> None:
+def test_status_suggests_seal_after_interrupted_sealing(at) -> None:
     """The seal is written, and the log is begun without it."""
     folder = at("sealed")
     state = LogState.from_bytes((folder / "private" / "log.json").read_bytes())
@@ -171,7 +171,7 @@ def test_a_sealing_that_was_interrupted_is_done_again(at) -> None:
 
 
 @pytest.mark.parametrize("stage", ["opened", "closed", "ended"])
-def test_what_a_crash_left_beside_the_log_is_removed(at, stage: str) -> None:
+def test_status_removes_crash_leftovers_from_record(at, stage: str) -> None:
     """A tile of an earlier size, which is removed after the checkpoint is published."""
     folder = at(stage)
     tile = folder / "record" / "tile" / "0" / "000.p" / "1"
@@ -185,7 +185,7 @@ def test_what_a_crash_left_beside_the_log_is_removed(at, stage: str) -> None:
     succeed("verify", folder / "record", "--until", until)
 
 
-def test_while_the_vote_is_open_what_closes_it_is_for_the_closing(at) -> None:
+def test_status_of_open_vote_suggests_publish_now_and_tally_at_closing(at) -> None:
     """BOX-18"""
     folder = at("voted")
     state, said = state_of(folder), succeed("status", folder)
@@ -194,7 +194,7 @@ def test_while_the_vote_is_open_what_closes_it_is_for_the_closing(at) -> None:
     assert "Next:" not in said
 
 
-def test_after_an_early_closing_its_own_hour_is_told(at) -> None:
+def test_status_shows_actual_time_of_early_closing(at) -> None:
     folder = at("closed")
     state, said = state_of(folder), succeed("status", folder)
     assert state["closed"] < state["closes"]
@@ -202,7 +202,7 @@ def test_after_an_early_closing_its_own_hour_is_told(at) -> None:
     assert moment(state["closes"]) not in said
 
 
-def test_the_hours_the_turnout_and_the_next_publication_are_shown(at) -> None:
+def test_status_shows_hours_turnout_and_next_publication(at) -> None:
     folder = at("voted")
     manifest = RecordFolder(folder / "record").election().manifest
     state, hours = state_of(folder), manifest.timetable
@@ -214,7 +214,7 @@ def test_the_hours_the_turnout_and_the_next_publication_are_shown(at) -> None:
     assert ("turnout one  2\n" in said, "no votes yet" in said) == (True, False)
 
 
-def test_the_set_up_and_a_vote_without_ballots_are_shown(at) -> None:
+def test_status_shows_setup_progress_and_contests_without_votes(at) -> None:
     folder = at("undrilled")
     state = state_of(folder)
     facts = [state[name] for name in ("contests", "voters on the roll", "key", "drill")]

@@ -11,12 +11,12 @@ from pathlib import Path
 import pytest
 import time_machine
 
+from evote.board.draft_file import read_draft
 from evote.board.record_folder import RecordFolder
 from evote.cli import bench
 from evote.cli.terminal.console import moment
-from evote.keys.share_file import read_share_file
-from evote.manifest.draft import read_draft
-from evote.office.purge import read_purge
+from evote.keys.share_encryption import read_share_file
+from evote.office.archive.purge import read_purge
 from evote.office.trustee import read_verified_closing
 from evote.record.election import PublicElection
 from support.honest_server import ROLL
@@ -34,7 +34,7 @@ def shows(said: str, label: str, digest: bytes) -> bool:
     return "".join(label.split()) + digest.hex() in "".join(said.split())
 
 
-def test_sealing_opening_and_closing_give_their_figures_and_hours(at) -> None:
+def test_seal_open_and_close_print_figures_and_times(at) -> None:
     folder = at("ready")
     said, election = succeed("seal", folder), election_of(folder)
     assert "2 contests, 7 ballots to cast at most." in said
@@ -49,7 +49,7 @@ def test_sealing_opening_and_closing_give_their_figures_and_hours(at) -> None:
     assert said.endswith(f"Next: evote tally start {folder}\n")
 
 
-def test_an_imported_roll_is_followed_by_the_deal_or_the_check_list(at, tmp_path) -> None:
+def test_roll_import_suggests_key_dealing_or_checklist(at, tmp_path) -> None:
     folder, roll = at("ready"), tmp_path / "roll.csv"
     roll.write_text(ROLL)
     assert f"Next: evote seal {folder} --check" in succeed("roll", "import", folder, roll)
@@ -57,7 +57,7 @@ def test_an_imported_roll_is_followed_by_the_deal_or_the_check_list(at, tmp_path
     assert "Next: evote ceremony deal" in succeed("roll", "import", folder, roll)
 
 
-def test_the_count_shows_the_closing_root_and_who_is_still_needed(at) -> None:
+def test_tally_commands_show_closing_root_and_missing_trustees(at) -> None:
     folder = at("closed")
     said = succeed("tally", "start", folder, "--workers", 1)
     assert shows(said, "Closing root, to compare aloud:", read_verified_closing(folder, 1, print).root)
@@ -73,7 +73,7 @@ def test_the_count_shows_the_closing_root_and_who_is_still_needed(at) -> None:
         assert said.splitlines()[-1].startswith(last)
 
 
-def test_a_finished_count_is_followed_by_verification_only(at, terminal) -> None:
+def test_commands_after_tally_suggest_verify_or_refuse(at, terminal) -> None:
     folder = at("ended")
     for command in (["close"], ["tally", "start"]):
         assert succeed(*command, folder).endswith(f"Next: evote verify {folder / 'record'}\n")
@@ -85,7 +85,7 @@ def test_a_finished_count_is_followed_by_verification_only(at, terminal) -> None
 
 
 @pytest.mark.parametrize("stage", ["opened", "closed"])
-def test_a_ceremony_that_is_over_points_to_the_count(at, terminal, stage: str) -> None:
+def test_ceremony_wizard_after_opening_suggests_tally(at, terminal, stage: str) -> None:
     folder = at(stage)
     person, closes = terminal(folder, "ceremony", "."), moment(election_of(folder).timetable.closes)
     person.see(f"Next, on {closes}, the bureau closes" if stage == "opened" else "The vote is over.")
@@ -93,7 +93,7 @@ def test_a_ceremony_that_is_over_points_to_the_count(at, terminal, stage: str) -
     assert person.end() == 0
 
 
-def test_a_share_shows_its_place_and_key_and_when_it_was_checked(at) -> None:
+def test_share_show_and_status_print_index_key_and_check_time(at) -> None:
     folder = at("sealed")
     file, election = folder / "shares" / "roux.share", election_of(folder)
     header, said = read_share_file(file).header, succeed("share", "show", file)
@@ -107,7 +107,7 @@ def test_a_share_shows_its_place_and_key_and_when_it_was_checked(at) -> None:
     assert "Not checked since: 2 more of the delegates" in said
 
 
-def test_an_interrupted_destruction_is_completed(at, monkeypatch) -> None:
+def test_interrupted_key_share_destruction_completes_on_rerun(at, monkeypatch) -> None:
     folder = at("ended")
     options = share_options(folder, "moreau")
 
@@ -115,7 +115,7 @@ def test_an_interrupted_destruction_is_completed(at, monkeypatch) -> None:
         raise KeyboardInterrupt
 
     with monkeypatch.context() as patch:
-        patch.setattr("evote.keys.share_medium._overwrite", interrupted)
+        patch.setattr("evote.office.ceremony.share_files._overwrite", interrupted)
         assert run("share", "destroy", folder, *options).exit_code == 3
     assert "now complete" in succeed("share", "destroy", folder, *options)
     assert not list((folder / "shares").glob("*moreau.share*"))
@@ -123,7 +123,7 @@ def test_an_interrupted_destruction_is_completed(at, monkeypatch) -> None:
 
 
 @pytest.mark.parametrize("unknown", [10, 11])
-def test_the_purge_list_gives_the_day_and_names_ten_unknown_files(at, tmp_path, unknown: int) -> None:
+def test_purge_shows_due_date_and_at_most_ten_unknown_files(at, tmp_path, unknown: int) -> None:
     folder = at("ended")
     shutil.rmtree(folder / "shares")
     for name in json.loads(succeed("purge", folder, "--json"))["unknown"]:
@@ -137,7 +137,7 @@ def test_the_purge_list_gives_the_day_and_names_ten_unknown_files(at, tmp_path, 
     assert "No ballot of this election in" in said
 
 
-def test_a_search_for_ballots_lists_what_it_found(at) -> None:
+def test_purge_look_lists_files_containing_ballots(at) -> None:
     folder = at("ended")
     look = ("purge", folder, "--look", folder / "record")
     found, said = json.loads(succeed(*look, "--json")), succeed(*look)
@@ -146,7 +146,7 @@ def test_a_search_for_ballots_lists_what_it_found(at) -> None:
     assert "No ballot of this election" not in said
 
 
-def test_an_archive_of_a_wrong_record_exits_with_1(at, tmp_path) -> None:
+def test_archiving_invalid_record_exits_with_1(at, tmp_path) -> None:
     folder, codes = at("ended"), tmp_path / "codes"
     codes.write_text("president\twhat the president keeps\nsecretary\tanother good code\n")
     (folder / "record" / "stray.json").write_text("{}")
@@ -155,7 +155,7 @@ def test_an_archive_of_a_wrong_record_exits_with_1(at, tmp_path) -> None:
 
 
 @pytest.mark.parametrize(("answer", "order"), [("no", ["a", "b", "c"]), ("yes", ["c", "a", "b"])])
-def test_an_order_from_a_hat_is_recorded_only_after_a_yes(at, terminal, answer, order) -> None:
+def test_draw_by_hand_records_order_only_after_confirmation(at, terminal, answer, order) -> None:
     folder = at("ready")
     before = contents(folder)
     person = terminal(
@@ -168,7 +168,7 @@ def test_an_order_from_a_hat_is_recorded_only_after_a_yes(at, terminal, answer, 
 
 
 @pytest.mark.parametrize("length", [6, 7])
-def test_inspect_shows_six_items_unless_all_are_asked_for(tmp_path, length: int) -> None:
+def test_inspect_truncates_lists_to_six_items_without_all_flag(tmp_path, length: int) -> None:
     file = tmp_path / "some.json"
     file.write_text(json.dumps({"flat": list(range(length)), "deep": [{"n": one} for one in range(length)]}))
     said, whole = succeed("inspect", file), succeed("inspect", file, "--all")
@@ -178,7 +178,7 @@ def test_inspect_shows_six_items_unless_all_are_asked_for(tmp_path, length: int)
     assert (f"deep {length}:" in whole, "more" in whole) == (True, False)
 
 
-def test_bench_gives_figures_per_ballot_and_relative_to_the_naive_way(monkeypatch) -> None:
+def test_bench_reports_time_per_ballot_and_speedup_over_naive(monkeypatch) -> None:
     monkeypatch.setattr(bench, "in_turns", lambda tasks, *_: {name: SECONDS.get(name, 2.0) for name in tasks})
     found = json.loads(succeed("bench", "--parameters", "toy-512", "--lists", 2, "--ballots", 2, "--json"))
     assert found["naive"] == {"prove_ms": 8000, "verify_ms": 4000}

@@ -9,50 +9,50 @@ from pathlib import Path
 import click
 import pytest
 
-from evote.cli.terminal import dialogue, keyboard
+from evote.cli.terminal import keyboard, prompts
 from evote.cli.terminal.console import say_digest
-from evote.cli.terminal.ending import in_one_sentence
-from evote.cli.terminal.new_codes import ask_new_code
-from evote.cli.terminal.observations import write_observations
-from evote.cli.terminal.reading import ask_code, read_codes
-from evote.cli.terminal.voice import Refusal
+from evote.cli.terminal.exit_status import in_one_sentence
+from evote.cli.terminal.i18n import Refusal
+from evote.cli.terminal.new_code_prompt import ask_new_code
+from evote.cli.terminal.remarks_prompt import write_observations
+from evote.cli.terminal.secret_input import ask_code, read_codes
 from evote.errors import CouldNotCheck, ParameterError, StateError
+from evote.office.count.remarks import Remarks
 from evote.phrases import Phrase
-from evote.sessions.dialogue import ask, ask_folder
-from evote.sessions.front import Back
-from evote.sessions.guide import Leave, attempt
-from evote.tally.remarks import Remarks
+from evote.wizard.prompts import ask, ask_folder
+from evote.wizard.runner import Leave, attempt
+from evote.wizard.ui import Back
 
-from .answering import answering
+from .scripted_answers import answering
 
 WAYS = [Phrase("One"), Phrase("Two"), Phrase("Three")]
 
 
 @pytest.mark.parametrize("answer", ["y", "YES", "o", " Oui ", "n", "No", "non"])
-def test_a_confirmation_takes_only_yes_or_no(answer: str) -> None:
+def test_confirmation_prompt_accepts_only_yes_or_no(answer: str) -> None:
     with answering("", "ye", "nope", "1", answer):
-        assert dialogue.confirm("Sure?") is not answer.lower().startswith("n")
+        assert prompts.confirm("Sure?") is not answer.lower().startswith("n")
 
 
 @pytest.mark.parametrize(("answer", "index"), [("1", 0), ("2.", 1), ("3", 2)])
-def test_a_menu_takes_only_its_numbers(answer: str, index: int) -> None:
+def test_menu_accepts_only_listed_numbers(answer: str, index: int) -> None:
     with answering("", "0", "4", "-1", "1 2", answer) as seen:
-        assert dialogue.choose("Which?", WAYS) == index
+        assert prompts.choose("Which?", WAYS) == index
     assert "  1. One\n  2. Two\n  3. Three\n" in seen.text
     assert seen.text.count("Type a number from 1 to 3.") == 5
 
 
-def test_an_answer_is_visible_and_has_at_most_500_characters() -> None:
+def test_text_prompt_accepts_only_1_to_500_printable_characters() -> None:
     with answering("", "x" * 501, "a\x1bb", "a\ufffdb", "x" * 500, " two   words "):
         assert [ask("What?"), ask("What?")] == ["x" * 500, "two words"]
 
 
-def test_a_new_secret_is_typed_the_same_twice() -> None:
+def test_new_secret_prompt_repeats_until_both_entries_match() -> None:
     with answering("one", "two", "three", "three"):
-        assert dialogue.ask_new_secret("Words:") == "three"
+        assert prompts.ask_new_secret("Words:") == "three"
 
 
-def test_a_new_code_is_verified_and_typed_the_same_twice() -> None:
+def test_new_activation_code_prompt_rejects_weak_or_mismatched_entries() -> None:
     def verify(code: str) -> None:
         if len(code) < 5:
             raise ParameterError("Too short.")
@@ -62,22 +62,22 @@ def test_a_new_code_is_verified_and_typed_the_same_twice() -> None:
     assert seen.text.count("Too short.") == 2
 
 
-def test_a_path_has_a_default_and_a_way_back_and_is_no_code(tmp_path) -> None:
+def test_path_prompt_supports_default_and_back_and_rejects_activation_code(tmp_path) -> None:
     with answering("", "", "some code words", "a.share", "0"):
-        assert dialogue.ask_path("Where?", tmp_path) == tmp_path
-        assert dialogue.ask_path("Where?", before_a_code=True) == Path("a.share")
+        assert prompts.ask_path("Where?", tmp_path) == tmp_path
+        assert prompts.ask_path("Where?", before_a_code=True) == Path("a.share")
         with pytest.raises(Back):
-            dialogue.ask_path("Where?", tmp_path)
+            prompts.ask_path("Where?", tmp_path)
 
 
 @pytest.mark.parametrize(
     "pasted", ["{}/a b", "'{}/a b'", '"{}/a b"', "{}/a\\ b", "file://{}/a%20b", "file://localhost{}/a%20b"]
 )
-def test_a_pasted_path_is_unquoted(tmp_path, pasted: str) -> None:
-    assert dialogue.pasted_path(pasted.format(tmp_path)) == tmp_path / "a b"
+def test_pasted_path_is_unquoted(tmp_path, pasted: str) -> None:
+    assert prompts.pasted_path(pasted.format(tmp_path)) == tmp_path / "a b"
 
 
-def test_a_missing_folder_is_taken_only_after_a_yes(tmp_path) -> None:
+def test_folder_prompt_accepts_missing_folder_only_after_confirmation(tmp_path) -> None:
     with answering(tmp_path / "a", "no", tmp_path / "b", "yes", tmp_path):
         assert [ask_folder("Where?", "stick") for _ in range(2)] == [tmp_path / "b", tmp_path]
 
@@ -89,7 +89,7 @@ def test_a_missing_folder_is_taken_only_after_a_yes(tmp_path) -> None:
         (" ", "ab cd  "), ("é", "ab cd é"), ("\x1b[A", "ab cd "), ("\x01", "ab cd "),
     ],
 )  # fmt: skip
-def test_a_key_edits_the_line(key: str, line: str) -> None:
+def test_line_editor_handles_erase_keys_and_ignores_other_controls(key: str, line: str) -> None:
     assert keyboard._edited("ab cd ", key) == line
 
 
@@ -97,17 +97,17 @@ def test_a_key_edits_the_line(key: str, line: str) -> None:
     ("before", "after", "output"),
     [("ab", "abc", "c"), ("abc", "ax", "\b \b\b \bx"), ("a漢", "a", "\b \b\b \b"), ("a", "a\t", " ")],
 )
-def test_only_the_changed_end_of_a_line_is_rewritten(before: str, after: str, output: str) -> None:
+def test_line_editor_redraws_only_changed_suffix(before: str, after: str, output: str) -> None:
     assert keyboard._change(before, after) == output
 
 
-def test_a_digest_is_shown_whole_in_lines_of_four_groups() -> None:
+def test_digest_is_printed_in_lines_of_four_groups() -> None:
     with answering() as seen:
         say_digest(bytes(range(16)))
     assert seen.text == "\n    0001  0203  0405  0607\n    0809  0a0b  0c0d  0e0f\n"
 
 
-def test_a_code_from_a_file_keeps_its_spaces(tmp_path) -> None:
+def test_activation_code_from_file_keeps_spaces(tmp_path) -> None:
     file = tmp_path / "codes"
     file.write_bytes(b" two words \r\n")
     assert ask_code("Ada", file) == " two words "
@@ -127,20 +127,20 @@ def test_a_code_from_a_file_keeps_its_spaces(tmp_path) -> None:
     ],
     ids=lambda one: type(one).__name__,
 )  # fmt: skip
-def test_only_a_refusal_exits_with_1(error: BaseException, status: int) -> None:
+def test_rejections_exit_with_1_and_system_failures_with_3(error: BaseException, status: int) -> None:
     """ANS-2"""
     with pytest.raises(Refusal) as answer, in_one_sentence():
         raise error
     assert answer.value.exit_code == status
 
 
-def test_a_closed_pipe_exits_with_3() -> None:
+def test_broken_pipe_exits_with_3() -> None:
     with pytest.raises(SystemExit) as ending, in_one_sentence():
         raise BrokenPipeError
     assert ending.value.code == 3
 
 
-def test_a_failed_action_is_repeated_given_up_or_left() -> None:
+def test_failed_wizard_action_offers_retry_alternative_or_exit() -> None:
     failures = [
         StateError("First.", check="BOX-9"),
         OSError(errno.ENOSPC, "Full", "disk"),
@@ -161,7 +161,7 @@ def test_a_failed_action_is_repeated_given_up_or_left() -> None:
         assert attempt(action, **options)
 
 
-def test_an_observation_is_removed_only_after_a_yes(at, tmp_path) -> None:
+def test_minutes_remark_is_removed_only_after_confirmation(at, tmp_path) -> None:
     remarks, file = Remarks(at("quorum")), tmp_path / "more.txt"
     file.write_text("Second.\nThird.\n")
     removing = ("Remove one", "Back", "Remove one", "First", "no", "Remove one", "Second", "yes")

@@ -43,7 +43,7 @@ def assert_shape(answer: dict) -> None:
         assert re.fullmatch(r"[A-Z]+-\d+", failure["check"])
 
 
-def test_a_finished_record_is_verified(at) -> None:
+def test_verify_accepts_finished_record_without_changing_it(at) -> None:
     record = at("ended") / "record"
     before = contents(record)
     status, answer = verdict(record)
@@ -56,7 +56,7 @@ def test_a_finished_record_is_verified(at) -> None:
     assert contents(record) == before
 
 
-def test_the_verdict_for_people_is_the_last_line(at) -> None:
+def test_verify_prints_verdict_on_last_line(at) -> None:
     record = at("ended") / "record"
     said = succeed("verify", record)
     assert said.splitlines()[-1] == "VERIFIED"
@@ -74,7 +74,7 @@ UNTIL = {"sealed": 1, "open": 2, "closed": 3, "end": 4}
 
 @pytest.mark.parametrize("until", UNTIL)
 @pytest.mark.parametrize("stage", REACHED)
-def test_a_record_is_verified_up_to_the_stage_that_it_has_reached(stages, stage, until) -> None:
+def test_verify_until_passes_only_for_stages_record_has_reached(stages, stage, until) -> None:
     status, answer = verdict(stages[stage] / "record", "--until", until)
     assert_shape(answer)
     assert answer["until"] == until
@@ -84,7 +84,7 @@ def test_a_record_is_verified_up_to_the_stage_that_it_has_reached(stages, stage,
 
 
 @pytest.mark.parametrize("stage", ["sealed", "opened", "voted", "closed", "quorum"])
-def test_an_unfinished_record_is_not_verified_without_until(stages, stage) -> None:
+def test_verify_without_until_rejects_unfinished_record(stages, stage) -> None:
     status, answer = verdict(stages[stage] / "record")
     assert status == 1
     assert not answer["verified"]
@@ -113,7 +113,7 @@ def unchanged(record: Path) -> None:
 
 
 @pytest.mark.parametrize("change", [changed_ballot, changed_result, changed_share])
-def test_a_changed_record_is_not_verified(at, change) -> None:
+def test_verify_rejects_altered_ballot_result_or_decryption_share(at, change) -> None:
     record = at("ended") / "record"
     change(record)
     status, answer = verdict(record)
@@ -121,7 +121,7 @@ def test_a_changed_record_is_not_verified(at, change) -> None:
     assert (status, answer["verified"], bool(answer["failures"])) == (1, False, True)
 
 
-def test_a_record_of_another_election_is_not_verified(stages) -> None:
+def test_verify_rejects_record_with_unexpected_election_id(stages) -> None:
     record = stages["ended"] / "record"
     assert verdict(record, "--election", verdict(record)[1]["election"].upper())[0] == 0
     assert verdict(record, "--election", "00" * 32)[0] == 1
@@ -138,7 +138,7 @@ def test_a_record_of_another_election_is_not_verified(stages) -> None:
         pytest.param(changed_share, marks=pytest.mark.exhaustive),
     ],
 )
-def test_optimised_python_gives_the_same_verdict(at, change) -> None:
+def test_verify_gives_same_verdict_under_python_optimise_flag(at, change) -> None:
     record = at("ended") / "record"
     change(record)
     answers = []
@@ -154,21 +154,21 @@ def test_optimised_python_gives_the_same_verdict(at, change) -> None:
     assert answers[0][1] == ""
 
 
-def test_finish_ends_the_log_and_verifies(at) -> None:
+def test_tally_finish_ends_log_and_verifies_record(at) -> None:
     folder = at("quorum")
     said = succeed("tally", "finish", folder)
     assert said.splitlines()[-1] == "VERIFIED"
     assert verdict(folder / "record")[0] == 0
 
 
-def test_finish_again_changes_nothing(at) -> None:
+def test_repeating_tally_finish_changes_nothing(at) -> None:
     folder = at("ended")
     before = contents(folder)
     succeed("tally", "finish", folder)
     assert contents(folder) == before
 
 
-def test_finish_without_the_logs_key_opens_and_does_not_end(at, stages) -> None:
+def test_tally_finish_without_log_key_writes_results_beside_record(at, stages) -> None:
     folder = at("quorum")
     shutil.rmtree(folder / "private")
     before = contents(folder / "record")
@@ -186,7 +186,7 @@ def test_finish_without_the_logs_key_opens_and_does_not_end(at, stages) -> None:
     assert opened == ended.replace(",TEST,yes,yes,", ",TEST,yes,no,")  # verified, and not ended
 
 
-def test_a_count_that_is_half_written_beside_the_record_is_made_again(at) -> None:
+def test_status_suggests_tally_finish_when_results_are_half_written(at) -> None:
     folder = at("quorum")
     shutil.rmtree(folder / "private")
     succeed("tally", "finish", folder)
@@ -195,7 +195,7 @@ def test_a_count_that_is_half_written_beside_the_record_is_made_again(at) -> Non
     assert " tally finish " in json.loads(succeed("status", folder, "--json"))["next"]
 
 
-def test_what_was_opened_without_the_log_is_what_the_record_will_say(at, stages) -> None:
+def test_tally_without_log_key_gives_same_results_as_normal_tally(at, stages) -> None:
     folder = at("quorum")
     shutil.rmtree(folder / "private")
     succeed("tally", "finish", folder)
@@ -207,7 +207,7 @@ def test_what_was_opened_without_the_log_is_what_the_record_will_say(at, stages)
 @pytest.mark.resilience
 @pytest.mark.parametrize("every", [11, SLOW])
 @pytest.mark.parametrize(("step", "stage", "least"), [("start", "closed", 36), ("finish", "quorum", 150)])
-def test_a_step_that_is_killed_at_any_write_is_done_again(
+def test_tally_step_completes_on_rerun_after_kill_at_any_write(
     stages, tmp_path, step, stage, least, every
 ) -> None:
     found = deaths(step, stages[stage], tmp_path / "work", every)
@@ -219,7 +219,7 @@ def test_a_step_that_is_killed_at_any_write_is_done_again(
 # Workers, clusters, earlier verifications
 
 
-def test_workers_change_no_verdict(at) -> None:
+def test_verify_verdict_is_independent_of_worker_count(at) -> None:
     record = at("ended") / "record"
     assert [verdict(record, "--workers", count)[0] for count in ("1", "2")] == [0, 0]
     changed_ballot(record)
@@ -228,7 +228,7 @@ def test_workers_change_no_verdict(at) -> None:
     assert answers[0][1]["failures"] == answers[1][1]["failures"]
 
 
-def test_only_what_came_since_is_verified(at, stages) -> None:
+def test_verify_since_skips_previously_verified_entries(at, stages) -> None:
     older, newer = stages["voted"] / "record", at("ended") / "record"
     assert verdict(older, "--until", "open")[0] == 0
     status, answer = verdict(newer, "--since", str(older))
@@ -237,7 +237,7 @@ def test_only_what_came_since_is_verified(at, stages) -> None:
     assert run("verify", older, "--since", newer, "--until", "open").exit_code == 3
 
 
-def test_verify_alone_relies_on_no_certificate(at) -> None:
+def test_verify_detects_ballot_altered_after_earlier_successful_run(at) -> None:
     record = at("ended") / "record"
     assert verdict(record)[0] == 0
     changed_ballot(record)
@@ -256,7 +256,7 @@ def test_verify_alone_relies_on_no_certificate(at) -> None:
         ("--dask", f"tcp://127.0.0.1:{reserved_port()}", "--since", "."),
     ],
 )
-def test_wrong_options_are_wrong_usage(at, options) -> None:
+def test_verify_with_invalid_options_exits_with_2(at, options) -> None:
     result = run("verify", at("ended") / "record", *options)
     assert result.exit_code == 2
     assert "Traceback" not in result.output

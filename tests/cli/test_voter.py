@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The voter's and the help desk's commands: a line as printed, an unfinished or foreign one, a code, a kept ballot."""
+"""`evote vote` and `evote check`: ballot references, tracking codes, saved ballots and disputes."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from click.testing import CliRunner
 from evote.ballot import Choice
 from evote.cli import main
 from evote.cli import voter as voter_commands
-from evote.manifest.kinds import KINDS
+from evote.manifest.question_templates import KINDS
 from support.simulator import OPENS
 
-from .answering import answering
 from .conftest import DAY, contents, on_both_terminals, run, succeed
+from .scripted_answers import answering
 
 
 def cast(folder: Path, voter: str = "cyd", *more: object) -> tuple[str, str]:
@@ -43,7 +43,7 @@ def checked(folder: Path, text: str) -> tuple[int, dict[str, object]]:
         lambda text: text.replace("Reference", "Code : DJJK-XMZX-XEQE\nRéférence "),
     ],
 )
-def test_a_reference_is_checked_as_printed(at, write) -> None:
+def test_check_accepts_printed_ballot_reference_and_rejects_truncated_one(at, write) -> None:
     folder = at("opened")
     _, reference = cast(folder)
     status, answer = checked(folder, write(reference))
@@ -52,7 +52,7 @@ def test_a_reference_is_checked_as_printed(at, write) -> None:
     assert (status, answer["signature"], answer["presence"]) == (1, False, "unknown")
 
 
-def test_a_code_is_looked_up_as_printed_and_every_match_is_described(at) -> None:
+def test_check_finds_ballot_by_tracking_code_in_any_formatting(at) -> None:
     folder = at("opened")
     code, _ = cast(folder)
     succeed("publish", folder, "--now")
@@ -67,7 +67,7 @@ def test_a_code_is_looked_up_as_printed_and_every_match_is_described(at) -> None
     assert answer["ballots"][0]["contest"] == "one"
 
 
-def test_an_unfinished_and_a_foreign_reference_are_told_from_a_mistyped_one(at, stages) -> None:
+def test_check_distinguishes_incomplete_foreign_and_mistyped_references(at, stages) -> None:
     folder = at("opened")
     text = cast(folder)[1].split()[1]
 
@@ -86,7 +86,7 @@ def test_an_unfinished_and_a_foreign_reference_are_told_from_a_mistyped_one(at, 
     assert "different election" not in mistyped
 
 
-def test_no_ballot_is_kept_of_who_has_voted(at, tmp_path) -> None:
+def test_rejected_second_vote_saves_no_ballot_file(at, tmp_path) -> None:
     folder, kept = at("voted"), tmp_path / "b.json"
     before = contents(folder)
     for _ in range(2):
@@ -97,13 +97,13 @@ def test_no_ballot_is_kept_of_who_has_voted(at, tmp_path) -> None:
     assert contents(folder) == before
 
 
-def test_a_kept_ballot_gives_its_receipt_again(at, tmp_path) -> None:
+def test_voting_again_with_saved_ballot_returns_same_receipt(at, tmp_path) -> None:
     folder, kept = at("opened"), tmp_path / "b.json"
     assert cast(folder, "cyd", "--ballot", kept) == cast(folder, "cyd", "--ballot", kept)
 
 
 @on_both_terminals()
-def test_a_choice_is_asked_for_and_not_shown(terminal, at, tmp_path) -> None:
+def test_vote_prompts_for_choice_without_echo(terminal, at, tmp_path) -> None:
     voter = terminal(tmp_path, "vote", at("opened"), "--voter", "cyd", "--contest", "one")
     voter.see("You vote as cyd, weight 1.")
     voter.see("  a: ")
@@ -116,7 +116,7 @@ def test_a_choice_is_asked_for_and_not_shown(terminal, at, tmp_path) -> None:
 
 
 @pytest.mark.parametrize("language", ["en", "fr"])
-def test_a_script_writes_the_choice_and_the_receipt_to_standard_input(at, language: str) -> None:
+def test_vote_and_check_read_choice_and_receipt_from_stdin(at, language: str) -> None:
     folder = at("opened")
     command = ["--lang", language, "vote", str(folder), "--voter", "cyd", "--contest", "one"]
     voted = CliRunner().invoke(main, command, input="a\n")
@@ -126,7 +126,7 @@ def test_a_script_writes_the_choice_and_the_receipt_to_standard_input(at, langua
     assert run("check", "--record", folder / "record").exit_code == 2
 
 
-def test_a_qr_code_needs_a_host(at, tmp_path) -> None:
+def test_vote_with_qr_option_requires_host(at, tmp_path) -> None:
     folder = at("opened")
     before = contents(folder)
     result = run(
@@ -137,7 +137,7 @@ def test_a_qr_code_needs_a_host(at, tmp_path) -> None:
     assert contents(folder) == before
 
 
-def test_all_of_standard_input_is_searched(at) -> None:
+def test_check_finds_receipt_anywhere_in_stdin(at) -> None:
     folder = at("opened")
     code, reference = cast(folder)
     command = ["check", "--record", str(folder / "record")]
@@ -148,7 +148,7 @@ def test_all_of_standard_input_is_searched(at) -> None:
     assert CliRunner().invoke(main, command, input=saved + " " * (1 << 20)).exit_code == 2
 
 
-def test_a_rare_weight_is_warned_of_and_no_file_gets_the_voters_name(at) -> None:
+def test_vote_warns_about_rare_weight_and_omits_voter_name_when_piped(at) -> None:
     folder = at("opened")
     for voter, rare in (("dan", True), ("ada", False)):
         result = run("vote", folder, "--voter", voter, "--contest", "two", "--choice", "a")
@@ -157,7 +157,7 @@ def test_a_rare_weight_is_warned_of_and_no_file_gets_the_voters_name(at) -> None
         assert "You vote as" not in result.output
 
 
-def test_a_dispute_exits_with_0_only_if_the_ballot_is_found_or_not_yet_due(at, tmp_path) -> None:
+def test_dispute_check_exits_with_0_only_if_ballot_is_found_or_not_yet_due(at, tmp_path) -> None:
     """REF-9"""
     folder, kept, dispute = at("opened"), tmp_path / "b.json", tmp_path / "dispute"
     record = ("--record", folder / "record")
@@ -177,7 +177,7 @@ def test_a_dispute_exits_with_0_only_if_the_ballot_is_found_or_not_yet_due(at, t
     assert [one.stat().st_mode & 0o777 for one in (kept, dispute)] == [0o600, 0o600]
 
 
-def test_an_unpublished_code_exits_with_1_and_an_overdue_reference_with_3(at) -> None:
+def test_check_exits_1_for_unpublished_tracking_code_and_3_for_overdue_reference(at) -> None:
     folder = at("opened")
     code, reference = cast(folder)
     assert checked(folder, code)[0] == 1
@@ -189,7 +189,7 @@ def test_an_unpublished_code_exits_with_1_and_an_overdue_reference_with_3(at) ->
     assert (status, answer["verified"]) == (3, None)
 
 
-def test_every_question_is_asked_until_its_answer_is_lawful(monkeypatch) -> None:
+def test_vote_repeats_each_question_until_answer_is_valid(monkeypatch) -> None:
     contest = KINDS["referendum"](OPENS).contests[0]
     answers = [one.ids[-1] for one in contest.questions]
     typed = iter(["no-such-option", *answers])

@@ -16,18 +16,18 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from evote.board import asking, cosigning
-from evote.board.asking import ask_server
-from evote.board.checkpoint import Checkpoint
-from evote.board.cosigned import count_cosignatures
-from evote.board.fetch import WebAnswer
+from evote.board.http_fetch import WebAnswer
 from evote.board.record_folder import RecordFolder, log_key
-from evote.board.witness import Witness
+from evote.board.witness import client, collector
+from evote.board.witness.client import ask_server
+from evote.board.witness.quorum import count_cosignatures
+from evote.board.witness.server import Witness
 from evote.crypto.cosignatures import WitnessKey, read_cosignatures
-from evote.crypto.notes import NoteSigner
+from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.errors import StorageError
 from evote.record import layout
+from evote.record.checkpoint import Checkpoint
 from support.honest_server import copy, set_up
 from support.ports import listening_socket, reserved_port
 from support.waiting import DEADLINE, wait_until
@@ -44,7 +44,7 @@ def post(url: str, data: bytes):
     return ask_server(f"{url}/add-checkpoint", 1 << 16, DEADLINE, data)
 
 
-def test_new(tmp_path) -> None:
+def test_witness_new_creates_private_key_and_refuses_overwrite(tmp_path) -> None:
     told = succeed("witness", "new", tmp_path / "w", "--name", "observer.example/evote")
     key = WitnessKey.from_text(told.splitlines()[1])
     assert key.name == "observer.example/evote"
@@ -56,7 +56,7 @@ def test_new(tmp_path) -> None:
 
 
 @pytest.mark.e2e
-def test_serve(tmp_path) -> None:
+def test_witness_server_cosigns_valid_checkpoint_and_rejects_bad_requests(tmp_path) -> None:
     Witness.create(tmp_path / "w", "w")
     with serving(tmp_path / "w", KEY) as url:
         good = FOREST.submission(0, 7)
@@ -77,7 +77,7 @@ def test_serve(tmp_path) -> None:
     [("--log", "nonsense"), ("--log", KEY, "--listen", "nowhere"), ("--log", KEY, "--listen", "127.0.0.1:70000"),
      ()],
 )  # fmt: skip
-def test_serve_refuses(tmp_path, arguments) -> None:
+def test_witness_serve_rejects_invalid_log_or_listen_option(tmp_path, arguments) -> None:
     Witness.create(tmp_path / "w", "w")
     result = run("witness", "serve", tmp_path / "w", *arguments)
     assert result.exit_code in (1, 2)
@@ -85,7 +85,7 @@ def test_serve_refuses(tmp_path, arguments) -> None:
     assert not isinstance(result.exception, StorageError)
 
 
-def test_a_host_that_is_unknown(tmp_path, monkeypatch) -> None:
+def test_witness_serve_on_unknown_host_gives_one_line_error(tmp_path, monkeypatch) -> None:
     Witness.create(tmp_path / "w", "w")
     monkeypatch.setattr(
         socket, "create_server", Mock(side_effect=socket.gaierror(-2, "Name or service not known"))
@@ -95,7 +95,7 @@ def test_a_host_that_is_unknown(tmp_path, monkeypatch) -> None:
     assert unknown.stderr.startswith("evote: 256.0.0.1:1: ")
 
 
-def test_a_port_that_is_taken(tmp_path) -> None:
+def test_witness_serve_on_busy_port_gives_one_line_error(tmp_path) -> None:
     Witness.create(tmp_path / "w", "w")
     with listening_socket() as other:
         address = f"127.0.0.1:{other.getsockname()[1]}"
@@ -104,7 +104,7 @@ def test_a_port_that_is_taken(tmp_path) -> None:
 
 
 @pytest.mark.e2e
-def test_serve_needs_its_extra(tmp_path) -> None:
+def test_witness_serve_without_uvicorn_suggests_installing_it(tmp_path) -> None:
     Witness.create(tmp_path / "w", "w")
     script = "import sys; sys.modules['uvicorn'] = None; from evote.cli import main; main()"
     command = [sys.executable, "-c", script, "witness", "serve", str(tmp_path / "w"), "--log", KEY]
@@ -115,7 +115,7 @@ def test_serve_needs_its_extra(tmp_path) -> None:
 
 
 @pytest.mark.resilience
-def test_a39_a_witness_killed_at_any_time_never_cosigns_two_histories(tmp_path) -> None:
+def test_a39_killed_witness_never_cosigns_two_histories(tmp_path) -> None:
     """Two clients push two histories of one log; the witness is killed with -9 while they do, ten times, and started again."""
     folder = tmp_path / "w"
     Witness.create(folder, "w")
@@ -185,12 +185,12 @@ class Network:
 def serve(request, monkeypatch):
     """Return what runs a witness at a port. The office waits for its answers however busy the machine is."""
     monkeypatch.setattr(
-        cosigning, "ask_witnesses", lambda *given: asking.ask_witnesses(*given[:-1], DEADLINE)
+        collector, "ask_witnesses", lambda *given: client.ask_witnesses(*given[:-1], DEADLINE)
     )
     if request.param == "real servers":
         return serving
     network = Network()
-    monkeypatch.setattr(asking, "ask_server", network.ask)
+    monkeypatch.setattr(client, "ask_server", network.ask)
     return network.serving
 
 
@@ -224,7 +224,7 @@ def finish(election: Path) -> str:
     return succeed("tally", "finish", election)
 
 
-def test_an_election_with_three_witnesses_one_of_them_down(serve, tmp_path) -> None:
+def test_election_verifies_with_one_of_three_witnesses_down(serve, tmp_path) -> None:
     ports = reserved_ports(3)
     election = set_up_election(tmp_path, [f"http://127.0.0.1:{port}" for port in ports])
     record = RecordFolder(election / "record")
@@ -247,7 +247,7 @@ def test_an_election_with_three_witnesses_one_of_them_down(serve, tmp_path) -> N
         assert last == record.closing_checkpoint(record.election())
 
 
-def test_a_closing_without_quorum_is_refused_by_trustees_and_mended(serve, tmp_path) -> None:
+def test_tally_is_blocked_until_witness_quorum_cosigns_closing(serve, tmp_path) -> None:
     ports = reserved_ports(2)
     election = set_up_election(tmp_path, [f"http://127.0.0.1:{port}" for port in ports] + [""])
     record = RecordFolder(election / "record")
@@ -302,7 +302,7 @@ def test_a_closing_without_quorum_is_refused_by_trustees_and_mended(serve, tmp_p
     assert run("verify", record.path).exit_code == 0
 
 
-def test_what_was_never_made_is_named(tmp_path) -> None:
+def test_witness_commands_report_missing_witness_or_record(tmp_path) -> None:
     for command in (("serve", tmp_path / "w", "--log", KEY), ("cosign", tmp_path / "w", tmp_path)):
         refused = run("witness", *command)
         assert (refused.exit_code, "evote witness new" in refused.stderr) == (1, True)
@@ -312,7 +312,7 @@ def test_what_was_never_made_is_named(tmp_path) -> None:
     assert (refused.exit_code, "nosuch: there is no such record" in refused.stderr) == (1, True)
 
 
-def test_board_cosign_refuses(at, tmp_path) -> None:
+def test_board_cosign_rejects_wrong_folder_empty_file_and_unknown_witness(at, tmp_path) -> None:
     election = at("closed")
     refused = run("board", "cosign", election / "record", tmp_path / "file")
     assert (refused.exit_code, "give the folder that contains it" in refused.stderr) == (1, True)
@@ -326,7 +326,7 @@ def test_board_cosign_refuses(at, tmp_path) -> None:
     )  # the manifest names no witnesses
 
 
-def test_a_restored_backup_does_not_start(serve, tmp_path) -> None:
+def test_publish_refuses_rolled_back_log_when_witness_is_ahead(serve, tmp_path) -> None:
     (port,) = reserved_ports(1)
     election = set_up_election(tmp_path, [f"http://127.0.0.1:{port}"], quorum=1)
     with serve(tmp_path / "w0", election / "record", port=port):
@@ -339,7 +339,7 @@ def test_a_restored_backup_does_not_start(serve, tmp_path) -> None:
     succeed("status", backup)  # whom nobody can ask is not stopped
 
 
-def test_monitor(tmp_path) -> None:
+def test_board_monitor_accepts_log_growth_and_reports_shrunk_log(tmp_path) -> None:
     election = set_up_election(tmp_path, [], quorum=0)
     record, saved = election / "record", tmp_path / "saved"
     key = NoteSigner.load(election / "private" / "log.key").note_key.to_text()
@@ -362,7 +362,7 @@ def test_monitor(tmp_path) -> None:
 
 
 @pytest.mark.e2e
-def test_monitor_of_a_server_that_is_down(tmp_path) -> None:
+def test_board_monitor_of_unreachable_server_exits_with_2(tmp_path) -> None:
     record, saved = set_up_election(tmp_path, [], quorum=0) / "record", tmp_path / "saved"
     succeed("board", "monitor", record, "--saved", saved)
     unseen = run("board", "monitor", f"http://127.0.0.1:{reserved_port()}", "--saved", saved)

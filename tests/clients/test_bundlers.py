@@ -19,10 +19,10 @@ from playwright.sync_api import Browser, Page
 
 from evote.box import BallotBox
 from support import honest_server as office
-from support.browsing import chromium
 from support.node import CLIENT, ROOT, node, npm, run
+from support.site_browser import chromium
 from support.waiting import DEADLINE
-from support.website import HOST, current_plan, serve
+from support.web_api import HOST, current_plan, serve
 
 pytestmark = pytest.mark.e2e
 TOOLS = Path(__file__).parent / "bundlers"
@@ -144,7 +144,9 @@ def install(project: Path, *packages: object) -> None:
     shutil.copytree(example, project, dirs_exist_ok=True)
 
 
-def test_from_a_file_and_from_git_with_each_bundler(portal: Portal, clone: Path, project: Path) -> None:
+def test_js_client_installed_from_file_or_git_votes_with_each_bundler(
+    portal: Portal, clone: Path, project: Path
+) -> None:
     """One test, so that parallel runs install the tools only once."""
     shutil.copytree(TOOLS, project, dirs_exist_ok=True)
     readme = (CLIENT / "README.md").read_text(encoding="utf-8")
@@ -201,14 +203,16 @@ def vote_in_french_by_keyboard_and_lose_the_receipt(portal: Portal, axe: Path) -
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("major", [5, 6, 7])
-def test_older_vite(portal: Portal, clone: Path, project: Path, major: int) -> None:
+def test_js_client_builds_and_votes_with_older_vite(
+    portal: Portal, clone: Path, project: Path, major: int
+) -> None:
     install(project, f"git+{clone.as_uri()}#path:clients/js", f"vite@{major}")
     portal.build(project, "vite build")
     portal.vote("ada", "one")
 
 
 @pytest.mark.exhaustive
-def test_next(portal: Portal, clone: Path, project: Path) -> None:
+def test_js_client_builds_and_votes_with_nextjs(portal: Portal, clone: Path, project: Path) -> None:
     install(project, packed(clone), "next@16", "react@19", "react-dom@19")
     (project / "app").mkdir()
     (project / "app" / "page.js").write_text(NEXT_PAGE.replace("ELECTION", portal.box.public.id.hex()))

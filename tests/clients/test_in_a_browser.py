@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The first minute of the client's README, in Chromium, against a real web API, under the policy that its guide names."""
+"""The client README's example, in Chromium, against a real web API under the documented security policy."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from evote.box import BallotBox
 from evote.record.dispute import Dispute
 from support import honest_server as office
 from support.waiting import DEADLINE
-from support.website import current_plan, make_app, serve
+from support.web_api import current_plan, make_app, serve
 
 pytestmark = pytest.mark.e2e
 GUIDE = CLIENT.parents[1] / "docs" / "how-to" / "javascript.md"
@@ -84,7 +84,7 @@ def page(box: BallotBox, tmp_path: Path) -> Iterator[Page]:
         yield page
 
 
-def test_the_first_minute(page: Page, box: BallotBox) -> None:
+def test_js_client_readme_example_casts_ballot_in_browser(page: Page, box: BallotBox) -> None:
     (example,) = re.findall(r"```js\n(.+?)```", (CLIENT / "README.md").read_text(encoding="utf-8"), re.DOTALL)
     program = (
         example.replace("https://vote.example.org/v1", "/v1")
@@ -110,7 +110,7 @@ def test_the_first_minute(page: Page, box: BallotBox) -> None:
     assert (dispute.election, dispute.reference, len(dispute.checkpoints)) == (box.public.id, reference, 1)
 
 
-def test_a_browser_without_the_worker_is_told(page: Page) -> None:
+def test_js_client_reports_unsupported_browser_when_worker_fails_to_load(page: Page) -> None:
     page.route("**/worker.js", lambda route: route.abort())
     assert page.evaluate(OPEN) == ["This browser cannot run the voting program."] * 2
 
@@ -142,7 +142,9 @@ MISHAPS = """async (id) => {
 }"""
 
 
-def test_closing_cancelling_and_other_workers(page: Page, box: BallotBox) -> None:
+def test_js_client_raises_expected_errors_on_close_abort_and_broken_worker(
+    page: Page, box: BallotBox
+) -> None:
     each = {"closed": "Closed", "unset": "TypeError", "early": "TypeError", "bare": "fine"}
     each |= {"cancelled": "AbortError", "afterwards": "fine"}
     found = page.evaluate(MISHAPS, box.public.id.hex())

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The browser client: its own tests, its types, its package, and ballots of each that the other verifies."""
+"""The JavaScript client: its tests, types and package, and cross-verification of ballots with Python."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def run_tests(files: Iterable[Path]) -> Counter[str]:
 
 
 @pytest.mark.smoke
-def test_its_vectors_and_the_clients_unit_tests(monkeypatch) -> None:
+def test_js_client_passes_vector_and_client_unit_tests(monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_SKIP_LONG_LOGS", "1")
     files = [CLIENT / "test" / f"{name}.test.js" for name in ("vectors", "client")]
     counts = run_tests(files)
@@ -43,7 +43,7 @@ def test_its_vectors_and_the_clients_unit_tests(monkeypatch) -> None:
 
 
 @pytest.mark.e2e
-def test_its_own_tests() -> None:
+def test_js_client_passes_its_full_node_suite_except_vectors() -> None:
     """All but the vectors, which have run above."""
     counts = run_tests(one for one in CLIENT.glob("test/*.test.js") if one.name != "vectors.test.js")
     assert counts.pop("pass") > 150
@@ -51,7 +51,7 @@ def test_its_own_tests() -> None:
 
 
 @pytest.mark.e2e
-def test_types_and_package(tmp_path: Path) -> None:
+def test_js_type_declarations_are_current_and_npm_package_is_complete(tmp_path: Path) -> None:
     """The declarations are committed so that installing needs no build; `npm run types` rewrites them."""
     copy = tmp_path / "client"
     shutil.copytree(CLIENT, copy, ignore=shutil.ignore_patterns("node_modules", "types"))
@@ -67,14 +67,14 @@ def test_types_and_package(tmp_path: Path) -> None:
     assert {*links} <= files
 
 
-def test_the_repository_is_the_same_package() -> None:
+def test_root_package_json_matches_js_client_package_json() -> None:
     outer = json.loads((ROOT / "package.json").read_text().replace("clients/js/", ""))
     inner = json.loads((CLIENT / "package.json").read_text())
     assert {*outer.pop("files")} >= {*inner["files"]}
     assert {name for name in outer if outer[name] != inner.get(name)} == {"//", "private"}
 
 
-def test_lock_files_name_no_registry() -> None:
+def test_npm_lock_files_contain_no_registry_urls() -> None:
     for folder in (CLIENT, Path(__file__).parent / "bundlers"):
         assert '"resolved"' not in (folder / "package-lock.json").read_text()
 
@@ -99,7 +99,7 @@ def random_vote(election: PublicElection, source: random.Random) -> tuple[Slot, 
 
 @pytest.mark.parametrize(("small", "real"), [(40, 1), pytest.param(500, 2, marks=pytest.mark.exhaustive)])
 @pytest.mark.e2e
-def test_each_verifies_what_the_other_encrypts(small: int, real: int) -> None:
+def test_python_and_js_verify_each_others_list_ballots(small: int, real: int) -> None:
     elections = {toy(): small, bench_election("evote-3072", 10): real}
     questions, source = [], random.Random(0)
     for election, count in elections.items():

@@ -29,7 +29,7 @@ from support.forgery import deal_by_hand
 from support.node import run
 from support.questions import KINDS, choice_of, contest, question, random_answers
 from support.second_verifier import SECOND, of_record
-from support.toys import factored_key
+from support.toy_keys import factored_key
 
 pytestmark = pytest.mark.e2e
 CONTESTS = {"lists": simulator.contest("one", 10), **KINDS}
@@ -74,7 +74,7 @@ def held(world: simulator.World, statement: SelectionStatement) -> Counter[Label
 
 @pytest.mark.parametrize("count", [FEW, pytest.param(500, marks=pytest.mark.exhaustive)])
 @pytest.mark.parametrize("kind", CONTESTS)
-def test_each_verifies_what_the_other_encrypts(
+def test_python_and_js_verify_each_others_ballots_of_every_question_kind(
     kind: str, count: int, keyed: tuple[Any, ...], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     if count > FEW:  # Python's own powers would take most of the time
@@ -133,7 +133,7 @@ def derived(asked: QuestionContest, digit_bits: int, room: int, choices: list[An
     }
 
 
-def test_both_derive_the_same_plans_and_picks() -> None:
+def test_python_and_js_derive_same_ballot_plans_and_proof_branches() -> None:
     source, cases = random.Random(0), []
     while len(cases) < 300:
         asked = contest(*(random_question(source, f"q{number}") for number in range(source.randint(1, 4))))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A dask.distributed cluster of real processes gives the verdict and the culprits of one process."""
+"""A dask.distributed cluster of real processes gives the same verdict and failures as one process."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from support.waiting import DEADLINE, wait_until
 pytestmark = pytest.mark.e2e
 BALLOTS = 2000
 WITH_TIMEOUT = (
-    "from evote.cli.verifying import cluster; cluster._SECONDS = {}; from evote.__main__ import main; main()"
+    "from evote.cli.verify import cluster; cluster._SECONDS = {}; from evote.__main__ import main; main()"
 )
 
 
@@ -131,7 +131,7 @@ def verdict(process: subprocess.Popen[str]) -> tuple[list[tuple[str, str, str]],
     return [(one["check"], one["subject"], one["detail"]) for one in report["failures"]], report["notes"]
 
 
-def test_a_cluster_names_the_same_culprits(world, expected, cluster) -> None:
+def test_dask_cluster_reports_same_invalid_ballots_as_local_verification(world, expected, cluster) -> None:
     found, notes = verdict(verify(world, cluster.address))
     assert found == expected
     assert not any("lost" in note for note in notes)
@@ -145,7 +145,7 @@ def wait_until_busy(address: str) -> None:
 
 @pytest.mark.parametrize(("victims", "scheduler"), [(1, False), (2, False), (2, True)])
 @pytest.mark.timing
-def test_workers_killed_midway_change_no_verdict(
+def test_killing_dask_workers_does_not_change_verdict(
     world, expected, cluster, victims: int, scheduler: bool
 ) -> None:
     running = verify(world, cluster.address, seconds=None)
@@ -159,12 +159,14 @@ def test_workers_killed_midway_change_no_verdict(
     assert any("workers were lost" in note for note in notes) == (victims == len(cluster.workers))
 
 
-def test_workers_read_from_another_place(world, expected, cluster, tmp_path) -> None:
+def test_dask_workers_reading_bundles_from_another_path_give_same_verdict(
+    world, expected, cluster, tmp_path
+) -> None:
     other = world.copy(tmp_path / "elsewhere")
     assert verdict(verify(world, cluster.address, "--bundles-from", str(other.record.path)))[0] == expected
 
 
-def test_no_cluster_is_one_sentence(world) -> None:
+def test_unreachable_dask_cluster_exits_3_with_one_line_error(world) -> None:
     with socket.create_server(("127.0.0.1", 0)) as silent:  # it accepts, and never answers
         addresses = (
             f"tcp://127.0.0.1:{silent.getsockname()[1]}",
@@ -179,7 +181,7 @@ def test_no_cluster_is_one_sentence(world) -> None:
 
 @pytest.mark.parametrize("who", ["worker", "scheduler"])
 @pytest.mark.timing
-def test_what_freezes_midway_changes_no_verdict(world, expected, cluster, who) -> None:
+def test_frozen_dask_scheduler_or_worker_does_not_change_verdict(world, expected, cluster, who) -> None:
     running = verify(world, cluster.address, seconds=None)
     wait_until_busy(cluster.address)
     (cluster.scheduler if who == "scheduler" else cluster.workers[0]).send_signal(signal.SIGSTOP)
@@ -188,14 +190,16 @@ def test_what_freezes_midway_changes_no_verdict(world, expected, cluster, who) -
     assert any("verified here" in note for note in notes)
 
 
-LENIENT = "from evote.verify.work import ballots, engine; ballots.find_invalid_selections = lambda _: {}; "
+LENIENT = (
+    "from evote.verify.parallel import ballots, engine; ballots.find_invalid_selections = lambda _: {}; "
+)
 PAUSED = """import distributed
 for one in distributed.Worker._instances:
     one.memory_manager.memory_pause_fraction = False
     one.status = distributed.Status.paused"""
 
 
-def test_workers_of_another_version_and_paused_ones_settle_nothing(world, expected, cluster) -> None:
+def test_mismatched_or_paused_dask_workers_do_not_change_verdict(world, expected, cluster) -> None:
     with client_of(cluster.address) as client:
         newer, older = client.nthreads()
         client.run(exec, LENIENT + "engine._own_software = bytes", {}, workers=[newer])
@@ -208,7 +212,7 @@ def test_workers_of_another_version_and_paused_ones_settle_nothing(world, expect
 
 
 @pytest.mark.exhaustive
-def test_a_cluster_agrees_on_a_thousand_mutated_ballots(cluster, tmp_path) -> None:
+def test_dask_and_local_verification_agree_on_mutated_ballots(cluster, tmp_path) -> None:
     """Each altered in one bit of a number of its proof, among as many that are right."""
     source = random.Random(2024)
     plan = draft((contest("one", 3),))

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from answers.course import command
+from fault_injection.scenario import command
 from support.simulator import World, contest, draft, sealed_manifest
 from support.waiting import DEADLINE
 
@@ -19,7 +19,7 @@ def cluster(tmp_path, monkeypatch) -> Iterator:
     import dask
     from distributed import LocalCluster
 
-    monkeypatch.setattr("evote.cli.verifying.cluster._SECONDS", DEADLINE)
+    monkeypatch.setattr("evote.cli.verify.cluster._SECONDS", DEADLINE)
     # The worker would take the memory of all tests for its own, and pause.
     options = {
         "n_workers": 1,
@@ -38,7 +38,7 @@ def cluster(tmp_path, monkeypatch) -> Iterator:
 
 
 @pytest.mark.smoke
-def test_a_cluster_verifies_the_ballots_and_names_the_culprit(cluster, tmp_path) -> None:
+def test_in_process_dask_cluster_reports_invalid_ballot(cluster, tmp_path) -> None:
     plan = draft((contest("one", 3, sections=("x", "y")),))
     world = World(tmp_path / "w", sealed_manifest(plan, {"one-x": (5, 5), "one-y": (5, 5)}))
     world.open()

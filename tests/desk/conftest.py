@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An empty desk, and the stages of one election that is held on the desk's pages. Each stage is a laptop's home folder."""
+"""Fixtures: an empty desk, and a laptop's home folder at each stage of one election."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from pathlib import Path
 import pytest
 from django.utils import translation
 
-from desk import council, meeting
-from support.browsing import browser  # noqa: F401 - a fixture
-from support.desk_tab import Laptop, laptop
-from support.in_process import start_django
+from desk import general_meeting, works_council
+from support.desk_client import Laptop, laptop
+from support.django_in_process import start_django
 from support.shared import built_once
+from support.site_browser import browser  # noqa: F401 - a fixture
 
 
 @pytest.fixture(autouse=True)
@@ -43,7 +43,7 @@ def stage(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Callable[
     """Return a function that copies a stage of `meeting.STAGES`, or the counted `council`. Call it while no desk runs."""
 
     def built(name: str) -> Path:
-        before, go_on = (meeting.STAGES | {"council": ("", council.hold)})[name]
+        before, go_on = (general_meeting.STAGES | {"council": ("", works_council.hold)})[name]
 
         def build(folder: Path) -> None:
             if before:

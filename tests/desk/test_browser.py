@@ -26,18 +26,22 @@ def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Laptop]:
         yield started
 
 
-def test_a_works_council_from_the_spreadsheets_to_the_minutes(browser: Browser, tmp_path: Path) -> None:
+def test_desk_runs_works_council_from_spreadsheets_to_minutes_in_browser(
+    browser: Browser, tmp_path: Path
+) -> None:
     hold_election(browser, tmp_path, "works-council", real=False)
 
 
 @pytest.mark.timing
 @pytest.mark.parametrize("kind", CHOICES)
-def test_real_elections_at_full_size(browser: Browser, tmp_path: Path, kind: str) -> None:
+def test_desk_runs_real_mode_election_with_full_size_key_in_browser(
+    browser: Browser, tmp_path: Path, kind: str
+) -> None:
     """A real vote closes at its hour, so each of these lasts some ten minutes."""
     hold_election(browser, tmp_path, kind, real=True, minutes=9)
 
 
-def test_it_listens_on_the_loopback_address_alone(machine: Laptop) -> None:
+def test_desk_listens_on_loopback_only(machine: Laptop) -> None:
     port = urlsplit(machine.start()).port
     tables = [one for name in ("tcp", "tcp6") if (one := Path("/proc/net", name)).exists()]
     if not tables:
@@ -48,7 +52,7 @@ def test_it_listens_on_the_loopback_address_alone(machine: Laptop) -> None:
     ]
 
 
-def test_a_second_start_opens_the_running_desk_and_ends_the_old_visit(machine: Laptop) -> None:
+def test_second_desk_start_reuses_server_and_revokes_old_session(machine: Laptop) -> None:
     options = {"follow_redirects": True, "headers": {"Connection": "close"}, "timeout": DEADLINE}
     with httpx.Client(**options) as first, httpx.Client(**options) as second:
         home = first.get(machine.start()).raise_for_status().url
@@ -57,7 +61,7 @@ def test_a_second_start_opens_the_running_desk_and_ends_the_old_visit(machine: L
 
 
 @pytest.mark.parametrize("host", ["127.0.0.1", "localhost"])
-def test_another_page_in_the_same_browser_gets_nothing_though_it_knows_the_address(
+def test_other_origin_in_same_browser_cannot_read_or_post_to_desk(
     machine: Laptop, browser: Browser, host: str
 ) -> None:
     cookies = []

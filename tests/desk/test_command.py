@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote-site desk`, with a server that only notes what it is asked to serve."""
+"""The `evote-site desk` command, with a stub in place of the web server."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ import pytest
 import uvicorn
 from click.testing import CliRunner
 
-from support.desk_tab import Laptop
-from support.forms import Tab
+from support.desk_client import Laptop
+from support.form_client import Tab
 from support.waiting import DEADLINE
 from voting_site.command import main
 from voting_site.desk.laptop import start
@@ -47,9 +47,7 @@ def desk(at: Laptop) -> Callable[..., str]:
     return run
 
 
-def test_it_serves_the_home_folders_desk_on_loopback_and_opens_the_browser(
-    at: Laptop, desk, monkeypatch
-) -> None:
+def test_desk_command_serves_on_loopback_and_opens_browser(at: Laptop, desk, monkeypatch) -> None:
     opened, pages = SimpleQueue[str](), []
     monkeypatch.setattr(start.webbrowser, "open", opened.put)
     leftovers = [
@@ -71,7 +69,7 @@ def test_it_serves_the_home_folders_desk_on_loopback_and_opens_the_browser(
     assert not any(one.exists() for one in leftovers)
 
 
-def test_a_second_run_only_prints_a_new_address_of_the_first(desk, tmp_path: Path, monkeypatch) -> None:
+def test_second_desk_command_prints_new_login_url_without_serving(desk, tmp_path: Path, monkeypatch) -> None:
     opened, second, folder = [], [], tmp_path / "own"
     monkeypatch.setattr(start.webbrowser, "open", opened.append)
 

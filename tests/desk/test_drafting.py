@@ -9,17 +9,17 @@ from datetime import UTC, datetime
 import pytest
 import time_machine
 
-from desk import meeting
-from evote.manifest.kinds import KINDS
-from evote.manifest.template import cspm_2024, small
+from desk import general_meeting
+from evote.manifest.question_templates import KINDS
+from evote.manifest.templates import cspm_2024, small
 from evote.params import DEFAULT_PARAMETERS
+from support.desk_client import NOW, Laptop, laptop
 from support.desk_data import HOLDERS
-from support.desk_tab import NOW, Laptop, laptop
-from support.forms import text_of
+from support.form_client import text_of
 
 
 @pytest.mark.parametrize("kind", [*KINDS, pytest.param("cspm", marks=pytest.mark.e2e), "small"])
-def test_pages_saved_unchanged_leave_a_manifest_as_it_is(at: Laptop, kind: str) -> None:
+def test_saving_unchanged_forms_leaves_draft_unchanged(at: Laptop, kind: str) -> None:
     draft = (KINDS | {"cspm": cspm_2024, "small": small})[kind](NOW)
     office = at.open("same", draft)
     for name in ("ballots/", "hours/", "bureau/"):
@@ -27,7 +27,7 @@ def test_pages_saved_unchanged_leave_a_manifest_as_it_is(at: Laptop, kind: str) 
     assert office.draft == draft
 
 
-def test_a_new_election_needs_a_name_and_a_kind(at: Laptop) -> None:
+def test_new_election_form_requires_name_and_kind(at: Laptop) -> None:
     assert "Give the election a name." in at.begin("board", " ", organiser="Club").alert
     assert (at.field("organiser")["value"], at.page.select_one("[name=example][checked]")["value"]) == (
         "Club",
@@ -37,18 +37,18 @@ def test_a_new_election_needs_a_name_and_a_kind(at: Laptop) -> None:
     assert not at.elections
 
 
-def test_going_back_from_the_second_page_leaves_one_election(at: Laptop) -> None:
+def test_recreating_untouched_draft_with_same_name_replaces_the_draft(at: Laptop) -> None:
     at.begin("board", "Retour").begin("association", "Retour")
     assert at.elections == ["retour"]
     assert at.office.draft.contests[0].questions[1:]
 
 
-def test_an_election_that_was_worked_on_is_not_replaced_by_its_namesake(at: Laptop) -> None:
+def test_new_election_does_not_replace_edited_draft_with_same_name(at: Laptop) -> None:
     at.begin("referendum").save({"b0-0-title": "Oui ?"}).begin("board")
     assert at.elections == ["essai", "essai-2"]
 
 
-def test_only_a_practice_run_has_a_toy_key_and_renaming_can_end_it(at: Laptop) -> None:
+def test_practice_checkbox_switches_between_toy_key_and_real_mode(at: Laptop) -> None:
     draft = at.begin("board", "Vraie", trial=False).office.draft
     assert (draft.mode, draft.parameters) == ("REAL", DEFAULT_PARAMETERS)
     office = at.begin("board").office
@@ -65,7 +65,7 @@ def test_only_a_practice_run_has_a_toy_key_and_renaming_can_end_it(at: Laptop) -
 
 
 @time_machine.travel(datetime(2098, 6, 1, tzinfo=UTC))
-def test_wrong_hours_are_named_and_stay_on_the_page(at: Laptop) -> None:
+def test_invalid_timetable_is_rejected_and_form_keeps_input(at: Laptop) -> None:
     draft = at.begin("referendum").office.draft
     at.step("hours/")
     for changes, words in (
@@ -89,7 +89,7 @@ def test_wrong_hours_are_named_and_stay_on_the_page(at: Laptop) -> None:
 
 
 @time_machine.travel(datetime(2098, 6, 1, tzinfo=UTC))
-def test_hours_are_in_their_zone(at: Laptop) -> None:
+def test_timetable_is_saved_in_chosen_time_zone(at: Laptop) -> None:
     at.begin("referendum", "La Réunion").step("hours/")
     at.save({"opens_day": "2099-01-04", "closes_day": "2099-01-07", "zone": "Indian/Reunion"})
     written = json.loads((at.office.folder / "manifest.json").read_text())
@@ -103,7 +103,7 @@ def test_hours_are_in_their_zone(at: Laptop) -> None:
     assert "not finished yet" in at.press("This is correct").alert
 
 
-def test_the_bureau_has_a_rule_by_role_and_substitutes(at: Laptop) -> None:
+def test_bureau_form_saves_role_based_key_policy_with_substitutes(at: Laptop) -> None:
     assert "open the box alone" in at.begin("lists").step("bureau/").name_the_bureau({"needed": "1"}).alert
     assert "Two separate groups" in at.save({"rule": "officer", "role-4": "substitute"}).alert
     groups = at.save({"rivals": True}).office.draft.policy.groups
@@ -113,7 +113,7 @@ def test_the_bureau_has_a_rule_by_role_and_substitutes(at: Laptop) -> None:
     ]
 
 
-def test_a_person_is_added_to_the_bureau_and_more_than_half_are_needed(at: Laptop) -> None:
+def test_adding_bureau_member_raises_threshold_to_majority(at: Laptop) -> None:
     draft = at.begin("board").office.draft
     at.step("bureau/").fill({f"name-{row}": name for row, name in enumerate(HOLDERS)}).press("Add a person")
     assert at.office.draft == draft
@@ -121,7 +121,7 @@ def test_a_person_is_added_to_the_bureau_and_more_than_half_are_needed(at: Lapto
     assert (group.threshold, [one.name for one in group.members]) == (4, [*HOLDERS, "Zoé Lys"])
 
 
-def test_a_wrong_bureau_is_refused(at: Laptop) -> None:
+def test_invalid_bureau_form_is_rejected_and_keeps_input(at: Laptop) -> None:
     draft = at.begin("board").office.draft
     form = at.step("bureau/").response
     for changes, words in (
@@ -137,10 +137,10 @@ def test_a_wrong_bureau_is_refused(at: Laptop) -> None:
     assert at.office.draft == draft
 
 
-def test_a_prepared_election_is_listed_reviewed_previewed_and_downloaded(stage) -> None:
+def test_prepared_election_can_be_listed_reviewed_previewed_and_downloaded(stage) -> None:
     with laptop(stage("prepared")) as at:
         assert "Ready for the bureau" in at.text
-        at.follow(meeting.TITLE)
+        at.follow(general_meeting.TITLE)
         assert at.download("Download the election file") == (at.office.folder / "manifest.json").read_bytes()
         at.follow("Review or change")
         assert all(one in at.text for one in ("Cy Lys, Di Val", "Electors 12", *HOLDERS))
@@ -150,13 +150,13 @@ def test_a_prepared_election_is_listed_reviewed_previewed_and_downloaded(stage) 
             assert at.step(path).response.status_code == 404
 
 
-def test_the_preview_shows_the_chosen_ballot(at: Laptop) -> None:
+def test_ballot_preview_shows_selected_contest(at: Laptop) -> None:
     at.open("council", KINDS["works-council"](NOW))
     assert text_of(at.step("preview/").page.h1) == "Membres titulaires"
     assert text_of(at.follow("Membres suppléants").page.h1) == "Membres suppléants"
 
 
-def test_an_unreadable_election_does_not_hide_the_others(at: Laptop) -> None:
+def test_unreadable_election_does_not_hide_other_elections(at: Laptop) -> None:
     at.begin("board", "Lisible")
     (at.open("broken", small(NOW)).folder / "manifest.json").write_text("{")
     assert at.step().response.status_code == 409
@@ -164,30 +164,30 @@ def test_an_unreadable_election_does_not_hide_the_others(at: Laptop) -> None:
     assert at.follow("Continue preparing").path.endswith("/lisible/ballots/")
 
 
-def test_a_draft_is_deleted_only_after_the_question(at: Laptop) -> None:
+def test_draft_is_deleted_only_after_confirmation(at: Laptop) -> None:
     at.begin("board", "Autre").begin("board").step().follow("Delete this draft")
     assert at.elections == ["autre", "essai"]
     assert at.press("Delete this draft").elections == ["autre"]
     assert not list((at.folder / ".desk").rglob("manifest.json"))
 
 
-def test_an_election_with_a_key_is_neither_deleted_nor_made_real(dealt: Laptop) -> None:
+def test_election_with_key_cannot_be_deleted_or_switched_to_real_mode(dealt: Laptop) -> None:
     at, office = dealt, dealt.office
     assert "can no longer change" in at.step("name/").save({"trial": False}).alert
     assert at.post("delete/").elections == ["dealt"]
     assert office.draft.mode == "TEST"
 
 
-def test_an_open_election_is_no_longer_edited(stage) -> None:
+def test_open_election_cannot_be_edited_on_desk(stage) -> None:
     with laptop(stage("open")) as at:
-        draft = at.go(meeting.PAGE).office.draft
+        draft = at.go(general_meeting.PAGE).office.draft
         for page in ("name/", "ballots/", "hours/", "electors/", "bureau/", "review/", "delete/"):
-            assert at.post(page, title="Autre").path.endswith(meeting.PAGE)
+            assert at.post(page, title="Autre").path.endswith(general_meeting.PAGE)
         assert at.office.draft == draft
 
 
 @time_machine.travel(datetime(2098, 6, 1, tzinfo=UTC))
-def test_each_saved_page_leads_to_the_first_that_is_unfinished(at: Laptop) -> None:
+def test_saving_a_form_redirects_to_first_unfinished_step(at: Laptop) -> None:
     assert at.begin("referendum").step("bureau/").name_the_bureau().path.endswith("/ballots/")
     assert at.save({"b0-0-title": "Oui ?"}).path.endswith("/hours/")
     assert [at.field(name).get("value", "") for name in ("opens_day", "opens_hour", "closes_hour")] == [
@@ -203,20 +203,20 @@ def test_each_saved_page_leads_to_the_first_that_is_unfinished(at: Laptop) -> No
     assert at.step("hours/").field("zone").select_one("[selected]")["value"] == "Asia/Tokyo"
 
 
-def test_renaming_keeps_a_title_that_the_manifest_has_of_its_own(at: Laptop) -> None:
+def test_renaming_election_keeps_custom_manifest_title(at: Laptop) -> None:
     office = at.open("council", KINDS["works-council"](NOW))
     at.step("name/").save({"title": "Autre", "organiser": "Club"})
     assert (office.draft.event, office.draft.title) == ("Autre", "CSE")
     assert at.step("name/").field("organiser")["value"] == "Club"
 
 
-def test_a_new_election_replaces_no_untouched_one_of_another_name(at: Laptop) -> None:
+def test_new_election_does_not_replace_untouched_draft_with_other_name(at: Laptop) -> None:
     first = at.begin("board", "Un").office.draft.origin
     assert at.begin("board", "Deux").begin("board", "Un").elections == ["deux", "un"]
     assert at.office.draft.origin != first
 
 
-def test_a_draft_is_not_renamed_or_deleted_during_a_session(at: Laptop) -> None:
+def test_draft_cannot_be_renamed_or_deleted_while_wizard_runs(at: Laptop) -> None:
     office = at.open("small", draft := small(NOW))
     at.press("Start the session")
     assert "Pause it before" in at.post("name/", title="Autre").alert

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The page of electors: spreadsheets, their wrong lines, and who gets which ballot."""
+"""The desk's electors page: importing the roll, correcting invalid rows and assigning contests."""
 
 from __future__ import annotations
 
@@ -7,15 +7,15 @@ import re
 
 import pytest
 
-from evote.manifest.kinds import KINDS
-from evote.manifest.template import small
-from evote.office.setup import voter_ids
+from evote.manifest.question_templates import KINDS
+from evote.manifest.templates import small
+from evote.office.setup.folder import voter_ids
+from support.desk_client import NOW, Laptop
 from support.desk_data import TITLES, electors_table
-from support.desk_tab import NOW, Laptop
-from support.forms import text_of
-from voting_site.desk import electors
-from voting_site.desk.examples import LICENCES, STAFF, VOTERS
-from voting_site.desk.shelf import Dossier
+from support.form_client import text_of
+from voting_site.desk import voter_import
+from voting_site.desk.election_templates import LICENCES, STAFF, VOTERS
+from voting_site.desk.elections import Dossier
 
 
 def colleges(at: Laptop, name: str, *ballots: tuple[str, str]) -> Laptop:
@@ -34,7 +34,7 @@ def faults(at: Laptop) -> list[str]:
 
 
 @pytest.mark.parametrize("kind", TITLES)
-def test_wrong_lines_are_corrected_on_the_page_before_anybody_is_on_the_roll(at: Laptop, kind: str) -> None:
+def test_roll_is_imported_only_after_invalid_rows_are_corrected(at: Laptop, kind: str) -> None:
     at.begin(kind).step("electors/").read(electors_table(kind))
     assert faults(at) == ["8-email", "14-voter_id"]
     assert "This number is already on line 5." in at.text
@@ -45,7 +45,7 @@ def test_wrong_lines_are_corrected_on_the_page_before_anybody_is_on_the_roll(at:
     assert at.press("Continue").path.endswith("/ballots/")
 
 
-def test_each_kind_of_wrong_cell_is_marked(at: Laptop) -> None:
+def test_roll_import_marks_each_kind_of_invalid_cell(at: Laptop) -> None:
     rows = (
         "1;;a@example.org;",
         ";B;b@example.org;",
@@ -60,13 +60,13 @@ def test_each_kind_of_wrong_cell_is_marked(at: Laptop) -> None:
     assert faults(at) == ["2-name", "3-voter_id", "4-email", "5-phone", "6-name"]
 
 
-def test_a_short_number_among_doctors_is_marked(at: Laptop) -> None:
+def test_roll_import_marks_too_short_rpps_number(at: Laptop) -> None:
     table = b"RPPS;Nom;Mail\n10000000001;A;a@example.org\n10000000002;B;b@example.org\n1000000003;C;c@example.org\n"
     assert faults(colleges(at, "doctors", ("Conseil", "Tous")).read(table)) == ["4-voter_id"]
     assert "eleven digits" in at.text
 
 
-def test_nobody_gets_a_ballot_by_a_guess(at: Laptop) -> None:
+def test_roll_import_rejects_ambiguous_or_unknown_college(at: Laptop) -> None:
     colleges(
         at,
         "guess",
@@ -85,7 +85,7 @@ def test_nobody_gets_a_ballot_by_a_guess(at: Laptop) -> None:
     assert not voter_ids(at.office.folder)
 
 
-def test_a_table_without_numbers_gives_nobody_two_votes(at: Laptop) -> None:
+def test_roll_import_without_voter_numbers_detects_duplicate_voter(at: Laptop) -> None:
     assert "First choose a file." in colleges(at, "twice", ("Conseil", "Tous")).press("Read the file").alert
     for table, words in (
         (b"Nom\nA\n", "no column called Email"),
@@ -101,7 +101,7 @@ def test_a_table_without_numbers_gives_nobody_two_votes(at: Laptop) -> None:
     assert voter_ids(at.office.folder) == ["1001", "1002"]
 
 
-def test_a_clubs_table_is_read_and_its_oddities_are_named(at: Laptop) -> None:
+def test_roll_import_warns_of_shared_email_and_phone_only_voters(at: Laptop) -> None:
     assert (
         at.begin("board", "Assemblée", organiser="Tennis club", trial=False).office.draft.title
         == "Tennis club"
@@ -113,12 +113,12 @@ def test_a_clubs_table_is_read_and_its_oddities_are_named(at: Laptop) -> None:
     assert "sends text messages: Cy." in at.text
 
 
-def test_the_model_has_an_elector_for_each_college(at: Laptop) -> None:
+def test_roll_template_has_one_voter_per_college(at: Laptop) -> None:
     colleges(at, "model", ("Cadres", "Cadres"), ("Autres", "Autres")).read(at.download("Download a model"))
     assert list(map(text_of, at.page.select(".notice.good li"))) == ["Cadres – 1", "Autres – 1"]
 
 
-def test_the_roll_is_read_again_when_the_ballots_change(at: Laptop) -> None:
+def test_roll_is_reimported_when_contests_change(at: Laptop) -> None:
     at.open("again", KINDS["referendum"](NOW))
     at.step("electors/").read(b"Nom;Mail\nA;a@example.org\n").step("ballots/").press("Add another ballot")
     at.fill({f"b1-{number}-title": f"Question {number}" for number in range(3)}).save({"b1-title": "Second"})
@@ -128,8 +128,8 @@ def test_the_roll_is_read_again_when_the_ballots_change(at: Laptop) -> None:
     assert faults(at) == ["2-contests"]
 
 
-def table_of(*rows: str) -> electors.Electors:
-    return electors.read_table("table.csv", "\n".join(rows).encode())
+def table_of(*rows: str) -> voter_import.Electors:
+    return voter_import.read_table("table.csv", "\n".join(rows).encode())
 
 
 @pytest.mark.parametrize(
@@ -145,30 +145,32 @@ def table_of(*rows: str) -> electors.Electors:
     ],
     ids=["long name", "same number", "namesakes with numbers", "half are doctors"],
 )
-def test_lines_are_wrong_just_beyond_each_limit(english, rows: list[str], wrong: dict[str, str]) -> None:
-    found = electors.faults_of(table_of("Matricule;Nom;Mail", *rows), small(NOW))
+def test_roll_rows_are_invalid_only_beyond_each_limit(
+    english, rows: list[str], wrong: dict[str, str]
+) -> None:
+    found = voter_import.faults_of(table_of("Matricule;Nom;Mail", *rows), small(NOW))
     assert {one.line: one.column for one in found} == wrong
 
 
-def test_corrections_touch_only_the_lines_on_the_page(english) -> None:
+def test_roll_corrections_change_only_submitted_rows(english) -> None:
     table = table_of("Matricule;Nom;Mail", *(f"{one};N{one};{one}@example.org;x" for one in (1, 2, 3)))
-    electors.mend(table, {"2-name": " Roy ", "3-name": "N3", "3-remove": "on"})
+    voter_import.mend(table, {"2-name": " Roy ", "3-name": "N3", "3-remove": "on"})
     assert table.rows["2"] == {"voter_id": "1", "name": "Roy", "email": "1@example.org"}
-    assert (list(table.rows), [one.line for one in electors.faults_of(table, small(NOW))]) == (
+    assert (list(table.rows), [one.line for one in voter_import.faults_of(table, small(NOW))]) == (
         ["2", "4"],
         ["4"],
     )
 
 
 @pytest.mark.parametrize(("number", "end"), [(10, "N9."), (12, "N9 (+2).")])
-def test_a_remark_names_ten_people_and_counts_the_rest(english, number: int, end: str) -> None:
+def test_roll_warning_names_ten_voters_and_counts_the_rest(english, number: int, end: str) -> None:
     table = table_of("Nom;Portable", *(f"N{one};061234567{one % 10}" for one in range(number)))
-    (remark,) = electors.remarks_on(table)
+    (remark,) = voter_import.remarks_on(table)
     assert remark.endswith(end)
-    assert not list(electors.remarks_on(table_of("Nom;Mail", "A;a@example.org", "B;b@example.org")))
+    assert not list(voter_import.remarks_on(table_of("Nom;Mail", "A;a@example.org", "B;b@example.org")))
 
 
-def test_thirty_wrong_lines_are_shown_at_once_and_all_are_counted(at: Laptop) -> None:
+def test_roll_page_shows_thirty_invalid_rows_and_total_count(at: Laptop) -> None:
     rows = ["Matricule;Nom;Mail", "99;A;a@example.org", *(f"{one};N;x" for one in range(1, 32))]
     colleges(at, "many", ("Conseil", "Tous")).read("\n".join(rows).encode())
     assert faults(at) == [f"{line}-email" for line in range(3, 33)]
@@ -177,24 +179,27 @@ def test_thirty_wrong_lines_are_shown_at_once_and_all_are_counted(at: Laptop) ->
     )
 
 
-def test_the_page_of_electors_is_not_finished_without_anybody(at: Laptop) -> None:
+def test_empty_roll_leaves_electors_step_unfinished(at: Laptop) -> None:
     at.begin("board").step("electors/")
     assert at.read(b"Nom;Mail\n").alert
     assert "First choose a file." in at.post("electors/").alert
     assert "electors" in Dossier(at.office.folder).notes.to_do
 
 
-def test_each_line_gives_its_ballots_and_an_account(at: Laptop, english) -> None:
+def test_each_roll_row_yields_contests_and_voter_account(at: Laptop, english) -> None:
     dossier = Dossier(colleges(at, "accounts", ("Un", "Cadres"), ("Deux", "Autres")).office.folder)
 
     def accounts(*rows: str) -> dict[str, dict[str, str]]:
-        assert electors.take(dossier, table_of("Matricule,Nom,Prénom,Mail,Portable,Collège", *rows))
-        return electors.accounts_of(dossier)
+        assert voter_import.take(dossier, table_of("Matricule,Nom,Prénom,Mail,Portable,Collège", *rows))
+        return voter_import.accounts_of(dossier)
 
     ada = "007,Roy,Ada,mailto:a@example.org,0612345678,Cadres;Autres"
     first = accounts(ada, "8,Duc,Bo,b@example.org,,Deux")
-    assert electors.by_ballot(electors.imported(dossier), dossier.election) == [("Un", 1), ("Deux", 2)]
-    assert electors.waiting(dossier) is None
+    assert voter_import.by_ballot(voter_import.imported(dossier), dossier.election) == [
+        ("Un", 1),
+        ("Deux", 2),
+    ]
+    assert voter_import.waiting(dossier) is None
     (account, bo), (again, moved) = first.values(), accounts(ada, "8,Duc,Bo,c@example.org,,un").values()
     assert account == again
     assert bo["identifier"] != moved["identifier"]  # the first went to the wrong address
@@ -217,9 +222,12 @@ def test_each_line_gives_its_ballots_and_an_account(at: Laptop, english) -> None
         ("Matricule", "10000000001", "", "rpps"),
     ],
 )
-def test_the_site_calls_the_number_what_the_table_does(
+def test_voter_number_label_follows_roll_column_heading(
     at: Laptop, heading: str, number: str, name: str, field: str
 ) -> None:
     colleges(at, "named", ("Conseil", "Tous")).read(f"{heading};Nom;Mail\n{number};A;a@example.org".encode())
     dossier = Dossier(at.office.folder)
-    assert (electors.number_name(dossier), electors.accounts_of(dossier)[number][field]) == (name, number)
+    assert (voter_import.number_name(dossier), voter_import.accounts_of(dossier)[number][field]) == (
+        name,
+        number,
+    )

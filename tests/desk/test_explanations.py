@@ -1,25 +1,25 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The page of ballots and the review say the whole rule, every fault, and what to do about it."""
+"""Explanations, warnings and error messages on the desk's ballot and review pages."""
 
 from __future__ import annotations
 
 import pytest
 
-from evote.manifest.kinds import KINDS
-from evote.manifest.template import small
-from support.desk_tab import NOW, Laptop
+from evote.manifest.question_templates import KINDS
+from evote.manifest.templates import small
+from support.desk_client import NOW, Laptop
 
 OLDEST = {"b0-0-seats": 1, "b0-0-tie": "oldest-candidate"}
 
 
-def test_the_whole_tie_rule_is_told(at: Laptop) -> None:
+def test_desk_explains_full_tie_break_rule(at: Laptop) -> None:
     at.open("council", KINDS["works-council"](NOW))
     assert "the list with the most votes, then to the oldest candidate." in at.step("review/").text
     assert "first to the list with the most votes, and if" in at.step("ballots/").press("Add a list").text
 
 
 @pytest.mark.parametrize(("one", "other", "odd"), [(60, 30, True), (70, 30, False), (2, 1, False)])
-def test_the_review_shows_a_split_and_questions_odd_percentages(
+def test_review_page_warns_when_joint_list_split_is_not_100_percent(
     at: Laptop, one: int, other: int, odd: bool
 ) -> None:
     at.open("joint", small(NOW))
@@ -31,17 +31,19 @@ def test_the_review_shows_a_split_and_questions_odd_percentages(
 @pytest.mark.parametrize(
     ("answers", "warned"), [("Soit\nJamais", True), ("Pour\nContre", False), ("A\nB\nC", False)]
 )
-def test_the_review_names_answers_that_make_no_motion(at: Laptop, answers: str, warned: bool) -> None:
+def test_review_page_warns_when_motion_answers_are_not_for_and_against(
+    at: Laptop, answers: str, warned: bool
+) -> None:
     at.begin("referendum").save({"b0-0-title": "Oui ?", "b0-0-lines": answers, "b0-0-abstention": True})
     assert ("not recognised as for and against" in at.step("review/").text) == warned
 
 
-def test_a_bare_number_is_shown_as_a_percentage(at: Laptop) -> None:
+def test_bare_number_as_majority_is_rejected_with_percentage_hint(at: Laptop) -> None:
     at.begin("referendum").save({"b0-0-title": "Oui ?", "b0-0-other_majority": "66"})
     assert "such as 66 %" in " ".join(at.alert.split())
 
 
-def test_all_faults_of_the_lists_are_named_at_once(at: Laptop) -> None:
+def test_all_candidate_list_errors_are_reported_together(at: Laptop) -> None:
     first = "Ada Roy ; 31/02/1990\nBo Duc ; 32/01/1990\nCy Lys ; 1/1/1960"
     lists = {
         "b0-0-0-name": "A",
@@ -60,7 +62,7 @@ def test_all_faults_of_the_lists_are_named_at_once(at: Laptop) -> None:
         assert fault in alert
 
 
-def test_a_late_candidate_is_ranked_without_the_others_dates(at: Laptop) -> None:
+def test_late_candidate_gets_age_rank_without_reentering_birth_dates(at: Laptop) -> None:
     at.begin("board").save(OLDEST | {"b0-0-lines": "Ada Roy ; 1/1/1960\nBo Duc ; 1/1/1980"})
     saved = "Ada Roy ; 1\nBo Duc ; 2\n"
     alert = at.step("ballots/").save({"b0-0-lines": saved + "Cy Lys ; 1/1/1970"}).alert
@@ -71,7 +73,9 @@ def test_a_late_candidate_is_ranked_without_the_others_dates(at: Laptop) -> None
 
 
 @pytest.mark.parametrize("begun_as_trial", [False, True])
-def test_a_real_election_must_choose_what_becomes_of_a_small_count(at: Laptop, begun_as_trial: bool) -> None:
+def test_real_election_review_requires_choice_on_publishing_small_counts(
+    at: Laptop, begun_as_trial: bool
+) -> None:
     at.begin("referendum", trial=begun_as_trial).save({"b0-0-title": "Oui ?"})
     at.save({"opens_day": "2099-01-04", "closes_day": "2099-01-04"})
     at.read(b"Nom;Mail\nA;a@example.org\n").press("Continue").name_the_bureau()
@@ -83,7 +87,7 @@ def test_a_real_election_must_choose_what_becomes_of_a_small_count(at: Laptop, b
     assert at.page.select_one("[name=small][checked]")["value"] == "publish"
 
 
-def test_a_winner_who_cannot_stand_again_is_a_fault_and_no_doubt(
+def test_review_page_shows_barred_winner_as_error_instead_of_warning(
     at: Laptop, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("voting_site.desk.review.barred", lambda *_: ["Ada is elected"])

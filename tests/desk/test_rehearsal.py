@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A rehearsal on the laptop, and the site on which it is tried."""
+"""Rehearsals on the laptop's desk, and the local trial voting site."""
 
 from __future__ import annotations
 
@@ -8,17 +8,17 @@ import re
 
 import time_machine
 
-from desk import meeting
-from evote.keys.ceremony import is_key_dealt
-from evote.manifest.kinds import KINDS
-from evote.sessions.guide import Leave
-from support.desk_tab import NOW, Laptop, laptop
-from support.forms import Tab
-from support.in_process import configured, site_application
+from desk import general_meeting
+from evote.manifest.question_templates import KINDS
+from evote.office.ceremony.dealing import is_key_dealt
+from evote.wizard.runner import Leave
+from support.desk_client import NOW, Laptop, laptop
+from support.django_in_process import configured, site_application
+from support.form_client import Tab
 from voting_site.desk.rehearsal import _rehearsed
 
 
-def test_a_rehearsal_is_counted_in_a_copy_and_deleted_with_its_draft(at: Laptop) -> None:
+def test_rehearsal_is_tallied_in_a_copy_and_deleted_with_draft(at: Laptop) -> None:
     office = at.open("licences", draft := KINDS["board"](NOW).replace(mode="REAL"))
     at.step("electors/").read("N° de licence;Nom;Courriel\n71;Ada;a@example.org\n".encode())
     rehearsal = at.step().press("Start a rehearsal").office
@@ -37,8 +37,8 @@ def test_a_rehearsal_is_counted_in_a_copy_and_deleted_with_its_draft(at: Laptop)
     assert not at.go("elections/licences/delete/").press("Delete this draft").elections
 
 
-def test_the_rehearsal_promises_no_duration_for_its_key(at: Laptop, monkeypatch) -> None:
-    from voting_site.desk.conversation import Conversation
+def test_rehearsal_key_generation_message_gives_no_duration(at: Laptop, monkeypatch) -> None:
+    from voting_site.desk.wizard_thread import Conversation
 
     titles = []
 
@@ -52,16 +52,16 @@ def test_the_rehearsal_promises_no_duration_for_its_key(at: Laptop, monkeypatch)
     assert titles == ["Creating a key"]
 
 
-def test_there_is_no_rehearsal_of_an_examples_made_up_ballots(at: Laptop) -> None:
+def test_rehearsal_is_not_created_for_unedited_example_ballots(at: Laptop) -> None:
     assert at.begin("board").post("do/rehearse/").elections == ["essai"]
 
 
-def test_the_trial_sites_messages_appear_on_the_desk_until_the_hand_over(stage) -> None:
+def test_desk_shows_trial_site_messages_and_stops_site_at_hand_over(stage) -> None:
     with laptop(stage("open")) as at:
-        from voting_site.desk import trial_site
+        from voting_site.desk import local_test_site
 
-        at.go(meeting.PAGE).press("Start the voting site")
-        (site,) = trial_site._sites.values()
+        at.go(general_meeting.PAGE).press("Start the voting site")
+        (site,) = local_test_site._sites.values()
         assert at.page.select_one("#trial a")["href"] == site.url
         assert len(at.page.select(".voters tbody tr")) == 12
         site.messages.appendleft(["e1001@example.org", "Your <code>"])
@@ -70,14 +70,14 @@ def test_the_trial_sites_messages_appear_on_the_desk_until_the_hand_over(stage) 
         assert not site.is_running
 
 
-def test_the_trial_site_sends_its_sign_in_code_to_the_desk_alone(stage, tmp_path, capsys) -> None:
+def test_trial_site_prints_sign_in_code_for_desk(stage, tmp_path, capsys) -> None:
     with laptop(stage("open")) as at:
-        from voting_site.accounts.table import hold
-        from voting_site.desk import electors, shelf, trial_site
+        from voting_site.accounts.account_import import hold
+        from voting_site.desk import elections, local_test_site, voter_import
 
-        dossier = shelf.Dossier(at.go(meeting.PAGE).office.folder)
-        environment = trial_site._environment(dossier, "localhost:4322", tmp_path)
-        accounts = electors.accounts_of(dossier)
+        dossier = elections.Dossier(at.go(general_meeting.PAGE).office.folder)
+        environment = local_test_site._environment(dossier, "localhost:4322", tmp_path)
+        accounts = voter_import.accounts_of(dossier)
     with configured(environment):
         hold(accounts, partial=False, complete=True)
         voter = Tab(site_application(), "http://localhost:4322").visit("/sign-in/")
@@ -89,7 +89,7 @@ def test_the_trial_site_sends_its_sign_in_code_to_the_desk_alone(stage, tmp_path
         assert "Élise" in voter.page.h1.text
 
 
-def test_a_rehearsal_has_the_drafts_ballots_and_bureau_and_is_open_for_a_week(at: Laptop) -> None:
+def test_rehearsal_copies_contests_and_bureau_and_lasts_a_week(at: Laptop) -> None:
     draft = KINDS["works-council"](NOW)
     real = draft.replace(mode="REAL", contests=[one.replace(accept_small=False) for one in draft.contests])
     with time_machine.travel(now := NOW - 10**6, tick=False):
@@ -104,7 +104,7 @@ def test_a_rehearsal_has_the_drafts_ballots_and_bureau_and_is_open_for_a_week(at
     assert made.origin != real.origin
 
 
-def test_an_election_that_is_only_named_like_a_rehearsal_is_not_deleted(at: Laptop) -> None:
+def test_deleting_draft_keeps_unrelated_election_named_like_its_rehearsal(at: Laptop) -> None:
     for name in ("club-rehearsal", "club"):
         at.open(name, KINDS["board"](NOW))
     assert at.post("delete/").elections == ["club-rehearsal"]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The desk in the site's office: preparing, putting online, inviting and handing back."""
+"""The desk on the voting server: preparing, publishing, inviting voters and transferring an election."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ import pytest
 import time_machine
 from django.core import mail
 
-from desk import meeting
+from desk import general_meeting
 from evote import NotOpen
-from evote.manifest.template import small
+from evote.manifest.templates import small
+from support.desk_client import NOW, Desk, laptop, server
 from support.desk_data import PDF
-from support.desk_tab import NOW, Desk, laptop, server
-from support.forms import Tab
+from support.form_client import Tab
 from voting_site.configuration import ONLINE
-from voting_site.desk import electors, shelf
-from voting_site.desk.examples import STAFF
+from voting_site.desk import elections, voter_import
+from voting_site.desk.election_templates import STAFF
 
 TO_THE_SITE = "Hand over to the voting site"
 
@@ -36,7 +36,7 @@ def machine(stage) -> Path:
 def site(machine: Path, tmp_path: Path) -> Path:
     """A server that has received the open election."""
     with laptop(machine) as at:
-        parcel = at.go(meeting.PAGE).hand_over(TO_THE_SITE)
+        parcel = at.go(general_meeting.PAGE).hand_over(TO_THE_SITE)
     with server(tmp_path / "site") as office:
         office.follow("Receive an election from the bureau").receive(*parcel)
     return tmp_path / "site"
@@ -45,7 +45,7 @@ def site(machine: Path, tmp_path: Path) -> Path:
 @pytest.fixture
 def office(site: Path) -> Iterator[Desk]:
     with server(site) as desk:
-        yield desk.follow(meeting.TITLE)
+        yield desk.follow(general_meeting.TITLE)
 
 
 def voters() -> list[str]:
@@ -54,7 +54,7 @@ def voters() -> list[str]:
     return sorted(Account.objects.filter(identifier__gt="").values_list("user__username", flat=True))
 
 
-def test_only_a_signed_in_organiser_reaches_the_desk(tmp_path: Path) -> None:
+def test_server_desk_requires_signed_in_organiser(tmp_path: Path) -> None:
     with server(tmp_path, "bureau") as other:
         assert other.go().response.status_code == other.go("new/").response.status_code == 403
     with server(tmp_path) as office:
@@ -66,23 +66,23 @@ def test_only_a_signed_in_organiser_reaches_the_desk(tmp_path: Path) -> None:
         assert office.elections == ["essai"]
 
 
-def test_an_election_is_prepared_on_the_server_and_handed_to_the_bureau(tmp_path: Path) -> None:
+def test_election_prepared_on_server_can_be_transferred_to_laptop(tmp_path: Path) -> None:
     with server(tmp_path / "site") as office:
-        meeting.prepare(office)
+        general_meeting.prepare(office)
         draft = office.office.draft
         assert (draft.title, draft.origin.partition("/")[0]) == ("Ateliers", "vote.example.org")
         for deed in ("ceremony", "rehearse", "put-online"):
             assert "Ready for the bureau" in office.post(f"do/{deed}/").text
-        assert (office.elections, voters()) == ([meeting.NAME], [])
+        assert (office.elections, voters()) == ([general_meeting.NAME], [])
         assert office.step("session/").response.status_code == 404
         parcel = office.step().hand_over("Hand over to the bureau")
-        assert office.step("name/").path.endswith(meeting.PAGE)
+        assert office.step("name/").path.endswith(general_meeting.PAGE)
     with laptop(tmp_path / "laptop") as at:
         assert at.follow("Receive an election").receive(*parcel).office.draft == draft
         assert "Start the session" in at.text
 
 
-def test_a_draft_on_the_server_is_renamed_previewed_downloaded_and_deleted(tmp_path: Path) -> None:
+def test_server_draft_can_be_renamed_previewed_downloaded_and_deleted(tmp_path: Path) -> None:
     with server(tmp_path) as office:
         made = office.open("small", small(NOW))
         assert office.step("name/").save({"title": "Autre"}).office.draft.event == "Autre"
@@ -100,14 +100,16 @@ def test_a_draft_on_the_server_is_renamed_previewed_downloaded_and_deleted(tmp_p
         assert office.go("files/desk.css").response.headers["Content-Type"] == "text/css"
 
 
-def test_every_voter_is_invited_once_and_signs_in_with_what_was_sent(site: Path) -> None:
+def test_every_voter_is_invited_once_and_emailed_id_signs_in(site: Path) -> None:
     with server(site) as office:
-        office.follow(meeting.TITLE).post("invite/")
+        office.follow(general_meeting.TITLE).post("invite/")
         assert not mail.outbox
         office.press("Put it online")
         assert voters() == [str(one) for one in range(1001, 1013)]
     with server(site) as office:
-        letters = office.follow(meeting.TITLE).download("Download them, for letters").decode("utf-8-sig")
+        letters = (
+            office.follow(general_meeting.TITLE).download("Download them, for letters").decode("utf-8-sig")
+        )
         identifiers = {row[0]: row[3] for row in list(csv.reader(letters.splitlines(), delimiter=";"))[1:]}
         assert "Sent: 0 of 12." in office.follow("Send the voter IDs").text
         assert "Sent: 12 of 12." in send_all(office).text
@@ -120,7 +122,7 @@ def test_every_voter_is_invited_once_and_signs_in_with_what_was_sent(site: Path)
         voter.fill({"Voter ID": identifiers["1005"], "Staff number": "1005"}).press("Send me")
         assert mail.outbox[-1].to == ["e1005@example.org"]
         voter.fill({"Sign-in code": re.search(r"\d{8}", mail.outbox[-1].body)[0]}).press("Sign in")
-        assert meeting.TITLE in voter.text
+        assert general_meeting.TITLE in voter.text
 
 
 def send_all(office: Desk, button: str = "Send them") -> Desk:
@@ -131,18 +133,18 @@ def send_all(office: Desk, button: str = "Send them") -> Desk:
     return office
 
 
-def test_only_the_invitations_that_failed_are_sent_again(office: Desk) -> None:
+def test_only_failed_invitations_are_resent(office: Desk) -> None:
     office.press("Put it online").follow("Send the voter IDs")
-    with patch("voting_site.desk.server._SECONDS_OF_MAIL", 0):
+    with patch("voting_site.desk.server_views._SECONDS_OF_MAIL", 0):
         assert office.press("Send them").page.select("button[data-at-once]")
-    with patch("voting_site.desk.server.mail_now", lambda one: one.to != ["e1001@example.org"]):
+    with patch("voting_site.desk.server_views.mail_now", lambda one: one.to != ["e1001@example.org"]):
         assert "Sent: 11 of 12." in send_all(office).text
     assert "Élise BLANC" in office.text
     assert "Sent: 12 of 12." in send_all(office, "Try those again").text
     assert [one.to for one in mail.outbox] == [["e1001@example.org"]]
 
 
-def test_a_real_election_that_is_not_counted_stays_online(office: Desk) -> None:
+def test_untallied_real_election_cannot_be_replaced_online(office: Desk) -> None:
     page = office.path
     office.open("real", small(NOW).replace(mode="REAL"))
     (office.folder / ONLINE).write_text(shown := json.dumps({"folder": "real"}))
@@ -150,24 +152,24 @@ def test_a_real_election_that_is_not_counted_stays_online(office: Desk) -> None:
     assert ((office.folder / ONLINE).read_text(), voters()) == (shown, [])
 
 
-def test_a_site_that_cannot_restart_itself_says_so(office: Desk) -> None:
+def test_putting_election_online_asks_for_manual_restart_when_restart_fails(office: Desk) -> None:
     with patch("voting_site.serve.restart", return_value=False):
         assert "administrator has restarted the site" in office.press("Put it online").alert
     assert len(voters()) == 12
 
 
-def test_the_votes_go_to_the_bureau_and_the_old_folder_is_removed_after_five_minutes(
+def test_votes_transfer_to_laptop_and_old_server_copy_is_deleted_after_five_minutes(
     machine: Path, site: Path
 ) -> None:
     with server(site) as office:
         voted = office.press("Put it online").office.folder
-        meeting.cast(voted)
+        general_meeting.cast(voted)
         parcel, _ = office.step().hand_over("Stop the vote early")
         with pytest.raises(NotOpen):
-            meeting.cast(voted, {"1002": meeting.BALLOTS["1001"]})
+            general_meeting.cast(voted, {"1002": general_meeting.BALLOTS["1001"]})
     with laptop(machine) as at:
         at.follow("Receive it back").receive(parcel)
-        assert at.elections == [f"{meeting.NAME}-2"]
+        assert at.elections == [f"{general_meeting.NAME}-2"]
         assert all(one in at.text for one in ("3 of 12", "Start the count"))
         parcel = at.post("do/hand-over/").download("Download the file")
     with server(site) as office:
@@ -180,19 +182,19 @@ def test_the_votes_go_to_the_bureau_and_the_old_folder_is_removed_after_five_min
             assert voted.exists() == kept
 
 
-def test_a_counted_election_shows_its_results_online(stage, tmp_path: Path) -> None:
+def test_tallied_election_put_online_shows_results(stage, tmp_path: Path) -> None:
     with laptop(stage("counted")) as at:
-        parcel = at.go(meeting.PAGE).hand_over(TO_THE_SITE)
+        parcel = at.go(general_meeting.PAGE).hand_over(TO_THE_SITE)
     with server(site := tmp_path / "site") as office:
         counted = office.go("receive/").receive(*parcel).press("Put it online").office
-        assert meeting.votes_in(counted) == meeting.VOTES
+        assert general_meeting.votes_in(counted) == general_meeting.VOTES
     with server(site) as office:
         assert "record.tar" in office.visit("/results/").response.text
         assert "Di Val" in office.text
     assert not list(site.rglob("*.share"))
 
 
-def test_another_election_closes_the_accounts_of_the_last_one(office: Desk) -> None:
+def test_putting_new_election_online_closes_previous_voter_accounts(office: Desk) -> None:
     from django.contrib.auth.models import User
 
     page = office.path
@@ -204,25 +206,25 @@ def test_another_election_closes_the_accounts_of_the_last_one(office: Desk) -> N
     office.post("do/put-online/")
     assert not User.objects.get(username="1001").is_active
     (office.folder / ONLINE).write_text(json.dumps({"folder": "trial", "election": "another"}))
-    with patch.object(electors, "accounts_of", return_value={}):
+    with patch.object(voter_import, "accounts_of", return_value={}):
         office.post("do/put-online/")
     assert (voters(), User.objects.get(username="1001").is_active) == ([], True)
 
 
-def test_an_election_that_was_handed_over_is_neither_put_online_nor_handed_over_again(office: Desk) -> None:
+def test_handed_over_election_cannot_be_put_online_or_handed_over_again(office: Desk) -> None:
     office.post("do/hand-over/").post("do/hand-over/").post("do/put-online/")
-    assert (shelf.Dossier(office.office.folder).notes.journey, voters()) == (2, [])
+    assert (elections.Dossier(office.office.folder).notes.journey, voters()) == (2, [])
     assert not (office.folder / ONLINE).exists()
     assert "Receive it back" in office.begin("board").go().text
     assert office.go("elections/essai/").post("do/hand-over/").page.find(id="password") is None
 
 
-def test_a_made_up_number_is_sent_with_the_identifier_and_letters_are_counted(office: Desk) -> None:
-    table = electors.imported(dossier := shelf.Dossier(office.office.folder))
+def test_invitation_includes_generated_number_and_page_counts_postal_voters(office: Desk) -> None:
+    table = voter_import.imported(dossier := elections.Dossier(office.office.folder))
     ada, bo, *_ = table.rows.values()
     rows = {"1": ada, "2": bo | {"email": "", "phone": "0612345678"}}
-    shelf.write_json(dossier.own(electors.IMPORTED), vars(table) | {"rows": rows, "numbered": True})
+    elections.write_json(dossier.own(voter_import.IMPORTED), vars(table) | {"rows": rows, "numbered": True})
     send_all(office.press("Put it online").follow("Send the voter IDs"))
     assert all(one in office.text for one in ("Sent: 1 of 1.", "who need a letter: 1."))
     (sent,) = mail.outbox
-    assert all(one in sent.body for one in (": 1001\n", "https://vote.example.org", meeting.TITLE))
+    assert all(one in sent.body for one in (": 1001\n", "https://vote.example.org", general_meeting.TITLE))

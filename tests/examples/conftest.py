@@ -18,7 +18,7 @@ import pytest
 from support import honest_server as office
 from support.ports import reserved_port
 from support.waiting import DEADLINE, wait_until
-from support.website import CODES, EXAMPLES, current_plan
+from support.web_api import CODES, EXAMPLES, current_plan
 
 
 @pytest.fixture(scope="session")

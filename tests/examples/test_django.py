@@ -17,11 +17,11 @@ import pytest
 from evote.box import BallotBox
 from evote.verify import audit_record
 from support import honest_server as office
-from support.device import Device
 from support.ports import reserved_port
 from support.postgres import Cluster, url_of
+from support.voter_client import Device
 from support.waiting import DEADLINE
-from support.website import CODES, EXAMPLES, current_plan
+from support.web_api import CODES, EXAMPLES, current_plan
 
 pytestmark = pytest.mark.e2e
 SERVERS = {
@@ -85,7 +85,7 @@ def sign_in(url: str, voter: str) -> Device:
 
 
 @pytest.mark.parametrize("server", ["uvicorn", pytest.param("gunicorn", marks=pytest.mark.exhaustive)])
-def test_a_voter_votes_in_the_site(server, site, run_server, election) -> None:
+def test_voter_can_cast_ballot_in_django_example(server, site, run_server, election) -> None:
     with run_server(*SERVERS[server]) as (url, said):
         with Device(f"{url}/vote") as nobody:
             assert nobody.get("/voter").status_code == 401
@@ -106,7 +106,7 @@ def test_a_voter_votes_in_the_site(server, site, run_server, election) -> None:
     assert audit_record(election / "record", until="open").verified
 
 
-def test_who_is_not_on_the_roll_or_sends_no_code_is_refused(site, run_server) -> None:
+def test_django_example_rejects_non_voter_and_missing_or_wrong_credentials(site, run_server) -> None:
     with (
         run_server(*SERVERS["gunicorn"]) as (url, said),
         httpx.Client(base_url=url, timeout=DEADLINE) as browser,
@@ -126,7 +126,7 @@ def test_who_is_not_on_the_roll_or_sends_no_code_is_refused(site, run_server) ->
 
 
 @pytest.mark.parametrize("server", ["uvicorn", pytest.param("gunicorn", marks=pytest.mark.exhaustive)])
-def test_a_site_that_is_stopped_or_killed_leaves_no_process_behind(server, site, run_server) -> None:
+def test_stopped_or_killed_django_example_leaves_no_process_behind(server, site, run_server) -> None:
     for stop in (signal.SIGTERM, signal.SIGKILL):
         with run_server(*SERVERS[server], stop=stop) as (url, _), sign_in(url, "ada") as ada:
             if stop == signal.SIGTERM:
@@ -135,7 +135,7 @@ def test_a_site_that_is_stopped_or_killed_leaves_no_process_behind(server, site,
                 assert ada.post("/ballot", ada.encrypt("two", "a").to_bytes()).status_code == 200
 
 
-def test_a_page_of_one_voter_casts_nothing_for_another(site, run_server) -> None:
+def test_django_example_rejects_cast_from_previous_voters_page(site, run_server) -> None:
     """Bea signs in at the same computer while Ada's page is open."""
     with run_server(*SERVERS["gunicorn"]) as (url, _), sign_in(url, "ada") as ada, sign_in(url, "bea") as bea:
         ballot = ada.encrypt("one", "a").to_bytes()
@@ -148,7 +148,7 @@ def test_a_page_of_one_voter_casts_nothing_for_another(site, run_server) -> None
         assert ada.get("/voter").json()["contests"]["one"] == "in progress"
 
 
-def test_a_view_that_raises_after_the_cast_does_not_undo_the_ballot(site, run_server) -> None:
+def test_django_view_error_after_cast_does_not_roll_back_ballot(site, run_server) -> None:
     with run_server(*SERVERS["gunicorn"]) as (url, said), sign_in(url, "ada") as ada:
         ballot = ada.encrypt("one", "a")
         cast = url + "/cast/one"
@@ -168,7 +168,7 @@ def test_a_view_that_raises_after_the_cast_does_not_undo_the_ballot(site, run_se
         assert "Traceback" not in said.read_text()
 
 
-def test_the_site_keeps_no_last_sign_in(site, run_server) -> None:
+def test_django_example_does_not_store_last_login(site, run_server) -> None:
     with run_server(*SERVERS["gunicorn"]) as (url, _), sign_in(url, "ada"):
         ask = "from django.contrib.auth.models import User; print(*User.objects.values_list('last_login', flat=True))"
         assert site("shell", "-c", ask).splitlines()[-1] == " ".join(["None"] * len(CODES))
@@ -203,13 +203,13 @@ def refusals(site: Callable[..., str], writes: list[str]) -> list[str]:
     return said
 
 
-def test_the_site_cannot_write_the_boxs_databases(site) -> None:
+def test_django_orm_cannot_write_ballot_box_databases(site) -> None:
     for said in refusals(site, WRITES):
         assert "PermissionError" in said or "readonly database" in said
 
 
 @pytest.mark.parametrize("database", ["register", "box"])
-def test_no_migration_makes_tables_in_the_boxs_databases(site, election, database) -> None:
+def test_django_migrations_create_no_tables_in_ballot_box_databases(site, election, database) -> None:
     import sqlite3
 
     site("migrate", "--database", database, "--plan")
@@ -223,11 +223,11 @@ def test_no_migration_makes_tables_in_the_boxs_databases(site, election, databas
     assert not {name for name in tables if name.startswith(("django", "auth"))}
 
 
-def test_the_sites_migrations_are_those_of_its_models(site) -> None:
+def test_django_example_migrations_match_models(site) -> None:
     assert "No changes detected" in site("makemigrations", "--check", "--dry-run")
 
 
-def test_a_row_of_the_site_is_related_to_no_row_of_the_register(site) -> None:
+def test_django_router_forbids_relations_to_voter_register(site) -> None:
     said = site(
         "shell",
         "-c",
@@ -272,7 +272,9 @@ def as_site(server: Cluster, database: str, statement: str) -> list[tuple[object
         return connection.execute(statement).fetchall()
 
 
-def test_the_site_reads_a_register_in_postgresql(election_in_postgresql, site, run_server) -> None:
+def test_django_example_has_read_only_access_to_postgresql_register(
+    election_in_postgresql, site, run_server
+) -> None:
     server, folder = election_in_postgresql
     with run_server(*SERVERS["gunicorn"]) as (url, said):
         with sign_in(url, "ada") as ada:
@@ -294,7 +296,7 @@ def test_the_site_reads_a_register_in_postgresql(election_in_postgresql, site, r
     ]  # written anew, granted still
 
 
-def test_wrong_codes_are_limited_and_the_database_is_private(site, environment, tmp_path) -> None:
+def test_django_example_rate_limits_sign_in_and_keeps_database_private(site, environment, tmp_path) -> None:
     environment["SITE_DATABASE"] = str(tmp_path / "new.db")
     guessing = """
 from django.conf import settings

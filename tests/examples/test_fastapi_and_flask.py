@@ -22,9 +22,9 @@ import pytest
 from evote.box import BallotBox
 from evote.verify import audit_record
 from support.asgi import AsgiTransport
-from support.device import Device
+from support.voter_client import Device
 from support.waiting import DEADLINE
-from support.website import CODES, EXAMPLES, HOST
+from support.web_api import CODES, EXAMPLES, HOST
 
 SERVERS = {
     "fastapi": ("uvicorn", "fastapi_app:app", "--workers", "2", "--no-access-log", "--port", "{port}"),
@@ -88,7 +88,7 @@ def sign_in(site: Example, voter: str) -> Device:
 
 
 @pytest.mark.parametrize("example", SERVERS)
-def test_a_voter_votes_in_the_example(site, election) -> None:
+def test_voter_can_cast_ballot_in_fastapi_and_flask_examples(site, election) -> None:
     with site.device() as nobody:
         assert nobody.get("/voter").status_code == 401
     wrong = site.send_code("ada", "guess")
@@ -118,7 +118,7 @@ def device_reference(device: Device, ballot) -> str:
 
 
 @pytest.mark.parametrize("example", ["fastapi"])
-def test_the_bureau_of_the_fastapi_example_reads_turnout(site) -> None:
+def test_bureau_member_can_read_turnout_in_fastapi_example(site) -> None:
     with sign_in(site, "garnier") as garnier:
         assert [one["voted"] for one in garnier.get("/turnout").json()["contests"]] == [0, 0]
         assert garnier.get("/record/checkpoint").status_code == 200
@@ -142,7 +142,7 @@ NO_CREDENTIALS = {
 
 
 @pytest.mark.parametrize("example", SERVERS)
-def test_whoever_does_not_sign_in_is_refused(site) -> None:
+def test_fastapi_and_flask_examples_reject_invalid_sign_in_requests(site) -> None:
     with site.browser() as browser:
         for name, body in NO_CREDENTIALS.items():
             answer = browser.post("/sign-in", content=body, headers={"Content-Type": "application/json"})
@@ -165,7 +165,7 @@ def test_whoever_does_not_sign_in_is_refused(site) -> None:
 
 
 @pytest.mark.e2e
-def test_the_flask_example_logs_the_class_of_an_error_alone(environment) -> None:
+def test_flask_example_logs_only_exception_class(environment) -> None:
     """No time, no path, no text."""
     broken = """
 from flask_app import site

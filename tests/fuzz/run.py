@@ -26,7 +26,7 @@ def fuzz(name: str, seconds: int) -> None:
     with atheris.instrument_imports(include=["evote"], exclude=ARITHMETIC):
         from fuzz.targets import TARGETS, refused
 
-    from fuzz.changes import change
+    from fuzz.mutators import change
 
     target = TARGETS[name]
     seeds = list(target.seeds())

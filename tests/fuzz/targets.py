@@ -25,44 +25,44 @@ from unittest.mock import patch
 
 from evote.ballot import Choice
 from evote.ballot.qr import reference_url
-from evote.board.bundles import read_ballots
-from evote.board.checkpoint import Checkpoint
-from evote.board.entries import Entry
-from evote.board.lookup import check_reference_in, find_code_in
-from evote.board.tiles import is_log_path, pack_ballot, pack_entries, place_of, unpack_entries
-from evote.board.witness import Witness
-from evote.board.witness_protocol import Submission
-from evote.circle.absent import fetched
-from evote.circle.blame import Opened, judge
-from evote.circle.messages import signed
-from evote.circle.seat import Sent
-from evote.cli.terminal.reading import read_codes
-from evote.cli.verifying import inspecting
-from evote.cli.verifying.selftest import ARCHIVE, unpack
-from evote.crypto.boxes import BoxKey
+from evote.board.ballot_bundles import read_ballots
+from evote.board.ballot_lookup import check_reference_in, find_code_in
+from evote.board.witness.protocol import Submission
+from evote.board.witness.server import Witness
+from evote.cli.terminal.secret_input import read_codes
+from evote.cli.verify import inspect_file
+from evote.cli.verify.selftest import ARCHIVE, unpack
 from evote.crypto.cosignatures import WitnessKey, add_cosignatures, read_cosignatures
-from evote.crypto.notes import NoteKey, open_note
-from evote.crypto.sealing import TOY_COST
+from evote.crypto.hybrid_encryption import BoxKey
+from evote.crypto.password_encryption import TOY_COST
+from evote.crypto.signed_notes import NoteKey, open_note
 from evote.encoding import Document, canonical_json, decode_base64url, encode_base64url
 from evote.errors import EvoteError, FaultyTrustee
-from evote.keys.share_file import open_key_share
+from evote.keys.dkg.blame import Opened, judge
+from evote.keys.dkg.messages import signed
+from evote.keys.dkg.offline_trustee import fetched
+from evote.keys.dkg.participant import Sent
+from evote.keys.share_encryption import open_key_share
 from evote.manifest import Draft, verify_election
-from evote.manifest.kinds import KINDS
-from evote.manifest.template import small
-from evote.office.bundle import audit_bundle, open_bundle
-from evote.office.list_import import import_lists
-from evote.office.roll_import import parse_roll
+from evote.manifest.question_templates import KINDS
+from evote.manifest.templates import small
+from evote.office.archive.reader import audit_bundle, open_bundle
+from evote.office.setup.list_import import import_lists
+from evote.office.setup.roll_import import parse_roll
 from evote.proofs.selection import verify_selection
 from evote.record.archive import Archive, ArchivedFile
 from evote.record.attendance_list import read_attendance_list, write_attendance_list
 from evote.record.ballot import Ballot
+from evote.record.checkpoint import Checkpoint
 from evote.record.dispute import Dispute
 from evote.record.keys import KeyShareFile
+from evote.record.log_entry import Entry
+from evote.record.log_tiles import is_log_path, pack_ballot, pack_entries, place_of, unpack_entries
 from evote.record.reference import Reference, parse_code
 from evote.record.signatures import ActSignature
 from evote.verify import audit_record
 from evote.verify.claims.dispute import settle_dispute
-from fuzz.material import (
+from fuzz.corpus import (
     as_bytes,
     documents_in,
     drafted,
@@ -75,9 +75,9 @@ from fuzz.material import (
     workplace,
 )
 from records.honest import Election, questions
-from support.circle import Attempt, absentee, invited, seeded
+from support.dkg import Attempt, absentee, invited, seeded
 from support.simulator import OPENS
-from vectors.answers import ANSWERS
+from vectors.library_outputs import ANSWERS
 
 NOW = OPENS + 60
 
@@ -315,7 +315,7 @@ def ballot_bundles(data: bytes) -> None:
     width = int(width_of_log())
     lines = unpack_entries(record()["tile/entries/000.p/" + width_of_log()], width)
     digests = [Entry.from_bytes(line).ballot_digest for line in lines]
-    with patch("evote.board.bundles.open_file", lambda *_: io.BytesIO(data)):
+    with patch("evote.board.ballot_bundles.open_file", lambda *_: io.BytesIO(data)):
         assert b"".join(map(pack_ballot, read_ballots("", 0, width, 0, digests))) == data
 
 
@@ -531,7 +531,7 @@ def inspected(data: bytes) -> None:
     """A line with the path of a file, then its content, in plain words."""
     name, _, content = data.partition(b"\n")
     path = Path("record", text_of(name))
-    for line in inspecting._reader_of(path)(path, content, 6):
+    for line in inspect_file._reader_of(path)(path, content, 6):
         assert line.isprintable()
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every parser of bytes from outside refuses in a sentence, whatever it is given.
+"""Every parser of untrusted bytes accepts its input or raises an `EvoteError`.
 
 Always on its seeds and some random changes of them; in the tier `exhaustive` for a minute each, guided by coverage.
 """
@@ -15,13 +15,13 @@ from random import Random
 import pytest
 from scripts.make.schemas import DOCUMENTS
 
-from fuzz.changes import change
+from fuzz.mutators import change
 from fuzz.targets import TARGETS, Target, kinds, refused
 
 
 @pytest.mark.parametrize("name", TARGETS)
 @pytest.mark.parametrize("share", [0.15, pytest.param(1, marks=pytest.mark.e2e)])
-def test_right_input_is_accepted_and_what_is_changed_breaks_nothing(name: str, share: float) -> None:
+def test_parsers_accept_seeds_and_do_not_crash_on_mutated_input(name: str, share: float) -> None:
     target, source = TARGETS[name], Random(name)
     seeds = list(target.seeds())
     assert seeds
@@ -35,12 +35,12 @@ def test_right_input_is_accepted_and_what_is_changed_breaks_nothing(name: str, s
             raise AssertionError(data) from error
 
 
-def test_an_error_that_is_not_the_librarys_is_no_refusal() -> None:
+def test_fuzz_harness_propagates_non_library_exceptions() -> None:
     with pytest.raises(ZeroDivisionError):
         refused(Target(lambda data: 1 // len(data) and None, list, 0), b"")
 
 
-def test_every_published_document_has_a_seed() -> None:
+def test_every_published_document_type_has_fuzz_seed() -> None:
     seeds = b"".join(TARGETS["documents"].seeds())
     missing = {name for name in kinds() if f'"type":"{name}"'.encode() not in seeds}
     assert {kind.model_fields["type"].default for kind in DOCUMENTS} <= kinds().keys() - missing
@@ -48,7 +48,7 @@ def test_every_published_document_has_a_seed() -> None:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("name", TARGETS)
-def test_a_minute_guided_by_coverage_breaks_nothing(name: str, tmp_path: Path) -> None:
+def test_one_minute_of_coverage_guided_fuzzing_finds_no_crash(name: str, tmp_path: Path) -> None:
     command = [sys.executable, Path(__file__).with_name("run.py"), name, "60"]
     run = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert run.returncode == 0, run.stderr[-5000:]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whatever the bureau amends, and whenever: a promise made to a voter stays one that the election keeps."""
+"""Under any sequence of amendments, publication times promised to voters are kept."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ from hypothesis import strategies as st
 from evote.box.publication import last_slot, publication_slot
 from evote.errors import VerificationError
 from evote.manifest import MAX_GRACE, Software
+from evote.record.amendment_changes import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.record.amendments import Amendment
-from evote.record.changes import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.record.election import PublicElection
 from evote.record.incidents import incidents, suspensions
 from support.simulator import CLOSES, OPENS, World, small_world
@@ -66,7 +66,7 @@ def amended(election: PublicElection, change: Change, time: int) -> PublicElecti
 
 
 @given(STEPS)
-def test_every_promise_is_a_publication_time_from_then_on(world: World, steps) -> None:
+def test_promised_publication_times_survive_any_amendments(world: World, steps) -> None:
     election, now, closed_until = world.election, OPENS, -1
     promised: set[int] = set()
     for seconds, change in steps:
@@ -89,7 +89,7 @@ def test_every_promise_is_a_publication_time_from_then_on(world: World, steps) -
 
 
 @given(STEPS)
-def test_hours_only_grow_and_what_is_told_is_what_holds(world: World, steps) -> None:
+def test_amendments_never_shorten_voting_hours_and_match_reported_incidents(world: World, steps) -> None:
     election, now = world.election, OPENS
     for seconds, change in steps:
         now += seconds

@@ -16,7 +16,7 @@ from evote.crypto.integers import mpz
 from evote.crypto.paillier import decrypt_integer
 from evote.crypto.primes import safe_prime_pair
 from evote.manifest import merge_small_units
-from evote.manifest.commitment import total_weight
+from evote.manifest.roll_commitment import total_weight
 from evote.record.tally import Sum
 from evote.verify import audit_record
 from support import simulator
@@ -132,19 +132,17 @@ def elections_of(many: int):
 
 
 @elections_of(4)
-def test_the_counts_of_a_few_elections_are_those_of_a_plaintext_count(
-    tmp_path_factory, factors, drawn
-) -> None:
+def test_tally_matches_plaintext_count_in_a_few_random_elections(tmp_path_factory, factors, drawn) -> None:
     check_an_election(tmp_path_factory, factors, drawn)
 
 
 @pytest.mark.e2e
 @elections_of(12)
-def test_the_counts_are_those_of_a_plaintext_count(tmp_path_factory, factors, drawn) -> None:
+def test_tally_matches_plaintext_count_in_random_elections(tmp_path_factory, factors, drawn) -> None:
     check_an_election(tmp_path_factory, factors, drawn)
 
 
 @pytest.mark.exhaustive
 @elections_of(500)
-def test_so_they_are_in_many_elections(tmp_path_factory, factors, drawn) -> None:
+def test_tally_matches_plaintext_count_in_many_random_elections(tmp_path_factory, factors, drawn) -> None:
     check_an_election(tmp_path_factory, factors, drawn)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What holds of every proof, opening and sharing, whatever the numbers are."""
+"""Properties of proofs, sum openings and secret sharing, for arbitrary inputs."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from evote.crypto.group import delta
+from evote.crypto.ciphertext_group import delta
 from evote.crypto.integers import mpz, power, product, random_bits
 from evote.crypto.shamir import evaluate, lagrange_at_zero, random_polynomial
-from evote.crypto.threshold import combine_shares, root_from_combination
+from evote.crypto.threshold_roots import combine_shares, root_from_combination
 from evote.errors import InvalidProof
 from evote.proofs.decryption import (
     DecryptionStatement,
@@ -27,7 +27,7 @@ from evote.proofs.opening import OpeningStatement, open_with_root, verify_openin
 from evote.proofs.selection import find_invalid_selections, verify_selection
 from support.forgery import changed
 from support.simulator import dealt
-from support.toys import TOY, factored_key, prove, restated
+from support.toy_keys import TOY, factored_key, prove, restated
 
 names = st.from_regex(r"[a-z0-9]([a-z0-9-]{0,20}[a-z0-9])?", fullmatch=True)
 places = st.fixed_dictionaries(
@@ -43,14 +43,16 @@ places = st.fixed_dictionaries(
 
 
 @given(places, st.data())
-def test_every_true_selection_is_proved_in_every_place(place: dict[str, object], data: st.DataObject) -> None:
+def test_honest_selection_proof_verifies_in_any_context(
+    place: dict[str, object], data: st.DataObject
+) -> None:
     item = prove(factored_key()[0], data.draw(st.integers(0, place["options"] - 1)), **place)
     verify_selection(*item)
     assert find_invalid_selections([item, item]) == {}
 
 
 @given(places, places, st.data())
-def test_no_proof_moves_to_another_place(here, there, data: st.DataObject) -> None:
+def test_selection_proof_is_rejected_in_any_other_context(here, there, data: st.DataObject) -> None:
     statement, proof = prove(factored_key()[0], data.draw(st.integers(0, here["options"] - 1)), **here)
     moved = restated(statement, **there)
     if moved != statement:
@@ -60,7 +62,7 @@ def test_no_proof_moves_to_another_place(here, there, data: st.DataObject) -> No
 
 
 @given(st.sampled_from(["commitments", "challenges", "responses"]), st.integers(0, 3), st.integers(0, 4000))
-def test_no_bit_of_a_selection_proof_is_free(field: str, index: int, bit: int) -> None:
+def test_any_bit_flip_invalidates_selection_proof(field: str, index: int, bit: int) -> None:
     """Every bit is checked, at once by both verifiers."""
     sizes = {
         "commitments": 8 * TOY.ciphertext_bytes,
@@ -93,14 +95,14 @@ trustees = st.sampled_from(["lefevre", "garnier", "moreau", "petit", "roux", "fo
 
 
 @given(trustees, st.integers(2, 2**500), names, st.booleans())
-def test_every_true_share_is_proved(trustee: str, x: int, unit: str, drill: bool) -> None:
+def test_honest_decryption_proof_always_verifies(trustee: str, x: int, unit: str, drill: bool) -> None:
     item = decryption_item(trustee, x, unit, drill=drill)
     verify_decryption(*item)
     assert find_invalid_decryptions([item, item]) == {}
 
 
 @given(st.sampled_from(["value_commitment", "key_commitment", "response"]), st.integers(0, 4000))
-def test_no_bit_of_a_decryption_proof_is_free(field: str, bit: int) -> None:
+def test_any_bit_flip_invalidates_decryption_proof(field: str, bit: int) -> None:
     statement, proof = decryption_item("petit", 3, "u", drill=False)
     bits = 512 if field != "response" else 904
     spoilt = dataclasses.replace(proof, **{field: getattr(proof, field) ^ (mpz(1) << (bit % bits))})
@@ -111,7 +113,7 @@ def test_no_bit_of_a_decryption_proof_is_free(field: str, bit: int) -> None:
 
 
 @given(st.lists(st.tuples(st.integers(0, 3), st.integers(1, 20)), min_size=1, max_size=8))
-def test_the_sum_of_ballots_opens_to_the_counts(votes: list[tuple[int, int]]) -> None:
+def test_homomorphic_sum_decrypts_to_weighted_vote_counts(votes: list[tuple[int, int]]) -> None:
     """Encrypt, weigh, sum, decrypt by the bureau, open: what went in comes out, for anyone to check."""
     deal, shares, _ = dealt()
     keys, key = deal.record, deal.record.public_key
@@ -136,7 +138,9 @@ def test_the_sum_of_ballots_opens_to_the_counts(votes: list[tuple[int, int]]) ->
 
 
 @given(st.integers(1, 6), st.data())
-def test_too_few_shares_fit_every_secret(threshold: int, data: st.DataObject) -> None:
+def test_shamir_shares_below_threshold_are_consistent_with_any_secret(
+    threshold: int, data: st.DataObject
+) -> None:
     """threshold - 1 points of a polynomial over a field: for each other secret there is one that goes through them."""
     modulus, size = mpz(2) ** 61 - 1, 7
     polynomial = random_polynomial(mpz(1234), threshold - 1, modulus)

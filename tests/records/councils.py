@@ -11,7 +11,7 @@ from typing import Any
 
 from evote.manifest import Group, KeyPolicy, Member
 from records.outcomes import RULES
-from records.plain_council import question
+from records.reference_council import question
 from support.simulator import contest, draft, sealed_manifest
 
 Json = dict[str, Any]

@@ -9,9 +9,8 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
 from evote.ballot import Choice
-from evote.board.journal import Journal
+from evote.board.operations_journal import Journal
 from evote.crypto.cosignatures import WitnessSigner
-from evote.keys.statements import state_destruction
 from evote.manifest import (
     AnswerRule,
     Contest,
@@ -26,12 +25,13 @@ from evote.manifest import (
     Threshold,
 )
 from evote.manifest import Witness as WitnessEntry
+from evote.office.ceremony.share_statements import state_destruction
+from evote.protocol.outcome import tie_subject
 from evote.record import layout
-from evote.record.changes import HoursChange, ResumeChange, SoftwareChange, SuspendChange
+from evote.record.amendment_changes import HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.record.keys import CircleRecord
-from evote.verify.outcome import tie_subject
-from records.circles import made_in_a_circle
-from records.crooked import Count, Twist, as_it_is
+from records.dkg_keys import made_in_a_circle
+from records.unchecked_tally import Count, Twist, as_it_is
 from support.questions import contest as asking
 from support.questions import named, question
 from support.simulator import (

@@ -2,7 +2,7 @@
 """Whole records with one lie each. Whoever lies has every key that they could have, and makes right again all that follows.
 
 Each lie starts from an election of `honest`, whose record verifies. What is told of it to people stands in
-`evote.cli.verifying.specimens`, under the same name.
+`evote.cli.verify.selftest_records`, under the same name.
 """
 
 from __future__ import annotations
@@ -20,32 +20,31 @@ import pytest
 from gmpy2 import isqrt, next_prime
 
 from evote.board import Checkpoint, Kind
-from evote.cli.verifying.specimens import SENTENCES
+from evote.cli.verify.selftest_records import SENTENCES
 from evote.crypto.cosignatures import WitnessSigner
 from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import inverse, mpz, random_bits
-from evote.crypto.notes import NoteSigner, split_note
+from evote.crypto.signed_notes import NoteSigner, split_note
 from evote.encoding import Document
-from evote.keys.statements import state_destruction
 from evote.manifest import Contest, Drawing, Manifest, drawn_by_hand
+from evote.office.ceremony.share_statements import state_destruction
 from evote.proofs import selection
 from evote.proofs.selection import SelectionProof, SelectionStatement, SelectionWitness, encrypt_option
+from evote.protocol.drill import drill_seed
+from evote.protocol.outcome import tie_subject
+from evote.protocol.sums import sum_context
 from evote.record import layout
 from evote.record.acts import Closing, Opening
+from evote.record.amendment_changes import HoursChange
 from evote.record.ballot import Ballot
-from evote.record.changes import HoursChange
 from evote.record.election import PublicElection
 from evote.record.events import withdrawal
 from evote.record.key_share import KeyShare, prove_share
 from evote.record.keys import Drill, KeyRecord
 from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.record.turnout import turnout_span
-from evote.verify.drill import drill_seed
-from evote.verify.outcome import tie_subject
 from evote.verify.report import Stage
-from evote.verify.sums import sum_context
-from records.circles import made_in_a_circle
-from records.crooked import Count, Twist, as_it_is
+from records.dkg_keys import made_in_a_circle
 from records.honest import (
     RIGHT,
     UNDER_WAY,
@@ -66,6 +65,7 @@ from records.honest import (
     weights_sealed,
     witnessed,
 )
+from records.unchecked_tally import Count, Twist, as_it_is
 from records.weights import (
     exchange_weights,
     name_a_weight_of_nobody,
@@ -787,7 +787,7 @@ class Lie:
     """A record with one lie.
 
     Attributes:
-        name: Of the record; `evote.cli.verifying.specimens` has the sentence.
+        name: Of the record; `evote.cli.verify.selftest_records` has the sentence.
         attack: Row of docs/attacks.md, by its beginning.
         checks: The first finding must be of one of these.
         tell: Lies in an election with all its ballots; returns what is lied about in the count, if anything.

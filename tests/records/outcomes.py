@@ -9,10 +9,10 @@ from dataclasses import dataclass
 from types import SimpleNamespace
 
 from evote.manifest import Contest, Drawing, DrawingSubject, Partner
-from evote.manifest.drawing import Attempt, DrawingSecret, Participant
+from evote.manifest.lots import Attempt, DrawingSecret, Participant
+from evote.protocol.outcome import tie_subject
 from evote.seats import INCOMPLETE_RULES, METHODS
-from evote.verify.outcome import tie_subject
-from support.counted import tied_lists
+from support.list_seats import tied_lists
 from support.simulator import ORIGIN, contest
 
 ELECTION = SimpleNamespace(id=b"\x11" * 32, manifest=SimpleNamespace(origin=ORIGIN, version=2))

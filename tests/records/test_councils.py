@@ -22,21 +22,21 @@ from evote.ballot import Choice
 from evote.encoding import canonical_json
 from evote.manifest import Draft, Drawing, Manifest, drawn_by_hand, verify_manifest
 from evote.manifest.ballot_plan import QuestionCount
-from evote.manifest.candidates import PLACEHOLDER, without_candidates
-from evote.manifest.completion import complete_draft, format_version
-from evote.manifest.pairs import find_pairs
-from evote.office.second_round import second_draft
+from evote.manifest.candidate_checks import PLACEHOLDER, without_candidates
+from evote.manifest.draft_completion import complete_draft, format_version
+from evote.manifest.substitute_pairs import find_pairs
+from evote.office.setup.second_round import second_draft
+from evote.protocol.counts import ContestCount
+from evote.protocol.outcome import counting_order, derive_outcome, tie_subject
 from evote.record import layout
 from evote.record.tally import AnyOutcome
 from evote.seats.audience import union_audience
 from evote.verify import audit_record
-from evote.verify.counts import ContestCount
-from evote.verify.outcome import counting_order, derive_outcome, tie_subject
 from evote.verify.rule_notes import rule_notes
-from records import plain_council
+from records import reference_council
 from records.councils import TRUSTEE, Ballots, Json, random_ballots, random_council
-from records.crooked import Count
-from records.plain_council import question, votes_for
+from records.reference_council import question, votes_for
+from records.unchecked_tally import Count
 from support import second_verifier
 from support.second_verifier import SECOND, judged, question_counts, seats_file, second_report
 from support.simulator import World
@@ -61,7 +61,7 @@ class Round:
             return self.lots.setdefault(name, source.sample(tied, len(tied)))
 
         self.manifest = Manifest.from_bytes(canonical_json(self.plain))
-        self.results, self.audience, self.again = plain_council.count(
+        self.results, self.audience, self.again = reference_council.count(
             self.plain, self.ballots, self.withheld, draw
         )
 
@@ -218,7 +218,7 @@ EXPECTED = {
 
 
 @pytest.mark.parametrize("number", [100, pytest.param(5000, marks=pytest.mark.exhaustive)])
-def test_both_verifiers_and_a_third_program_agree_on_random_works_councils(number: int) -> None:
+def test_both_verifiers_match_independent_count_on_random_works_councils(number: int) -> None:
     """Each situation occurs in at least 1 % of the councils; `-s` prints how often."""
     seen = Counter()
     for seed in range(number):
@@ -238,7 +238,7 @@ def test_both_verifiers_and_a_third_program_agree_on_random_works_councils(numbe
     assert {name for name in EXPECTED if seen[name] < number // 100} == set()
 
 
-def test_both_verifiers_recognise_the_same_pairs_by_their_titles() -> None:
+def test_both_verifiers_pair_member_and_substitute_contests_identically() -> None:
     """MAN-18"""
     source, found = random.Random(0), Counter()
     kinds = (
@@ -300,7 +300,7 @@ def verify_encrypted(folder: Path, one: Round) -> dict[str, AnyOutcome]:
         pytest.param({"vacant for a full member", "strike-outs"}, id="strike-outs", marks=pytest.mark.e2e),
     ],
 )
-def test_both_verifiers_accept_both_rounds_of_an_encrypted_council(tmp_path, wanted: set[str]) -> None:
+def test_both_verifiers_accept_both_rounds_of_encrypted_council_election(tmp_path, wanted: set[str]) -> None:
     for seed in range(10_000):
         source = random.Random(seed)
         plain = random_council(source)

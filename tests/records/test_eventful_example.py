@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`examples/record-eventful` and `examples/record-circle` are what the specification promises to authors of verifiers."""
+"""The eventful and DKG example records verify and have the features that the specification lists."""
 
 from __future__ import annotations
 
@@ -17,20 +17,20 @@ CIRCLE = RECORD.with_name("record-circle")
 
 
 @pytest.mark.parametrize("record", [RECORD, CIRCLE], ids=["eventful", "circle"])
-def test_both_verifiers_accept_it(record: Path) -> None:
+def test_both_verifiers_accept_eventful_and_dkg_example_records(record: Path) -> None:
     report = audit_record(record)
     assert report.verified, report.failures
     assert SECOND.Verifier(SECOND.Record(str(record)), "end", b"").verify()
 
 
-def test_the_circle_is_bound_and_has_trustees_an_observer_and_absentees() -> None:
+def test_dkg_example_record_has_trustees_observer_and_absentees() -> None:
     circle = load_json(CIRCLE / "circle.json")
     assert load_json(CIRCLE / "seal.json")["version"] == 3
     assert [bool(one["trustee"]) for one in circle["participants"]] == [True, True, False]
     assert len(circle["absent"]) == 2
 
 
-def test_it_has_amendments_merged_units_lots_and_signed_acts() -> None:
+def test_eventful_example_has_amendments_merged_units_lots_and_signed_acts() -> None:
     amendments = [load_json(path) for path in RECORD.glob("amendments/*.json")]
     kinds = {one["change"]["what"] for one in amendments}
     assert kinds == {"reference-key", "hours", "software", "suspend", "resume"}
@@ -50,7 +50,9 @@ def test_it_has_amendments_merged_units_lots_and_signed_acts() -> None:
         pytest.param("results/council-south.json", "value", "A" * 86, "OPN-4", id="no votes"),
     ],
 )
-def test_both_name_the_rule_that_the_specification_names(tmp_path, name, field, value, rule) -> None:
+def test_both_verifiers_report_specified_rule_for_tampered_example_record(
+    tmp_path, name, field, value, rule
+) -> None:
     record = shutil.copytree(RECORD, tmp_path / "record")
     save_json(record / name, {**load_json(record / name), field: value})
     assert rule in {finding.check for finding in audit_record(record).failures}

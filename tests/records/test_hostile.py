@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whole records: every right one is verified, and every lie refused, first of all by the check that is there for it.
+"""Every honest record verifies, and every forged record fails first on its intended check.
 
 The tests that make all records anew are in the tier `e2e`; `test_packed` judges the delivered ones in the default tier.
 """
@@ -14,14 +14,14 @@ import pytest
 from click.testing import CliRunner, Result
 
 from evote.cli import main
-from evote.cli.verifying.selftest import Specimen as Packed
-from evote.cli.verifying.specimens import SENTENCES
+from evote.cli.verify.selftest import Specimen as Packed
+from evote.cli.verify.selftest_records import SENTENCES
 from evote.record import layout
 from evote.verify import audit_record
 from evote.verify.report import Report
 from records.honest import RIGHT, only_sealed
 from records.hostile import LIES, Specimen, elected, prime_beside, write_records
-from records.packed import unpacked
+from records.selftest_archive import unpacked
 from records.weights import three_weights
 from support.forgery import blum_prime
 from support.shared import built_once
@@ -53,7 +53,7 @@ def audit(folder: Path, one: Specimen) -> Report:
 
 @pytest.mark.e2e
 @pytest.mark.parametrize("name", RIGHT)
-def test_a_right_record_is_verified(made, name: str) -> None:
+def test_freshly_generated_honest_record_verifies(made, name: str) -> None:
     folder, told = made
     report = audit(folder, told[name])
     assert report.verified, report.failures
@@ -61,14 +61,14 @@ def test_a_right_record_is_verified(made, name: str) -> None:
 
 @pytest.mark.e2e
 @pytest.mark.parametrize("lie", LIES, ids=lambda lie: lie.name)
-def test_a_lie_is_refused_first_of_all_by_its_own_check(made, lie) -> None:
+def test_forged_record_is_rejected_first_by_its_intended_check(made, lie) -> None:
     folder, told = made
     report = audit(folder, told[lie.name])
     assert not report.verified
     assert report.failures[0].check in lie.checks.split(), report.failures
 
 
-def test_what_each_liar_started_from_is_right(tmp_path) -> None:
+def test_base_elections_of_forged_records_verify(tmp_path) -> None:
     """So a lie is the only thing that is wrong. Elections of RIGHT are verified above; here are the others."""
     crooked = {lie.start for lie in LIES} - set(RIGHT.values())
     assert {one.__name__ for one in crooked} == {
@@ -96,7 +96,7 @@ def test_what_each_liar_started_from_is_right(tmp_path) -> None:
 
 
 @pytest.mark.e2e
-def test_unusual_elections_are_as_unusual_as_they_say(made) -> None:
+def test_edge_case_records_have_their_advertised_features(made) -> None:
     folder, told = made
 
     def read(name: str, file: str) -> dict:
@@ -123,7 +123,7 @@ def test_unusual_elections_are_as_unusual_as_they_say(made) -> None:
     assert told["under-way"].until == "open"
 
 
-def test_every_record_has_its_sentence_and_its_attack() -> None:
+def test_selftest_records_have_descriptions_and_documented_attacks() -> None:
     assert list(SENTENCES) == [*RIGHT, *(lie.name for lie in LIES)]
     rows = [line.removeprefix("| ") for line in ROWS.read_text().splitlines() if line.startswith("| ")]
     for lie in LIES:
@@ -131,7 +131,7 @@ def test_every_record_has_its_sentence_and_its_attack() -> None:
 
 
 @pytest.mark.e2e
-def test_the_archive_is_what_the_sources_give(made, packed) -> None:
+def test_selftest_archive_matches_freshly_generated_records(made, packed) -> None:
     """If not, run scripts/make/hostile_records.py. Keys and ballots are others each time; what is said of them is not."""
 
     def without_ids(told) -> list[dict]:
@@ -163,7 +163,7 @@ def run(*arguments: object) -> Result:
 
 
 @pytest.mark.parametrize("name", ["real", "stuffed", "link", "endless-minutes"])
-def test_the_command_gives_the_same_verdict(packed, name: str) -> None:
+def test_verify_command_gives_expected_verdict_on_selftest_records(packed, name: str) -> None:
     folder, told = packed
     answer = run("verify", folder / name, "--json")
     assert answer.exit_code == (0 if told[name].right else 1), answer.stderr
@@ -173,7 +173,7 @@ def test_the_command_gives_the_same_verdict(packed, name: str) -> None:
 
 
 @pytest.mark.exhaustive
-def test_this_installation_passes_its_selftest() -> None:
+def test_selftest_command_passes_with_builtin_verifier() -> None:
     answer = run("selftest")
     assert answer.exit_code == 0, answer.stdout
     *lines, last = answer.stdout.splitlines()
@@ -184,7 +184,9 @@ def test_this_installation_passes_its_selftest() -> None:
 
 @pytest.mark.e2e
 @pytest.mark.parametrize(("status", "wrong"), [(0, len(LIES)), (1, len(RIGHT)), (2, len(LIES) + len(RIGHT))])
-def test_a_verifier_that_does_not_look_fails(tmp_path, status: int, wrong: int) -> None:
+def test_selftest_fails_external_verifier_with_constant_exit_status(
+    tmp_path, status: int, wrong: int
+) -> None:
     verifier = tmp_path / "verifier"
     verifier.write_text(f"#!/bin/sh\necho 'no such option' >&2\nexit {status}\n")
     verifier.chmod(0o700)
@@ -197,7 +199,7 @@ def test_a_verifier_that_does_not_look_fails(tmp_path, status: int, wrong: int) 
 
 
 @pytest.mark.e2e
-def test_another_verifier_is_asked_as_the_index_says_and_the_records_are_kept(tmp_path) -> None:
+def test_selftest_passes_indexed_arguments_to_verifier_and_keeps_records(tmp_path) -> None:
     verifier, asked = tmp_path / "verifier", tmp_path / "asked"
     verifier.write_text(f'#!/bin/sh\necho "$@" >> {asked}\n')
     verifier.chmod(0o700)
@@ -216,7 +218,7 @@ def test_another_verifier_is_asked_as_the_index_says_and_the_records_are_kept(tm
 
 
 @pytest.mark.e2e
-def test_a_verifier_that_is_not_there_is_named() -> None:
+def test_selftest_reports_missing_external_verifier() -> None:
     answer = run("selftest", "--verifier", "/nowhere/verifier --strict")
     assert answer.exit_code == 1
     assert answer.stderr.startswith("evote: /nowhere/verifier cannot be run: ")

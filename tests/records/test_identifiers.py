@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from evote.board.inbox import post
+from evote.board.trustee_inbox import post
 from evote.crypto.primes import safe_prime
 from evote.errors import ParameterError, StateError, StorageError
-from evote.record.statements import ShareCheck
+from evote.record.share_statements import ShareCheck
 from evote.verify import Means, audit_since
-from evote.verify.rules import rule_text
-from records.packed import unpacked
+from evote.verify.rule_lookup import rule_text
+from records.selftest_archive import unpacked
 
 TESTS = Path(__file__).parents[1]
 VECTORS = [json.loads(path.read_bytes()) for path in sorted((TESTS / "vectors").glob("*.json"))]
@@ -35,7 +35,7 @@ def hostile_checks() -> set[str]:
     return {check for one in unpacked()[1].values() for check in one.checks}
 
 
-def test_vectors_and_hostile_records_name_rules_that_the_code_can_name() -> None:
+def test_vectors_and_forged_records_cite_only_known_rule_ids() -> None:
     refusing = {case["check"] for file in VECTORS for case in file["rejected"]} | hostile_checks()
     assert len(refusing) > 100
     assert refusing <= catalogue()
@@ -43,14 +43,14 @@ def test_vectors_and_hostile_records_name_rules_that_the_code_can_name() -> None
         assert rule_text(rule)
 
 
-def test_every_check_is_named_by_a_test() -> None:
+def test_every_check_id_is_cited_by_a_test() -> None:
     tests = "\n".join(path.read_text("utf-8") for path in TESTS.rglob("test_*.py"))
     asserted = {case["check"] for file in VECTORS for case in file["rejected"]} | hostile_checks()
     asserted |= set(RULE.findall(tests))
     assert catalogue() <= asserted
 
 
-def test_the_rest(tmp_path: Path) -> None:
+def test_small_prime_uncached_audit_and_symlinked_inbox_raise_their_check_ids(tmp_path: Path) -> None:
     with pytest.raises(ParameterError) as caught:
         safe_prime(63)
     assert caught.value.check == "PAR-2"

@@ -15,7 +15,7 @@ from evote import Office
 from evote.cli import main
 from evote.errors import EncodingError
 from evote.manifest import Draft, Manifest
-from records.costly import FILES, KINDS
+from records.memory_bombs import FILES, KINDS
 from support.second_verifier import SECOND
 from support.simulator import PLAN
 
@@ -23,14 +23,14 @@ MEBIBYTE = 1 << 20
 
 
 @pytest.mark.parametrize("read", [Manifest.from_bytes, Draft.from_edited_text])
-def test_reading_stops_at_the_first_wrong_item(read) -> None:
+def test_document_parsing_stops_at_first_invalid_item(read) -> None:
     with pytest.raises(EncodingError, match="contest 1, list 1, candidate 1, 'name': missing") as caught:
         read(FILES["nested empty objects"]("manifest", MEBIBYTE))
     assert caught.value.check == "ENC-5"
 
 
 @pytest.mark.parametrize("name", ["empty objects", "deep lists"])
-def test_the_second_verifier_builds_nothing_of_a_file_of_another_shape(name: str) -> None:
+def test_second_verifier_rejects_malformed_file_in_bounded_memory(name: str) -> None:
     data = FILES[name]("end", MEBIBYTE)
     tracemalloc.start()
     try:
@@ -42,7 +42,7 @@ def test_the_second_verifier_builds_nothing_of_a_file_of_another_shape(name: str
 
 
 @pytest.mark.parametrize("command", ["seal", "inspect"])
-def test_a_command_builds_nothing_of_a_malformed_draft(tmp_path, command: str) -> None:
+def test_commands_reject_malformed_draft_in_bounded_memory(tmp_path, command: str) -> None:
     draft = Office.create(tmp_path / "election", PLAN).folder / "manifest.json"
     size = draft.write_bytes(FILES["empty objects"]("draft", MEBIBYTE))
     arguments = [command, str(draft if command == "inspect" else draft.parent)]
@@ -70,9 +70,11 @@ def _cases() -> list:
 
 @pytest.mark.skipif(sys.platform != "linux", reason="reads the peak memory from /proc")
 @pytest.mark.parametrize(("reader", "kind", "name"), _cases())
-def test_a_file_at_its_limit_takes_at_most_20_times_its_size(tmp_path, reader, kind, name) -> None:
+def test_parsing_maximum_size_file_uses_at_most_20_times_its_size_in_memory(
+    tmp_path, reader, kind, name
+) -> None:
     size = (tmp_path / "file").write_bytes(FILES[name](kind, KINDS[kind].max_bytes))
-    command = [sys.executable, "-m", "records.costly", reader, kind, str(tmp_path / "file")]
+    command = [sys.executable, "-m", "records.memory_bombs", reader, kind, str(tmp_path / "file")]
     done = subprocess.run(command, cwd=Path(__file__).parents[1], capture_output=True, text=True, check=True)
     (tmp_path / "file").unlink()
     growth, was_read = done.stdout.split()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nothing can be left out of what is hashed, and no check out of the verifier, without a test that turns red.
+"""Mutation testing: removing a hashed item or a verifier check makes some test fail.
 
 First every item that prover and verifier hash, against written bytes alone. Then every check and condition, against the tests
 that scripts/mutation/mutants.py names. Survivors are exactly those that scripts/mutation/survivors.toml explains.
@@ -18,7 +18,7 @@ ROOT = Path(__file__).parents[2]
 
 @pytest.mark.exhaustive  # always: the written bytes themselves, in tests/vectors
 @pytest.mark.parametrize("options", [("--hashed",), ()], ids=["hashed", "all"])
-def test_every_mutant_is_killed_or_explained(options: tuple[str, ...]) -> None:
+def test_every_source_mutant_is_killed_or_listed_as_survivor(options: tuple[str, ...]) -> None:
     run = subprocess.run(
         [sys.executable, "scripts/mutation/mutants.py", *options],
         cwd=ROOT,

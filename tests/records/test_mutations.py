@@ -20,17 +20,17 @@ import pytest
 from click.testing import CliRunner
 
 from evote.board import Entry, Kind
-from evote.board.inbox import DESTROYED, post
+from evote.board.trustee_inbox import DESTROYED, post
 from evote.cli import main
 from evote.encoding import canonical_json
-from evote.keys.statements import state_destruction
 from evote.manifest import Contest, Partner, Software, drawn_by_hand
+from evote.office.ceremony.share_statements import state_destruction
+from evote.protocol.outcome import tie_subject
 from evote.record import layout
 from evote.record.acts import End
-from evote.record.changes import HoursChange, ResumeChange, SoftwareChange, SuspendChange
+from evote.record.amendment_changes import HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.verify import audit_record
-from evote.verify.outcome import tie_subject
-from evote.verify.published import committed_files
+from evote.verify.tally_files import committed_files
 from support.simulator import (
     CLOSES,
     LAWFUL,
@@ -328,7 +328,7 @@ def run(world: World, tmp_path: Path, part: int, parts: int) -> None:
     ("part", "parts"),
     [(0, 4 * PARTS), *(pytest.param(part, PARTS, marks=pytest.mark.exhaustive) for part in range(PARTS))],
 )
-def test_every_field_changed_is_refused_by_a_named_check(world, tmp_path, part, parts) -> None:
+def test_audit_rejects_any_changed_record_field_with_check_id(world, tmp_path, part, parts) -> None:
     run(world, tmp_path, part, parts)
 
 
@@ -336,7 +336,7 @@ def other_files(world: World) -> list[str]:
     return sorted(name for name in world.record.files() if not name.endswith(".json"))
 
 
-def test_every_other_file_changed_is_refused(world, tmp_path) -> None:
+def test_audit_rejects_any_corrupted_or_deleted_non_json_record_file(world, tmp_path) -> None:
     source = random.Random(8)
     for number, name in enumerate(other_files(world)):
         for kind in ("flip", "cut", "more", "gone"):
@@ -361,7 +361,7 @@ def test_every_other_file_changed_is_refused(world, tmp_path) -> None:
 @pytest.mark.parametrize(
     ("name", "check"), [(layout.README, "REC-5"), (layout.profession_path("a.txt"), "REC-4")]
 )
-def test_a_text_changed_and_committed_anew_is_refused(world, tmp_path, name, check) -> None:
+def test_audit_rejects_changed_text_file_despite_re_signed_log(world, tmp_path, name, check) -> None:
     copy = world.copy(tmp_path / "copy")
     original = {str(item.index): item.ballot for item in world.reader().items()}
     entries = entries_of(world)
@@ -370,7 +370,7 @@ def test_a_text_changed_and_committed_anew_is_refused(world, tmp_path, name, che
     assert {finding.check for finding in audit_record(copy.record.path).failures} == {check}
 
 
-def test_a_closing_checkpoint_of_another_size_is_refused(world, tmp_path) -> None:
+def test_audit_rejects_closing_checkpoint_of_wrong_size(world, tmp_path) -> None:
     copy = world.copy(tmp_path / "copy")
     reader = world.reader()
     from evote.board import Checkpoint
@@ -384,7 +384,7 @@ def test_a_closing_checkpoint_of_another_size_is_refused(world, tmp_path) -> Non
     "count",
     [2, pytest.param(10, marks=pytest.mark.exhaustive), pytest.param(50, marks=pytest.mark.exhaustive)],
 )
-def test_mutations_through_the_command(world, tmp_path, count) -> None:
+def test_verify_command_rejects_mutated_records_with_check_id(world, tmp_path, count) -> None:
     every = list(all_mutations(world))
     chosen = random.Random(count).sample([one for one in every if not one[0].startswith("ballot")], count)
     for number, (name, _, make) in enumerate(chosen):
@@ -397,5 +397,5 @@ def test_mutations_through_the_command(world, tmp_path, count) -> None:
         assert answer["failures"][0]["check"]
 
 
-def test_the_end_is_what_the_files_give(world) -> None:
+def test_end_entry_digests_match_record_files(world) -> None:
     assert world.record.read(layout.END, End).files == committed_files(world.record)

@@ -21,13 +21,13 @@ from evote.encoding import canonical_json
 from evote.errors import EvoteError
 from evote.manifest import Drawing, Manifest, QuestionContest, verify_manifest
 from evote.manifest.ballot_plan import QuestionCount
-from evote.verify.counts import ContestCount
-from evote.verify.outcome import derive_outcome, find_ties
+from evote.protocol.counts import ContestCount
+from evote.protocol.outcome import derive_outcome, find_ties
 from records.outcomes import ELECTION, RULES, UNIONS, random_drawing
 from support.questions import contest, question
 from support.second_verifier import SECOND, Judge, answer, asked, question_counts, seats_file
 from support.simulator import ORIGIN, draft, sealed_manifest
-from vectors.answers import ballot_plans
+from vectors.library_outputs import ballot_plans
 
 Json = dict[str, Any]
 EMPTY: Json = json.loads(contest(question([0, 0])).to_bytes())
@@ -223,7 +223,9 @@ OTHERS = {
         pytest.param(("seats", "answer", "grades", "counts", *["most-votes"] * 3), OTHERS, id="other rules"),
     ],
 )
-def test_both_derive_the_same_bytes_from_random_counts(kinds, expected, number) -> None:
+def test_both_verifiers_derive_identical_question_outcomes_from_random_counts(
+    kinds, expected, number
+) -> None:
     """Refused drawings come on top of the number. Of two wrong drawings, either may be named."""
     seen = Counter()
     for plain, counted, lots in random_results(number, kinds):
@@ -322,7 +324,7 @@ def second_rules(manifest: Json) -> set[str]:
 @pytest.mark.parametrize(
     "number", [pytest.param(150, marks=pytest.mark.e2e), pytest.param(3000, marks=pytest.mark.exhaustive)]
 )
-def test_both_judge_random_contests_alike_and_plan_the_same_ballot(number) -> None:
+def test_both_verifiers_agree_on_validity_and_ballot_plan_of_random_contests(number) -> None:
     """Of several broken rules, the library may name any."""
     alone = Counter()
     for manifest in random_manifests(number, number):
@@ -353,7 +355,7 @@ def test_both_judge_random_contests_alike_and_plan_the_same_ballot(number) -> No
         pytest.param("evote-4096", [(200, 0, 200)], [(200, 2, 2)], id="bytes"),
     ],
 )
-def test_both_draw_the_limits_of_a_plan_at_the_same_place(parameters, largest, too_large) -> None:
+def test_both_verifiers_enforce_same_ballot_plan_size_limits(parameters, largest, too_large) -> None:
     """A question is given by its number of options, `least` and `most`."""
     plan = draft((contest(question([0, 0])),), parameters=parameters)
     manifest = json.loads(sealed_manifest(plan, {"one-all": Counter({1: 9})}).to_bytes())

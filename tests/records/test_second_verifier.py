@@ -18,7 +18,7 @@ from types import ModuleType, SimpleNamespace
 
 import pytest
 
-from evote.crypto.notes import NoteSigner
+from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.encoding import canonical_json
 from evote.errors import EvoteError
@@ -28,12 +28,12 @@ from evote.verify import audit_record
 from records.edits import edited_manifests
 from records.honest import Election, questions, sealed, witnessed
 from records.outcomes import ELECTION, Outcome, random_outcomes
-from records.packed import unpacked
-from support.counted import derive_seats
+from records.selftest_archive import unpacked
+from support.list_seats import derive_seats
 from support.local_web import QuietFiles
 from support.second_verifier import SECOND, TOOL, Judge, answer, list_counts, seats_file
 from support.simulator import ORIGIN, PLAN, contest, sealed_manifest
-from vectors.answers import ELECTIONS, merges
+from vectors.library_outputs import ELECTIONS, merges
 
 from .test_mutations import all_mutations, changed_copy, entries_of, world  # noqa: F401 - a fixture
 
@@ -55,7 +55,7 @@ def verdict(second: ModuleType, record: Path, until: str = "end", election: str 
 
 
 @pytest.mark.smoke
-def test_it_uses_the_standard_library_alone() -> None:
+def test_second_verifier_uses_only_standard_library() -> None:
     done = subprocess.run(
         [sys.executable, "-I", "-S", str(TOOL), "--help"], capture_output=True, text=True, check=False
     )
@@ -66,7 +66,9 @@ def test_it_uses_the_standard_library_alone() -> None:
 
 
 @pytest.mark.parametrize("path", ["missing", "notes.txt", "."])
-def test_a_path_that_is_no_record_gets_no_verdict(second, tmp_path, monkeypatch, capsys, path: str) -> None:
+def test_second_verifier_gives_no_verdict_on_non_record_path(
+    second, tmp_path, monkeypatch, capsys, path: str
+) -> None:
     (tmp_path / "notes.txt").touch()
     monkeypatch.setattr(sys, "argv", ["verify_record.py", str(tmp_path / path), "--json"])
     with pytest.raises(SystemExit) as left:
@@ -78,7 +80,7 @@ def test_a_path_that_is_no_record_gets_no_verdict(second, tmp_path, monkeypatch,
 @pytest.mark.parametrize(
     "step", [pytest.param(17, marks=pytest.mark.e2e), pytest.param(1, marks=pytest.mark.exhaustive)]
 )
-def test_both_agree_on_right_and_hostile_records(second, step) -> None:
+def test_second_verifier_gives_expected_verdicts_on_selftest_records(second, step) -> None:
     folder, told = unpacked()
     specimens = list(told.values())
     assert len(specimens) > 70
@@ -117,7 +119,7 @@ def second_seats(second: ModuleType, one: Outcome) -> tuple[bytes, str]:
     "number",
     [200, pytest.param(500, marks=pytest.mark.e2e), pytest.param(10_000, marks=pytest.mark.exhaustive)],
 )
-def test_both_agree_on_random_outcomes_with_ties_and_lots(second, number) -> None:
+def test_both_verifiers_agree_on_random_seat_allocations_with_ties_and_lots(second, number) -> None:
     drawn = 0
     for one in random_outcomes(number, number):
         first = first_seats(one)
@@ -138,7 +140,7 @@ def first_rule(manifest: object) -> str:
     "number",
     [150, pytest.param(400, marks=pytest.mark.e2e), pytest.param(10_000, marks=pytest.mark.exhaustive)],
 )
-def test_both_agree_on_manifests_with_random_edits(number) -> None:
+def test_both_verifiers_agree_on_randomly_edited_manifests(number) -> None:
     """Which of several broken rules is named does not matter."""
     refused = Counter()
     for manifest in edited_manifests(number, number):
@@ -150,7 +152,7 @@ def test_both_agree_on_manifests_with_random_edits(number) -> None:
 
 
 @pytest.mark.parametrize("number", [200, pytest.param(10_000, marks=pytest.mark.exhaustive)])
-def test_both_open_the_same_groups_of_units(number, monkeypatch) -> None:
+def test_both_verifiers_merge_small_units_identically(number, monkeypatch) -> None:
     """With and without sealed weights; small numbers, so that most units are too small."""
     source = random.Random(number)
     plan = SimpleNamespace(manifest=sealed_manifest(PLAN, {"one-all": (1, 1)}))
@@ -172,12 +174,12 @@ def test_both_open_the_same_groups_of_units(number, monkeypatch) -> None:
 
 
 @pytest.mark.parametrize("name", ["plain", "stuffed"])
-def test_it_verifies_a_right_record_and_refuses_a_false_one(second, name) -> None:
+def test_second_verifier_accepts_honest_record_and_rejects_forged_one(second, name) -> None:
     folder, told = unpacked()
     assert verdict(second, folder / name) == told[name].right
 
 
-def test_both_verify_a_record_in_which_one_drawing_of_lots_decided_two_seats(second, tmp_path) -> None:
+def test_both_verifiers_accept_one_drawing_of_lots_deciding_two_seats(second, tmp_path) -> None:
     one = contest("one", seats=2).replace(tie_rule=("lot",))
     made = sealed(tmp_path / "world", {"one-all": (6, 6)}, (one,))
     made.tied = {"one": ("a", "b", "c")}
@@ -191,7 +193,7 @@ def test_both_verify_a_record_in_which_one_drawing_of_lots_decided_two_seats(sec
 
 
 @pytest.mark.e2e
-def test_both_judge_alike_where_an_election_is_odd(second, tmp_path, monkeypatch) -> None:
+def test_both_verifiers_agree_on_key_id_collision_and_bad_cosignature(second, tmp_path, monkeypatch) -> None:
     """Key ids that collide, an empty folder, and a wrong cosignature in a closing that was not asked for."""
     seeds = {"": 32_529, "/register": 129_204}  # under their names, the keys of these seeds have one id
     monkeypatch.setattr(
@@ -218,7 +220,7 @@ def seeded(seed: int | None) -> SigningKey:
     return SigningKey.generate() if seed is None else SigningKey.from_seed(seed.to_bytes(32, "big"))
 
 
-def test_what_the_machine_did_is_not_said_of_the_record(second, world, tmp_path) -> None:  # noqa: F811
+def test_second_verifier_reports_killed_worker_as_unchecked_not_as_finding(second, world, tmp_path) -> None:  # noqa: F811
     def killed(*_: object) -> None:
         raise BrokenProcessPool("a worker was killed")
 
@@ -238,7 +240,9 @@ def with_questions(tmp_path_factory) -> Election:
     "number", [pytest.param(3, marks=pytest.mark.e2e), pytest.param(2000, marks=pytest.mark.exhaustive)]
 )
 @pytest.mark.parametrize("kind", ["world", "with_questions"])
-def test_both_agree_on_records_with_one_field_changed(second, request, kind, tmp_path, number) -> None:
+def test_both_verifiers_agree_on_records_with_one_field_changed(
+    second, request, kind, tmp_path, number
+) -> None:
     world = request.getfixturevalue(kind)  # noqa: F811
     assert verdict(second, world.record.path)
     entries, source = entries_of(world), random.Random(number)
@@ -254,7 +258,7 @@ def test_both_agree_on_records_with_one_field_changed(second, request, kind, tmp
 
 
 @pytest.mark.e2e
-def test_a_plain_web_server_is_enough(world, tmp_path) -> None:  # noqa: F811
+def test_second_verifier_checks_record_served_by_static_http_server(world, tmp_path) -> None:  # noqa: F811
     """What a stranger does with `python -m http.server` on a record's folder."""
     shutil.copytree(world.record.path, tmp_path / "record")
     handler = partial(SimpleHTTPRequestHandler, directory=str(tmp_path / "record"))
@@ -270,7 +274,7 @@ def test_a_plain_web_server_is_enough(world, tmp_path) -> None:  # noqa: F811
     assert (wrong.returncode, wrong.stdout.splitlines()[-1]) == (1, "NOT VERIFIED")
 
 
-def test_a_file_of_which_only_a_part_arrives_is_not_judged(second, world, local_web) -> None:  # noqa: F811
+def test_second_verifier_gives_no_verdict_on_truncated_download(second, world, local_web) -> None:  # noqa: F811
     class Cutting(QuietFiles):
         def copyfile(self, source, outputfile) -> None:
             data = source.read()
@@ -282,7 +286,7 @@ def test_a_file_of_which_only_a_part_arrives_is_not_judged(second, world, local_
 
 
 @pytest.mark.exhaustive
-def test_the_example_record() -> None:
+def test_second_verifier_accepts_example_record() -> None:
     done = subprocess.run(
         [sys.executable, str(TOOL), str(ROOT / "examples" / "record")],
         capture_output=True,
@@ -293,7 +297,7 @@ def test_the_example_record() -> None:
 
 
 @pytest.mark.e2e
-def test_the_example_record_is_the_one_of_the_readme() -> None:
+def test_example_record_verifies_and_tutorial_quotes_its_election_id() -> None:
     report = audit_record(ROOT / "examples" / "record")
     assert report.verified, report.failures
     assert f"`{report.election}`" in (ROOT / "docs" / "tutorial" / "verify.md").read_text(encoding="utf-8")

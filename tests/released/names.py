@@ -25,7 +25,7 @@ BY_PLACE, BY_NAME = (P.POSITIONAL_ONLY, P.POSITIONAL_OR_KEYWORD), (P.POSITIONAL_
 def returned(name):
     """Find a class wherever it lies."""
     for one in walk_packages(evote.__path__, "evote."):
-        if one.name.startswith(("evote.__", "evote.cli", "evote.sessions", "evote.testing", "evote.web")):
+        if one.name.startswith(("evote.__", "evote.cli", "evote.wizard", "evote.testing", "evote.web")):
             continue
         if inspect.isclass(found := getattr(import_module(one.name), name, None)):
             return found

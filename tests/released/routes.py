@@ -12,7 +12,7 @@ from django.urls.resolvers import URLPattern, URLResolver
 
 from evote import BallotBox
 from evote.web import create_app
-from support.in_process import configured, site_application, site_environment
+from support.django_in_process import configured, site_application, site_environment
 
 
 def api(folder):

@@ -17,12 +17,12 @@ import pytest
 import time_machine
 
 from evote.manifest import Election
-from evote.manifest.template import small
+from evote.manifest.templates import small
 from evote.software import client_folder
 from released import commands, names, routes, visiting
 from released.visiting import evote
 from support import node
-from support.in_process import configured, site_environment
+from support.django_in_process import configured, site_environment
 
 HERE = Path(__file__).parent
 FIRST, SECOND = RELEASES = HERE / "025168e", HERE / "2c6b6981"
@@ -52,30 +52,30 @@ def python(*words: object, folder: Path = HERE) -> str:
 
 
 @every_release
-def test_no_name_and_no_parameter_is_gone(release: Path) -> None:
+def test_released_public_names_and_parameters_still_exist(release: Path) -> None:
     assert [one for line in lines(release / "names.txt") for one in names.missed(line)] == []
 
 
-def test_no_command_and_no_option_is_gone() -> None:
+def test_released_commands_and_options_still_exist() -> None:
     now = commands.today()
     assert [
         one for release in RELEASES for one in commands.breaks(lines(release / "commands.txt"), now)
     ] == []
 
 
-def test_no_route_is_gone(tmp_path: Path) -> None:
+def test_released_http_routes_still_exist(tmp_path: Path) -> None:
     election = unpack(SECOND / "stored.tar.xz", tmp_path) / "council"
     then = [line for release in RELEASES for line in lines(release / "routes.txt")]
     with configured(site_environment(tmp_path, ELECTIONS=str(election))):
         assert routes.gone(election, [*then, "site /nowhere GET"]) == ["site /nowhere GET"]
 
 
-def test_the_base_of_draft_and_manifest_has_a_version_as_in_025168e() -> None:
+def test_election_base_class_defaults_to_version_1_as_in_release_025168e() -> None:
     fields = {name: value for name, value in small(1_800_000_000) if name not in ("type", "version")}
     assert Election.make(**fields).version == 1
 
 
-def test_a_break_would_be_noticed() -> None:
+def test_compatibility_check_detects_removed_names_and_options() -> None:
     assert list(names.missed("evote:Office.rename")) == ["evote.Office.rename is gone"]
     assert list(names.missed("evote:Office.seal(*, why=...)")) == [
         "evote.Office.seal: the parameter why is gone or renamed"
@@ -87,19 +87,19 @@ def test_a_break_would_be_noticed() -> None:
 
 
 @pytest.mark.smoke
-def test_no_export_of_the_browser_client_is_gone() -> None:
+def test_released_browser_client_exports_still_exist() -> None:
     lists = [release / "client.txt" for release in RELEASES]
     assert node.run(node.node(), HERE / "client.mjs", client_folder(), *lists) == ""
 
 
 @pytest.mark.e2e
 @every_release
-def test_a_program_that_uses_every_public_name(release: Path) -> None:
+def test_released_program_using_every_public_name_still_runs(release: Path) -> None:
     assert python(release / "program.py").startswith("right: ")
 
 
 @pytest.mark.parametrize("part", ["record", "archive", "weights", "circle", "council"])
-def test_elections_stored_by_2c6b6981_go_on(
+def test_elections_stored_by_release_2c6b6981_still_work(
     part: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(unpack(SECOND / "stored.tar.xz", tmp_path))
@@ -111,12 +111,12 @@ def test_elections_stored_by_2c6b6981_go_on(
 
 @pytest.mark.e2e
 @pytest.mark.parametrize("part", ["voting_site", "desks"])
-def test_site_and_desk_stored_by_2c6b6981_go_on(part: str, tmp_path: Path) -> None:
+def test_site_and_desk_data_stored_by_release_2c6b6981_still_work(part: str, tmp_path: Path) -> None:
     assert python(SECOND / "stored.py", part, folder=unpack(SECOND / "stored.tar.xz", tmp_path)) == ""
 
 
 @pytest.mark.e2e
-def test_site_and_archive_stored_by_025168e_go_on(tmp_path: Path) -> None:
+def test_site_and_archive_stored_by_release_025168e_still_work(tmp_path: Path) -> None:
     assert python(FIRST / "stored.py", folder=unpack(FIRST / "site.tar.xz", tmp_path)) == ""
 
 
@@ -136,12 +136,12 @@ def count(election: str) -> str:
     return evote("tally", "finish", election)
 
 
-def test_a_finished_record_of_025168e_verifies(stored_by_025168e: None) -> None:
+def test_finished_record_of_release_025168e_still_verifies(stored_by_025168e: None) -> None:
     assert "\nVERIFIED" in evote("verify", "record")
 
 
 @pytest.mark.e2e
-def test_an_open_vote_of_025168e_goes_on_and_is_counted(stored_by_025168e: None) -> None:
+def test_open_vote_of_release_025168e_can_continue_and_be_tallied(stored_by_025168e: None) -> None:
     upgrade = ("amend software open --reason upgrade", "amend apply open", "integrity open")
     for command in (*upgrade, "vote open --voter 1003 --contest comite --choice liste-b", "close open"):
         evote(*command.split())
@@ -149,5 +149,5 @@ def test_an_open_vote_of_025168e_goes_on_and_is_counted(stored_by_025168e: None)
 
 
 @pytest.mark.e2e
-def test_a_closed_vote_of_025168e_is_counted(stored_by_025168e: None) -> None:
+def test_closed_vote_of_release_025168e_can_be_tallied(stored_by_025168e: None) -> None:
     assert "\nVERIFIED" in count("closed")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Running the commands, and visiting the site and the desk as a browser would."""
+"""Helpers that run the commands and browse the voting site and the desk."""
 
 import base64
 import hmac

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Both kinds of stores."""
+"""Fixtures that run a test on both SQLite and PostgreSQL."""
 
 from __future__ import annotations
 

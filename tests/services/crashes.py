@@ -23,8 +23,8 @@ import pytest
 
 from evote.box import BallotBox
 from evote.errors import AlreadyVoted, InvalidBallot
+from support.concurrent_voting import close, encrypted, entered, name, verify_kept, verify_keys_once
 from support.dying import Died, Dying, SimulatedDying
-from support.polling import close, encrypted, entered, name, verify_kept, verify_keys_once
 from support.simulator import CLOSES, OPENS
 
 AT_ONCE = 4  # ballots encrypted

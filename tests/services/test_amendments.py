@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Amendments while several processes take ballots, on both kinds of stores: each goes by what holds, at once."""
+"""Amendments take effect at once in every process that accepts ballots, on SQLite and PostgreSQL."""
 
 from __future__ import annotations
 
@@ -9,11 +9,9 @@ import pytest
 
 from evote.box import BallotBox
 from evote.errors import NotOpen
-from evote.record.changes import HoursChange, ResumeChange, SuspendChange
+from evote.record.amendment_changes import HoursChange, ResumeChange, SuspendChange
 from evote.record.reference import Reference
-from support.forgery import refused
-from support.honest_server import amend
-from support.polling import (
+from support.concurrent_voting import (
     Caster,
     accepted,
     close,
@@ -24,6 +22,8 @@ from support.polling import (
     verify_kept,
     verify_record,
 )
+from support.forgery import refused
+from support.honest_server import amend
 from support.simulator import CLOSES, OPENS
 
 VOTERS, PROCESSES = 24, 3
@@ -35,7 +35,7 @@ def cast(box: BallotBox, voter: int, ballot: bytes) -> Reference:
     return box.cast(name(voter), ballot).reference
 
 
-def test_a_suspension_reaches_every_box_that_is_open(tmp_path) -> None:
+def test_suspension_applies_to_every_open_ballot_box_instance(tmp_path) -> None:
     folder = polling_place(tmp_path / "e", 3)
     ballots = encrypted(folder, 3)
     with entered(folder) as used, entered(folder) as unused:
@@ -51,7 +51,7 @@ def test_a_suspension_reaches_every_box_that_is_open(tmp_path) -> None:
 
 
 @pytest.mark.resilience
-def test_a_suspension_reaches_every_process_that_runs(tmp_path, stores) -> None:
+def test_suspension_applies_to_every_running_process(tmp_path, stores) -> None:
     folder = polling_place(tmp_path / "e", VOTERS, stores, ("one", "two"))
     ones, twos = encrypted(folder, VOTERS, "one"), encrypted(folder, VOTERS, "two")
     with ExitStack() as stack:
@@ -77,7 +77,7 @@ def test_a_suspension_reaches_every_process_that_runs(tmp_path, stores) -> None:
 
 
 @pytest.mark.resilience
-def test_nobody_is_half_in_when_a_contest_is_suspended_under_load(tmp_path, stores) -> None:
+def test_suspension_under_load_leaves_no_half_cast_ballot(tmp_path, stores) -> None:
     folder = polling_place(tmp_path / "e", VOTERS, stores)
     ballots = encrypted(folder, VOTERS)
     with ExitStack() as stack:
@@ -99,7 +99,7 @@ def test_nobody_is_half_in_when_a_contest_is_suspended_under_load(tmp_path, stor
 
 
 @pytest.mark.parametrize("restarted", [False, True])
-def test_promises_are_kept_when_the_vote_closes_later(tmp_path, stores, restarted) -> None:
+def test_publication_deadlines_hold_after_closing_is_postponed(tmp_path, stores, restarted) -> None:
     folder = polling_place(tmp_path / "e", VOTERS, stores)
     ballots = encrypted(folder, 3)
     late = OPENS + 7200  # after the last sealed time

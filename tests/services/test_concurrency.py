@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Up to two hundred voters cast at once from up to eight processes, each two different ballots: one each is taken."""
+"""Voters cast two ballots each from several processes at once; exactly one per voter is accepted."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from contextlib import ExitStack
 
 import pytest
 
-from support.polling import (
+from support.concurrent_voting import (
     CONTEST,
     Caster,
     accepted,
@@ -40,7 +40,9 @@ def cast_twice_at_once(folder, processes, voters) -> dict[tuple[str, bytes], str
     ("processes", "voters"), [(4, 40), pytest.param(8, 200, marks=pytest.mark.exhaustive)]
 )
 @pytest.mark.resilience
-def test_of_two_ballots_at_once_one_is_taken(tmp_path, stores, processes, voters) -> None:
+def test_exactly_one_of_two_concurrent_ballots_per_voter_is_accepted(
+    tmp_path, stores, processes, voters
+) -> None:
     folder = polling_place(tmp_path / "e", voters, stores)
     answers = cast_twice_at_once(folder, processes, voters)
     references = accepted(answers)

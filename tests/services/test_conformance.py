@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The stores that come with the library pass the suites that they ask of others; on PostgreSQL here."""
+"""The built-in register and box pass the conformance suites on PostgreSQL."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from evote.box.stores.engines import connect, read_url
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_register import SqlRegister
 from evote.errors import ParameterError, StateError, StorageError
-from evote.office import setup
+from evote.office.setup import folder as setup
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
+from support.concurrent_voting import close, encrypted, entered, name, polling_place, verify_kept
 from support.honest_server import two_contests
-from support.polling import close, encrypted, entered, name, polling_place, verify_kept
 
 
 @pytest.mark.e2e
@@ -37,7 +37,7 @@ class TestBoxOnPostgresql(BoxStoreSuite):
 
 
 @pytest.mark.smoke
-def test_an_election_runs_on_postgresql(postgres, tmp_path) -> None:
+def test_election_runs_on_postgresql(postgres, tmp_path) -> None:
     folder = polling_place(tmp_path / "e", 2, postgres.fresh_urls())
     with entered(folder) as box:
         receipts = [str(box.cast(name(n), ballot).reference) for n, ballot in enumerate(encrypted(folder, 2))]
@@ -47,7 +47,7 @@ def test_an_election_runs_on_postgresql(postgres, tmp_path) -> None:
 
 
 @pytest.mark.e2e
-def test_one_database_cannot_be_both(postgres, tmp_path) -> None:
+def test_same_database_for_register_and_box_is_rejected(postgres, tmp_path) -> None:
     register, _ = postgres.fresh_urls()
     with pytest.raises(ParameterError) as caught:
         polling_place(tmp_path / "e", 2, (register, register))
@@ -55,7 +55,7 @@ def test_one_database_cannot_be_both(postgres, tmp_path) -> None:
 
 
 @pytest.mark.e2e
-def test_a_register_is_no_box(postgres) -> None:
+def test_opening_register_database_as_box_raises_storage_error(postgres) -> None:
     register, _ = postgres.fresh_urls()
     SqlRegister(connect(read_url(register))).close()
     with pytest.raises(StorageError) as caught:
@@ -64,7 +64,7 @@ def test_a_register_is_no_box(postgres) -> None:
 
 
 @pytest.mark.e2e
-def test_a_weaker_commit_is_made_durable(postgres) -> None:
+def test_box_forces_synchronous_commit_despite_role_default(postgres) -> None:
     """Whatever the role's default is."""
     _, box = postgres.fresh_urls()
     postgres.sql("ALTER ROLE evote_box SET synchronous_commit = 'off'")
@@ -79,7 +79,7 @@ def test_a_weaker_commit_is_made_durable(postgres) -> None:
 
 
 @pytest.mark.e2e
-def test_one_role_for_both_is_refused(postgres, tmp_path) -> None:
+def test_same_postgresql_role_for_register_and_box_is_rejected(postgres, tmp_path) -> None:
     register, box = postgres.fresh_urls()
     setup.create_election_folder(tmp_path, two_contests())
     setup.configure_stores(tmp_path, register, box, "")
@@ -96,7 +96,7 @@ def test_one_role_for_both_is_refused(postgres, tmp_path) -> None:
 
 
 @pytest.mark.e2e
-def test_who_is_refused_by_the_server_is_told_why(postgres) -> None:
+def test_postgresql_login_failure_raises_storage_error_with_cause(postgres) -> None:
     register, _ = postgres.fresh_urls()
     wrong = make_url(register).set(password="wrong")
     for url, word in ((wrong, "password"), (make_url(register).set(database="nowhere"), "nowhere")):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""PostgreSQL has few connections: how many a process takes is bounded, and who is refused reads which setting counts."""
+"""PostgreSQL connections per process are bounded, and exhaustion errors name the setting to change."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import pytest
 from evote.box.stores.engines import connect, read_url
 from evote.box.stores.sql_register import SqlRegister
 from evote.errors import ParameterError, StorageError
-from support.polling import entered, name, polling_place
+from support.concurrent_voting import entered, name, polling_place
 from support.waiting import wait_until
 
 WORKERS, DATABASES, LIMIT, KEPT = 8, 3, 100, 3  # of the site, register and box; PostgreSQL's own numbers
@@ -20,7 +20,7 @@ OF_THE_SERVICE = "SELECT count(*) FROM pg_stat_activity WHERE datname IN (%s, %s
 
 
 @pytest.mark.resilience
-def test_eight_workers_leave_connections_to_the_administrator(tmp_path, postgres) -> None:
+def test_eight_workers_stay_below_postgresql_connection_limit(tmp_path, postgres) -> None:
     folder = polling_place(tmp_path / "e", 2, urls := postgres.fresh_urls())
     databases = [read_url(one).database for one in urls]
     wait_until(lambda: postgres.sql(OF_THE_SERVICE, databases) == [(0,)], "the set-up's connections to end")
@@ -34,7 +34,7 @@ def test_eight_workers_leave_connections_to_the_administrator(tmp_path, postgres
 
 
 @pytest.mark.resilience
-def test_who_is_refused_reads_which_setting_counts(servers) -> None:
+def test_postgresql_connection_limit_error_names_pool_size_setting(servers) -> None:
     server = servers.new("small", max_connections="8", superuser_reserved_connections="2")
     url = server.fresh_urls()[0]
     plain = read_url(url)
@@ -59,7 +59,7 @@ def test_who_is_refused_reads_which_setting_counts(servers) -> None:
 
 
 @pytest.mark.resilience
-def test_who_waits_in_vain_for_a_connection_reads_it_too(postgres, monkeypatch) -> None:
+def test_connection_pool_timeout_error_names_pool_size_setting(postgres, monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_CONNECTIONS", "2")
     monkeypatch.setattr("evote.box.stores.engines._WAIT_SECONDS", 0.2)
     register = SqlRegister(connect(read_url(postgres.fresh_urls()[0])))
@@ -74,7 +74,7 @@ def test_who_waits_in_vain_for_a_connection_reads_it_too(postgres, monkeypatch) 
 
 
 @pytest.mark.parametrize("given", ["1", "0", "many", "-4", "²"])
-def test_a_setting_that_is_no_number_of_connections_is_refused(monkeypatch, given) -> None:
+def test_invalid_connection_pool_size_raises_parameter_error(monkeypatch, given) -> None:
     monkeypatch.setenv("EVOTE_CONNECTIONS", given)
     with pytest.raises(ParameterError, match="EVOTE_CONNECTIONS"):
         connect(read_url("postgresql://role@host/database"))

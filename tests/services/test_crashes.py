@@ -16,7 +16,7 @@ import pytest
 from sqlalchemy.engine import make_url
 
 from services.crashes import crashes, simulate_death_in
-from support.polling import polling_place
+from support.concurrent_voting import polling_place
 
 PROGRAM = Path(__file__).parent / "crashes.py"
 VOTERS, FEW_VOTERS = 600, 80
@@ -67,12 +67,12 @@ def kills(every: int, kind: str, where: str) -> int:
     return FEWEST[kind, where] // every
 
 
-def test_more_than_a_hundred_kills_always() -> None:
+def test_crash_test_sampling_covers_more_than_100_kills() -> None:
     assert sum(kills(SAMPLED.get(key, 1), *key) for key in FEWEST) > 100
 
 
 @pytest.mark.parametrize(("where", "every"), SIMULATED.items())
-def test_the_box_recovers_from_a_simulated_kill(tmp_path, where, every) -> None:
+def test_box_recovers_from_simulated_kill(tmp_path, where, every) -> None:
     folder = polling_place(tmp_path / "e", 20)
     steps = list(crashes(where, folder, every, die=simulate_death_in))
     assert len(steps) >= kills(every, "sqlite", where)
@@ -80,14 +80,14 @@ def test_the_box_recovers_from_a_simulated_kill(tmp_path, where, every) -> None:
 
 
 @pytest.mark.parametrize("step", ["before create slot.key", "after commit"])
-def test_the_vote_is_closed_after_a_simulated_kill_in_a_publication(tmp_path, step) -> None:
+def test_vote_can_close_after_simulated_kill_during_publication(tmp_path, step) -> None:
     folder = polling_place(tmp_path / "e", 2)
     assert list(crashes("before-close", folder, only=step, die=simulate_death_in)) == [step]
 
 
 @pytest.mark.resilience
 @pytest.mark.parametrize("where", ["cast", "copy", "after-cast", "after-publish", "close", "publish"])
-def test_a_process_is_killed(request, tmp_path, stores, where) -> None:
+def test_box_recovers_from_process_kill_at_sampled_steps(request, tmp_path, stores, where) -> None:
     kind = "postgresql" if any(stores) else "sqlite"
     every = SAMPLED.get((kind, where), 1)
     folder = polling_place(tmp_path / "e", FEW_VOTERS, stores)
@@ -98,7 +98,7 @@ def test_a_process_is_killed(request, tmp_path, stores, where) -> None:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(("kind", "where"), SAMPLED)
-def test_a_process_is_killed_at_every_step(request, tmp_path, kind, where) -> None:
+def test_box_recovers_from_process_kill_at_every_step(request, tmp_path, kind, where) -> None:
     stores = ("", "") if kind == "sqlite" else request.getfixturevalue("postgres").fresh_urls()
     steps = crash(polling_place(tmp_path / "e", VOTERS, stores), where)
     assert len(steps) >= FEWEST[kind, where]
@@ -114,7 +114,7 @@ def test_a_process_is_killed_at_every_step(request, tmp_path, kind, where) -> No
     ],
 )
 @pytest.mark.resilience
-def test_an_interrupted_publication_does_not_keep_the_vote_from_being_closed(tmp_path, stores, step) -> None:
+def test_vote_can_close_after_process_kill_during_publication(tmp_path, stores, step) -> None:
     folder = polling_place(tmp_path / "e", FEW_VOTERS, stores)
     assert crash(folder, "before-close", 1, 1, step) == [step]
 
@@ -130,7 +130,9 @@ SLOW_COMMITS = """
     [("cast", "sealed", 3), ("publish", "state", 4)],
 )
 @pytest.mark.exhaustive
-def test_a_commit_that_outlives_its_process_is_waited_for(tmp_path, postgres, where, table, fewest) -> None:
+def test_recovery_waits_for_in_flight_commit_of_killed_process(
+    tmp_path, postgres, where, table, fewest
+) -> None:
     """The server goes on with it, and may wait for its standby, while the next process takes over."""
     register, box = stores = postgres.fresh_urls()
     folder = polling_place(tmp_path / "e", VOTERS, stores)

@@ -10,7 +10,7 @@ import pytest
 from sqlalchemy.engine import make_url
 
 from evote.errors import StorageError
-from support.polling import (
+from support.concurrent_voting import (
     CONTEST,
     Caster,
     accepted,
@@ -33,7 +33,7 @@ BEFORE_THE_KILL = VOTERS // 2  # are sent; the others afterwards, however late t
 
 
 @pytest.mark.resilience
-def test_the_primary_is_killed_under_load(tmp_path, servers) -> None:
+def test_failover_after_primary_kill_loses_no_acknowledged_ballot(tmp_path, servers) -> None:
     primary = servers.new("primary")
     databases = [make_url(url) for url in primary.fresh_urls()]
     standby = servers.standby_of(primary)
@@ -74,7 +74,7 @@ def test_the_primary_is_killed_under_load(tmp_path, servers) -> None:
     [(True, 120), (True, 30), (False, 30)],  # the first on a machine that has much else to do
 )
 @pytest.mark.timing
-def test_the_machine_of_the_primary_falls_silent(
+def test_voting_resumes_promptly_after_failover_from_unresponsive_primary(
     tmp_path, servers, machine, at_work, seconds, record_property
 ) -> None:
     """Nothing is closed: whoever waits for an answer would wait for a quarter of an hour."""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The disk is full: ballots are refused with the truth, nothing is half done, and once there is room it goes on by itself."""
+"""On a full disk ballots are rejected cleanly, and voting resumes once space is freed."""
 
 from __future__ import annotations
 
@@ -16,15 +16,23 @@ import pytest
 from sqlalchemy.engine.default import DefaultDialect
 
 from evote.errors import StorageError
-from support.hardware import PAGE, fill
-from support.polling import close, encrypted, entered, name, polling_place, verify_kept, verify_record
+from support.concurrent_voting import (
+    close,
+    encrypted,
+    entered,
+    name,
+    polling_place,
+    verify_kept,
+    verify_record,
+)
+from support.disk_and_clock import PAGE, fill
 
 Full = Callable[[int], AbstractContextManager[None]]
 """Fills the disk but for so much room, and empties it afterwards."""
 
 
 @pytest.mark.resilience
-def test_voting_goes_on_once_there_is_room(disk) -> None:
+def test_voting_resumes_after_full_disk_is_freed(disk) -> None:
     @contextmanager
     def full(pages: int) -> Iterator[None]:
         fill(disk / "other", pages * PAGE)
@@ -34,7 +42,7 @@ def test_voting_goes_on_once_there_is_room(disk) -> None:
     vote_while_the_disk_fills(disk / "e", full, (0, 3, 4, 5, 7))
 
 
-def test_voting_goes_on_after_simulated_lack_of_room(tmp_path) -> None:
+def test_voting_resumes_after_simulated_full_disk(tmp_path) -> None:
     @contextmanager
     def full(writes: int) -> Iterator[None]:
         written = count()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The whole voting site, accounts included, when the machine of its databases falls silent."""
+"""The voting site, accounts included, resumes after failover from an unresponsive database server."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from evote.box import BallotBox
 from support.ports import reserved_port
 from support.postgres import url_of
 from support.waiting import wait_until
-from support.website import EXAMPLES
+from support.web_api import EXAMPLES
 from voting_site.demo import HEADER, make_election
 
 ROOT = EXAMPLES.parent
@@ -35,7 +35,7 @@ def services(folder: Path, hosts: str, ports: str) -> str:
 
 
 @pytest.mark.timing
-def test_people_sign_in_and_vote_soon_after_the_standby_took_over(tmp_path, servers, machine) -> None:
+def test_site_sign_in_and_voting_resume_soon_after_failover(tmp_path, servers, machine) -> None:
     primary = servers.new("primary", machine=machine)
     primary.sql("CREATE ROLE site LOGIN PASSWORD 'its own'")
     primary.sql("CREATE DATABASE site OWNER site")

@@ -12,15 +12,15 @@ import httpx
 import pytest
 import uvicorn
 
-from answers.course import command
-from evote.board import asking
-from evote.board.fetch import WebAnswer
-from evote.board.witness import Witness
+from evote.board.http_fetch import WebAnswer
+from evote.board.witness import client as asking
+from evote.board.witness.server import Witness
 from evote.crypto.cosignatures import WitnessKey, read_cosignatures
-from evote.crypto.notes import NoteKey, NoteSigner
+from evote.crypto.signed_notes import NoteKey, NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.errors import EncodingError
 from evote.manifest import Witness as WitnessEntry
+from fault_injection.scenario import command
 from support.asgi import AsgiTransport
 from support.witnesses import Forest
 
@@ -58,7 +58,7 @@ def submit(witness: httpx.Client, *sizes: int, **options: object) -> httpx.Respo
     return witness.post("/add-checkpoint", content=FOREST.submission(*sizes, **options).to_bytes())
 
 
-def test_a_witness_key_has_a_type_of_its_own(key) -> None:
+def test_witness_key_and_log_key_encodings_are_not_interchangeable(key) -> None:
     name, key_id, encoded = key.to_text().split("+", 2)
     typed = base64.b64decode(encoded)
     assert (name, typed[0], len(typed)) == ("witness.example/w", 4, 33)
@@ -68,7 +68,7 @@ def test_a_witness_key_has_a_type_of_its_own(key) -> None:
             kind.from_text(other.to_text())
 
 
-def test_only_what_extends_the_last_checkpoint_is_cosigned(witness, key) -> None:
+def test_witness_cosigns_only_extensions_of_last_checkpoint(witness, key) -> None:
     answer = submit(witness, 0, 7)
     assert list(read_cosignatures(FOREST.checkpoint(7).sign(LOG) + answer.content, [key])) == [key]
     stale = submit(witness, 0, 9)
@@ -78,7 +78,7 @@ def test_only_what_extends_the_last_checkpoint_is_cosigned(witness, key) -> None
     assert [submit(witness, 7, size).status_code for size in (7, 9)] == [200, 200]
 
 
-def test_strangers_and_malformed_requests_are_refused(witness) -> None:
+def test_witness_rejects_unknown_logs_and_malformed_requests(witness) -> None:
     for name, status in (("another.example/log", 404), (LOG.name, 403)):
         stranger = Forest(NoteSigner(name, SigningKey.from_seed(bytes(32))), size=7)
         assert (
@@ -90,7 +90,7 @@ def test_strangers_and_malformed_requests_are_refused(witness) -> None:
     assert [witness.get(path).status_code for path in ("/add-checkpoint", "/")] == [405, 404]
 
 
-def test_a_log_asks_again_from_the_size_that_the_witness_names(witness, key, monkeypatch) -> None:
+def test_witness_client_retries_from_log_size_reported_by_witness(witness, key, monkeypatch) -> None:
     asked = []
 
     def ask_server(url: str, limit: int, seconds: float, body: bytes) -> WebAnswer:

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 from django.utils import translation
 
-from support.browsing import browser  # noqa: F401 - a fixture
-from support.in_process import configured, site_environment
+from support.django_in_process import configured, site_environment
 from support.local_site import serve_site, served, site, start_site  # noqa: F401 - fixtures
+from support.site_browser import browser  # noqa: F401 - a fixture
 
 
 @pytest.fixture

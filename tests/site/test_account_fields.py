@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a line of the table of accounts, or a field of a form, is read as."""
+"""Parsing and validation of account table cells and sign-in form fields."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 from evote.notices import gathered
 from evote.tables import BadLine
 from voting_site.accounts.contacts import phone_number
-from voting_site.accounts.numbers import plain_number
+from voting_site.accounts.identifiers import plain_number
 
 pytestmark = pytest.mark.usefixtures("django_alone")
 LINE = {
@@ -21,12 +21,12 @@ LINE = {
 
 
 def read(**changed: str) -> dict[str, str]:
-    from voting_site.accounts.table import fields_of
+    from voting_site.accounts.account_import import fields_of
 
     return fields_of(LINE | changed)
 
 
-def test_cells_are_stored_in_their_one_form() -> None:
+def test_account_table_cells_are_normalised() -> None:
     for changed, expected in (
         ({}, {"first_name": "Anna Marie", "last_name": "Lemaire", "identifier": "ANNA7K2M", "rpps": ""}),
         ({"first_name": "Anna", "name": "Le Maire"}, {"first_name": "Anna", "last_name": "Le Maire"}),
@@ -43,7 +43,7 @@ def test_cells_are_stored_in_their_one_form() -> None:
         assert {name: found[name] for name in expected} == expected
 
 
-def test_cells_beyond_their_bounds_are_refused() -> None:
+def test_out_of_range_account_cells_are_rejected() -> None:
     for changed, reason in (
         ({"first_name": "A", "name": "n" * 150}, "more than 150"),
         ({"identifier": "A" * 21}, "longer than 20"),
@@ -58,21 +58,21 @@ def test_cells_beyond_their_bounds_are_refused() -> None:
             read(**changed)
 
 
-def test_a_phone_number_that_may_have_lost_its_plus_is_noted() -> None:
+def test_phone_number_possibly_missing_plus_sign_gives_warning() -> None:
     for cell, noted in {"3360000001": True, "0600000001": False, "+3360000001": False}.items():
         with gathered() as noticed:
             assert phone_number(cell) == cell
         assert bool(noticed.sentences) == noted
 
 
-def test_a_staff_number_has_up_to_ten_signs_after_its_zeros() -> None:
+def test_staff_number_allows_ten_characters_after_leading_zeros() -> None:
     assert [plain_number(one) for one in ("00 ab-12", "01234567890", "0")] == ["AB12", "1234567890", "0"]
     for typed in ("", "12345678901", "é1"):
         with pytest.raises(ValueError, match=f"^{typed}$"):
             plain_number(typed)
 
 
-def test_a_tracking_code_is_told_from_a_sign_in_code() -> None:
+def test_sign_in_code_form_rejects_tracking_code_with_specific_message() -> None:
     from voting_site.accounts.forms import CodeForm
 
     assert "This is a tracking code" in CodeForm({"code": "ab12-3456-7890"}).errors["code"][0]

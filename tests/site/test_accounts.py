@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Accounts of the voting site: what the table says holds at once, and nothing tells when a voter was here."""
+"""Voter accounts: importing, updating, blocking and erasing them, and clearing traces of sign-ins."""
 
 from __future__ import annotations
 
@@ -21,12 +21,12 @@ from django.core.management import CommandError
 from django.db import connection
 from playwright.sync_api import Browser
 
-from support.browsing import LARGE, PEOPLE, Person, command, keeping
-from support.in_process import site_application
+from support.django_in_process import site_application
 from support.local_site import LocalSite
 from support.postgres import Cluster
+from support.site_browser import LARGE, PEOPLE, Person, command, keeping
+from support.site_client import Stranger, officer, signed_in
 from support.spreadsheets import as_csv, saved
-from support.stranger import Stranger, officer, signed_in
 from support.waiting import DEADLINE
 
 ANNA, HUGO, LINA, PAUL = (PEOPLE[name] for name in ("anna", "hugo", "lina", "paul"))
@@ -47,17 +47,17 @@ def load(site: LocalSite, people: object, *options: str) -> str:
 
 
 @pytest.mark.parametrize("number", ["12345", "75-12345", "75/12 345", "10000000001", "8 10 000 000 001"])
-def test_either_number_signs_in_as_people_write_it(site: LocalSite, number: str) -> None:
+def test_sign_in_accepts_either_professional_number_in_common_formats(site: LocalSite, number: str) -> None:
     anna = Stranger(site)
     assert anna.enters(anna.code_of(ANNA | {"number": number}))
 
 
-def test_an_identifier_is_read_as_a_letter_prints_it(site: LocalSite) -> None:
+def test_sign_in_ignores_case_hyphen_and_invisible_characters_in_voter_id(site: LocalSite) -> None:
     anna = Stranger(site)
     assert anna.enters(anna.code_of(ANNA | {"identifier": "anna\u20117k2m\u200b"}))
 
 
-def test_a_site_asks_by_name_for_the_number_that_it_knows(site: LocalSite) -> None:
+def test_sign_in_form_asks_for_number_type_that_accounts_have(site: LocalSite) -> None:
     for known, label in (("rpps", "RPPS number"), ("number", "Ordre registration number")):
         unknown = {"rpps": "number", "number": "rpps"}[known]
         load(site, [person | {unknown: ""} for person in PEOPLE.values()])
@@ -68,7 +68,7 @@ def test_a_site_asks_by_name_for_the_number_that_it_knows(site: LocalSite) -> No
         assert stranger.enters(stranger.code_of(ANNA | {"number": ANNA[known]}))
 
 
-def test_who_is_changed_or_gone_is_signed_out_at_once(site: LocalSite) -> None:
+def test_account_reload_signs_out_changed_and_removed_voters(site: LocalSite) -> None:
     browsers = [signed_in(site, one) for one in (ANNA, HUGO, LINA)]
     waiting = Stranger(site)
     code = waiting.code_of(HUGO)
@@ -83,7 +83,7 @@ def test_who_is_changed_or_gone_is_signed_out_at_once(site: LocalSite) -> None:
     assert signed_in(site, HUGO)
 
 
-def test_two_voters_exchange_their_identifiers(site: LocalSite) -> None:
+def test_account_reload_can_swap_two_voter_ids(site: LocalSite) -> None:
     swapped = [
         ANNA | {"identifier": HUGO["identifier"]},
         HUGO | {"identifier": ANNA["identifier"]},
@@ -95,7 +95,7 @@ def test_two_voters_exchange_their_identifiers(site: LocalSite) -> None:
 
 
 @pytest.mark.parametrize("column", ["voter", "identifier", "openid"])
-def test_two_lines_of_one_voter_are_both_named_and_nothing_is_loaded(site: LocalSite, column: str) -> None:
+def test_duplicate_account_rows_are_reported_and_nothing_is_loaded(site: LocalSite, column: str) -> None:
     anna = signed_in(site, ANNA)
     said = load(site, [ANNA | {"phone": ""}, HUGO, LINA, PAUL | {column: HUGO[column]}])
     assert f"line 5: it has the same {column} as line 3. Nothing was loaded." in said
@@ -103,14 +103,16 @@ def test_two_lines_of_one_voter_are_both_named_and_nothing_is_loaded(site: Local
 
 
 @pytest.mark.parametrize("column", ["identifier", "openid"])
-def test_nobody_is_added_with_what_another_account_holds(site: LocalSite, column: str) -> None:
+def test_added_account_conflicting_with_existing_account_is_rejected(site: LocalSite, column: str) -> None:
     new = PAUL | {"voter": "1006", "identifier": "LEAA2B3C", "openid": "lea", column: ANNA[column]}
     said = load(site, [new], "--add")
     assert f"Voter 1006 has the same {column} as the account of voter 1001. Nothing was loaded." in said
 
 
 @pytest.mark.parametrize("every", [29, pytest.param(1, marks=pytest.mark.e2e)])
-def test_accounts_read_alike_however_they_were_saved(site: LocalSite, tmp_path: Path, every: int) -> None:
+def test_account_table_loads_identically_in_every_spreadsheet_format(
+    site: LocalSite, tmp_path: Path, every: int
+) -> None:
     people = [
         ANNA | {"name": "Zoé Lefèvre", "phone": "0600000001"},
         HUGO | {"name": "=1+1 Noël", "email": ""},
@@ -133,7 +135,7 @@ def test_accounts_read_alike_however_they_were_saved(site: LocalSite, tmp_path: 
     assert ",'=1+1 Noël," in letters
 
 
-def test_what_a_spreadsheet_did_to_accounts_is_named(site: LocalSite) -> None:
+def test_account_import_explains_cells_damaged_by_spreadsheet(site: LocalSite) -> None:
     faults = [
         ({"phone": "3,36E+10"}, "shortened"),
         ({"phone": "600000001"}, "lost its 0"),
@@ -151,18 +153,18 @@ def test_what_a_spreadsheet_did_to_accounts_is_named(site: LocalSite) -> None:
     assert ANNA["identifier"] not in said
 
 
-def test_a_voter_whom_no_code_can_reach_is_named(site: LocalSite) -> None:
+def test_account_without_phone_or_email_is_reported(site: LocalSite) -> None:
     assert "line 3: it has neither phone nor email" in load(
         site, [ANNA, HUGO | {"phone": "", "email": ""}, LINA, PAUL]
     )
 
 
-def test_decimals_are_no_digits_of_a_professional_number(site: LocalSite) -> None:
+def test_account_import_ignores_decimal_suffix_of_professional_number(site: LocalSite) -> None:
     said = load(site, [ANNA | {"number": "12345.0"}, HUGO, LINA, PAUL])
     assert ("4 accounts." in said, "changed" in said) == (True, False)
 
 
-def test_downloads_have_the_headers_of_pages_before_and_after_the_count(site: LocalSite) -> None:
+def test_published_file_responses_have_security_headers_even_on_404(site: LocalSite) -> None:
     http, address = Stranger(site).http, f"/published/{site.place}/minutes.html"
     before = http.get(address)
     (site.election / "published").mkdir()
@@ -172,7 +174,7 @@ def test_downloads_have_the_headers_of_pages_before_and_after_the_count(site: Lo
         assert "script-src 'none'" in answer.headers["content-security-policy"]
 
 
-def test_a_table_of_others_is_not_taken_for_the_whole(site: LocalSite) -> None:
+def test_partial_account_table_requires_add_or_all_option(site: LocalSite) -> None:
     anna = signed_in(site, ANNA)
     new = PAUL | {"voter": "1005", "identifier": "ZOEA2B3C", "openid": "zoe"}
     said = load(site, [new])
@@ -183,12 +185,12 @@ def test_a_table_of_others_is_not_taken_for_the_whole(site: LocalSite) -> None:
     assert not anna.is_signed_in()
 
 
-def test_a_table_may_lack_half_of_the_voters_and_no_more(site: LocalSite) -> None:
+def test_account_table_missing_over_half_of_voters_is_rejected(site: LocalSite) -> None:
     assert "The table lacks 3 of 4 voters" in load(site, [ANNA])
     assert "0 changed and 2 no longer in the file" in load(site, [ANNA, HUGO])
 
 
-def test_the_help_desk_stops_an_account_and_opens_it_again(site: LocalSite) -> None:
+def test_help_desk_can_block_and_unblock_account(site: LocalSite) -> None:
     desk, thief = officer(site, "helper").follow("Voters’ accounts"), signed_in(site, LINA)
 
     def do(deed: str) -> str:
@@ -224,7 +226,7 @@ def files(site: LocalSite) -> bytes:
     return b"".join(file.read_bytes() for file in site.folder.glob("site.db*"))
 
 
-def test_nothing_tells_when_a_voter_was_here(site: LocalSite) -> None:
+def test_clearsessions_leaves_no_trace_of_expired_sign_ins(site: LocalSite) -> None:
     before = rows(site)
     anna, hugo = signed_in(site, ANNA), signed_in(site, HUGO)
     sessions = [one.cookie("sessionid").encode() for one in (anna, hugo)]
@@ -240,7 +242,7 @@ def test_nothing_tells_when_a_voter_was_here(site: LocalSite) -> None:
     assert rows(site) == before
 
 
-def test_a_site_forgets_by_itself(site: LocalSite, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_site_clears_expired_sessions_automatically(site: LocalSite, monkeypatch: pytest.MonkeyPatch) -> None:
     from voting_site.accounts import sessions
 
     before, clear, cleared = rows(site), sessions._clear, Event()
@@ -294,14 +296,14 @@ def brought_up_to_date(manage: Callable[..., str]) -> None:
     ]
 
 
-def test_accounts_of_before_are_brought_up_to_date(site: LocalSite) -> None:
+def test_migrations_upgrade_old_accounts_in_sqlite(site: LocalSite) -> None:
     connection.close()
     (site.folder / "site.db").write_bytes(b"")
     brought_up_to_date(site.manage)
 
 
 @pytest.mark.e2e
-def test_accounts_of_before_are_brought_up_to_date_in_postgresql(
+def test_migrations_upgrade_old_accounts_in_postgresql(
     site: LocalSite, postgres: Cluster, tmp_path: Path
 ) -> None:
     postgres.sql("CREATE DATABASE site")
@@ -314,7 +316,7 @@ def test_accounts_of_before_are_brought_up_to_date_in_postgresql(
 
 
 @pytest.mark.e2e
-def test_closing_the_browser_signs_out_and_nothing_typed_stays(
+def test_closing_browser_signs_out_and_leaves_no_autofill_data(
     served: LocalSite, browser: Browser, tmp_path: Path
 ) -> None:
     people = keeping(browser, tmp_path / "profile", **LARGE)
@@ -338,7 +340,7 @@ def test_closing_the_browser_signs_out_and_nothing_typed_stays(
     people.close()
 
 
-def test_two_years_later_every_voter_is_forgotten(site: LocalSite) -> None:
+def test_forget_voters_erases_all_voter_data_and_keeps_officers(site: LocalSite) -> None:
     anna = signed_in(site, ANNA)
     officer(site, "member").post("/bureau/attendance/", voter=ANNA["voter"])
     assert ANNA["identifier"].encode() in files(site)
@@ -358,14 +360,14 @@ def test_two_years_later_every_voter_is_forgotten(site: LocalSite) -> None:
 @pytest.mark.parametrize(
     ("options", "start"), [((), b"voter,"), (("--excel",), b"\xef\xbb\xbfvoter;")], ids=["plain", "excel"]
 )
-def test_letters_have_a_byte_order_mark_only_for_a_spreadsheet(
+def test_mail_merge_writes_byte_order_mark_only_for_spreadsheets(
     site: LocalSite, tmp_path: Path, options: tuple[str, ...], start: bytes
 ) -> None:
     site.manage("mail_merge", file := tmp_path / "letters.csv", *options)
     assert file.read_bytes().startswith(start)
 
 
-def test_letters_are_in_the_order_of_last_names(site: LocalSite, tmp_path: Path) -> None:
+def test_mail_merge_is_sorted_by_last_name(site: LocalSite, tmp_path: Path) -> None:
     site.manage("mail_merge", file := tmp_path / "letters.csv")
     assert re.findall(r" (\w+),", file.read_text(encoding="utf-8")) == [
         "Besson",
@@ -375,7 +377,7 @@ def test_letters_are_in_the_order_of_last_names(site: LocalSite, tmp_path: Path)
     ]
 
 
-def test_an_identifier_goes_to_the_phone_only_of_who_has_no_email_address(site: LocalSite) -> None:
+def test_recovered_voter_id_is_texted_only_to_voters_without_email(site: LocalSite) -> None:
     load(site, [ANNA | {"email": ""}, HUGO, LINA, PAUL])
     from voting_site.accounts.models import Account
 
@@ -390,7 +392,7 @@ def test_an_identifier_goes_to_the_phone_only_of_who_has_no_email_address(site: 
     assert all(one in sent.body for one in (HUGO["identifier"], "Saint-Éloi", site.url, "0 800 00 00 00"))
 
 
-def test_the_help_desk_writes_to_voters_in_the_sites_language(site: LocalSite) -> None:
+def test_help_desk_emails_voters_in_site_language(site: LocalSite) -> None:
     helper = officer(site, "helper").follow("Voters’ accounts")
     helper.fill(number=ANNA["number"]).press("Find the voter").press("Resend the voter ID")
     assert site.mails_to(ANNA["email"])[0].subject.startswith("Votre identifiant")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A voter's ballots and session, hour by hour, as the server shows them."""
+"""A voter's ballot pages and session in each phase of the election, without a browser."""
 
 from __future__ import annotations
 
@@ -16,15 +16,15 @@ from evote.box import BallotBox
 from evote.errors import StorageError
 from evote.record.ballot import Slot
 from evote.record.reference import Receipt
-from support.browsing import PEOPLE
-from support.device import check_receipt
 from support.local_site import LocalSite
+from support.site_browser import PEOPLE
+from support.site_client import Stranger, officer, signed_in, words
 from support.site_stages import (
     CLOSES,
     NOW,
     OPENS,
 )
-from support.stranger import Stranger, officer, signed_in, words
+from support.voter_client import check_receipt
 
 ANNA, HUGO, LINA = (PEOPLE[name] for name in ("anna", "hugo", "lina"))
 GRACE_ENDS = CLOSES + 1200
@@ -45,7 +45,7 @@ def vote(voter: Stranger, contest: str, choice: str = "blank") -> Receipt:
     return check_receipt(ballot, sent)
 
 
-def test_a_voter_casts_each_ballot_once_and_the_site_keeps_nothing_of_them(
+def test_voter_casts_each_ballot_once_and_site_stores_no_receipt(
     site: LocalSite, caplog: pytest.LogCaptureFixture
 ) -> None:
     anna = signed_in(site, ANNA)
@@ -65,7 +65,7 @@ def test_a_voter_casts_each_ballot_once_and_the_site_keeps_nothing_of_them(
     assert anna.press(anna.page.select_one("main button.onward")).path == "/signed-out/"
 
 
-def test_a_ballot_page_is_for_its_own_voters(site: LocalSite) -> None:
+def test_ballot_page_is_served_only_to_eligible_voters(site: LocalSite) -> None:
     address = f"/scrutins/{site.place}/csn/"
     assert Stranger(site).visit(address).path == "/sign-in/"
     lina = signed_in(site, LINA)
@@ -97,7 +97,7 @@ def test_a_ballot_page_is_for_its_own_voters(site: LocalSite) -> None:
         ("counted", CLOSES, "The votes have been counted.", "Closed; you did not vote"),
     ],
 )
-def test_pages_follow_the_clock_of_the_server(
+def test_home_and_ballot_pages_show_voting_phase_by_server_clock(
     start_site: Callable[..., LocalSite], stage: str, moment: int, told: str, state: str
 ) -> None:
     site = start_site(stage)
@@ -110,7 +110,7 @@ def test_pages_follow_the_clock_of_the_server(
     )
 
 
-def test_who_is_signed_in_shortly_before_the_closing_is_connected(site: LocalSite) -> None:
+def test_voter_signed_in_just_before_closing_can_vote_in_grace_period(site: LocalSite) -> None:
     """BOX-8."""
     site.clock.move_to(CLOSES - 600)
     hugo = signed_in(site, HUGO)
@@ -132,7 +132,7 @@ def colours(voter: Stranger, path: str = "/scrutins/") -> list[str]:
 
 
 @pytest.mark.parametrize("moment", [NOW, CLOSES - 60], ids=["early", "last minutes"])
-def test_a_ballot_is_orange_once_it_is_opened_and_not_before(site: LocalSite, moment: int) -> None:
+def test_contest_is_marked_in_progress_only_after_ballot_page_is_opened(site: LocalSite, moment: int) -> None:
     site.clock.move_to(moment)
     anna = signed_in(site, ANNA)
     assert colours(anna) == ["todo", "todo"]
@@ -143,7 +143,7 @@ def test_a_ballot_is_orange_once_it_is_opened_and_not_before(site: LocalSite, mo
         assert colours(signed_in(site, ANNA))[1] == "progress"
 
 
-def test_who_has_lost_the_receipt_reads_that_the_vote_counts_and_why_there_is_no_other(
+def test_ballot_page_after_voting_confirms_vote_and_explains_no_receipt_reissue(
     site: LocalSite,
 ) -> None:
     anna = signed_in(site, ANNA)
@@ -159,7 +159,7 @@ def named_at_sign_out(voter: Stranger) -> dict[str, list[str]]:
 
 
 @pytest.mark.parametrize("meanwhile", ["nothing", "the session expires", "somebody else signs in"])
-def test_a_sign_out_names_the_ballots_that_are_not_recorded(site: LocalSite, meanwhile: str) -> None:
+def test_sign_out_page_lists_recorded_and_missing_votes(site: LocalSite, meanwhile: str) -> None:
     anna = signed_in(site, ANNA).visit("/scrutins/")
     vote(anna, "csn")
     if meanwhile == "the session expires":
@@ -172,7 +172,7 @@ def test_a_sign_out_names_the_ballots_that_are_not_recorded(site: LocalSite, mea
     assert "Lemaire" not in anna.response.text
 
 
-def test_a_sign_out_claims_nothing_that_the_register_has_not_said(
+def test_sign_out_page_says_unknown_when_vote_status_is_unavailable(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     unknown = "This page cannot tell whether your votes were recorded."
@@ -193,7 +193,7 @@ def test_a_sign_out_claims_nothing_that_the_register_has_not_said(
 
 
 @pytest.mark.parametrize(("fields", "seconds"), [({}, 120), ({"idle": ""}, 720)])
-def test_the_next_user_of_a_browser_soon_cannot_ask_who_voted_where(
+def test_sign_out_page_stops_listing_contests_after_timeout(
     site: LocalSite, fields: dict[str, str], seconds: int
 ) -> None:
     anna = signed_in(site, ANNA)
@@ -204,7 +204,9 @@ def test_the_next_user_of_a_browser_soon_cannot_ask_who_voted_where(
     assert "CSN, Médecine" not in anna.visit("/signed-out/").text
 
 
-def test_a_kiosk_names_only_unrecorded_ballots_once_and_briefly(start_site: Callable[..., LocalSite]) -> None:
+def test_kiosk_sign_out_lists_only_missing_votes_once_and_briefly(
+    start_site: Callable[..., LocalSite],
+) -> None:
     anna = signed_in(start_site("voted", KIOSK="1"), ANNA).visit("/scrutins/")
     token = anna.page.select_one("[name=page_voter]")["value"]
     assert named_at_sign_out(anna.press("Sign out")) == {"recorded": [], "missing": ["CSN, Médecine"]}
@@ -214,7 +216,7 @@ def test_a_kiosk_names_only_unrecorded_ballots_once_and_briefly(start_site: Call
     assert anna.post("/sign-out/", page_voter=token).url.path == "/"  # «back» sends the form again
 
 
-def test_pages_of_a_voter_use_the_words_of_voters(site: LocalSite) -> None:
+def test_french_voter_pages_use_plain_voter_vocabulary(site: LocalSite) -> None:
     lina = signed_in(site, LINA).visit("/scrutins/?lang=fr")
     assert "Vous avez un vote à effectuer." in lina.text
     assert "Le vote est ouvert jusqu’au" in lina.text
@@ -224,7 +226,7 @@ def test_pages_of_a_voter_use_the_words_of_voters(site: LocalSite) -> None:
     assert "Copier le code de vérification" in ballot
 
 
-def test_a_suspended_contest_takes_no_ballot_and_the_bureau_is_reminded(site: LocalSite) -> None:
+def test_suspended_contest_hides_ballot_form_and_shows_on_bureau_page(site: LocalSite) -> None:
     office = Office(site.election)
     office.suspend("csn", reason="A list was shown with the wrong name")
     office.amend()
@@ -235,7 +237,7 @@ def test_a_suspended_contest_takes_no_ballot_and_the_bureau_is_reminded(site: Lo
     assert "Suspended: CSN, Médecine." in officer(site, "member").text
 
 
-def test_a_copied_ballot_is_logged_without_its_voter(
+def test_copied_ballot_report_is_logged_without_voter_name(
     site: LocalSite, caplog: pytest.LogCaptureFixture
 ) -> None:
     assert Stranger(site).post("/copied/").url.path == "/sign-in/"
@@ -245,7 +247,7 @@ def test_a_copied_ballot_is_logged_without_its_voter(
     assert "Anna" not in caplog.text
 
 
-def test_a_session_ends_ten_minutes_after_the_last_request(site: LocalSite) -> None:
+def test_voter_session_expires_after_ten_idle_minutes(site: LocalSite) -> None:
     anna = signed_in(site, ANNA)
     for seconds, lasts in ((599, True), (599, True), (600, False)):
         site.clock.shift(seconds)
@@ -253,7 +255,7 @@ def test_a_session_ends_ten_minutes_after_the_last_request(site: LocalSite) -> N
     assert anna.http.get(f"/vote/{site.place}/v1/voter").status_code == 401
 
 
-def test_a_session_cookie_ends_with_the_browser_and_is_hidden_from_programs(site: LocalSite) -> None:
+def test_session_cookie_is_httponly_secure_and_not_persistent(site: LocalSite) -> None:
     cookie = signed_in(site, ANNA).http.get("/advice/").headers.get_list("Set-Cookie")[-1]
     assert cookie.split("; ")[1:] == ["HttpOnly", "Path=/", "SameSite=Lax", "Secure"]
 
@@ -265,7 +267,7 @@ def test_a_session_cookie_ends_with_the_browser_and_is_hidden_from_programs(site
         ({"idle": ""}, "without activity", '"cache"'),
     ],
 )
-def test_signing_out_erases_kept_ballots_unless_the_page_did_it_by_itself(
+def test_sign_out_clears_browser_storage_unless_automatic(
     site: LocalSite, fields: dict[str, str], told: str, erased: str
 ) -> None:
     anna = signed_in(site, ANNA)
@@ -277,7 +279,7 @@ def test_signing_out_erases_kept_ballots_unless_the_page_did_it_by_itself(
     assert Stranger(site).http.get("/scrutins/", headers=copied).url.path == "/sign-in/"
 
 
-def test_a_session_that_has_ended_ends_no_others(site: LocalSite) -> None:
+def test_expired_session_cannot_end_other_sessions(site: LocalSite) -> None:
     here = signed_in(site, ANNA).visit("/profile/")
     site.clock.shift(600)
     elsewhere = signed_in(site, ANNA)
@@ -285,7 +287,7 @@ def test_a_session_that_has_ended_ends_no_others(site: LocalSite) -> None:
     assert elsewhere.is_signed_in()
 
 
-def test_the_profile_shows_the_end_of_the_phone_number_only(site: LocalSite) -> None:
+def test_profile_masks_phone_number_and_omits_voter_id(site: LocalSite) -> None:
     told = signed_in(site, ANNA).visit("/scrutins/").follow("My profile").text
     assert "+33 • •• •• •• 01" in told
     assert all(ANNA[known] in told for known in ("name", "email", "number", "rpps"))
@@ -293,7 +295,7 @@ def test_the_profile_shows_the_end_of_the_phone_number_only(site: LocalSite) -> 
     assert officer(site, "member").visit("/profile/").path == "/bureau/"
 
 
-def test_a_ballot_without_candidates_is_shown_with_nothing_to_do(
+def test_contest_without_candidates_is_listed_without_vote_button(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(BallotBox, "status", lambda *_: {})

@@ -12,8 +12,8 @@ from pathlib import Path
 import httpx
 import pytest
 
-from support import tour
-from support.browsing import LARGE, PATIENCE, PHONE, Person, VotingSite, chromium, voting_site
+from support import site_tour
+from support.site_browser import LARGE, PATIENCE, PHONE, Person, VotingSite, chromium, voting_site
 from support.webdriver import Driven, firefox, webkitgtk
 
 DEVICES = {"phone": PHONE, "large": LARGE}
@@ -51,17 +51,19 @@ def look_at(person: Person, pages: Iterator[str], engine: str, device: str) -> i
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(("engine", "device"), list(product(("chromium", "firefox", "webkit"), DEVICES)))
-def test_three_voters_see_every_page(engine: str, device: str, tmp_path: Path) -> None:
+def test_three_voters_can_use_every_page_in_each_browser_engine(
+    engine: str, device: str, tmp_path: Path
+) -> None:
     references: list[str] = []
     with voting_site(tmp_path / "open") as site, people(engine, device, site, tmp_path) as somebody:
         for name in VOTERS:
             voter = somebody(name)
-            assert look_at(voter, tour.the_guide(voter, references), engine, device) == 30
+            assert look_at(voter, site_tour.the_guide(voter, references), engine, device) == 30
         site.count()
         assert len(set(references)) == 6
         for name, reference in zip(VOTERS, (references[0], references[2], references[5]), strict=True):
             voter = somebody(name)
-            assert look_at(voter, tour.after_the_count(voter, reference), engine, device) == 3
+            assert look_at(voter, site_tour.after_the_count(voter, reference), engine, device) == 3
 
 
 @pytest.fixture
@@ -75,7 +77,7 @@ def site(tmp_path: Path) -> Iterator[VotingSite]:
     ("engine", "device", "name"),
     [pytest.param("firefox", "large", "anna", marks=pytest.mark.exhaustive), ("webkit", "phone", "lina")],
 )
-def test_a_voter_votes_and_checks_with_and_without_a_network(
+def test_voter_can_vote_and_check_receipt_offline_in_each_browser_engine(
     site: VotingSite, engine: str, device: str, name: str, tmp_path: Path
 ) -> None:
     saved, references = tmp_path / "proof-of-vote.html", list[str]()
@@ -83,8 +85,8 @@ def test_a_voter_votes_and_checks_with_and_without_a_network(
     with people(engine, device, site, tmp_path) as somebody:
         voter = somebody(name)
         voter.sign_in()
-        look_at(voter, tour.voting(voter, references), engine, device)
+        look_at(voter, site_tour.voting(voter, references), engine, device)
         voter.tell("url", url=saved.as_uri())
-        tour.check(voter, references[0], "The signature is valid:")
+        site_tour.check(voter, references[0], "The signature is valid:")
         voter.visit("/scrutins/")
         voter.heading("Sign in")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The bureau's page: turnout, checks that start by themselves, alerts by email, and looks at the attendance list."""
+"""The bureau's page: turnout, scheduled integrity checks, email alerts and attendance lookups."""
 
 from __future__ import annotations
 
@@ -18,14 +18,15 @@ import pytest
 from django.core import mail
 
 from evote import BallotBox
-from evote.board.journal import Journal
+from evote.board.operations_journal import Journal
 from evote.errors import InvalidBallot, ParameterError, StorageError
 from support import honest_server
-from support.browsing import PEOPLE, open_election, voting_site
-from support.forms import text_of
+from support.form_client import text_of
 from support.local_site import LocalSite
+from support.message_providers import providers
 from support.ports import reserved_port
-from support.senders import providers
+from support.site_browser import PEOPLE, open_election, voting_site
+from support.site_client import Stranger, officer, signed_in, words
 from support.site_stages import (
     CLOSES,
     CROWD,
@@ -35,11 +36,10 @@ from support.site_stages import (
     cast,
     close,
 )
-from support.stranger import Stranger, officer, signed_in, words
 from support.waiting import DEADLINE
 from voting_site.demo import VOTERS
-from voting_site.hours import moment as time_at
-from voting_site.office import examining
+from voting_site.office import integrity_worker
+from voting_site.time_formatting import moment as time_at
 
 LOOKS = "/bureau/attendance/"
 BUREAU = "bureau@example.org"
@@ -64,7 +64,7 @@ def operations(election: Path) -> list[tuple[str, str]]:
     return [(one.actor, one.operation) for one in Journal(election / "private").events()]
 
 
-def test_the_bureau_sees_turnout_and_checks_integrity(site: LocalSite, member: Stranger) -> None:
+def test_bureau_page_shows_turnout_and_integrity_check_findings(site: LocalSite, member: Stranger) -> None:
     folder = site.election
     assert "CSN, Médecine 0.0% 0 of 3" in page_of(member)
     cast(folder, "1001", "csn")
@@ -84,7 +84,7 @@ def test_the_bureau_sees_turnout_and_checks_integrity(site: LocalSite, member: S
     assert "rewritten" in checked(member)
 
 
-def test_hours_are_told_from_ten_voters_on(site: LocalSite, member: Stranger) -> None:
+def test_hourly_turnout_is_hidden_below_ten_voters(site: LocalSite, member: Stranger) -> None:
     def columns(page: Stranger) -> list[int]:
         return [*map(int, re.findall(r"<b>(\d+)</b><svg", page.response.text))]
 
@@ -100,7 +100,7 @@ def test_hours_are_told_from_ten_voters_on(site: LocalSite, member: Stranger) ->
     assert columns(member.fill(contest="cd").press("Show")) == [20]
 
 
-def test_a_copied_ballot_is_reported_at_once_and_without_its_voter(site: LocalSite, member: Stranger) -> None:
+def test_copied_ballot_emails_one_alert_without_voter_name(site: LocalSite, member: Stranger) -> None:
     with BallotBox.open(site.election) as box:
         ballot = honest_server.encrypt(box, "1002", "cspm-2", "blank").to_bytes()
         box.cast("1002", ballot)
@@ -118,7 +118,7 @@ def test_a_copied_ballot_is_reported_at_once_and_without_its_voter(site: LocalSi
     assert "Besson" not in alert.body
 
 
-def test_attendance_is_looked_up_one_voter_at_a_time_and_each_look_is_logged(
+def test_attendance_lookup_needs_exact_number_and_is_logged_and_rate_limited(
     site: LocalSite, member: Stranger
 ) -> None:
     cast(site.election, "1003", "cspm-3")
@@ -142,7 +142,7 @@ def test_attendance_is_looked_up_one_voter_at_a_time_and_each_look_is_logged(
         assert anybody.post(LOOKS, voter="1003").url.path == "/office/sign-in/"
 
 
-def test_nobody_is_looked_up_after_the_closing(site: LocalSite, member: Stranger) -> None:
+def test_attendance_lookup_is_rejected_after_closing(site: LocalSite, member: Stranger) -> None:
     close(site.folder)
     told = words(member.post(LOOKS, voter="1003"))
     assert "only while voting is open" in told
@@ -160,7 +160,7 @@ def test_nobody_is_looked_up_after_the_closing(site: LocalSite, member: Stranger
         ("published", CLOSES, None, "Nothing needs attention."),
     ],
 )
-def test_the_bureau_is_told_which_step_is_due(
+def test_bureau_page_shows_step_that_is_due(
     start_site: Callable[..., LocalSite], stage: str, moment: int, step: str | None, point: str
 ) -> None:
     site = start_site(stage)
@@ -170,7 +170,7 @@ def test_the_bureau_is_told_which_step_is_due(
     assert [one.text for one in member.page.select(".way .now strong")] == ([step] if step else [])
 
 
-def test_the_bureau_is_told_when_checks_or_alerts_cannot_reach_it(
+def test_bureau_page_warns_of_missing_alert_address_and_overdue_check(
     start_site: Callable[..., LocalSite],
 ) -> None:
     site = start_site(ALERTS_TO="", CHECK_MINUTES="5")
@@ -182,30 +182,30 @@ def test_the_bureau_is_told_when_checks_or_alerts_cannot_reach_it(
     assert "No integrity check has finished" in page_of(member)
 
 
-def test_a_check_that_is_interrupted_blames_nobody(
+def test_interrupted_integrity_check_is_reported_as_inconclusive(
     site: LocalSite, member: Stranger, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def interrupted(command: list[str], timeout: float, **_: object) -> None:
         raise subprocess.TimeoutExpired(command, timeout)
 
-    monkeypatch.setattr("voting_site.office.watch.subprocess.run", interrupted)
+    monkeypatch.setattr("voting_site.office.integrity_scheduler.subprocess.run", interrupted)
     assert "could not be completed, which says nothing about the election" in checked(member)
     assert not member.page.select("main .notice.bad")
     assert site.mails_to(BUREAU)[0].subject.endswith("A check needs attention")
 
 
-def test_a_check_starts_when_it_is_due_and_its_alert_is_mailed_again_after_a_minute(
+def test_integrity_check_runs_when_due_and_failed_alert_email_is_retried(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site(CHECK_MINUTES="10")
-    from voting_site.box import places
-    from voting_site.office import alerts, watch
+    from voting_site.ballot_boxes import places
+    from voting_site.office import alerts, integrity_scheduler
 
     def watched(seconds: int) -> tuple[int, int]:
         """Return how many checks and mails there have been, some seconds later."""
         site.clock.shift(seconds)
         alerts.mail_overdue()
-        watch.check(places()[0])
+        integrity_scheduler.check(places()[0])
         return operations(site.election).count(("service", "integrity-checked")), len(site.mails_to(BUREAU))
 
     assert places()[0].box  # the site has started
@@ -219,7 +219,7 @@ def test_a_check_starts_when_it_is_due_and_its_alert_is_mailed_again_after_a_min
 
 
 @pytest.mark.resilience
-def test_one_check_starts_by_itself_and_its_alert_waits_for_the_mail_server(tmp_path: Path) -> None:
+def test_two_workers_run_one_integrity_check_and_alert_survives_mail_outage(tmp_path: Path) -> None:
     """Two workers both find the check due; the first mail server is away."""
     election = shutil.copytree(open_election(), tmp_path / "election")
     (tmp_path / "voters.csv").write_text(VOTERS, encoding="utf-8")
@@ -245,18 +245,18 @@ def test_one_check_starts_by_itself_and_its_alert_waits_for_the_mail_server(tmp_
     assert operations(election).count(("service", "integrity-checked")) == 1
 
 
-def test_no_check_holds_up_a_publication_or_the_closing(site: LocalSite) -> None:
-    from voting_site.office.watch import first_free
+def test_integrity_check_schedule_avoids_publication_and_closing_times(site: LocalSite) -> None:
+    from voting_site.office.integrity_scheduler import first_free
 
     starts = [first_free(due, 200, (1000, 1200, 5000), 9000) for due in (700, 900, 1030, 4990, 8700, 8900)]
     assert starts == [700, 1260, 1260, 5060, 8700, None]
 
 
-def test_a_check_runs_once_and_is_mailed_without_the_sites_database(
+def test_integrity_check_runs_once_and_emails_alert_without_site_database(
     site: LocalSite, caplog: pytest.LogCaptureFixture
 ) -> None:
-    from voting_site.box import places
-    from voting_site.office.watch import beside, check
+    from voting_site.ballot_boxes import places
+    from voting_site.office.integrity_scheduler import beside, check
 
     (site.election / "private" / "register.key").unlink()
     os.utime(site.election / "private" / "checking.lock", (0, NOW - 3660))
@@ -281,9 +281,7 @@ def points(member: Stranger) -> list[tuple[str, bool]]:
     return [(text_of(one), bool(one.strong)) for one in member.visit("/bureau/").page.select(".notice li")]
 
 
-def test_findings_of_the_last_day_and_the_last_check_need_attention_grave_ones_first(
-    site: LocalSite, member: Stranger
-) -> None:
+def test_bureau_page_lists_recent_findings_with_severe_ones_first(site: LocalSite, member: Stranger) -> None:
     report(site, 3 * 86_400, "of an earlier check", actor="member")
     report(site, 2 * 86_400, "notice", actor="member")
     report(site, 86_400, "of yesterday")
@@ -302,7 +300,7 @@ def test_findings_of_the_last_day_and_the_last_check_need_attention_grave_ones_f
     assert "The last check could not be completed" in page_of(member)
 
 
-def test_the_bureau_is_told_of_codes_that_were_not_sent_and_of_the_last_day_of_the_office(
+def test_bureau_page_counts_unsent_sign_in_codes_and_recent_officer_actions(
     site: LocalSite, member: Stranger
 ) -> None:
     from voting_site.accounts.models import Account, Code
@@ -323,8 +321,8 @@ def test_the_bureau_is_told_of_codes_that_were_not_sent_and_of_the_last_day_of_t
     ]
 
 
-def test_the_timeline_and_the_chart_end_with_the_closing(site: LocalSite) -> None:
-    from voting_site.box import places
+def test_bureau_timeline_and_turnout_chart_end_at_closing(site: LocalSite) -> None:
+    from voting_site.ballot_boxes import places
     from voting_site.office.turnout import by_hour
 
     def hours() -> list[int]:
@@ -342,49 +340,49 @@ def test_the_timeline_and_the_chart_end_with_the_closing(site: LocalSite) -> Non
     assert [text_of(one)[-5:] for one in steps[1:4]] == ["10:01", "11:00", "10:11"]
 
 
-def test_the_next_check_follows_the_last_and_leaves_room_before_the_closing(
+def test_next_integrity_check_follows_interval_and_is_skipped_near_closing(
     start_site: Callable[..., LocalSite],
 ) -> None:
     site = start_site(CHECK_MINUTES="10")
-    from voting_site.office import watch
+    from voting_site.office import integrity_scheduler
 
     place = Mock(folder=site.election)
-    place.name, place.box.phase = site.place, watch.Phase.OPEN
+    place.name, place.box.phase = site.place, integrity_scheduler.Phase.OPEN
     place.box.public.publication_times, place.box.public.timetable.closes = (), CLOSES
 
     def after(start: int) -> float | None:
         os.utime(site.election / "private" / "checking.lock", (start, start))
-        return watch.next_check(place)
+        return integrity_scheduler.next_check(place)
 
     assert [after(NOW + one) for one in (-601, 0, 60, 61)] == [NOW, NOW + 600, NOW + 660, NOW]
     for ago, (seconds, room) in enumerate(((0, 60), (50, 160), (1000, 300))):
         report(site, -ago, actor="service", seconds=seconds)
         place.box.public.timetable.closes = NOW + 600 + room
         assert [after(NOW - 1), after(NOW)] == [NOW + 599, None]
-    place.box.phase = watch.Phase.GRACE
+    place.box.phase = integrity_scheduler.Phase.GRACE
     assert after(NOW - 1) is None
 
 
-def test_no_check_starts_by_itself_if_that_is_turned_off_nor_beside_another(
+def test_integrity_check_does_not_start_when_disabled_or_already_running(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site(CHECK_MINUTES="0")
-    from voting_site.box import places
-    from voting_site.office import watch
+    from voting_site.ballot_boxes import places
+    from voting_site.office import integrity_scheduler
 
     (place,) = places()
-    monkeypatch.setattr(watch, "time", Mock(wraps=time, sleep=Mock()))
+    monkeypatch.setattr(integrity_scheduler, "time", Mock(wraps=time, sleep=Mock()))
     site.clock.shift(1200)
-    watch.check(place)
-    assert not watch.is_checking(place)
-    with watch._turn(place):
-        assert watch.is_checking(place)
-        watch.check(place, "member")
-    assert watch.last_check(place) is None
+    integrity_scheduler.check(place)
+    assert not integrity_scheduler.is_checking(place)
+    with integrity_scheduler._turn(place):
+        assert integrity_scheduler.is_checking(place)
+        integrity_scheduler.check(place, "member")
+    assert integrity_scheduler.last_check(place) is None
     assert "Nothing needs attention." in officer(site, "member").text
 
 
-def test_the_same_alert_is_raised_once_in_ten_minutes_and_dated_to_the_minute(
+def test_identical_alerts_are_deduplicated_for_ten_minutes(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     from voting_site.models import Report
@@ -398,23 +396,23 @@ def test_the_same_alert_is_raised_once_in_ten_minutes_and_dated_to_the_minute(
         (599, "b", 2),
         (600, "a", 3),
     ):
-        alerts.raise_alert(site.place, {"kind": examining.REFUSED, "en": text, "fr": text})
+        alerts.raise_alert(site.place, {"kind": integrity_worker.REFUSED, "en": text, "fr": text})
         assert len(site.mails_to(BUREAU)) == mails
     assert site.mails_to(BUREAU)[0].subject.endswith("Alert on the voting site")
     assert set(Report.objects.values_list("time", "mail_due")) == {(time_at(NOW), None)}
 
 
-def test_a_check_tells_a_refusal_from_trouble_of_the_machine(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_integrity_check_distinguishes_rejection_from_storage_error(monkeypatch: pytest.MonkeyPatch) -> None:
     for error, kind in (
         (ParameterError("It is wrong."), "refused"),
         (StorageError("It is away."), "unchecked"),
         (OSError(), "unchecked"),
     ):
-        monkeypatch.setattr(examining, "BallotBox", Mock(open=Mock(side_effect=error)))
-        assert [one["kind"] for one in examining.examine("folder", "member")] == [kind]
+        monkeypatch.setattr(integrity_worker, "BallotBox", Mock(open=Mock(side_effect=error)))
+        assert [one["kind"] for one in integrity_worker.examine("folder", "member")] == [kind]
 
 
-def test_attendance_is_looked_up_until_the_vote_is_closed_and_only_of_voters(site: LocalSite) -> None:
+def test_attendance_lookup_works_in_grace_period_and_ignores_unknown_voter(site: LocalSite) -> None:
     site.clock.move_to(CLOSES + 1)
     member = officer(site, "member")
     assert "Nobody has been looked up" in words(member.post(LOOKS, voter="9999"))

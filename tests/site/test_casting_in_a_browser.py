@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The shortest scenarios of the model-based test in Chromium, and what only a real page can show."""
+"""The model-based test's minimal scenarios in Chromium, and ballot page behaviour that needs a browser."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ from bs4 import BeautifulSoup
 from playwright.sync_api import Browser, BrowserContext, Route, expect
 
 from evote.box import BallotBox
-from support import claims
-from support.browsing import LARGE, PHONE, Person
+from support import vote_status_checks
 from support.casting_scenarios import SHORTEST
 from support.local_site import LocalSite
+from support.site_browser import LARGE, PHONE, Person
 from support.tabs import CHOICES, CONTEST, Fault
 
 pytestmark = pytest.mark.e2e
@@ -85,13 +85,15 @@ class RealTabs:
 
     def check(self) -> None:
         states = self.box.status("1001")
-        in_box = {tab: claims.holds(self.box, ballot) for tab, ballot in self.sent.items()}
+        in_box = {tab: vote_status_checks.holds(self.box, ballot) for tab, ballot in self.sent.items()}
         for tab, person in self.tabs.items():
             if "/signed-out/" in person.page.url:
                 voted = {
                     self.box.public.manifest.contest(one).title: states[one] == "voted" for one in states
                 }
-                claims.check_signed_out_page(BeautifulSoup(person.page.content(), "html.parser").main, voted)
+                vote_status_checks.check_signed_out_page(
+                    BeautifulSoup(person.page.content(), "html.parser").main, voted
+                )
                 continue
             shown = [
                 person.text(".ballot"),
@@ -104,12 +106,14 @@ class RealTabs:
                 tuple(in_box.values()),
                 states[CONTEST] == "voted",
             )
-            claims.check_sentences(said, claims.Facts(*facts, voted_before=False))
-            claims.check_outcome_is_told(said)
+            vote_status_checks.check_sentences(said, vote_status_checks.Facts(*facts, voted_before=False))
+            vote_status_checks.check_outcome_is_told(said)
 
 
 @pytest.mark.parametrize("name", SHORTEST)
-def test_a_shortest_scenario(served: LocalSite, browser: Browser, name: str) -> None:
+def test_casting_fault_scenarios_show_true_vote_status_in_chromium(
+    served: LocalSite, browser: Browser, name: str
+) -> None:
     steps, told = SHORTEST[name]
     with BallotBox.open(served.election) as box:
         real = RealTabs(served, browser.new_context(**LARGE), box)
@@ -132,7 +136,7 @@ def switch_language(person: Person) -> None:
     person.language = "fr" if person.language == "en" else "en"
 
 
-def test_the_choice_and_the_receipt_outlast_a_change_of_language(
+def test_ballot_choice_and_receipt_survive_language_switch(
     serve_site: Callable[..., LocalSite], browser: Browser
 ) -> None:
     context = browser.new_context(**PHONE, permissions=["clipboard-read", "clipboard-write"])
@@ -158,7 +162,7 @@ def test_the_choice_and_the_receipt_outlast_a_change_of_language(
 
 
 @pytest.mark.parametrize("meanwhile", ["the session expires", "the program fails"])
-def test_a_choice_that_no_page_takes_over_is_erased(
+def test_stored_ballot_choice_is_erased_when_next_page_cannot_restore(
     served: LocalSite, browser: Browser, meanwhile: str
 ) -> None:
     lina = Person(browser.new_context(**LARGE), served, "lina", "en")
@@ -174,7 +178,7 @@ def test_a_choice_that_no_page_takes_over_is_erased(
     assert lina.run("return sessionStorage.length") == 0
 
 
-def test_the_receipt_says_what_became_of_the_email(served: LocalSite, browser: Browser) -> None:
+def test_receipt_page_reports_outcome_of_proof_of_voting_email(served: LocalSite, browser: Browser) -> None:
     lina = Person(browser.new_context(**LARGE), served, "lina", "en")
     lina.sign_in()
     lina.click("Vote")

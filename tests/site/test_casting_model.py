@@ -21,10 +21,10 @@ from hypothesis import HealthCheck, Phase, seed, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule, run_state_machine_as_test
 
-from evote.board.acts_folder import CLOSE, ActsFolder
+from evote.board.pending_acts import CLOSE, ActsFolder
 from support import site_stages, tabs
 from support.casting_scenarios import PLANTED, SHORTEST, Step
-from support.in_process import HOST, configured, site_environment, start_django
+from support.django_in_process import HOST, configured, site_environment, start_django
 from support.local_site import SETTINGS, LocalSite
 from support.site_stages import CLOSES, MANY, SHORT_GRACE
 from support.tabs import CHOICES, FATES, ROUTES, Fault, Tabs
@@ -210,11 +210,15 @@ def play(sites: Sites, steps: list[Step], minutes_left: int = 50) -> Casting:
     ("runs", "number"),
     [(6, 1), pytest.param(40, 2, marks=pytest.mark.e2e), pytest.param(1000, 3, marks=pytest.mark.exhaustive)],
 )
-def test_what_pages_claim_is_true(start: Callable[..., Sites], runs: int, number: int) -> None:
+def test_page_status_matches_ballot_box_in_random_casting_scenarios(
+    start: Callable[..., Sites], runs: int, number: int
+) -> None:
     explore(start(), runs, number)
 
 
-def test_the_shortest_scenarios_and_the_closing(start: Callable[..., Sites]) -> None:
+def test_page_status_matches_ballot_box_in_fixed_scenarios_and_at_closing(
+    start: Callable[..., Sites],
+) -> None:
     sites = start()
     for steps, told in SHORTEST.values():
         machine = play(sites, steps)
@@ -232,7 +236,7 @@ def test_the_shortest_scenarios_and_the_closing(start: Callable[..., Sites]) -> 
 
 
 @pytest.mark.exhaustive
-def test_every_fault_at_every_request(start: Callable[..., Sites]) -> None:
+def test_page_status_matches_ballot_box_under_every_network_fault(start: Callable[..., Sites]) -> None:
     sites = start()
     for fault in map(Fault._make, product(ROUTES, FATES, (True, False))):
         both = [("confirm_in_both", fault, fault), ("reload", "a", fault), ("wait", IDLE, fault)]
@@ -241,14 +245,14 @@ def test_every_fault_at_every_request(start: Callable[..., Sites]) -> None:
 
 @pytest.mark.e2e
 @pytest.mark.parametrize("planted", SHORTEST)
-def test_a_planted_fault_fails_its_shortest_scenario(start: Callable[..., Sites], planted: str) -> None:
+def test_injected_casting_bug_fails_its_minimal_scenario(start: Callable[..., Sites], planted: str) -> None:
     with pytest.raises(AssertionError, match=r"is false|left by itself"):
         play(start(planted), SHORTEST[planted][0])
 
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("planted", SHORTEST)
-def test_a_planted_fault_is_found(start: Callable[..., Sites], planted: str) -> None:
+def test_model_based_search_finds_injected_casting_bug(start: Callable[..., Sites], planted: str) -> None:
     """With -s, it prints the scenario that Hypothesis has shrunk the failure to."""
     with pytest.raises(AssertionError, match=r"is false|left by itself") as failure:
         explore(start(planted), 200)

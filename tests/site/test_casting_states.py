@@ -11,5 +11,5 @@ from support.node import run
 
 
 @pytest.mark.smoke
-def test_every_reachable_state_says_what_is_known() -> None:
+def test_ballot_page_state_machine_passes_node_tests() -> None:
     assert "# fail 0" in run("node", "--test-reporter=tap", Path(__file__).with_name("casting.test.js"))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command `evote-site` and its `settings.toml`, as an organiser meets them."""
+"""The `evote-site` command and its `settings.toml`."""
 
 from __future__ import annotations
 
@@ -19,19 +19,19 @@ from unittest.mock import Mock
 import httpx
 import pytest
 
-from evote.manifest.template import demonstration
-from evote.office.setup import create_election_folder
-from support.forms import Tab
-from support.in_process import configured, site_application, start_django
+from evote.manifest.templates import demonstration
+from evote.office.setup.folder import create_election_folder
+from support.django_in_process import configured, site_application, start_django
+from support.form_client import Tab
 from support.ports import reserved_port
 from support.postgres import PASSWORDS, Cluster
 from support.site_commands import MAILS_STAY_HERE, environment, evote_site
 from support.site_stages import NOW, WITHOUT_ACCOUNT, stage
 from support.waiting import DEADLINE, wait_until
 from voting_site import colours
+from voting_site.asset_digests import in_groups, site_digest
 from voting_site.configuration import FOLDER, Configuration, WrongSetting
 from voting_site.demo import VOTERS
-from voting_site.digests import in_groups, site_digest
 
 ROOT = Path(__file__).parents[2]
 PROGRAM = (sys.executable, "-m", "voting_site")
@@ -136,13 +136,13 @@ def visitor(site: Path) -> Iterator[httpx.Client]:
 
 
 @pytest.mark.e2e
-def test_a_site_that_is_set_up_is_served(site: Path) -> None:
+def test_serve_command_serves_site_created_by_setup(site: Path) -> None:
     port = tomllib.loads((site / "settings.toml").read_text(encoding="utf-8"))["PORT"]
     with serving([*PROGRAM, "serve", site], port, site.parent, WORKERS="1") as started:
         assert "Saint-Éloi" in started.get("/").text
 
 
-def test_serve_gives_the_settings_to_a_server_that_logs_no_request(
+def test_serve_command_passes_settings_to_uvicorn_without_access_log(
     site: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("uvicorn.run", server := Mock())
@@ -163,7 +163,7 @@ def test_serve_gives_the_settings_to_a_server_that_logs_no_request(
     assert limit.call_args.args[1] == (65_536, 1 << 20)
 
 
-def test_a_site_shows_its_organiser(visitor: httpx.Client) -> None:
+def test_site_shows_organiser_name_colour_and_emblem(visitor: httpx.Client) -> None:
     home = visitor.get("/").text
     assert "Hôpital &quot;Saint-Éloi&quot; &amp; $fils" in home
     assert f"--accent: {ACCENT};" in home
@@ -181,18 +181,20 @@ def test_a_site_shows_its_organiser(visitor: httpx.Client) -> None:
         ("/eligibility/?lang=en", "<p>Les praticiens en <strong>activité</strong>"),  # rather than the model
     ],
 )
-def test_pages_are_read_as_windows_saves_them(visitor: httpx.Client, path: str, text: str) -> None:
+def test_custom_pages_saved_on_windows_are_displayed_correctly(
+    visitor: httpx.Client, path: str, text: str
+) -> None:
     assert text in visitor.get(path).text
 
 
-def test_html_in_a_page_stays_text(visitor: httpx.Client) -> None:
+def test_html_in_custom_page_is_escaped(visitor: httpx.Client) -> None:
     page = visitor.get("/personal-data/?lang=en").text
     assert "&lt;script&gt;alert(1)&lt;/script&gt;" in page
     assert "&lt;b&gt;word&lt;/b&gt;" in page
     assert 'href="javascript:' not in page
 
 
-def test_secrets_are_for_the_owner_alone(site: Path) -> None:
+def test_site_secret_settings_and_database_are_owner_only(site: Path) -> None:
     modes = {
         name: stat.S_IMODE((site / name).stat().st_mode)
         for name in (".", "secret", "settings.toml", "site.db")
@@ -203,7 +205,7 @@ def test_secrets_are_for_the_owner_alone(site: Path) -> None:
     assert secret not in (site / "settings.toml").read_text(encoding="utf-8")
 
 
-def test_the_files_for_nginx_and_systemd_name_this_site(site: Path) -> None:
+def test_setup_writes_nginx_and_systemd_files_for_site(site: Path) -> None:
     assert (site / "nginx.conf").read_text().count("server_name localhost;") == 2
     unit = (site / "evote-site.service").read_text()
     assert f'ExecStart="{sys.executable}" -m voting_site serve "{site.parent}/100%% $$ite"\n' in unit
@@ -211,7 +213,7 @@ def test_the_files_for_nginx_and_systemd_name_this_site(site: Path) -> None:
     assert "-HUP $MAINPID\n" in unit
 
 
-def test_check_stops_listing_what_has_been_done(copy: Path, tmp_path: Path) -> None:
+def test_check_command_stops_listing_resolved_items(copy: Path, tmp_path: Path) -> None:
     others = "".join(f"{one},ID{one},5678,A Voter,+33600000009,,,,\n" for one in WITHOUT_ACCOUNT)
     (tmp_path / "accounts.csv").write_text(VOTERS + others, encoding="utf-8")
     assert "28 accounts." in evote_site("load-accounts", copy, tmp_path / "accounts.csv")
@@ -238,14 +240,14 @@ def test_check_stops_listing_what_has_been_done(copy: Path, tmp_path: Path) -> N
     assert "is a test election" in left
 
 
-def test_check_succeeds_once_nothing_is_missing(site: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_check_command_succeeds_when_nothing_is_missing(site: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     start_django()
     for part in ("_elections", "_people", "_look"):
         monkeypatch.setattr(f"voting_site.command.readiness.{part}", tuple)
     assert evote_site("check", site).startswith("Nothing is missing.")
 
 
-def test_accounts_are_added_replaced_listed_for_letters_and_forgotten(copy: Path, tmp_path: Path) -> None:
+def test_site_commands_add_replace_export_and_erase_accounts(copy: Path, tmp_path: Path) -> None:
     header, *lines = VOTERS.splitlines(keepends=True)
     table, letters = tmp_path / "accounts.csv", tmp_path / "letters.csv"
 
@@ -269,7 +271,7 @@ def test_accounts_are_added_replaced_listed_for_letters_and_forgotten(copy: Path
     assert listed() == []
 
 
-def test_results_are_published_after_the_count_and_not_before(
+def test_publish_results_command_succeeds_only_after_tally(
     site: Path, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     assert "The record is not ended" in evote_site("publish-results", site, status=1)
@@ -281,21 +283,21 @@ def test_results_are_published_after_the_count_and_not_before(
     }
 
 
-def test_a_pale_colour_is_refused_with_one_that_works(election: Path, tmp_path: Path) -> None:
+def test_setup_rejects_pale_accent_colour_and_suggests_darker_shade(election: Path, tmp_path: Path) -> None:
     said = evote_site(*setup(tmp_path, election), "--accent", "#ffcc00", status=1)
     suggested = re.search("too pale to read; the nearest shade that works is (#[0-9a-f]{6})", said)[1]
     assert colours.accent_of(suggested) == suggested
     assert not list(tmp_path.iterdir())
 
 
-def test_a_failed_setup_leaves_the_folder_empty(election: Path, tmp_path: Path) -> None:
+def test_failed_site_setup_leaves_folder_empty(election: Path, tmp_path: Path) -> None:
     folder, table = tmp_path / "site", tmp_path / "accounts.csv"
     table.write_text(VOTERS.replace("1004,", "9999,"), encoding="utf-8")
     assert "Nothing was loaded" in evote_site(*setup(folder, election), "--accounts", table, status=1)
     assert not list(folder.iterdir())
 
 
-def test_setup_refuses_before_it_writes(election: Path, tmp_path: Path) -> None:
+def test_site_setup_rejects_invalid_arguments_before_writing(election: Path, tmp_path: Path) -> None:
     draft, used, new = tmp_path / "draft", tmp_path / "used", tmp_path / "new"
     create_election_folder(draft, demonstration(NOW, "toy-512", 5))
     used.mkdir()
@@ -311,7 +313,7 @@ def test_setup_refuses_before_it_writes(election: Path, tmp_path: Path) -> None:
     assert [path.name for path in used.iterdir()] == ["notes"]
 
 
-def test_an_unsealed_election_is_not_served(
+def test_serve_command_rejects_unsealed_election(
     copy: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("voting_site.serve.main", server := Mock())
@@ -324,7 +326,7 @@ def test_an_unsealed_election_is_not_served(
 
 
 @pytest.mark.e2e
-def test_postgresql_says_why_it_refuses_and_setup_can_be_repeated(
+def test_site_setup_reports_postgresql_login_failure_and_can_be_retried(
     election: Path, postgres: Cluster, tmp_path: Path
 ) -> None:
     database = re.search(r"@/(\w+)", postgres.fresh_urls()[0])[1]
@@ -340,7 +342,7 @@ def test_postgresql_says_why_it_refuses_and_setup_can_be_repeated(
 
 
 @pytest.mark.e2e
-def test_a_missing_driver_is_named(election: Path, tmp_path: Path) -> None:
+def test_site_setup_reports_missing_postgresql_driver(election: Path, tmp_path: Path) -> None:
     without = "import sys; sys.modules['psycopg'] = None; from voting_site.command import main; main()"
     words = (*setup(tmp_path, election), "--postgresql", "accounts")
     assert "needs a driver" in run(*words, status=1, program=(sys.executable, "-c", without))
@@ -356,7 +358,9 @@ def test_a_missing_driver_is_named(election: Path, tmp_path: Path) -> None:
         (None, "is not a site"),
     ],
 )
-def test_a_mistake_in_the_settings_is_named(text, sentence, tmp_path, monkeypatch) -> None:
+def test_invalid_or_missing_settings_file_raises_explanatory_error(
+    text, sentence, tmp_path, monkeypatch
+) -> None:
     if text is not None:
         (tmp_path / "settings.toml").write_text(text)
     monkeypatch.setenv(FOLDER, str(tmp_path))
@@ -365,7 +369,7 @@ def test_a_mistake_in_the_settings_is_named(text, sentence, tmp_path, monkeypatc
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
-def test_the_file_comes_first_and_the_environment_fills_its_gaps(encoding, tmp_path, monkeypatch) -> None:
+def test_settings_file_overrides_environment_except_for_empty_values(encoding, tmp_path, monkeypatch) -> None:
     (tmp_path / "settings.toml").write_bytes('ORGANISER = "Hôpital"\r\nADDRESS = ""\r\n'.encode(encoding))
     for name, value in {FOLDER: str(tmp_path), "ORGANISER": "Another", "ADDRESS": "127.0.0.2"}.items():
         monkeypatch.setenv(name, value)
@@ -373,7 +377,7 @@ def test_the_file_comes_first_and_the_environment_fills_its_gaps(encoding, tmp_p
     assert (given.text("ORGANISER"), given.text("ADDRESS")) == ("Hôpital", "127.0.0.2")
 
 
-def test_both_packages_agree_on_what_the_site_needs() -> None:
+def test_library_and_site_packages_agree_on_version_and_dependencies() -> None:
     library, ours = (
         tomllib.loads((folder / "pyproject.toml").read_text())["project"] for folder in (ROOT, ROOT / "site")
     )
@@ -384,7 +388,7 @@ def test_both_packages_agree_on_what_the_site_needs() -> None:
 
 
 @pytest.mark.e2e
-def test_the_examples_find_the_site_in_a_clone(copy: Path) -> None:
+def test_voting_site_is_importable_from_examples_folder(copy: Path) -> None:
     said = run(
         "check",
         program=(sys.executable, "-m", "django"),
@@ -399,7 +403,7 @@ def test_the_examples_find_the_site_in_a_clone(copy: Path) -> None:
 
 
 @pytest.mark.exhaustive
-def test_the_two_wheels_run_without_a_clone(tmp_path: Path) -> None:
+def test_library_and_site_wheels_run_without_source_checkout(tmp_path: Path) -> None:
     wheels, commands, empty = tmp_path / "wheels", tmp_path / "fresh" / "bin", tmp_path / "empty"
     for source in (ROOT, ROOT / "site"):
         run("build", "-t", "wheel", "-d", wheels, program=(sys.executable, "-m", "hatchling"), cwd=source)
@@ -430,7 +434,7 @@ def test_the_two_wheels_run_without_a_clone(tmp_path: Path) -> None:
         assert "are those of the published program" in said
 
 
-def test_setup_writes_its_options_into_the_settings(tmp_path: Path) -> None:
+def test_site_setup_writes_options_to_settings_file(tmp_path: Path) -> None:
     words = ("setup", tmp_path, "--host", " HTTPS://Vote.Example.org:8443/", "--organiser", "A")
     assert "or add --desk" in evote_site(*words, status=2)
     evote_site(*words, "--desk", "--support-phone", "0 800", "--alerts-to", "bureau@example.org")
@@ -447,9 +451,9 @@ def test_setup_writes_its_options_into_the_settings(tmp_path: Path) -> None:
     assert stat.S_IMODE((tmp_path / "elections").stat().st_mode) == 0o700
 
 
-def test_the_version_has_the_digest_of_the_site() -> None:
+def test_version_option_prints_site_digest() -> None:
     assert evote_site("--version").endswith(f"  {in_groups(site_digest())}\n")
 
 
-def test_the_demonstration_is_counted_only_in_a_folder_that_is_named() -> None:
+def test_demo_count_option_requires_folder() -> None:
     assert "--count needs the folder" in evote_site("demo", "--count", status=2)

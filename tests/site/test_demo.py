@@ -14,8 +14,8 @@ import pytest
 import time_machine
 
 from evote.box import BallotBox
-from support.forms import Tab
-from support.in_process import site_application
+from support.django_in_process import site_application
+from support.form_client import Tab
 from support.site_commands import evote_site
 from support.site_stages import (
     NOW,
@@ -29,13 +29,13 @@ def mocks(monkeypatch: pytest.MonkeyPatch) -> Iterator[SimpleNamespace]:
     """What stands in for the site's server, for the provider's, and for the socket that finds their ports free."""
     mocks = SimpleNamespace(site=Mock(), provider=Mock(), sockets=MagicMock())
     monkeypatch.setattr("uvicorn.run", mocks.site)
-    monkeypatch.setattr("voting_site.accounts.provider.serve_beside", mocks.provider)
+    monkeypatch.setattr("voting_site.accounts.demo_openid_provider.serve_beside", mocks.provider)
     monkeypatch.setattr(demo, "socket", mocks.sockets)
     with time_machine.travel(NOW, tick=False):
         yield mocks
 
 
-def test_the_demonstration_makes_an_election_and_serves_it(mocks: SimpleNamespace, tmp_path: Path) -> None:
+def test_site_demo_creates_and_serves_election(mocks: SimpleNamespace, tmp_path: Path) -> None:
     def visit(*_: object, host: str, port: int, **__: object) -> None:
         assert host == "127.0.0.1"
         pages.append(Tab(site_application(), f"http://localhost:{port}").visit("/sign-in/").text)
@@ -57,7 +57,7 @@ def test_the_demonstration_makes_an_election_and_serves_it(mocks: SimpleNamespac
         assert box.turnout()["referendum"] > 10  # so that the result does not tell how the four voted
 
 
-def test_the_hospital_demonstration_names_pro_sante_connect(
+def test_hospital_demo_offers_pro_sante_connect_sign_in(
     mocks: SimpleNamespace, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     def visit(*_: object, port: int, **__: object) -> None:
@@ -73,15 +73,13 @@ def test_the_hospital_demonstration_names_pro_sante_connect(
     mocks.provider.assert_called_once_with(demo.PROVIDER_PORT, folder / "voters.csv")
 
 
-def test_the_demonstration_does_not_start_on_a_port_that_is_taken(
-    mocks: SimpleNamespace, tmp_path: Path
-) -> None:
+def test_site_demo_fails_when_port_is_in_use(mocks: SimpleNamespace, tmp_path: Path) -> None:
     mocks.sockets.socket().__enter__().connect_ex.return_value = 0
     assert "is taken" in evote_site("demo", tmp_path / "demo", status=1)
     assert not (tmp_path / "demo").exists()
 
 
-def test_the_demonstration_is_counted_and_published(
+def test_demo_count_option_tallies_and_publishes_results(
     mocks: SimpleNamespace, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     folder = shutil.copytree(stage(tmp_path_factory, "voted"), tmp_path / "demo")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The voting site says everything in French too, as the French administration writes it."""
+"""The voting site's French translation: completeness, placeholders, typography and terminology."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from functools import cache
 import pytest
 from babel.messages.pofile import read_po
 
-from support.in_process import start_django
-from voting_site.digests import PACKAGE
+from support.django_in_process import start_django
+from voting_site.asset_digests import PACKAGE
 
 CATALOGUE = PACKAGE / "locale" / "fr" / "LC_MESSAGES" / "django.po"
 
@@ -27,7 +27,7 @@ def pairs() -> list[tuple[str, str]]:
     ]
 
 
-def test_every_text_has_its_french(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_every_site_message_has_french_translation(monkeypatch: pytest.MonkeyPatch) -> None:
     scripts = PACKAGE.parents[1] / "scripts" / "make"
     monkeypatch.syspath_prepend(scripts)
     start_django()  # or the script would give this process its own settings
@@ -35,7 +35,7 @@ def test_every_text_has_its_french(monkeypatch: pytest.MonkeyPatch) -> None:
     assert check(["--check"]) == 0, "Run scripts/make/site_catalogue.py, and translate what it names."
 
 
-def test_values_and_spaces_are_right() -> None:
+def test_french_messages_keep_placeholders_and_correct_spacing() -> None:
     for english, french in pairs():
         assert sorted(re.findall(r"%\(\w+\)s|<[^>]+>", english)) == sorted(
             re.findall(r"%\(\w+\)s|<[^>]+>", french)
@@ -49,12 +49,12 @@ def wrong_spaces(french: str) -> list[str]:
 
 
 @pytest.mark.parametrize("wrong", ["Oui ; non", "Oui; non", "Quoi ?", "Un : deux", "« Oui\u00a0»", "l'urne"])
-def test_a_wrong_space_is_found(wrong: str) -> None:
+def test_french_typography_check_detects_wrong_space(wrong: str) -> None:
     assert wrong_spaces(wrong)
     assert not wrong_spaces("Oui\u202f; l’urne\u00a0: «\u00a0oui\u00a0», https://example.org")
 
 
-def test_each_code_keeps_its_name() -> None:
+def test_messages_always_qualify_sign_in_code_and_tracking_code() -> None:
     """«Code» never stands alone for either: voters who confuse them read their sign-in code out to a caller."""
     for english, french in pairs():
         for one, other in (("sign-in code", "de connexion"), ("tracking code", "de vérification")):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Voters walk the whole guide in a real browser; then the bureau counts, and every ballot is found."""
+"""End-to-end tests of the voter guide, and `evote-site compare`, which checks a site against the seal."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ from playwright.sync_api import Browser, Route, expect
 
 from evote.board.record_folder import RecordFolder
 from evote.record.attendance_note import AttendanceNote
-from support import tour
+from support import site_tour
 from support.asgi import AsgiTransport
-from support.browsing import LARGE, PEOPLE, PHONE, Person, VotingSite, scan, voting_site
 from support.local_site import LocalSite
+from support.site_browser import LARGE, PEOPLE, PHONE, Person, VotingSite, scan, voting_site
+from support.site_client import Stranger, signed_in
 from support.site_commands import evote_site, requests_answered_by
-from support.stranger import Stranger, signed_in
-from voting_site.served import Altered, Page
+from voting_site.deployment_check import Altered, Page
 
 
 @pytest.fixture
@@ -55,9 +55,7 @@ def shape_without_choice(person: Person, contest: str) -> tuple[set[str], set[tu
 
 
 @pytest.mark.e2e
-def test_a_voter_is_told_what_to_do_with_a_receipt_of_another_ballot(
-    served: LocalSite, browser: Browser
-) -> None:
+def test_mismatched_receipt_shows_error_and_offers_file_to_save(served: LocalSite, browser: Browser) -> None:
     """Their first ballot is in the box; the second one's receipt is that of the first."""
     paul = Person(browser.new_context(**LARGE), served, "paul", "en")
     paul.sign_in()
@@ -82,7 +80,9 @@ def test_a_voter_is_told_what_to_do_with_a_receipt_of_another_ballot(
 
 
 @pytest.mark.e2e
-def test_three_voters_walk_the_whole_guide(own_site: VotingSite, browser: Browser) -> None:
+def test_three_voters_complete_voter_guide_and_record_verifies(
+    own_site: VotingSite, browser: Browser
+) -> None:
     site = own_site
     anna = Person(browser.new_context(**PHONE), site, "anna", "fr")
     hugo = Person(browser.new_context(**LARGE), site, "hugo", "en")
@@ -116,7 +116,7 @@ def test_three_voters_walk_the_whole_guide(own_site: VotingSite, browser: Browse
     lina.visit()
     lina.reads("The votes have been counted.")
     lina.visit("/proof/")
-    tour.check(lina, codes[0], "A ballot with this tracking code")
+    site_tour.check(lina, codes[0], "A ballot with this tracking code")
     expect(lina.page.locator("#verdict")).to_contain_text("CSPM, collège 1")
     for reference in references:
         check(lina, reference, "The ballot was found in the box.", by="device")
@@ -128,7 +128,7 @@ def test_three_voters_walk_the_whole_guide(own_site: VotingSite, browser: Browse
     )
     assert verified.returncode == 0, verified.stdout
     election = RecordFolder(site.folder / "election" / "record").election().id.hex()
-    subprocess.run([sys.executable, "-m", "voting_site.served", site.url, election], check=True)
+    subprocess.run([sys.executable, "-m", "voting_site.deployment_check", site.url, election], check=True)
 
 
 def read_before_voting(person: Person, contest: str) -> None:
@@ -230,7 +230,7 @@ def leave(person: Person) -> None:
     person.heading("Sign in")
 
 
-def test_changing_the_language_leads_to_no_other_site(site: LocalSite) -> None:
+def test_language_switch_is_not_an_open_redirect(site: LocalSite) -> None:
     http = Stranger(site).http
     answers = [
         http.get(f"{site.url}{path}?lang=en", follow_redirects=False)
@@ -240,7 +240,7 @@ def test_changing_the_language_leads_to_no_other_site(site: LocalSite) -> None:
 
 
 @pytest.mark.e2e
-def test_the_thread_that_encrypts_reaches_this_site_alone(served: LocalSite, browser: Browser) -> None:
+def test_encryption_worker_cannot_fetch_other_origins(served: LocalSite, browser: Browser) -> None:
     page = browser.new_page()
     with page.expect_event("worker") as worker:
         page.goto(f"{served.url}/proof/")
@@ -269,7 +269,7 @@ CHANGES = {  # what somebody between the site and the voter changes -> what is f
 
 
 @pytest.mark.parametrize(("change", "finding"), CHANGES.items(), ids=range(len(CHANGES)))
-def test_anybody_can_compare_what_is_served_with_the_seal(
+def test_compare_command_detects_altered_site_files(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch, change: tuple[str, str], finding: str
 ) -> None:
     hugo, behind = signed_in(site, PEOPLE["hugo"]), AsgiTransport(site.application)
@@ -282,14 +282,14 @@ def test_anybody_can_compare_what_is_served_with_the_seal(
         policy = answer.headers.get("Content-Security-Policy", "").replace(*change)
         return httpx.Response(answer.status_code, headers={"Content-Security-Policy": policy}, text=body)
 
-    monkeypatch.setattr("voting_site.served.getpass", lambda _: hugo.cookie("sessionid"))
+    monkeypatch.setattr("voting_site.deployment_check.getpass", lambda _: hugo.cookie("sessionid"))
     with requests_answered_by(altered):
         assert finding in evote_site(
             "compare", site.url, site.election_id, "--session", status=int(any(change))
         )
 
 
-def test_a_comparison_that_cannot_be_made_blames_nobody(site: LocalSite) -> None:
+def test_compare_command_is_inconclusive_for_unreachable_site_or_malformed_id(site: LocalSite) -> None:
     with requests_answered_by(Mock(side_effect=requests.ConnectionError)):
         for given, reason in ((site.election_id, "does not answer"), ("12ab", "has 64 digits")):
             said = evote_site("compare", site.url, given, status=3)
@@ -297,12 +297,12 @@ def test_a_comparison_that_cannot_be_made_blames_nobody(site: LocalSite) -> None
             assert reason in said
 
 
-def test_a_site_of_another_election_fails_the_comparison(site: LocalSite) -> None:
+def test_compare_command_fails_for_site_of_another_election(site: LocalSite) -> None:
     with requests_answered_by(Stranger(site).http.send):
         assert "The site shows another election." in evote_site("compare", site.url, "0" * 64, status=1)
 
 
-def test_the_published_program_is_named_by_its_digests(site: LocalSite) -> None:
+def test_program_page_digests_match_version_output_and_served_files(site: LocalSite) -> None:
     visitor = Stranger(site).http
     page = visitor.get("/program/").text
     digests = re.findall(r"(?:[0-9a-f]{4} ){15}[0-9a-f]{4}", evote_site("--version"))
@@ -327,17 +327,17 @@ def test_the_published_program_is_named_by_its_digests(site: LocalSite) -> None:
 
 
 @pytest.mark.e2e
-def test_the_two_codes_are_told_apart(served: LocalSite, browser: Browser) -> None:
+def test_swapped_sign_in_and_tracking_codes_get_specific_errors(served: LocalSite, browser: Browser) -> None:
     lina = Person(browser.new_context(**PHONE), served, "lina", "fr")
     code = lina.ask_for_code()
     lina.write("Sign-in code", "HAGT-TQAC-C3F0")
     lina.click("Sign in")
     lina.reads("This is a tracking code")
     lina.visit("/proof/")
-    tour.check(lina, code, "This looks like a sign-in code")
+    site_tour.check(lina, code, "This looks like a sign-in code")
 
 
-def test_every_way_of_a_page_to_load_a_program_is_noticed() -> None:
+def test_page_scanner_detects_every_way_to_load_a_script() -> None:
     for markup in ("<p onclick='x'>", "<a href='javascript:x'>", "<script src='/a' src='/b'></script>"):
         with pytest.raises(Altered):
             Page(markup)
@@ -346,24 +346,24 @@ def test_every_way_of_a_page_to_load_a_program_is_noticed() -> None:
     assert Page("<object data='/a'></object>").loaded == {"a program in the page itself"}
 
 
-def test_a_comparison_with_another_version_or_without_a_session_blames_nobody(
+def test_compare_command_is_inconclusive_for_other_version_or_expired_session(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("voting_site.served.program_names", tuple)
+    monkeypatch.setattr("voting_site.deployment_check.program_names", tuple)
     with requests_answered_by(Stranger(site).http.send):
         for name, value, reason in (
             ("getpass", "ended", "This session has ended"),
             ("site_digest", bytes(32), "runs another evote-site"),
             ("software_digest", bytes(32), "This installation is not the sealed one"),
         ):
-            monkeypatch.setattr(f"voting_site.served.{name}", Mock(return_value=value))
+            monkeypatch.setattr(f"voting_site.deployment_check.{name}", Mock(return_value=value))
             assert reason in evote_site("compare", site.url, site.election_id, "--session", status=3)
     for status, reason in ((503, "answers with status 503"), (200, "does not answer as a voting site")):
         with requests_answered_by(Mock(return_value=httpx.Response(status))):
             assert reason in evote_site("compare", site.url, site.election_id, status=3)
 
 
-def test_a_site_that_serves_another_seal_fails_the_comparison(site: LocalSite) -> None:
+def test_compare_command_fails_when_site_serves_different_seal(site: LocalSite) -> None:
     send = Stranger(site).http.send
 
     def altered(request: httpx.Request) -> httpx.Response:

@@ -17,12 +17,12 @@ import pytest
 from playwright.sync_api import Browser, BrowserContext, Locator, expect
 
 from evote.box import BallotBox
-from support import tour
-from support.browsing import LARGE, PHONE, SPILLING, Person, scan
+from support import site_tour
 from support.local_site import LocalSite
+from support.site_browser import LARGE, PHONE, SPILLING, Person, scan
 from support.site_stages import CLOSES, NOW, PASSWORD, open_vote
-from support.website import serve
-from voting_site.accounts.provider import Provider
+from support.web_api import serve
+from voting_site.accounts.demo_openid_provider import Provider
 from voting_site.demo import VOTERS
 
 pytestmark = pytest.mark.e2e
@@ -85,7 +85,7 @@ def walk(
         yield Walk(serve_site("sections", **openid), browser, request.param, tmp_path)
 
 
-def test_every_page_of_the_guide_works(walk: Walk) -> None:
+def test_every_voter_guide_page_works_without_console_errors(walk: Walk) -> None:
     site = walk.site
     anna, hugo, paul = (walk.person(name) for name in ("anna", "hugo", "paul"))
     wait_for_the_opening(walk, anna)
@@ -346,8 +346,8 @@ def check_by_reference_and_qr_code(walk: Walk, person: Person, receipt: Receipt)
     person.reads(FOUND)
     expect_the_place(walk, person)
     person.visit("/proof/")
-    tour.check(person, "", "Enter your tracking code")
-    tour.check(person, receipt.reference, SIGNED)
+    site_tour.check(person, "", "Enter your tracking code")
+    site_tour.check(person, receipt.reference, SIGNED)
     person.reads(FOUND)
     expect_the_place(walk, person)
 
@@ -391,7 +391,7 @@ def check_after_the_count(walk: Walk, person: Person, receipt: Receipt) -> None:
     for reader in (person, offline):
         for typed, verdict in {receipt.reference: FOUND, receipt.code.lower(): LABELLED}.items():
             reader.sent.clear()
-            tour.check(reader, typed, verdict)
+            site_tour.check(reader, typed, verdict)
             reader.reads("The results are published")
             expect_the_place(walk, reader)
             if typed == receipt.reference:  # the site is not told which ballot it is

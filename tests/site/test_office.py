@@ -17,14 +17,14 @@ from django.core.mail import EmailMessage
 from django.core.management import CommandError
 from playwright.sync_api import Browser, expect
 
-from support.browsing import PEOPLE, Person
-from support.in_process import configured, site_environment
+from support.django_in_process import configured, site_environment
 from support.local_site import LocalSite
+from support.site_browser import PEOPLE, Person
+from support.site_client import Stranger, changed, officer, signed_in
 from support.site_stages import (
     PASSWORD,
     receipt_in,
 )
-from support.stranger import Stranger, changed, officer, signed_in
 from voting_site.demo import VOTERS
 
 
@@ -42,7 +42,7 @@ def signing_in(site: LocalSite, **fields: str) -> Stranger:
     return Stranger(site).visit("/office/").fill(fields).press("Sign in")
 
 
-def test_a_password_that_was_printed_is_good_once(site: LocalSite) -> None:
+def test_initial_officer_password_is_single_use(site: LocalSite) -> None:
     made = site.manage("make_officer", "garnier", "--role", "bureau", "--password-alone")
     printed = re.search(r"first sign-in: (\S+)", made)[1]
     garnier = signing_in(site, username="garnier", password=printed)
@@ -59,9 +59,7 @@ def test_a_password_that_was_printed_is_good_once(site: LocalSite) -> None:
     assert signing_in(site, username="garnier", password=PASSWORD).path == "/bureau/"
 
 
-def test_an_officer_who_is_made_anew_loses_session_password_and_former_duty(
-    site: LocalSite, member: Stranger
-) -> None:
+def test_recreated_officer_loses_session_password_and_former_role(site: LocalSite, member: Stranger) -> None:
     made = site.manage("make_officer", "member", "--role", "help-desk", "--password-alone")
     assert member.visit("/bureau/").path == "/office/sign-in/"
     assert signing_in(site, username="member", password=PASSWORD).path == "/office/sign-in/"
@@ -69,7 +67,7 @@ def test_an_officer_who_is_made_anew_loses_session_password_and_former_duty(
     assert anew.visit("/bureau/").response.status_code == 403
 
 
-def test_an_authenticator_is_asked_for_its_code(site: LocalSite) -> None:
+def test_officer_sign_in_requires_valid_totp_code(site: LocalSite) -> None:
     from django_otp.oath import TOTP
 
     made = site.manage("make_officer", "moreau", "--role", "help-desk")
@@ -83,7 +81,7 @@ def test_an_authenticator_is_asked_for_its_code(site: LocalSite) -> None:
     assert signing_in(site, **form, code=f"{TOTP(key).token():06}").path == "/office/"
 
 
-def test_voters_and_officers_stay_apart(
+def test_voter_and_officer_accounts_and_permissions_are_separate(
     site: LocalSite, member: Stranger, helper: Stranger, tmp_path: Path
 ) -> None:
     with pytest.raises(CommandError, match="is a voter"):
@@ -103,7 +101,7 @@ def test_voters_and_officers_stay_apart(
         assert anna.visit(path).path == "/office/sign-in/"
 
 
-def test_neighbours_of_the_same_domain_plant_no_cookie(site: LocalSite) -> None:
+def test_site_cookies_use_host_prefix_without_domain(site: LocalSite) -> None:
     """Browsers take cookies with this prefix from the very host alone, by TLS."""
     cookies = "\n".join(signed_in(site, PEOPLE["anna"]).http.get("/sign-in/").headers.get_list("Set-Cookie"))
     assert re.findall(r"(?m)^(\S+?)=", cookies) == ["__Host-csrftoken", "__Host-sessionid"]
@@ -111,7 +109,7 @@ def test_neighbours_of_the_same_domain_plant_no_cookie(site: LocalSite) -> None:
     assert "Domain" not in cookies
 
 
-def test_the_help_desk_finds_codes_without_names_and_keeps_none(
+def test_help_desk_tracking_code_lookup_shows_no_voter_and_stores_nothing(
     start_site: Callable[..., LocalSite], caplog: pytest.LogCaptureFixture
 ) -> None:
     site = start_site("voted")
@@ -129,7 +127,7 @@ def test_the_help_desk_finds_codes_without_names_and_keeps_none(
     assert not any(code.encode() in data.upper() for data in kept)
 
 
-def test_an_identifier_is_sent_again_to_the_address_that_is_known(
+def test_help_desk_resends_voter_id_to_registered_email(
     site: LocalSite, member: Stranger, helper: Stranger
 ) -> None:
     helper.follow("Voters’ accounts")
@@ -144,7 +142,7 @@ def test_an_identifier_is_sent_again_to_the_address_that_is_known(
     assert "LINA8R3W" not in page + answer + noted
 
 
-def test_an_identifier_that_could_not_be_sent_is_not_logged_as_sent(
+def test_failed_voter_id_email_is_not_logged_as_sent(
     member: Stranger, helper: Stranger, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(EmailMessage, "send", Mock(side_effect=ConnectionRefusedError))
@@ -153,13 +151,13 @@ def test_an_identifier_that_could_not_be_sent_is_not_logged_as_sent(
     assert "Lina Garcia" not in member.visit("/bureau/").text
 
 
-def test_a_missing_setting_is_named_in_one_line(tmp_path: Path) -> None:
+def test_missing_site_setting_exits_with_one_line_error(tmp_path: Path) -> None:
     without = site_environment(tmp_path, SEND_TEXT="")
     with pytest.raises(SystemExit, match=r"^The setting SEND_TEXT is missing: .*\Z"), configured(without):
         pass
 
 
-def test_a_missing_column_is_named(site: LocalSite, tmp_path: Path) -> None:
+def test_account_import_reports_missing_column(site: LocalSite, tmp_path: Path) -> None:
     roll = tmp_path / "voters.csv"
     roll.write_text("voter_id,name,contests\n1001,Ada Martin,csn\n", encoding="utf-8")
     with pytest.raises(
@@ -169,7 +167,7 @@ def test_a_missing_column_is_named(site: LocalSite, tmp_path: Path) -> None:
     assert (site.folder / "site.db").stat().st_mode & 0o077 == 0
 
 
-def test_letters_are_made_from_a_file_that_nobody_else_reads(site: LocalSite, tmp_path: Path) -> None:
+def test_mail_merge_file_lists_voter_ids_and_is_owner_only(site: LocalSite, tmp_path: Path) -> None:
     file = tmp_path / "letters.csv"
     site.manage("mail_merge", file)
     assert file.stat().st_mode & 0o777 == 0o600
@@ -178,7 +176,7 @@ def test_letters_are_made_from_a_file_that_nobody_else_reads(site: LocalSite, tm
     assert rows == {one["name"]: one["identifier"] for one in PEOPLE.values()}
 
 
-def test_a_kiosk_offers_nothing_that_would_remember_a_voter(start_site: Callable[..., LocalSite]) -> None:
+def test_kiosk_mode_disables_passkeys_openid_and_downloads(start_site: Callable[..., LocalSite]) -> None:
     lina = signed_in(start_site("voted", KIOSK="1", OPENID="https://id.example.org"), PEOPLE["lina"])
     assert "Passkeys" not in lina.visit("/profile/").text
     for path in ("/sign-in/openid/", "/sign-in/passkey/options/", "/profile/passkeys/options/"):
@@ -197,7 +195,7 @@ def kiosk(serve_site: Callable[..., LocalSite]) -> LocalSite:
 
 
 @pytest.mark.e2e
-def test_nothing_stays_at_a_kiosk(kiosk: LocalSite, browser: Browser) -> None:
+def test_kiosk_browser_keeps_no_voter_data_after_sign_out(kiosk: LocalSite, browser: Browser) -> None:
     with browser.new_context(locale="en-GB") as context:
         person = Person(context, kiosk, "lina", "en")
         page = person.page
@@ -230,7 +228,7 @@ def test_nothing_stays_at_a_kiosk(kiosk: LocalSite, browser: Browser) -> None:
 
 
 @pytest.mark.e2e
-def test_a_late_acknowledgement_stays_its_time_at_a_kiosk(kiosk: LocalSite, browser: Browser) -> None:
+def test_kiosk_shows_late_receipt_for_full_timeout(kiosk: LocalSite, browser: Browser) -> None:
     anna = Person(browser.new_context(locale="en-GB"), kiosk, "anna", "en")
     page, held = anna.page, []
     page.clock.install()
@@ -252,7 +250,7 @@ def test_a_late_acknowledgement_stays_its_time_at_a_kiosk(kiosk: LocalSite, brow
     expect(page).to_have_url(f"{kiosk.url}/")
 
 
-def test_lists_have_a_profession_de_foi(site: LocalSite) -> None:
+def test_site_serves_only_sealed_list_statements(site: LocalSite) -> None:
     http = Stranger(site).http
     contest = re.search(r'href="(/lists/\w+/cspm-1/)"', http.get("/lists/").text)[1]
     addresses = re.findall(r'href="(/professions/[^"]+)"', http.get(contest).text)

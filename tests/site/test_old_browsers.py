@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A voter has an acknowledgement in the oldest browsers that the guide names, or reads before the vote that there can be none."""
+"""The oldest supported browsers show a receipt; unsupported ones show an error before voting."""
 
 from __future__ import annotations
 
@@ -7,8 +7,8 @@ import pytest
 from playwright.sync_api import Browser, BrowserContext, expect
 
 from evote.box import BallotBox
-from support.browsing import LARGE, Person
 from support.local_site import LocalSite
+from support.site_browser import LARGE, Person
 
 pytestmark = pytest.mark.e2e
 
@@ -59,7 +59,7 @@ def lacking(browser: Browser, script: str) -> BrowserContext:
     return context
 
 
-def test_the_oldest_browsers_show_the_acknowledgement(served: LocalSite, browser: Browser) -> None:
+def test_oldest_supported_browsers_show_receipt(served: LocalSite, browser: Browser) -> None:
     anna = Person(lacking(browser, LATER_THAN_THE_OLDEST), served, "anna", "en")
     anna.sign_in()
     anna.click("Vote")
@@ -83,7 +83,7 @@ def test_the_oldest_browsers_show_the_acknowledgement(served: LocalSite, browser
         "SubtleCrypto.prototype.digest",
     ],
 )
-def test_who_could_get_no_acknowledgement_is_told_before_the_vote(
+def test_browser_missing_required_api_shows_error_before_voting(
     served: LocalSite, browser: Browser, missing: str
 ) -> None:
     hugo = Person(lacking(browser, f"delete {missing}"), served, "hugo", "en")
@@ -95,7 +95,9 @@ def test_who_could_get_no_acknowledgement_is_told_before_the_vote(
         assert "voted" not in box.status(hugo.identity["voter"]).values()
 
 
-def test_who_has_a_browser_that_cannot_read_the_program_is_told(served: LocalSite, browser: Browser) -> None:
+def test_browser_unable_to_parse_voting_script_shows_fallback_message(
+    served: LocalSite, browser: Browser
+) -> None:
     context = browser.new_context(**LARGE)
     context.route(
         "**/static/site/vote.js", lambda route: route.fulfill(body="let let", content_type="text/javascript")

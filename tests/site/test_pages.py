@@ -19,8 +19,8 @@ from playwright.sync_api import Browser, Route, expect
 
 from evote.box import BallotBox
 from evote.record.reference import Reference
-from support.browsing import LARGE, PHONE, Person, keeping
 from support.local_site import LocalSite
+from support.site_browser import LARGE, PHONE, Person, keeping
 from support.site_stages import (
     CLOSES,
     DAY_BEFORE,
@@ -37,7 +37,7 @@ def sealed_site(serve_site: Callable[..., LocalSite]) -> LocalSite:
     return serve_site("sealed", SESSION_SECONDS=str(SESSION))
 
 
-def test_before_the_opening_the_minutes_are_counted(sealed_site: LocalSite, browser: Browser) -> None:
+def test_home_page_counts_down_and_reloads_at_opening(sealed_site: LocalSite, browser: Browser) -> None:
     anna = Person(browser.new_context(**PHONE), sealed_site, "anna", "fr")
     anna.page.clock.install()
     anna.visit()
@@ -57,7 +57,9 @@ def test_before_the_opening_the_minutes_are_counted(sealed_site: LocalSite, brow
     assert anna.page.get_by_role("link", name=re.compile("^Voter –")).count() == 0
 
 
-def test_hours_are_those_of_the_server_and_of_the_reader(sealed_site: LocalSite, browser: Browser) -> None:
+def test_opening_time_uses_server_clock_and_shows_both_time_zones(
+    sealed_site: LocalSite, browser: Browser
+) -> None:
     abroad = browser.new_context(**LARGE, timezone_id="America/Guadeloupe")
     hugo = Person(abroad, sealed_site, "hugo", "en")
     hugo.page.clock.install(time=DAY_BEFORE - 3 * 3600)  # a device that is slow
@@ -85,7 +87,9 @@ def late_site(serve_site: Callable[..., LocalSite]) -> LocalSite:
     return started
 
 
-def test_after_the_hour_only_who_was_connected_votes(late_site: LocalSite, browser: Browser) -> None:
+def test_only_already_connected_voter_can_vote_after_closing_time(
+    late_site: LocalSite, browser: Browser
+) -> None:
     hugo = Person(browser.new_context(**LARGE), late_site, "hugo", "en")
     with BallotBox.open(late_site.folder / "election") as box:
         closes = box.public.timetable.closes
@@ -129,7 +133,7 @@ def alone(person: Person, seconds: int) -> None:
 
 
 @pytest.mark.parametrize("device", [PHONE, LARGE], ids=["phone", "large"])
-def test_who_leaves_is_signed_out_wherever_the_page_was_scrolled(
+def test_idle_voter_is_signed_out_even_on_scrolled_page(
     served: LocalSite, browser: Browser, device: dict[str, object]
 ) -> None:
     hugo = Person(browser.new_context(**device | {"locale": "en-GB"}), served, "hugo", "en")
@@ -149,7 +153,9 @@ def test_who_leaves_is_signed_out_wherever_the_page_was_scrolled(
     hugo.heading("Sign in")
 
 
-def test_who_is_there_stays_signed_in_and_nobody_else(served: LocalSite, browser: Browser) -> None:
+def test_session_can_be_extended_and_ends_when_another_tab_changes_user(
+    served: LocalSite, browser: Browser
+) -> None:
     anna = Person(browser.new_context(**LARGE), served, "anna", "en")
     anna.page.clock.install()
     anna.sign_in()
@@ -170,7 +176,7 @@ def test_who_is_there_stays_signed_in_and_nobody_else(served: LocalSite, browser
     expect(hugo.page).to_have_url(f"{served.url}/?left")
 
 
-def test_signing_out_on_a_slow_network_is_not_taken_for_another_tab(
+def test_slow_sign_out_is_not_mistaken_for_sign_out_in_another_tab(
     served: LocalSite, browser: Browser
 ) -> None:
     """The answer erases the browser's storage while the page is still there, waiting for the next one."""
@@ -184,7 +190,9 @@ def test_signing_out_on_a_slow_network_is_not_taken_for_another_tab(
     assert anna.page.url == f"{served.url}/signed-out/"
 
 
-def test_what_cannot_be_had_again_stays_without_its_voter(served: LocalSite, browser: Browser) -> None:
+def test_idle_sign_out_leaves_keep_flagged_page_open_without_voter_name(
+    served: LocalSite, browser: Browser
+) -> None:
     lina = Person(browser.new_context(**LARGE), served, "lina", "en")
     lina.page.clock.install()
     lina.sign_in()
@@ -227,7 +235,7 @@ def stays_to_be_read(person: Person, text: str) -> None:
     expect(person.page).to_have_url(f"{person.site.url}/signed-out/?idle")
 
 
-def test_a_refusal_after_the_sign_out_stays_to_be_read(served: LocalSite, browser: Browser) -> None:
+def test_ballot_rejection_stays_visible_after_automatic_sign_out(served: LocalSite, browser: Browser) -> None:
     anna = Person(browser.new_context(**LARGE), served, "anna", "en")
     at_the_recap(anna, "csn")
     expect(anna.page.locator(".as:visible")).to_have_text(
@@ -238,9 +246,7 @@ def test_a_refusal_after_the_sign_out_stays_to_be_read(served: LocalSite, browse
     stays_to_be_read(anna, "This choice was not recorded.")
 
 
-def test_an_acknowledgement_outlasts_sign_outs_a_closed_tab_and_a_print_dialog(
-    served: LocalSite, browser: Browser
-) -> None:
+def test_receipt_survives_sign_out_closed_tab_and_print_dialog(served: LocalSite, browser: Browser) -> None:
     hugo = Person(browser.new_context(**LARGE), served, "hugo", "en")
     at_the_recap(hugo, "cd")
     signed_out_while_sending(hugo, arrives=True)
@@ -277,7 +283,7 @@ CLIENT = """{
         ("WGT-4", "The voting service cannot show that this entry on the roll is yours."),
     ],
 )
-def test_the_page_says_what_the_client_found_and_no_more(
+def test_ballot_page_shows_weight_and_rejection_reported_by_client(
     served: LocalSite, browser: Browser, check: str, text: str
 ) -> None:
     answers = {
@@ -296,7 +302,7 @@ def test_the_page_says_what_the_client_found_and_no_more(
     assert "was sent" not in paul.text("#alert")
 
 
-def test_a_scanned_reference_is_not_in_the_history_that_the_browser_shows(
+def test_scanned_ballot_reference_stays_out_of_browser_history(
     served: LocalSite, browser: Browser, tmp_path: Path
 ) -> None:
     reference = Reference(b"keyi", b"election", 0, b"l" * 32, 1_700_000_000, b"s" * 64)
@@ -319,9 +325,7 @@ def printed(voter: Person) -> str:
     return paper
 
 
-def test_a_receipt_on_paper_or_in_a_file_names_neither_voter_nor_minute(
-    served: LocalSite, browser: Browser
-) -> None:
+def test_printed_or_saved_receipt_omits_voter_name_and_time(served: LocalSite, browser: Browser) -> None:
     paul = Person(browser.new_context(**LARGE), served, "paul", "en")
     paul.sign_in()
     paul.click("Vote")
@@ -354,7 +358,7 @@ def test_a_receipt_on_paper_or_in_a_file_names_neither_voter_nor_minute(
         paul.reads("The signature is valid: the ballot is unaltered.")
 
 
-def test_without_javascript_it_is_explained(served: LocalSite, browser: Browser) -> None:
+def test_pages_explain_javascript_requirement_when_disabled(served: LocalSite, browser: Browser) -> None:
     lina = Person(browser.new_context(**LARGE, java_script_enabled=False), served, "anna", "en")
     lina.visit("/proof/")
     expect(lina.page.locator("noscript p").filter(visible=True)).to_have_text(
@@ -373,7 +377,9 @@ def test_without_javascript_it_is_explained(served: LocalSite, browser: Browser)
     lina.heading("Sign in")
 
 
-def test_hours_are_right_on_the_night_that_clocks_change(served: LocalSite, browser: Browser) -> None:
+def test_browser_formats_times_correctly_across_daylight_saving_change(
+    served: LocalSite, browser: Browser
+) -> None:
     reader = Person(browser.new_context(**LARGE, timezone_id="Europe/Paris"), served, "anna", "en")
     reader.visit("/")
     told = "return import('/static/site/time.js').then((time) => time.written(new Date(arguments[0])))"

@@ -10,9 +10,9 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from support.authenticator import Authenticator
-from support.browsing import LARGE, PEOPLE, Person
 from support.local_site import LocalSite
-from support.stranger import Stranger, signed_in
+from support.site_browser import LARGE, PEOPLE, Person
+from support.site_client import Stranger, signed_in
 
 ANNA, HUGO = PEOPLE["anna"], PEOPLE["hugo"]
 AUTHENTICATOR = {
@@ -55,9 +55,7 @@ def device(site: LocalSite) -> Authenticator:
     return made
 
 
-def test_a_passkey_and_its_owners_number_sign_in_until_it_is_removed(
-    site: LocalSite, device: Authenticator
-) -> None:
+def test_passkey_with_voter_number_signs_in_until_removed(site: LocalSite, device: Authenticator) -> None:
     assert "A passkey was added to your voting account" in site.texts_to(ANNA["phone"])[-1]
     anna = Stranger(site)
     assert accepted(anna, answered(anna, device))
@@ -70,7 +68,9 @@ def test_a_passkey_and_its_owners_number_sign_in_until_it_is_removed(
     assert not works(site, device)
 
 
-def test_ending_all_sessions_ends_passkeys_and_codes_too(site: LocalSite, device: Authenticator) -> None:
+def test_ending_all_sessions_revokes_passkeys_and_sign_in_codes(
+    site: LocalSite, device: Authenticator
+) -> None:
     here, elsewhere, hugo, waiting = (
         signed_in(site, ANNA),
         signed_in(site, ANNA),
@@ -87,7 +87,7 @@ def test_ending_all_sessions_ends_passkeys_and_codes_too(site: LocalSite, device
     assert not works(site, device)
 
 
-def test_an_answer_is_good_once_in_its_own_browser_and_unchanged(
+def test_replayed_altered_or_other_browser_passkey_assertion_is_rejected(
     site: LocalSite, device: Authenticator
 ) -> None:
     device.step = 0  # so that the counter refuses nothing
@@ -106,7 +106,7 @@ def test_an_answer_is_good_once_in_its_own_browser_and_unchanged(
 
 
 @pytest.mark.parametrize(("seconds", "good"), [(300, True), (301, False)])
-def test_a_challenge_lasts_five_minutes(
+def test_passkey_challenge_expires_after_five_minutes(
     site: LocalSite, device: Authenticator, seconds: int, good: bool
 ) -> None:
     credential = answered(anna := Stranger(site), device)
@@ -114,7 +114,7 @@ def test_a_challenge_lasts_five_minutes(
     assert accepted(anna, credential) == good
 
 
-def test_a_device_that_is_locked_unknown_copied_or_on_another_site_is_refused(
+def test_locked_unknown_cloned_or_wrong_origin_passkey_is_rejected(
     site: LocalSite, device: Authenticator
 ) -> None:
     assert not works(site, replace(device, unlocked=False))
@@ -126,7 +126,7 @@ def test_a_device_that_is_locked_unknown_copied_or_on_another_site_is_refused(
     assert not works(site, replace(device, uses=0, step=0))
 
 
-def test_no_passkey_is_added_that_is_locked_taken_or_the_eleventh(
+def test_locked_duplicate_or_eleventh_passkey_cannot_be_registered(
     site: LocalSite, device: Authenticator
 ) -> None:
     assert Stranger(site).post("/profile/passkeys/options/").url.path == "/sign-in/"
@@ -167,7 +167,7 @@ class Owner(Person):
 
 
 @pytest.mark.e2e
-def test_a_passkey_signs_in_its_owner_until_they_sign_out_everywhere(
+def test_passkey_signs_in_from_browser_until_all_sessions_are_ended(
     served: LocalSite, browser: Browser
 ) -> None:
     anna, elsewhere = Owner(browser, served, "anna"), Stranger(served)
@@ -189,9 +189,7 @@ def test_a_passkey_signs_in_its_owner_until_they_sign_out_everywhere(
 
 
 @pytest.mark.e2e
-def test_a_device_that_is_not_unlocked_or_is_a_copy_signs_nobody_in(
-    served: LocalSite, browser: Browser
-) -> None:
+def test_unverified_or_cloned_passkey_is_rejected_in_browser(served: LocalSite, browser: Browser) -> None:
     lina = Owner(browser, served, "lina")
     (copy,) = lina.device("getCredentials")["credentials"]
     lina.device("setResponseOverrideBits", isBadUV=True)

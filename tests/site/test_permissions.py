@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who may open which address of the site, and by which method. An address that is not listed here fails."""
+"""Access control and allowed methods for every route of the site. An unlisted route fails the test."""
 
 from __future__ import annotations
 
@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 from django.urls import URLResolver, get_resolver
 
-from support.browsing import PEOPLE
 from support.local_site import LocalSite
-from support.stranger import Stranger, officer, signed_in
+from support.site_browser import PEOPLE
+from support.site_client import Stranger, officer, signed_in
 
 GET, POST, BOTH = ("GET",), ("POST",), ("GET", "POST")
 PUBLIC = {
@@ -51,11 +51,11 @@ def answer(person: Stranger, method: str, route: str) -> int | str:
     return found.headers.get("Location", "").partition("?")[0] or found.status_code
 
 
-def test_every_address_is_public_or_for_who_is_signed_in_or_for_a_duty(site: LocalSite) -> None:
+def test_every_site_route_has_declared_access_level(site: LocalSite) -> None:
     assert {one for one in routes() if not one.startswith(tuple(DUTIES))} == {*PUBLIC, *SIGNED_IN}
 
 
-def test_a_visitor_is_asked_to_sign_in_and_other_methods_are_refused(site: LocalSite) -> None:
+def test_private_routes_redirect_to_sign_in_and_reject_wrong_methods(site: LocalSite) -> None:
     visitor, expected = Stranger(site), {}
     for route, methods in (PUBLIC | SIGNED_IN).items():
         for method in BOTH:
@@ -67,7 +67,7 @@ def test_a_visitor_is_asked_to_sign_in_and_other_methods_are_refused(site: Local
 
 
 @pytest.mark.parametrize("name", ["visitor", "voter", "member", "cell", "helper", "organiser"])
-def test_pages_of_a_duty_are_for_its_officers_alone(
+def test_officer_pages_require_matching_role(
     start_site: Callable[..., LocalSite], tmp_path: Path, name: str
 ) -> None:
     site = start_site(DESK=str(tmp_path))
@@ -88,7 +88,7 @@ def test_pages_of_a_duty_are_for_its_officers_alone(
         assert {one: answer(person, *one) for one in asked} == dict.fromkeys(asked, refusal)
 
 
-def test_a_voter_who_has_a_password_is_no_officer(site: LocalSite) -> None:
+def test_voter_with_password_cannot_sign_in_as_officer(site: LocalSite) -> None:
     from django.contrib.auth.models import User
 
     anna = User.objects.get(username="1001")
@@ -99,7 +99,7 @@ def test_a_voter_who_has_a_password_is_no_officer(site: LocalSite) -> None:
     assert not person.is_signed_in()
 
 
-def test_an_officer_cannot_end_all_their_sessions_and_so_lose_their_password(site: LocalSite) -> None:
+def test_officer_sign_out_everywhere_ends_only_current_session(site: LocalSite) -> None:
     here, elsewhere = officer(site, "member"), officer(site, "member")
     here.post("/sign-out/", everywhere="")
     assert (here.is_signed_in(), elsewhere.is_signed_in()) == (False, True)

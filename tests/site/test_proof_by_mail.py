@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The proof of voting goes to an address that the voter types, and is said to be sent only if it is."""
+"""Emailing the proof of voting: recipient validation, rate limit and mail server failures."""
 
 from __future__ import annotations
 
@@ -10,9 +10,9 @@ from unittest.mock import Mock
 import pytest
 from django.core import mail
 
-from support.browsing import PEOPLE
 from support.local_site import LocalSite
-from support.stranger import Stranger, signed_in, words
+from support.site_browser import PEOPLE
+from support.site_client import Stranger, signed_in, words
 
 OTHER = "personnel@hopital.example"
 
@@ -28,7 +28,7 @@ def send(voter: Stranger, recipient: str) -> str:
     return words(voter.post(f"/scrutins/{voter.site.place}/cspm-1/attendance/", recipient=recipient))
 
 
-def test_the_proof_goes_to_a_typed_address_ten_times_an_hour(anna: Stranger) -> None:
+def test_proof_of_voting_email_to_other_addresses_is_limited_to_ten(anna: Stranger) -> None:
     send(anna, f" {OTHER} ")
     (sent,) = anna.site.mails_to(OTHER)
     assert sent.recipients() == [OTHER]
@@ -39,7 +39,7 @@ def test_the_proof_goes_to_a_typed_address_ten_times_an_hour(anna: Stranger) -> 
     assert "was sent" in send(anna, "Anna@example.org")
 
 
-def test_what_is_not_one_address_is_shown_as_text_and_gets_no_mail(anna: Stranger) -> None:
+def test_invalid_proof_of_voting_recipient_is_escaped_and_gets_no_email(anna: Stranger) -> None:
     before = len(mail.outbox)
     for typed in (
         "",
@@ -60,7 +60,7 @@ def test_what_is_not_one_address_is_shown_as_text_and_gets_no_mail(anna: Strange
 
 
 @pytest.mark.parametrize("server", ["refuses", "hangs"])
-def test_a_proof_that_the_mail_server_has_not_accepted_is_not_said_to_be_sent(
+def test_proof_of_voting_page_reports_mail_server_failure(
     anna: Stranger, monkeypatch: pytest.MonkeyPatch, server: str
 ) -> None:
     if server == "refuses":

@@ -21,10 +21,10 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from playwright.sync_api import Browser, expect
 
-from support.browsing import LARGE, Person, VotingSite, keeping, voting_site
 from support.ports import reserved_port
+from support.site_browser import LARGE, Person, VotingSite, keeping, voting_site
 from support.waiting import DEADLINE, wait_until
-from voting_site.digests import PACKAGE
+from voting_site.asset_digests import PACKAGE
 
 pytestmark = pytest.mark.e2e
 
@@ -127,7 +127,7 @@ def echoed(tmp_path: Path) -> Iterator[httpx.Client]:
     server.server_close()
 
 
-def test_the_site_learns_who_votes_and_not_who_checks(echoed: httpx.Client) -> None:
+def test_nginx_strips_session_cookie_from_ballot_check_routes(echoed: httpx.Client) -> None:
     known = "sessionid=a-voter; django_language=fr|127.0.0.1|https"
     for path in ("/", "/scrutins/", "/proofs", "/vote/0123456789ab/v1/ballot"):
         assert echoed.get(path).text == known
@@ -142,14 +142,16 @@ def test_the_site_learns_who_votes_and_not_who_checks(echoed: httpx.Client) -> N
         assert echoed.get(path).text == "django_language=fr; text=|127.0.0.1|https"
 
 
-def test_looking_up_is_limited_and_voting_goes_on(echoed: httpx.Client) -> None:
+def test_nginx_rate_limits_tracking_code_lookups_but_not_voting(echoed: httpx.Client) -> None:
     answers = Counter(echoed.get(CODE).status_code for _ in range(100))
     assert set(answers) == {200, 429}
     assert answers[200] >= 51  # the burst
     assert {echoed.get("/scrutins/").status_code for _ in range(100)} == {200}
 
 
-def test_a_voter_votes_through_it_and_leaves_no_trace(browser: Browser, tmp_path: Path) -> None:
+def test_voting_through_nginx_leaves_no_logs_or_reference_in_browser_profile(
+    browser: Browser, tmp_path: Path
+) -> None:
     logs = tmp_path / "nginx"
     logs.mkdir()
     with (

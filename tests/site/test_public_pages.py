@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What anybody can read on the voting site: in both languages, with which headers, and without being known."""
+"""The voting site's public pages: languages, security headers, caching and anonymous access."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ import pypdfium2
 import pytest
 from django.test import override_settings
 
-from support.browsing import PEOPLE
-from support.forms import text_of
+from support.form_client import text_of
 from support.local_site import LocalSite
-from support.stranger import Stranger, signed_in
-from voting_site.logs import BareFormatter
+from support.site_browser import PEOPLE
+from support.site_client import Stranger, signed_in
+from voting_site.log_formatter import BareFormatter
 
 PAGES = {  # address -> English and French title, and whether search engines may list it
     "/": ("Élections des praticiens hospitaliers", "Élections des praticiens hospitaliers", True),
@@ -37,7 +37,7 @@ PAGES = {  # address -> English and French title, and whether search engines may
 }
 
 
-def test_every_page_has_both_languages_and_the_headers_that_protect_it(site: LocalSite) -> None:
+def test_public_pages_have_both_languages_and_security_headers(site: LocalSite) -> None:
     readers, found = [Stranger(site, language=one) for one in ("en-GB", "fr-FR")], {}
     for path in PAGES:
         titles = [text_of(one.visit(path).page.h1) for one in readers]
@@ -58,7 +58,7 @@ def test_every_page_has_both_languages_and_the_headers_that_protect_it(site: Loc
     assert found == PAGES
 
 
-def test_language_and_text_size_are_chosen_once_for_all_pages(site: LocalSite) -> None:
+def test_language_and_text_size_persist_across_requests(site: LocalSite) -> None:
     reader = Stranger(site, language="de").visit("/advice/")
     assert reader.page.html["lang"] == "fr"
     reader.follow("English")
@@ -68,7 +68,7 @@ def test_language_and_text_size_are_chosen_once_for_all_pages(site: LocalSite) -
     assert reader.visit("/advice/?text=9&lang=de").page.html.attrs == {"lang": "en", "data-text": "1"}
 
 
-def test_pages_that_check_a_ballot_or_a_proof_do_not_know_who_asks(site: LocalSite) -> None:
+def test_ballot_and_attendance_check_pages_ignore_session(site: LocalSite) -> None:
     anna = signed_in(site, PEOPLE["anna"])
     assert "Lemaire" in anna.http.get("/advice/").text
     for path, status in {"/proof/": 200, "/proof/offline.html": 200, "/attendance/": 200, "/r": 404}.items():
@@ -84,7 +84,9 @@ def test_pages_that_check_a_ballot_or_a_proof_do_not_know_who_asks(site: LocalSi
     assert anna.is_signed_in()
 
 
-def test_lists_can_be_read_and_printed_before_the_opening(start_site: Callable[..., LocalSite]) -> None:
+def test_candidate_lists_are_readable_and_printable_before_opening(
+    start_site: Callable[..., LocalSite],
+) -> None:
     site = start_site("sealed")
     reader = Stranger(site).visit("/lists/").follow("CSPM, collège 1")
     names = [text_of(one) for one in reader.page.select(".candidates li")]
@@ -95,7 +97,7 @@ def test_lists_can_be_read_and_printed_before_the_opening(start_site: Callable[.
     assert all(name in printed for name in names[:5])
 
 
-def test_what_does_not_exist_is_not_found(site: LocalSite) -> None:
+def test_unknown_page_contest_or_election_returns_404(site: LocalSite) -> None:
     reader = Stranger(site)
     for path in (
         "/nowhere/",
@@ -107,7 +109,7 @@ def test_what_does_not_exist_is_not_found(site: LocalSite) -> None:
         assert "This page does not exist" in reader.text
 
 
-def test_a_form_of_another_site_and_another_host_name_are_refused(site: LocalSite) -> None:
+def test_site_rejects_cross_origin_form_and_unknown_host(site: LocalSite) -> None:
     anna = Stranger(site).visit("/recover/")
     form = {"number": PEOPLE["anna"]["number"], "csrfmiddlewaretoken": anna.cookie("csrftoken")}
     for origin, data in (("https://elsewhere.example", form), (site.url, form | {"csrfmiddlewaretoken": ""})):
@@ -116,7 +118,7 @@ def test_a_form_of_another_site_and_another_host_name_are_refused(site: LocalSit
     assert anna.http.get("/", headers={"Host": "elsewhere.example"}).status_code == 400
 
 
-def test_browsers_keep_programs_for_two_minutes_and_the_font_for_a_day(site: LocalSite) -> None:
+def test_scripts_are_cached_for_two_minutes_and_font_for_a_day(site: LocalSite) -> None:
     http = Stranger(site).http
     for file, kept in {
         "vote.js": "max-age=120",
@@ -128,28 +130,28 @@ def test_browsers_keep_programs_for_two_minutes_and_the_font_for_a_day(site: Loc
         assert "connect-src 'self'" in headers["Content-Security-Policy"]
 
 
-def test_the_log_has_the_class_of_an_error_and_not_its_text() -> None:
+def test_site_log_records_exception_class_without_message() -> None:
     record = logging.makeLogRecord({"name": "django", "levelname": "ERROR", "msg": "/r#reference"})
     record.exc_info = (KeyError, KeyError("what a voter sent"), None)
     assert BareFormatter().format(record) == "ERROR django: KeyError"
 
 
-def test_a_page_that_cannot_be_read_gives_way_to_the_other_language(
+def test_unreadable_custom_page_falls_back_to_other_language(
     django_alone: None, tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
-    from voting_site.pages import texts
+    from voting_site.pages import custom_pages
 
-    (tmp_path / "eligibility.en.md").write_bytes(b"a" * (texts.MAX_BYTES + 1))
+    (tmp_path / "eligibility.en.md").write_bytes(b"a" * (custom_pages.MAX_BYTES + 1))
     (tmp_path / "eligibility.fr.md").write_text("# Titre\n\nUn.\n\nDeux. ![a](/a.png)")
     with override_settings(PAGES=tmp_path):
-        text = texts.text_of("eligibility", "en")
+        text = custom_pages.text_of("eligibility", "en")
     assert (text.language, text.opening, text.has_gaps) == ("fr", "Un.", False)
     assert text.html.startswith("<h2>Titre</h2>")
     assert "<img" not in text.html
     assert "eligibility.en.md cannot be read" in caplog.text
 
 
-def test_the_emblem_is_in_the_organisers_colour_and_the_phone_can_be_dialled(
+def test_emblem_uses_accent_colour_and_support_phone_is_tel_link(
     start_site: Callable[..., LocalSite],
 ) -> None:
     visitor = Stranger(start_site(ACCENT="#7a1f3d", SUPPORT_PHONE="+33 (0)1 23 45 67 89"))
@@ -159,7 +161,7 @@ def test_the_emblem_is_in_the_organisers_colour_and_the_phone_can_be_dialled(
     assert visitor.visit("/").page.select_one("a[href^='tel:']")["href"] == "tel:+33123456789"
 
 
-def test_checksums_and_integrity_attributes_are_those_of_the_files_served(site: LocalSite) -> None:
+def test_checksums_and_integrity_attributes_match_served_scripts(site: LocalSite) -> None:
     visitor = Stranger(site).visit("/proof/")
     scripts = visitor.page.select("script[src]")
     sums = visitor.http.get("/program/SHA256SUMS").text

@@ -12,22 +12,32 @@ from pathlib import Path
 import httpx
 import pytest
 from playwright.sync_api import Browser, Locator, expect
-from tests.site.test_access import ALWAYS, DEVICES, axe, barriers  # noqa: F401 - `axe` is a fixture
+from tests.site.test_accessibility import ALWAYS, DEVICES, axe, barriers  # noqa: F401 - `axe` is a fixture
 
 from evote.board.record_folder import RecordFolder
-from evote.documents.reading import read_contest
-from evote.manifest.kinds import KINDS
+from evote.demo.synthetic_voters import Plan, cast_all
+from evote.documents.record_data import read_contest
+from evote.manifest.question_templates import KINDS
 from evote.record.layout import minutes_path
-from evote.trial.electorate import Plan, cast_all
-from evote.verify.local import local_engine
-from support.browsing import PATIENCE, PEOPLE, Person, voting_site
-from support.every_kind import CHOSEN, COMMITTEE, CONTESTS, CROWD, LIST_B, MARKUP, MEETING, NAMES, PAIRS
-from support.forms import text_of
+from evote.verify.local_workers import local_engine
+from support.all_question_kinds import (
+    CHOSEN,
+    COMMITTEE,
+    CONTESTS,
+    CROWD,
+    LIST_B,
+    MARKUP,
+    MEETING,
+    NAMES,
+    PAIRS,
+)
+from support.form_client import text_of
 from support.local_site import LocalSite
+from support.site_browser import PATIENCE, PEOPLE, Person, voting_site
+from support.site_client import Stranger, signed_in
 from support.site_stages import (
     count,
 )
-from support.stranger import Stranger, signed_in
 from voting_site.demo import make
 
 WINNERS = ["Oui", "Non", *(one.name for one in COMMITTEE.options[1:4]), "Bien", "Passable"]
@@ -238,7 +248,7 @@ def somebody(browser: Browser, site: LocalSite, language: str, device: str, size
         ),
     ],
 )
-def test_every_kind_is_voted_without_a_barrier_and_counted_as_chosen(
+def test_every_question_kind_is_accessible_and_tallied_as_chosen(
     browser: Browser,
     axe: Path,  # noqa: F811
     serve_site: Callable[..., LocalSite],
@@ -252,7 +262,7 @@ def test_every_kind_is_voted_without_a_barrier_and_counted_as_chosen(
     assert {state: faults for state, faults in found.items() if faults} == {}
 
 
-def test_each_kind_of_question_has_its_fields_and_its_instruction(
+def test_ballot_page_shows_inputs_and_instruction_for_each_question_kind(
     start_site: Callable[..., LocalSite],
 ) -> None:
     site = start_site("questions")
@@ -274,7 +284,7 @@ def test_each_kind_of_question_has_its_fields_and_its_instruction(
     assert MARKUP in anna.visit(f"/scrutins/{site.place}/delegues/").text
 
 
-def test_results_of_questions_name_winners_and_withhold_small_counts(
+def test_question_results_name_winners_and_withhold_small_counts(
     start_site: Callable[..., LocalSite],
 ) -> None:
     site = start_site("questions")
@@ -304,7 +314,7 @@ def test_results_of_questions_name_winners_and_withhold_small_counts(
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("template", KINDS)
-def test_each_template_is_demonstrated_and_counted(
+def test_site_demo_serves_and_tallies_every_template(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, template: str
 ) -> None:
     monkeypatch.setenv("PARAMETERS", "toy-512")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote-site check` names each thing that is missing, and only while it is."""
+"""`evote-site check` reports each missing requirement until it is met."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from django.test import override_settings
 from support.local_site import LocalSite
 
 
-def test_each_lack_is_named_from_its_bound_on(
+def test_readiness_check_reports_each_problem_only_when_present(
     site: LocalSite, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     from django.contrib.auth.models import User
@@ -45,7 +45,7 @@ def test_each_lack_is_named_from_its_bound_on(
     assert "The bureau has no account" in said()
 
 
-def test_another_version_and_a_mail_server_that_refuses_are_named(
+def test_readiness_check_reports_version_mismatch_and_mail_failure(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     from voting_site.command import readiness

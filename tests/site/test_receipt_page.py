@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From the recap to the receipt: what a voter reads when the network, the language or the session changes."""
+"""The confirmation and receipt pages under a slow request, a language switch and a sign-out."""
 
 from __future__ import annotations
 
 import pytest
 from playwright.sync_api import Browser, expect
 
-from support.browsing import PHONE, Person
 from support.local_site import LocalSite
+from support.site_browser import PHONE, Person
 from support.tabs import CHOICES, CONTEST
 
 
@@ -15,17 +15,19 @@ from support.tabs import CHOICES, CONTEST
     ("name", "said"), [("Anna Roy", "d’Anna Roy"), ("Lina de Alba", "de Lina de Alba"), (None, "de None")]
 )
 @pytest.mark.usefixtures("django_alone")
-def test_french_elides_before_a_name(name: str | None, said: str) -> None:
+def test_french_de_is_elided_before_name_starting_with_vowel(name: str | None, said: str) -> None:
     from django.utils.translation import override
 
-    from voting_site.titles import elided
+    from voting_site.title_tags import elided
 
     with override("fr"):
         assert elided(f"au nom de {name}", name) == f"au nom {said}"
 
 
 @pytest.mark.e2e
-def test_from_an_outage_to_the_sign_out(served: LocalSite, browser: Browser) -> None:
+def test_receipt_survives_slow_request_and_language_switch_until_sign_out(
+    served: LocalSite, browser: Browser
+) -> None:
     anna = Person(browser.new_context(**PHONE), served, "anna", "fr")
     anna.sign_in()
     anna.visit(f"/scrutins/{served.place}/{CONTEST}/")

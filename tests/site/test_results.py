@@ -22,19 +22,19 @@ from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.record.attendance_note import AttendanceNote
 from evote.verify import audit_record
-from support.browsing import PEOPLE
 from support.local_site import LocalSite
+from support.site_browser import PEOPLE
+from support.site_client import Stranger, changed, signed_in
 from support.site_stages import (
     NOW,
     close,
     count,
     receipt_in,
 )
-from support.stranger import Stranger, changed, signed_in
-from voting_site.pages.chamber import chamber
+from voting_site.pages.seat_chart import chamber
 
 
-def test_no_results_are_shown_or_published_before_the_end_of_the_record(
+def test_results_are_not_shown_or_published_before_record_ends(
     start_site: Callable[..., LocalSite],
 ) -> None:
     site = start_site("voted")
@@ -45,7 +45,7 @@ def test_no_results_are_shown_or_published_before_the_end_of_the_record(
         site.manage("publish_results")
 
 
-def test_results_are_shown_after_the_end_of_the_record(start_site: Callable[..., LocalSite]) -> None:
+def test_results_page_shows_turnout_and_seats_after_tally(start_site: Callable[..., LocalSite]) -> None:
     visitor = Stranger(start_site("counted")).visit("/").follow("See the results")
     page = visitor.response.text
     first, third = (visitor.text.split(f"CSPM, collège {college} Conseil")[1] for college in (1, 3))
@@ -57,7 +57,7 @@ def test_results_are_shown_after_the_end_of_the_record(start_site: Callable[...,
     assert "Participation 100,0 %" in visitor.follow("Français").text
 
 
-def test_a_record_that_does_not_verify_is_not_published(start_site: Callable[..., LocalSite]) -> None:
+def test_publish_results_rejects_record_that_fails_verification(start_site: Callable[..., LocalSite]) -> None:
     site = start_site("counted")
     statement = min((site.election / "record" / "professions").iterdir())
     statement.unlink()
@@ -67,7 +67,7 @@ def test_a_record_that_does_not_verify_is_not_published(start_site: Callable[...
     assert not (site.election / "published").exists()
 
 
-def test_minutes_and_record_can_be_downloaded_and_verified(
+def test_minutes_and_record_can_be_downloaded_and_record_verifies(
     start_site: Callable[..., LocalSite], tmp_path: Path
 ) -> None:
     http = Stranger(start_site("published")).http
@@ -82,7 +82,7 @@ def test_minutes_and_record_can_be_downloaded_and_verified(
     assert audit_record(tmp_path / "record").verified
 
 
-def test_the_saved_page_has_the_log_only_once_the_vote_is_closed(
+def test_offline_check_page_embeds_log_only_after_closing(
     start_site: Callable[..., LocalSite],
 ) -> None:
     site = start_site("voted")
@@ -106,7 +106,7 @@ SIGNED = "The signature is valid"
 
 
 @pytest.mark.e2e
-def test_a_saved_page_checks_references_without_a_network(
+def test_offline_check_page_verifies_ballot_references_without_network(
     start_site: Callable[..., LocalSite], browser: Browser, tmp_path: Path
 ) -> None:
     site = start_site("voted")
@@ -143,7 +143,7 @@ def test_a_saved_page_checks_references_without_a_network(
 
 
 @pytest.mark.e2e
-def test_a_ballot_that_was_never_opened_is_not_said_to_be_counted(
+def test_ballot_in_withheld_contest_is_not_shown_as_counted(
     start_site: Callable[..., LocalSite], browser: Browser, tmp_path: Path
 ) -> None:
     site = start_site("questions")
@@ -177,7 +177,7 @@ def assert_verdict(page: Page, typed: str, *texts: str) -> None:
 
 
 @pytest.mark.parametrize("seats", [1, 2, 12, 13, 120])
-def test_every_seat_is_drawn_once_within_the_picture(seats: int) -> None:
+def test_seat_chart_draws_every_seat_once_within_bounds(seats: int) -> None:
     drawn = ET.fromstring(chamber([("1", "first")] * seats, "<A & B>", "seats"))
     _, _, width, height = map(int, drawn.get("viewBox").split())
     labels = {(int(one.get("x")), int(one.get("y"))) for one in drawn.findall("g/text")}
@@ -187,7 +187,7 @@ def test_every_seat_is_drawn_once_within_the_picture(seats: int) -> None:
     assert chamber([("1", "first")] * 121, "", "") == ""
 
 
-def test_a_proof_of_attendance_is_a_pdf_that_anybody_can_check(start_site: Callable[..., LocalSite]) -> None:
+def test_proof_of_voting_pdf_is_publicly_verifiable(start_site: Callable[..., LocalSite]) -> None:
     site = start_site("counted")
     anna = signed_in(site, PEOPLE["anna"])
     (address,) = re.findall(r'href="([^"]+attendance\.pdf)"', anna.http.get("/scrutins/").text)
@@ -220,7 +220,7 @@ def test_a_proof_of_attendance_is_a_pdf_that_anybody_can_check(start_site: Calla
         assert "could not be checked" in told_of(unread)
 
 
-def test_a_proof_of_attendance_is_mailed_with_its_signed_note(start_site: Callable[..., LocalSite]) -> None:
+def test_proof_of_voting_email_attaches_pdf_and_signed_note(start_site: Callable[..., LocalSite]) -> None:
     site = start_site("voted")
     anna = signed_in(site, PEOPLE["anna"]).visit("/scrutins/")
     assert "Your proof of voting was sent to" in anna.press("Send the proof").text

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The processes of the voting site: one is killed, all are replaced, files run out. Whoever asks is answered."""
+"""The voting site's worker processes: a killed worker, a restart and file descriptor exhaustion."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ import uvicorn
 from starlette.requests import Request
 from starlette.responses import Response
 
-from evote.files import hold_lock
-from support.browsing import open_election
-from support.in_process import start_django
+from evote.storage.files import hold_lock
+from support.django_in_process import start_django
 from support.ports import listening_socket, reserved_port
+from support.site_browser import open_election
 from support.waiting import DEADLINE, wait_until
 from voting_site import connections, serve
 
@@ -114,7 +114,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Served]:
         yield found
 
 
-def test_a_process_that_is_killed_is_replaced_and_the_log_says_so(site) -> None:
+def test_killed_site_worker_is_replaced_and_logged(site) -> None:
     killed = min(site.workers())
     os.kill(killed, signal.SIGKILL)
     site.settle(killed)
@@ -123,7 +123,7 @@ def test_a_process_that_is_killed_is_replaced_and_the_log_says_so(site) -> None:
 
 
 @pytest.mark.parametrize("seconds", [0, pytest.param(SECONDS_TO_START, marks=pytest.mark.timing)])
-def test_a_restart_waits_for_processes_that_start_slowly(site, seconds: int) -> None:
+def test_site_restart_with_slow_workers_drops_no_request(site, seconds: int) -> None:
     """Nobody finds the site closed meanwhile."""
     before, refused, ended = site.workers(), [], threading.Event()
 
@@ -245,7 +245,7 @@ def test_a_request_under_way_outlasts_the_grace(options, monkeypatch: pytest.Mon
     assert asyncio.run(ask()).endswith(b"ballot")
 
 
-def test_it_is_said_once_that_files_run_out(site) -> None:
+def test_server_logs_file_descriptor_exhaustion_once(site) -> None:
     workers = site.workers()
     for worker in workers:
         assert resource.prlimit(worker, resource.RLIMIT_NOFILE)[0] > 1024

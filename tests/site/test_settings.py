@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the organiser's settings become, and which are refused (docs/how-to/voting-site.md)."""
+"""Parsing and validation of the organiser's settings (docs/how-to/voting-site.md)."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from unittest.mock import Mock, patch
 
 import pytest
 
-from support.in_process import SITE, read_settings, site_environment
+from support.django_in_process import SITE, read_settings, site_environment
 from support.site_commands import environment
 from voting_site import colours, serve
 from voting_site.configuration import FOLDER, ONLINE, WrongSetting
@@ -48,7 +48,9 @@ def read(tmp_path: Path) -> Read:
     ],
     ids=str,
 )
-def test_settings_have_their_effect(read: Read, given: dict[str, str], expected: dict[str, object]) -> None:
+def test_organiser_settings_map_to_django_settings(
+    read: Read, given: dict[str, str], expected: dict[str, object]
+) -> None:
     found = read(**given)
     assert {name: found[name] for name in expected} == expected
 
@@ -66,12 +68,12 @@ def test_settings_have_their_effect(read: Read, given: dict[str, str], expected:
         ("TIME_ZONE", "Europe/Nowhere"),
     ],
 )
-def test_a_wrong_setting_is_named(read: Read, name: str, value: str) -> None:
+def test_invalid_site_setting_error_names_setting(read: Read, name: str, value: str) -> None:
     with pytest.raises(WrongSetting, match=f"^The setting {name}"):
         read(**{name: value})
 
 
-def test_files_of_the_wrong_kind_or_place_are_refused(read: Read, tmp_path: Path) -> None:
+def test_bad_emblem_type_database_path_or_setting_type_is_rejected(read: Read, tmp_path: Path) -> None:
     (tmp_path / "emblem.gif").touch()
     with pytest.raises(WrongSetting, match="SVG, PNG or JPEG"):
         read(EMBLEM=str(tmp_path / "emblem.gif"))
@@ -82,7 +84,7 @@ def test_files_of_the_wrong_kind_or_place_are_refused(read: Read, tmp_path: Path
         read(**{FOLDER: str(tmp_path)})
 
 
-def test_what_the_desk_put_online_comes_first(read: Read, tmp_path: Path) -> None:
+def test_election_put_online_by_desk_overrides_site_settings(read: Read, tmp_path: Path) -> None:
     (file := tmp_path / ONLINE).parent.mkdir()
     file.write_text('{"folder": "board", "zone": "Indian/Reunion", "number_name": "Matricule"}')
     found = read(DESK=str(tmp_path), TIME_ZONE="Europe/Paris")
@@ -93,14 +95,14 @@ def test_what_the_desk_put_online_comes_first(read: Read, tmp_path: Path) -> Non
         read(DESK=str(tmp_path))
 
 
-def test_a_grey_is_accepted_while_its_contrast_on_the_darkest_ground_is_enough() -> None:
+def test_accent_colour_is_accepted_only_with_wcag_contrast() -> None:
     """By WCAG's formula, #6b6b6b has 4.58 on #fbeae8 and #6d6d6d has 4.44."""
     assert colours.accent_of("#6b6b6b") == "#6b6b6b"
     with pytest.raises(ValueError, match="too pale"):
         colours.accent_of("#6d6d6d")
 
 
-def test_only_a_worker_of_the_supervisor_asks_for_a_restart(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_supervised_worker_can_request_site_restart(monkeypatch: pytest.MonkeyPatch) -> None:
     system = Mock(environ={serve.SUPERVISOR: "7"})
     monkeypatch.setattr(serve, "os", system)
     system.getppid.return_value = 8

@@ -10,11 +10,11 @@ from playwright.sync_api import Browser, expect
 
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.documents.reading import read_contest
-from support import tour
-from support.browsing import LARGE, Person
+from evote.documents.record_data import read_contest
+from support import site_tour
 from support.completeness import recording
 from support.local_site import LocalSite
+from support.site_browser import LARGE, Person
 from support.site_stages import (
     count,
 )
@@ -23,7 +23,7 @@ pytestmark = pytest.mark.smoke
 REPORT = f"addEventListener('submit', (event) => pressed(event.submitter?.getAttribute('{recording.SOURCE}')), true)"
 
 
-def test_a_voter_casts_a_list_and_answers_and_checks_the_receipt(
+def test_voter_casts_ballots_and_verifies_receipt_in_chromium(
     serve_site: Callable[..., LocalSite], browser: Browser
 ) -> None:
     site, pressed = serve_site(beside=("questions",)), list[str]()
@@ -55,7 +55,7 @@ def test_a_voter_casts_a_list_and_answers_and_checks_the_receipt(
         assert box.status("1001")["delegues"] == "voted"
 
     anna.visit("/proof/")
-    tour.check(anna, reference, "The ballot was found in the box.")
+    site_tour.check(anna, reference, "The ballot was found in the box.")
     anna.reads("The signature is valid: the ballot is unaltered.")
     for source in filter(None, pressed):
         recording.note_button(source)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What voters are told around the ballot: at home, when signing in, when checking, and whom to ask for help."""
+"""Guidance for voters on the home, sign-in and ballot check pages, and help desk contacts."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from collections.abc import Callable
 import pytest
 
 from evote.box import BallotBox
-from support.browsing import PEOPLE
-from support.forms import text_of
+from support.form_client import text_of
 from support.local_site import LocalSite
+from support.site_browser import PEOPLE
+from support.site_client import Stranger, officer, signed_in
 from support.site_stages import NOW, cast, close, open_vote
-from support.stranger import Stranger, officer, signed_in
 
 StartSite = Callable[..., LocalSite]
 ANNA = PEOPLE["anna"]
@@ -25,7 +25,7 @@ def errors(person: Stranger) -> list[str]:
     return [text_of(one) for one in person.page.select(".field .error")]
 
 
-def test_before_the_opening_home_leads_to_signing_in_and_to_a_lost_id(start_site: StartSite) -> None:
+def test_home_page_before_opening_links_to_sign_in_and_id_recovery(start_site: StartSite) -> None:
     site = start_site("sealed")
     anna = Stranger(site).visit("/")
     assert {"/scrutins/", "/recover/"} <= {one["href"] for one in anna.page.select(".opening a")}
@@ -35,7 +35,7 @@ def test_before_the_opening_home_leads_to_signing_in_and_to_a_lost_id(start_site
     assert "CSPM, collège 1" in anna.visit("/").follow("See my ballots").text
 
 
-def test_home_lists_the_questions_and_the_bodies_to_elect(start_site: StartSite) -> None:
+def test_home_page_lists_questions_and_bodies_to_elect(start_site: StartSite) -> None:
     card = Stranger(start_site("questions")).visit("/").page.select(".cards > li")[1]
     listed = [text_of(one) for one in card.select("li")]
     assert "Approuvez-vous l’accord sur le télétravail ?" in listed
@@ -44,7 +44,7 @@ def test_home_lists_the_questions_and_the_bodies_to_elect(start_site: StartSite)
     assert re.fullmatch(r"and \d more", listed[8])
 
 
-def test_the_advice_covers_padlock_antivirus_firewall_and_suspicious_emails(site: LocalSite) -> None:
+def test_advice_page_covers_padlock_antivirus_firewall_and_suspicious_emails(site: LocalSite) -> None:
     for language, subjects in {
         "en": ("padlock", "antivirus", "firewall", "suspicious emails"),
         "fr": ("cadenas", "antivirus", "pare-feu", "courriels suspects"),
@@ -53,7 +53,7 @@ def test_the_advice_covers_padlock_antivirus_firewall_and_suspicious_emails(site
         assert [one for one in subjects if one not in advice] == []
 
 
-def test_a_number_joined_to_its_department_is_refused_with_that_advice(site: LocalSite) -> None:
+def test_professional_number_with_department_prefix_is_rejected_with_hint(site: LocalSite) -> None:
     visitor = Stranger(site)
     for path, button in {"/sign-in/": "Send me a sign-in code", "/recover/": "Send me my"}.items():
         for typed, advised in {"7545678": True, "2A45678B": True, "974123456": True, "123": False}.items():
@@ -61,7 +61,7 @@ def test_a_number_joined_to_its_department_is_refused_with_that_advice(site: Loc
             assert ("Leave out the département" in errors(visitor)[-1]) == advised
 
 
-def test_no_form_leaves_an_empty_field_to_the_browsers_message(site: LocalSite) -> None:
+def test_empty_required_fields_get_site_errors_instead_of_browser_validation(site: LocalSite) -> None:
     visitor = Stranger(site)
     visitor.ask(ANNA["identifier"], ANNA["number"])
     for person, paths in {
@@ -84,7 +84,7 @@ def test_no_form_leaves_an_empty_field_to_the_browsers_message(site: LocalSite) 
     assert "could not be checked" not in without_a_file
 
 
-def test_a_sign_in_code_of_the_wrong_length_is_named_and_uses_up_no_attempt(site: LocalSite) -> None:
+def test_wrong_length_sign_in_code_shows_error_and_costs_no_attempt(site: LocalSite) -> None:
     anna = Stranger(site)
     code = anna.code_of(ANNA)
     anna.visit("/sign-in/code/")
@@ -119,13 +119,13 @@ def test_french_titles_on_english_pages_are_marked_as_french(start_site: StartSi
 
 
 @pytest.mark.parametrize(("name", "shown"), [("Compte agent", "Compte agent"), ("", "id.example.org")])
-def test_the_identity_provider_is_named(start_site: StartSite, name: str, shown: str) -> None:
+def test_sign_in_page_names_identity_provider(start_site: StartSite, name: str, shown: str) -> None:
     site = start_site(OPENID="https://id.example.org", OPENID_NAME=name)
     assert f"If you have an account with {shown}." in Stranger(site).visit("/sign-in/").text
 
 
 @pytest.mark.parametrize(("phone", "whom"), [("", "the organiser"), ("0 800 00 00 00", "the help desk")])
-def test_voters_are_sent_to_a_help_desk_only_if_there_is_one(
+def test_messages_mention_help_desk_only_when_configured(
     start_site: StartSite, phone: str, whom: str
 ) -> None:
     site = start_site(SUPPORT_PHONE=phone)
@@ -145,7 +145,7 @@ def test_voters_are_sent_to_a_help_desk_only_if_there_is_one(
     assert (phone or "Hôpital Saint-Éloi") in text_of(anna.page.select_one("footer .help"))
 
 
-def test_the_mail_with_a_proof_of_voting_has_a_link_and_no_command(start_site: StartSite) -> None:
+def test_proof_of_voting_email_has_verification_link_and_no_cli_command(start_site: StartSite) -> None:
     site = start_site("voted")
     signed_in(site, ANNA).post(f"/scrutins/{site.place}/cspm-1/attendance/")
     body = site.mails_to(ANNA["email"])[-1].body
@@ -154,12 +154,12 @@ def test_the_mail_with_a_proof_of_voting_has_a_link_and_no_command(start_site: S
     assert "the person below has voted" in Stranger(site).visit(link).text
 
 
-def test_error_pages_do_not_say_that_a_vote_is_recorded(site: LocalSite) -> None:
+def test_not_found_and_profile_pages_do_not_claim_vote_is_recorded(site: LocalSite) -> None:
     assert "recorded" not in Stranger(site).visit("/nowhere/").text
     assert "recorded" not in signed_in(site, ANNA).visit("/profile/").text
 
 
-def test_the_unit_of_each_ballot_is_told_once_the_log_is_public(start_site: StartSite) -> None:
+def test_site_exposes_counting_unit_of_each_ballot_only_after_closing(start_site: StartSite) -> None:
     site = start_site("sections")
     site.clock.move_to(NOW)
     open_vote(site.folder)
@@ -179,7 +179,7 @@ def test_the_unit_of_each_ballot_is_told_once_the_log_is_public(start_site: Star
     assert len([one for one in units if one >= 0]) == len(codes)
 
 
-def test_withdrawn_ballots_leave_the_saved_page_without_units(start_site: StartSite) -> None:
+def test_offline_check_page_has_no_counting_units_after_ballots_are_removed(start_site: StartSite) -> None:
     site = start_site("counted")
     shutil.rmtree(site.election / "record" / "ballots")
     page = Stranger(site).visit("/proof/offline.html").page

@@ -12,9 +12,9 @@ from babel.messages.pofile import read_po
 from django.utils.translation import override
 
 from evote.manifest import Option
-from support.every_kind import CONTESTS, NAMES, OWN
-from voting_site import asking, figures, hours
-from voting_site.digests import PACKAGE
+from support.all_question_kinds import CONTESTS, NAMES, OWN
+from voting_site import number_tags, question_text, time_formatting
+from voting_site.asset_digests import PACKAGE
 
 pytestmark = pytest.mark.usefixtures("django_alone")
 
@@ -23,20 +23,20 @@ def plain(text: str) -> str:
     return " ".join(text.split())
 
 
-def test_shares_and_means_round_halves_up() -> None:
+def test_percentages_and_means_round_half_up() -> None:
     shares = {(0, 0): "0.0%", (1, 3): "33.3%", (2, 3): "66.7%", (1, 16): "6.3%", (1, 2001): "0.05%"}
-    assert {one: figures.percent_of(*one) for one in shares} == shares
+    assert {one: number_tags.percent_of(*one) for one in shares} == shares
     means = {Fraction(1, 8): "0.13", Fraction(1, 3): "0.33", Fraction(24_681, 20): "1,234.05"}
-    assert {one: figures.hundredths(one) for one in means} == means
+    assert {one: number_tags.hundredths(one) for one in means} == means
     with override("fr"):
-        assert plain(figures.hundredths(Fraction(24_681, 20))) == "1 234,05"
+        assert plain(number_tags.hundredths(Fraction(24_681, 20))) == "1 234,05"
 
 
-def test_bars_and_columns_are_as_large_as_their_share() -> None:
-    assert 'width="25.0%"' in figures.bar_of(1, 4)
-    assert 'width="0.0%"' in figures.bar_of(0, 0)
-    assert 'y="75.0%" width="100%" height="25.0%"' in figures.column_of(1, 4)
-    assert 'y="99.0%" width="100%" height="1.0%"' in figures.column_of(0, 0)
+def test_chart_bars_are_proportional_to_value() -> None:
+    assert 'width="25.0%"' in number_tags.bar_of(1, 4)
+    assert 'width="0.0%"' in number_tags.bar_of(0, 0)
+    assert 'y="75.0%" width="100%" height="25.0%"' in number_tags.column_of(1, 4)
+    assert 'y="99.0%" width="100%" height="1.0%"' in number_tags.column_of(0, 0)
 
 
 @pytest.mark.parametrize(
@@ -56,70 +56,75 @@ def test_bars_and_columns_are_as_large_as_their_share() -> None:
         ),
     ],
 )
-def test_hours_are_those_of_the_election(utc: str, english: str, french: str) -> None:
+def test_times_are_formatted_in_election_time_zone(utc: str, english: str, french: str) -> None:
     time = datetime.fromisoformat(f"{utc}+00:00")
-    assert plain(hours.written(time)) == f"{english} (Paris time)"
-    assert f'datetime="{utc}:00Z"' in hours.hour(hours.localtime(time))
+    assert plain(time_formatting.written(time)) == f"{english} (Paris time)"
+    assert f'datetime="{utc}:00Z"' in time_formatting.hour(time_formatting.localtime(time))
     with override("fr"):
-        assert plain(hours.clock(time)) == french
+        assert plain(time_formatting.clock(time)) == french
 
 
-def test_the_offset_is_not_told_within_a_day_of_a_change_of_the_clocks() -> None:
+def test_utc_offset_is_omitted_within_a_day_of_daylight_saving_change() -> None:
     change = int(datetime.fromisoformat("2026-03-29T01:00+00:00").timestamp())
-    offsets = [hours.steady_offset(change + seconds) for seconds in (-86_401, -86_400, 86_399, 86_400)]
+    offsets = [
+        time_formatting.steady_offset(change + seconds) for seconds in (-86_401, -86_400, 86_399, 86_400)
+    ]
     assert offsets == ["3600", "", "", "7200"]
 
 
-def test_a_setting_is_shown_in_the_readers_language_or_as_it_is() -> None:
-    assert [hours.in_language(one) for one in ("Oui | Yes", "Oui", "")] == ["Yes", "Oui", ""]
+def test_bilingual_setting_is_shown_in_reader_language() -> None:
+    assert [time_formatting.in_language(one) for one in ("Oui | Yes", "Oui", "")] == ["Yes", "Oui", ""]
     with override("fr"):
-        assert hours.in_language("Oui | Yes") == "Oui"
+        assert time_formatting.in_language("Oui | Yes") == "Oui"
 
 
-def test_a_question_says_how_many_boxes_to_tick_and_how_many_are() -> None:
+def test_question_instruction_states_selection_limits_and_count() -> None:
     for (least, most), told in {
         (2, 2): "Tick exactly 2 names.",
         (1, 2): "Tick up to 2 names.",
         (2, 3): "Tick from 2 to 3 names.",
         (1, 1): "Choose one name.",
     }.items():
-        assert asking.Asked(OWN, NAMES.replace(least=least, most=most)).instruction == told
-    counts = asking.Asked(OWN, NAMES).counts
+        assert question_text.Asked(OWN, NAMES.replace(least=least, most=most)).instruction == told
+    counts = question_text.Asked(OWN, NAMES).counts
     assert counts == [f"{some} ticked out of 3" for some in ("0 names", "1 name", "2 names", "3 names")]
 
 
-def test_a_contest_is_described_by_its_seats_or_questions() -> None:
-    assert [asking.at_stake(one) for one in (OWN, CONTESTS["referendum"])] == ["2 seats", "3 questions"]
-    assert asking.asked(OWN)[0].title == "Qui ira au congrès ?"
-    assert asking.asked(OWN.replace(title="Qui ira au congrès ?"))[0].title == ""
+def test_contest_summary_gives_number_of_seats_or_questions() -> None:
+    assert [question_text.at_stake(one) for one in (OWN, CONTESTS["referendum"])] == [
+        "2 seats",
+        "3 questions",
+    ]
+    assert question_text.asked(OWN)[0].title == "Qui ira au congrès ?"
+    assert question_text.asked(OWN.replace(title="Qui ira au congrès ?"))[0].title == ""
     for contests, subject in {
         "titulaires": "lists",
         "titulaires conseil": "candidates",
         "referendum": "questions",
         "conseil referendum": "both",
     }.items():
-        assert asking.subject_of(CONTESTS[one] for one in contests.split()) == subject
+        assert question_text.subject_of(CONTESTS[one] for one in contests.split()) == subject
 
 
-def test_candidates_are_named_unless_their_option_names_them_all() -> None:
+def test_candidates_are_listed_unless_option_name_includes_them_all() -> None:
     candidates = [one.candidates[0] for one in NAMES.options[:2]]
     first, second = (one.name for one in candidates)
     for name, told in {f"{first} et {second}": "", first: f"{first}, {second}"}.items():
-        assert asking.unnamed(Option.make(id="a", name=name, candidates=candidates)) == told
+        assert question_text.unnamed(Option.make(id="a", name=name, candidates=candidates)) == told
 
 
-def test_shares_are_never_rounded_onto_a_threshold() -> None:
-    assert [figures.percent_of(one, 100_000) for one in (9_999, 10_000, 50_001)] == [
+def test_percentages_are_never_rounded_onto_a_threshold() -> None:
+    assert [number_tags.percent_of(one, 100_000) for one in (9_999, 10_000, 50_001)] == [
         "9.999%",
         "10.0%",
         "50.001%",
     ]
-    assert figures.percent_of(66_660, 100_000, [Fraction(2, 3)]) == "66.66%"
+    assert number_tags.percent_of(66_660, 100_000, [Fraction(2, 3)]) == "66.66%"
 
 
-def test_pairs_are_counted_as_pairs() -> None:
+def test_seats_for_candidate_pairs_are_labelled_as_pairs() -> None:
     with override("fr"):
-        assert plain(asking.at_stake(CONTESTS["ordre"])) == "4 binômes"
+        assert plain(question_text.at_stake(CONTESTS["ordre"])) == "4 binômes"
 
 
 AVOIDED = {  # a pattern in either language -> what to write instead
@@ -179,7 +184,7 @@ def advice_on(text: str, *, for_voters: bool) -> list[str]:
     return [better for pattern, better in avoided.items() if re.search(pattern, text, re.IGNORECASE)]
 
 
-def test_no_text_of_the_site_has_a_wording_that_misleads_its_readers() -> None:
+def test_site_texts_contain_no_discouraged_wording() -> None:
     found = {text: advice_on(text, for_voters=for_voters) for text, for_voters in wordings()}
     assert {text: advice for text, advice in found.items() if advice} == {}
 
@@ -193,6 +198,6 @@ def test_no_text_of_the_site_has_a_wording_that_misleads_its_readers() -> None:
         ("Call the help desk.", "Contact …."),
     ],
 )
-def test_an_avoided_wording_is_told_from_its_replacement(wrong: str, right: str) -> None:
+def test_wording_check_flags_discouraged_phrase_and_accepts_replacement(wrong: str, right: str) -> None:
     assert advice_on(wrong, for_voters=True)
     assert not advice_on(right, for_voters=True)

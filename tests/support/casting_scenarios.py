@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Faults that casting once had or could have, and the shortest scenario of the model-based test that shows each."""
+"""Known and potential casting bugs, each with the minimal model-based scenario that exposes it."""
 
 from __future__ import annotations
 

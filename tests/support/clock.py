@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote` on a machine whose clock shows the hour in CLOCK, in seconds since 1970. Import it before any other module."""
+"""Runs `evote` with its clock set to the Unix time in CLOCK. Import it before any other module."""
 
 from __future__ import annotations
 

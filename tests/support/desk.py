@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The organiser's desk in a process of its own, and people who use it in a real browser without typing a command.
+"""Runs the desk in a subprocess and drives it in a real browser.
 
 Also for scripts/make/desk_pictures.py.
 """
@@ -21,9 +21,9 @@ from zoneinfo import ZoneInfo
 from bs4 import BeautifulSoup
 from playwright.sync_api import BrowserContext, Locator, expect
 
-from support.browsing import QUICKLY, Person, VotingSite, _wait_until_served
 from support.desk_data import HOLDERS, PDF, TITLES, File, candidates_table, electors_table
 from support.ports import reserved_port
+from support.site_browser import QUICKLY, Person, VotingSite, _wait_until_served
 from support.waiting import DEADLINE, wait_until
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an organiser brings to the desk: a bureau, titles and spreadsheets."""
+"""Sample input for the desk: a bureau, titles and spreadsheets."""
 
 from __future__ import annotations
 

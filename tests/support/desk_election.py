@@ -12,10 +12,10 @@ import httpx
 from playwright.sync_api import Browser, expect
 
 from evote import Office
-from support.browsing import LARGE, VotingSite
 from support.desk import Organiser, laptop, mail_to, server, vote, vote_on_the_laptop
 from support.desk_data import ABSENT, FORGETFUL, HOLDERS, OBSERVATION, STICKS, TITLES, WRONG_CODE, text_of_pdf
-from support.desk_room import Room
+from support.desk_wizard import Room
+from support.site_browser import LARGE, VotingSite
 from support.waiting import DEADLINE, wait_until
 
 CHOICES = {

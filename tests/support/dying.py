@@ -12,12 +12,12 @@ from pathlib import Path
 
 from sqlalchemy.engine.default import DefaultDialect
 
-from evote import files
+from evote.storage import folder as folder_storage
 
 
 def die_halfway(place: int, containing: bytes = b"") -> None:
     """Die halfway through the n-th file that is created, counting only those that contain these bytes."""
-    create, created = files.create_file, count(1)
+    create, created = folder_storage.create_file, count(1)
 
     def dying(path: Path, data: bytes, *, mode: int) -> None:
         if containing in data and next(created) == place:
@@ -25,7 +25,7 @@ def die_halfway(place: int, containing: bytes = b"") -> None:
             os.kill(os.getpid(), signal.SIGKILL)
         create(path, data, mode=mode)
 
-    files.create_file = dying
+    folder_storage.create_file = dying
 
 
 class Dying:
@@ -48,7 +48,7 @@ class Dying:
 
     def watch(self, assign: Callable[[object, str, object], None] = setattr) -> None:
         """Count from now on; pass `monkeypatch.setattr` to undo it later."""
-        assign(files, "create_file", self._around(files.create_file, "create"))
+        assign(folder_storage, "create_file", self._around(folder_storage.create_file, "create"))
         for what in ("replace", "rename", "unlink", "fsync"):
             assign(os, what, self._around(getattr(os, what), what))
         commit = DefaultDialect.do_commit

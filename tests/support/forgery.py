@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What attackers of the tests build: keys dealt by hand from chosen primes, ballots with changed numbers."""
+"""Forged inputs for attack tests: keys dealt from chosen primes, and tampered ballots."""
 
 from __future__ import annotations
 
@@ -10,15 +10,15 @@ from contextlib import contextmanager
 import gmpy2
 import pytest
 
+from evote.crypto.ciphertext_group import PublicKey, delta, verification_base
 from evote.crypto.fixed_base import base_table, signed_power
-from evote.crypto.group import PublicKey, delta, verification_base
 from evote.crypto.integers import encode_number, inverse, is_prime, mpz, power, random_below, random_bits
 from evote.crypto.shamir import evaluate, random_polynomial
 from evote.crypto.signing import SigningKey
 from evote.crypto.transcript import challenge
 from evote.errors import EvoteError
 from evote.manifest import KeyPolicy
-from evote.manifest.template import bureau_policy
+from evote.manifest.templates import bureau_policy
 from evote.params import parameter_set
 from evote.proofs import selection
 from evote.proofs.clauses import Clauses
@@ -39,7 +39,7 @@ from evote.record.ballot import Ballot, BallotProof, proof_bytes
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
 from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
-from support.toys import restated
+from support.toy_keys import restated
 
 
 @contextmanager

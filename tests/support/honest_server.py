@@ -10,20 +10,21 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
+from evote.board.draft_file import read_draft
 from evote.box import BallotBox
-from evote.box.premises import Premises
+from evote.box.context import Premises
 from evote.box.service_keys import create_service_keys
-from evote.box.stores.opening import save_places
-from evote.box.stores.urn import Urn
-from evote.files import write_durably
-from evote.keys.ceremony import ceremony_folder
+from evote.box.stores.connect import save_places
+from evote.box.stores.sealed_ballots import Urn
 from evote.manifest import Draft
-from evote.manifest.draft import read_draft
-from evote.office import preparation, sealing, setup
-from evote.office.amending import apply_amendment, propose_change
-from evote.office.sealing import seal_election
+from evote.office.amendments import apply_amendment, propose_change
+from evote.office.ceremony.dealing import ceremony_folder
+from evote.office.setup import folder as setup
+from evote.office.setup import sealing, validation
+from evote.office.setup.sealing import seal_election
 from evote.record import layout
-from evote.record.changes import Change
+from evote.record.amendment_changes import Change
+from evote.storage.files import write_durably
 from support.simulator import CLOSES, LAWFUL, OPENS, PROFESSION, contest, dealt, draft, signed_by
 
 ROLL = """voter_id,name,contests
@@ -84,7 +85,7 @@ def seal_past_the_rules(premises: Premises, mode: str = "REAL", signers: tuple[s
     """Seal in mode REAL with toy keys, which the rules of manifests forbid; signed by trustees."""
     draft = read_draft(premises.directory)
     deal, shares, drill = dealt(draft.parameters, draft.policy, draft.mode)
-    manifest = preparation.build_manifest(premises).replace(mode=mode)
+    manifest = validation.build_manifest(premises).replace(mode=mode)
     prepared = sealing.Prepared(manifest, deal.record, drill, {}, None)
     keys = create_service_keys(premises.private, manifest.origin)
     sealing._write(premises.record, prepared)

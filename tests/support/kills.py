@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Kill a step at its durable writes, do it again, and say what is there: `python kills.py STEP FOLDER WORK [EVERY]`.
+"""Kills a step at each durable write, reruns it and reports: `python kills.py STEP FOLDER WORK [EVERY]`.
 
 The process dies at every n-th write, rename or removal of a file: before it, half way (a temporary file with half of its
 bytes) or right after it; by default at each of them. Tests call `deaths`.
@@ -20,25 +20,25 @@ from pathlib import Path
 
 import pytest
 
-from evote import files
 from evote.board import LogWriter
-from evote.board.acts_folder import ActsFolder
-from evote.board.journal import Journal, publish_events
+from evote.board.operations_journal import Journal, publish_events
+from evote.board.pending_acts import ActsFolder
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
-from evote.crypto.notes import NoteSigner
+from evote.crypto.signed_notes import NoteSigner
 from evote.errors import StateError
 from evote.manifest import DrawingSubject
-from evote.office.amending import apply_amendment
-from evote.office.sealing import seal_election
+from evote.office.amendments import apply_amendment
+from evote.office.count.pipeline import finish_tally, start_tally
+from evote.office.lots.commit_reveal import DrawingTable
+from evote.office.setup.sealing import seal_election
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening, Seal
 from evote.record.reference import current_reference_key
-from evote.tally.draws import DrawingTable
-from evote.tally.session import finish_tally, start_tally
+from evote.storage import folder as folder_storage
 from evote.verify import audit_record
 from evote.verify.report import silent
-from support.polling import verify_keys_once
+from support.concurrent_voting import verify_keys_once
 
 CRASHED = 77
 SLOW = pytest.param(1, marks=pytest.mark.exhaustive)
@@ -159,7 +159,7 @@ def killed(step: Callable[[Path], None], folder: Path, place: int, how: str) -> 
         if status not in (0, CRASHED):
             raise SystemExit(f"the child failed with {status}")
         return status == CRASHED
-    create, rename, remove = files.create_file, Path.replace, Path.unlink
+    create, rename, remove = folder_storage.create_file, Path.replace, Path.unlink
     count = iter(range(1, 1 << 30))
 
     def dying(do: Callable[[], object], halve: Callable[[], object]) -> object:
@@ -173,7 +173,7 @@ def killed(step: Callable[[Path], None], folder: Path, place: int, how: str) -> 
             os._exit(CRASHED)
         return result
 
-    files.create_file = lambda path, data, *, mode: dying(
+    folder_storage.create_file = lambda path, data, *, mode: dying(
         lambda: create(path, data, mode=mode), lambda: create(path, data[: len(data) // 2], mode=mode)
     )
     Path.replace = lambda self, target: dying(lambda: rename(self, target), lambda: None)

@@ -35,10 +35,17 @@ from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 
 from evote.board.record_folder import RecordFolder
 from support import site_stages
-from support.in_process import HOST, configured, messages_sent, site_application, site_environment, texts
+from support.django_in_process import (
+    HOST,
+    configured,
+    messages_sent,
+    site_application,
+    site_environment,
+    texts,
+)
 from support.ports import listening_socket
 from support.waiting import DEADLINE, wait_until
-from voting_site.office.examining import examine
+from voting_site.office.integrity_worker import examine
 
 SETTINGS = {
     "ORGANISER": "Hôpital Saint-Éloi",
@@ -118,7 +125,7 @@ def _examine_here(command: list[str], **_: object) -> subprocess.CompletedProces
 @contextmanager
 def _checks_in_process(election: Path) -> Iterator[None]:
     """Run integrity checks in a thread. Their lock file tells when the last one began, so it follows the stopped clock."""
-    from voting_site.office import bureau, watch
+    from voting_site.office import bureau, integrity_scheduler
 
     def touch(file: Path) -> None:
         file.touch()
@@ -127,7 +134,7 @@ def _checks_in_process(election: Path) -> Iterator[None]:
     touch(election / "private" / "checking.lock")
     processes = SimpleNamespace(**vars(subprocess) | {"run": _examine_here})
     with (
-        patch.multiple(watch, subprocess=processes, os=SimpleNamespace(utime=touch)),
+        patch.multiple(integrity_scheduler, subprocess=processes, os=SimpleNamespace(utime=touch)),
         patch.object(bureau, "PATIENCE", DEADLINE),
         patch("voting_site.pages.attendance.PATIENCE", DEADLINE),
     ):

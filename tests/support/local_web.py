@@ -16,7 +16,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from evote.board import asking, fetch
+from evote.board import http_fetch
+from evote.board.witness import client
 from support.waiting import DEADLINE
 
 
@@ -92,10 +93,10 @@ class LocalWeb:
 
 @pytest.fixture
 def local_web(monkeypatch: pytest.MonkeyPatch) -> Iterator[LocalWeb]:
-    web, ask_all = LocalWeb(), asking._ask_all
+    web, ask_all = LocalWeb(), client._ask_all
     monkeypatch.setenv("no_proxy", "*")
     monkeypatch.setattr(HTTPConnection, "connect", lambda connection: web.connect(connection))  # noqa: PLW0108 - binds
-    monkeypatch.setattr(fetch, "time", SimpleNamespace(monotonic=lambda: 0))
-    monkeypatch.setattr(asking, "_ask_all", lambda witnesses, ask, _: ask_all(witnesses, ask, DEADLINE))
+    monkeypatch.setattr(http_fetch, "time", SimpleNamespace(monotonic=lambda: 0))
+    monkeypatch.setattr(client, "_ask_all", lambda witnesses, ask, _: ask_all(witnesses, ask, DEADLINE))
     yield web
     web.close()

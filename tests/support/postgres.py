@@ -24,7 +24,7 @@ from pathlib import Path
 import psycopg
 import pytest
 
-from support.network import Machine
+from support.network_namespace import Machine
 from support.ports import reserved_port
 from support.waiting import DEADLINE, wait_until
 

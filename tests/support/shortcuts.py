@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Work that thousands of tests would repeat. No verdict depends on remembering it."""
+"""Caches work that thousands of tests would repeat. No test result depends on the cache."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ import httpx
 import pytest
 
 from evote import software
-from evote.crypto import sealing as password_sealing
-from evote.keys import ceremony
-from evote.office import checklist, sealing
+from evote.crypto import password_encryption as password_sealing
+from evote.office.ceremony import dealing
+from evote.office.setup import checklist, sealing
 from evote.record.keys import Drill, KeyRecord
 from evote.verify import audit
-from evote.verify.claims import proposed
+from evote.verify.claims import proposed_acts
 
 read_sources = software._sources
 """The original, for its own test."""
@@ -34,7 +34,7 @@ def computing_once() -> Iterator[None]:
         patch.setattr(password_sealing, "_derive_key", lru_cache(256)(password_sealing._derive_key))
         for name in ("verify_key_record", "verify_drill"):
             remembering = lru_cache(64)(getattr(audit, name))
-            for module in (audit, ceremony, checklist, proposed, sealing):
+            for module in (audit, dealing, checklist, proposed_acts, sealing):
                 patch.setattr(module, name, remembering)
         for kind in (KeyRecord, Drill):  # frozen, and by far the largest files of a small election
             patch.setattr(kind, "from_bytes", staticmethod(lru_cache(16)(kind.from_bytes)))

@@ -25,16 +25,15 @@ import pytest
 from evote.ballot import Choice, encrypt_ballot
 from evote.ballot import encrypt as encrypting
 from evote.board import Entry, Kind, LogReader, LogWriter
-from evote.board.acts_folder import ActsFolder
-from evote.board.journal import Journal, publish_events
+from evote.board.operations_journal import Journal, publish_events
+from evote.board.pending_acts import ActsFolder
 from evote.board.record_folder import RecordFolder
 from evote.crypto.fixed_base import chain_power
 from evote.crypto.integers import mpz
 from evote.crypto.merkle import leaf_hash
-from evote.crypto.notes import NoteSigner
+from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.encoding import canonical_json
-from evote.keys.acts import sign_act, verify_proposed_amendment, verify_waiting
 from evote.keys.dealer import Deal, deal_keys
 from evote.keys.drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.manifest import (
@@ -58,27 +57,28 @@ from evote.manifest import (
     UnitCommitment,
     drawn_by_hand,
 )
-from evote.manifest.commitment import total_weight
-from evote.manifest.completion import format_version
-from evote.manifest.template import bureau_policy
+from evote.manifest.draft_completion import format_version
+from evote.manifest.roll_commitment import total_weight
+from evote.manifest.templates import bureau_policy
+from evote.office.act_signing import sign_act, verify_proposed_amendment, verify_waiting
+from evote.office.count.pipeline import finish_tally, post_decryption_shares, start_tally
+from evote.office.count.share_usage import ServedElections
+from evote.office.lots.commit_reveal import DrawingTable
 from evote.proofs.selection import exponent_bits
 from evote.record import layout
 from evote.record.acts import Closing, Opening, Seal, UnitMarks
+from evote.record.amendment_changes import Cause, Change, ReferenceKeyChange
 from evote.record.amendments import Amendment
 from evote.record.ballot import Slot
-from evote.record.changes import Cause, Change, ReferenceKeyChange
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
 from evote.record.keys import Drill, KeyRecord
 from evote.record.signatures import ActSignature, SignedAct
 from evote.record.turnout import ContestTurnout, TurnoutCell, turnout_span
-from evote.tally.draws import DrawingTable
-from evote.tally.memory import ServedElections
-from evote.tally.session import finish_tally, post_decryption_shares, start_tally
 from evote.verify import verify_closing
-from evote.verify.work.ballots import BallotAuditor, Squares
+from evote.verify.parallel.ballots import BallotAuditor, Squares
 from support.seeding import seed_dealer
-from vectors.cases.source import PRIMES
+from vectors.cases.seeded_random import PRIMES
 
 OPENS = 1_718_089_200
 CLOSES = OPENS + 86_400

@@ -13,7 +13,7 @@ import httpx
 import requests
 from click.testing import CliRunner
 
-from support.in_process import configured, start_django
+from support.django_in_process import configured, start_django
 from voting_site.command import main
 from voting_site.configuration import FOLDER, NAMES
 

@@ -19,16 +19,16 @@ from django.core.management import call_command
 from django.utils import timezone
 
 from evote.box import BallotBox
+from evote.demo.scripted_bureau import hold_tally
 from evote.manifest import Section
-from evote.manifest.template import demonstration
-from evote.office.lists import attach_text
+from evote.manifest.templates import demonstration
+from evote.office.setup.candidate_lists import attach_text
 from evote.record.reference import Receipt, Reference
-from evote.trial.bureau import hold_tally
-from support import every_kind, honest_server, verdicts
-from support.in_process import configured, site_environment
+from support import all_question_kinds, edge_case_election, honest_server
+from support.django_in_process import configured, site_environment
 from support.shared import built_once
 from voting_site.demo import HEADER, VOTERS, make_election, make_from
-from voting_site.publishing import publish
+from voting_site.result_files import publish
 
 OPENS = int(datetime(2026, 3, 17, 9, tzinfo=UTC).timestamp())
 NOW, CLOSES, DAY_BEFORE = OPENS + 60, OPENS + 3600, OPENS - 86_400
@@ -160,7 +160,7 @@ def _with_many_voters(folder: Path) -> None:
 
 
 def _with_questions(folder: Path) -> None:
-    make_from(folder, every_kind.draft(OPENS), every_kind.CROWD)
+    make_from(folder, all_question_kinds.draft(OPENS), all_question_kinds.CROWD)
     _make_accounts(folder)
 
 
@@ -171,7 +171,7 @@ def _with_verdicts(folder: Path) -> None:
             attach_text(election, question, folder / file)
 
     with patch("voting_site.demo.bind_professions", bind_texts):
-        make_from(folder, verdicts.draft(OPENS), verdicts.CROWD)
+        make_from(folder, edge_case_election.draft(OPENS), edge_case_election.CROWD)
     _make_accounts(folder)
 
 

@@ -9,9 +9,9 @@ from pathlib import Path
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.box import BallotBox
-from evote.box.premises import Premises
+from evote.box.context import Premises
 from evote.manifest import CountingPlan, Draft, Publication, Section, Timetable, Unit
-from evote.manifest.template import demonstration
+from evote.manifest.templates import demonstration
 from support import simulator
 
 OPENS = 1_800_000_000 // 3600 * 3600

@@ -23,13 +23,13 @@ import httpx
 from bs4 import BeautifulSoup
 
 from evote.box import BallotBox
-from support import claims
+from support import vote_status_checks
 from support.asgi import AsgiTransport
-from support.forms import text_of
+from support.form_client import text_of
 from support.local_site import LocalSite
 from support.node import node
-from support.stranger import Stranger
-from voting_site.digests import FOLDERS
+from support.site_client import Stranger
+from voting_site.asset_digests import FOLDERS
 
 CONTEST = "csn"
 CHOICES = {"a": "blank", "b": "jeunes-medecins"}  # by tab
@@ -107,7 +107,7 @@ class Tabs:
     """The tabs of one browser. Pages that the server writes are checked as they arrive, the others by `check`."""
 
     def __init__(self, process: subprocess.Popen[str], site: LocalSite, voter: dict[str, str]) -> None:
-        from voting_site.box import places
+        from voting_site.ballot_boxes import places
 
         self.site, self.voter = site, voter
         self.box: BallotBox = places()[0].box
@@ -172,17 +172,17 @@ class Tabs:
     # What must be so
 
     def check(self) -> None:
-        in_box = {one: claims.holds(self.box, b64decode(one)) for one in self._ballots}
+        in_box = {one: vote_status_checks.holds(self.box, b64decode(one)) for one in self._ballots}
         voted = self._register()[CONTEST]
         assert sum(in_box.values()) == voted
         for tab, page in self.pages.items():
             own = in_box.get(page.view["ballot"], False)
-            facts = claims.Facts(page.sent, own, tuple(in_box.values()), voted, page.voted_before)
-            claims.check_sentences(page.said, facts)
+            facts = vote_status_checks.Facts(page.sent, own, tuple(in_box.values()), voted, page.voted_before)
+            vote_status_checks.check_sentences(page.said, facts)
             if page.view.get("part") == "receipt":
                 assert in_box[page.view["receipt"]]
             if page.confirmed and not any(asked["tab"] == tab for asked, _ in self._late):
-                claims.check_outcome_is_told(page.said)
+                vote_status_checks.check_outcome_is_told(page.said)
 
     def _check_states(self, html: str, selector: str) -> None:
         """Compare the dashboard or the side panel with the register."""
@@ -267,8 +267,8 @@ class Tabs:
         main = self._browser.visit("/signed-out/").page.main
         if self._browser.path == "/signed-out/":
             self.signed_out_page = text_of(main)
-            says_nothing = claims.UNKNOWN in text_of(main) and not just_now
-            claims.check_signed_out_page(main, None if says_nothing else self._at_sign_out)
+            says_nothing = vote_status_checks.UNKNOWN in text_of(main) and not just_now
+            vote_status_checks.check_signed_out_page(main, None if says_nothing else self._at_sign_out)
 
     def _tell(self, command: str, **given: object) -> None:
         """Give Node a command, then serve the pages until they are all waiting."""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A person at a terminal: types into `evote`, reads what is there, and keeps a transcript."""
+"""Drives `evote` in a terminal: types input, reads output and keeps a transcript."""
 
 from __future__ import annotations
 

@@ -21,8 +21,8 @@ from typing import Any
 import httpx
 import pytest
 
-from support.browsing import MENU, PATIENCE, PEOPLE, Person, VotingSite
 from support.ports import reserved_port
+from support.site_browser import MENU, PATIENCE, PEOPLE, Person, VotingSite
 from support.waiting import wait_until
 
 Tell = Callable[..., Any]

@@ -11,14 +11,14 @@ from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from evote.board.checkpoint import Checkpoint
-from evote.board.witness import Witness
-from evote.board.witness_protocol import Submission
+from evote.board.witness.protocol import Submission
+from evote.board.witness.server import Witness
 from evote.crypto.cosignatures import WitnessSigner
 from evote.crypto.merkle import leaf_hash, list_nodes, root_of, tree_consistency
-from evote.crypto.notes import NoteSigner, split_note
+from evote.crypto.signed_notes import NoteSigner, split_note
 from evote.manifest import Witness as WitnessEntry
 from evote.record import layout
+from evote.record.checkpoint import Checkpoint
 from support.ports import reserved_port
 
 

@@ -12,11 +12,11 @@ import pytest
 
 from evote.board import write_durably
 from evote.box import BallotBox
-from evote.box.premises import Premises
-from evote.keys.ceremony import ceremony_folder
+from evote.box.context import Premises
 from evote.keys.dealer import Deal
-from evote.office import setup
-from evote.office.sealing import seal_election
+from evote.office.ceremony.dealing import ceremony_folder
+from evote.office.setup import folder
+from evote.office.setup.sealing import seal_election
 from evote.record.keys import Drill
 from support import simulator
 from support.honest_server import seal_past_the_rules
@@ -35,8 +35,8 @@ def dealt() -> tuple[Deal, Drill]:
 @pytest.fixture(scope="session")
 def drafted(tmp_path_factory: pytest.TempPathFactory, dealt: tuple[Deal, Drill]) -> Path:
     directory = tmp_path_factory.mktemp("drafted") / "election"
-    setup.create_election_folder(directory, make_draft())
-    setup.import_roll(directory, ROLL.encode(), clock=PREPARED)
+    folder.create_election_folder(directory, make_draft())
+    folder.import_roll(directory, ROLL.encode(), clock=PREPARED)
     write_durably(ceremony_folder(directory) / "keys.json", dealt[0].record.to_bytes())
     write_durably(ceremony_folder(directory) / "drill.json", dealt[1].to_bytes())
     return directory

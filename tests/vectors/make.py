@@ -4,7 +4,7 @@
     python tests/vectors/make.py            write them all anew
     python tests/vectors/make.py --check    write nothing; exit with 1 if a file would change
 
-Needs the extra `dev`. The keys' prime factors stand in `cases/source.py`: they are public.
+Needs the extra `dev`. The keys' prime factors stand in `cases/seeded_random.py`: they are public.
 """
 
 from __future__ import annotations
@@ -24,18 +24,18 @@ def main(*arguments: str) -> int:
         ballots,
         circle,
         encoding,
+        format_version_3,
         keys,
         log,
         questions,
         seats,
-        source,
+        seeded_random,
         tally,
-        third_version,
     )
 
-    source.take_over()
+    seeded_random.take_over()
     made = {}
-    for module in (keys, encoding, acts, ballots, log, tally, seats, questions, circle, third_version):
+    for module in (keys, encoding, acts, ballots, log, tally, seats, questions, circle, format_version_3):
         for one in module.files():
             made[FOLDER / f"{one.name}.json"] = one.to_text().encode()
     before = {path: path.read_bytes() for path in FOLDER.glob("*.json")}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The test vectors are what the sources give, and the library accepts and refuses exactly what they say."""
+"""The test vectors are up to date, and the library accepts and rejects exactly the cases they list."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ import pytest
 
 from evote.errors import EvoteError
 from support import second_verifier
-from vectors.answers import ANSWERS, ELECTIONS, PublicElection, read_election
+from vectors.library_outputs import ANSWERS, ELECTIONS, PublicElection, read_election
 
 FOLDER = Path(__file__).parent
 ROOT = FOLDER.parents[1]
@@ -58,7 +58,7 @@ def known_elections() -> dict[str, PublicElection]:
 
 
 @pytest.mark.parametrize(("name", "case"), cases("accepted"))
-def test_the_library_gives_what_the_vectors_say(name: str, case: dict[str, Any]) -> None:
+def test_library_reproduces_accepted_vectors(name: str, case: dict[str, Any]) -> None:
     """Also for the rules that define a value and refuse nothing.
 
     ATT-1, ATT-2, BRD-1, KEY-1, KEY-2, KEY-4, RES-4, SEA-2, SEA-3, SEA-11, SEA-12, SEA-14, SEA-16, SEA-17, SHR-6, WGT-6
@@ -68,7 +68,7 @@ def test_the_library_gives_what_the_vectors_say(name: str, case: dict[str, Any])
 
 
 @pytest.mark.parametrize(("name", "case"), cases("rejected"))
-def test_the_library_refuses_with_exactly_the_check(name: str, case: dict[str, Any]) -> None:
+def test_library_rejects_invalid_vectors_with_expected_check_id(name: str, case: dict[str, Any]) -> None:
     (origin,) = [one for one in FILES[name]["accepted"] if one["name"] == case["from"]]
     given = changed(case, origin["given"])
     assert given != origin["given"]
@@ -78,7 +78,7 @@ def test_the_library_refuses_with_exactly_the_check(name: str, case: dict[str, A
 
 
 @pytest.mark.parametrize("name", second_verifier.ANSWERS)
-def test_the_second_verifier_gives_the_same_verdicts(name: str) -> None:
+def test_second_verifier_agrees_with_all_vectors(name: str) -> None:
     second_verifier.ELECTIONS.update({one["name"]: one["given"] for one in FILES["elections"]["accepted"]})
     for case in FILES[name]["accepted"]:
         assert second_verifier.answer(name, case["given"]) in ({}, case["gives"]), case["name"]
@@ -88,13 +88,13 @@ def test_the_second_verifier_gives_the_same_verdicts(name: str) -> None:
         assert rule == case["check"] or {rule, case["check"]} in READING, case["change"]
 
 
-def test_a_second_program_gives_the_bytes_of_the_circles() -> None:
+def test_independent_implementation_reproduces_dkg_vectors() -> None:
     main = runpy.run_path(str(ROOT / "tools" / "circle_attempt.py"))["main"]
     assert main(str(FOLDER / "circles.json")) == 0
 
 
 @pytest.mark.e2e  # in a process of its own, because it replaces the sources of randomness
-def test_the_vectors_do_not_change_when_they_are_made_again() -> None:
+def test_regenerating_vectors_changes_no_file() -> None:
     run = subprocess.run(
         [sys.executable, "tests/vectors/make.py", "--check"],
         cwd=ROOT,
@@ -105,7 +105,7 @@ def test_the_vectors_do_not_change_when_they_are_made_again() -> None:
     assert run.returncode == 0, run.stdout + run.stderr
 
 
-def test_every_file_has_the_documented_layout() -> None:
+def test_every_vector_file_has_documented_layout() -> None:
     readme = (FOLDER / "README.md").read_text(encoding="utf-8")
     pages = "\n".join(page.read_text(encoding="utf-8") for page in (ROOT / "docs" / "spec").glob("*.md"))
     specified = set(re.findall(r"[A-Z]{2,3}-\d+", pages))

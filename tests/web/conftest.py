@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sites over copies of open elections."""
+"""Fixtures that serve the web API over copies of open elections."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import pytest
 from evote.box import BallotBox
 from support import honest_server as office
 from support.simulator import OPENS
-from support.website import Site, make_app, plan_from, serve
+from support.web_api import Site, make_app, plan_from, serve
 
 
 @pytest.fixture(scope="session")
@@ -34,7 +34,7 @@ def site_of(
     """Return a maker of sites, each over a copy of an open election; with `served`, behind a real server."""
     monkeypatch.setattr("evote.web.service._SECONDS_BETWEEN_LOOKS", 0)
     monkeypatch.setattr(
-        "evote.box.stores.troubles._told", {}
+        "evote.box.stores.operator_log._told", {}
     )  # what another test has logged is not logged again
     with ExitStack() as stack:
         numbers = count()

@@ -14,16 +14,16 @@ import pytest
 
 from evote.ballot.qr import reference_url
 from evote.box import BallotBox, Phase
-from evote.crypto.notes import NoteKey, open_note
+from evote.crypto.signed_notes import NoteKey, open_note
 from evote.encoding import encode_base64url
 from evote.errors import StorageError
 from evote.record import layout
-from evote.record.changes import HoursChange, ResumeChange, SuspendChange
+from evote.record.amendment_changes import HoursChange, ResumeChange, SuspendChange
 from evote.web import AnotherVoter, Hook, RequestRefused, verify_same_voter
 from support import honest_server as office
-from support.device import check_receipt
 from support.simulator import OPENS
-from support.website import HOST
+from support.voter_client import check_receipt
+from support.web_api import HOST
 
 
 def refusal(answer: httpx.Response) -> tuple[int, str, str]:
@@ -32,7 +32,7 @@ def refusal(answer: httpx.Response) -> tuple[int, str, str]:
     return answer.status_code, answer.json()["error"], answer.json()["check"]
 
 
-def test_a_voter_votes_and_checks(site) -> None:
+def test_voter_can_cast_ballot_and_find_it_through_web_api(site) -> None:
     ada = site.device("ada")
     assert ada.get("/voter").json() == {"contests": {"one": "not voted", "two": "not voted"}}
     ballot = ada.encrypt("one", "a")
@@ -55,7 +55,7 @@ def test_a_voter_votes_and_checks(site) -> None:
     assert [(one["contest"], one["index"]) for one in found["ballots"]] == [("one", -1)]
 
 
-def test_a_page_made_for_one_voter_does_nothing_for_another(site_of) -> None:
+def test_request_from_page_of_another_voter_returns_412(site_of) -> None:
     """Ada's page is still open when Bea signs in beside it."""
     site = site_of(authenticate=lambda request: request.headers["session"])
     page = site.device()
@@ -77,7 +77,7 @@ def test_a_page_made_for_one_voter_does_nothing_for_another(site_of) -> None:
     assert site.box.status("ada")["one"] == "voted"
 
 
-def test_a_voter_is_named_in_any_script(site_of) -> None:
+def test_voter_header_accepts_percent_encoded_unicode_id(site_of) -> None:
     site = site_of(authenticate=lambda _: "Zoé 1/2")
     for named, status in (
         (quote("Zoé 1/2", safe=""), 403),
@@ -88,7 +88,7 @@ def test_a_voter_is_named_in_any_script(site_of) -> None:
         assert site.device().get("/voter", headers={"Evote-Voter": named}).status_code == status
 
 
-def test_a_hosts_own_view_can_check_for_whom_its_page_was_made() -> None:
+def test_verify_same_voter_raises_on_mismatched_voter_header() -> None:
     verify_same_voter("Zoé", None)
     verify_same_voter("Zoé", "Zo%C3%A9")
     with pytest.raises(AnotherVoter) as caught:
@@ -97,7 +97,7 @@ def test_a_hosts_own_view_can_check_for_whom_its_page_was_made() -> None:
     assert caught.value.check == "WEB-9"
 
 
-def test_a_hook_may_be_any_callable_that_returns_an_awaitable(site_of) -> None:
+def test_authentication_hook_may_be_any_callable_returning_awaitable(site_of) -> None:
     async def look_up(voter: str) -> str:
         return voter
 
@@ -105,7 +105,7 @@ def test_a_hook_may_be_any_callable_that_returns_an_awaitable(site_of) -> None:
     assert site_of(authenticate=hook).device().get("/voter").json() == {"contests": {"two": "not voted"}}
 
 
-def test_device_files_are_those_of_the_record(site) -> None:
+def test_api_serves_seal_manifest_and_keys_identical_to_record(site) -> None:
     for name in ("seal.json", "manifest.json", "keys.json"):
         answer = site.device().get(f"/{name}")
         data = (site.folder / "record" / name).read_bytes()
@@ -120,7 +120,7 @@ def test_device_files_are_those_of_the_record(site) -> None:
         assert site.device().get(f"/{name}", headers={"If-None-Match": '"other"'}).status_code == 200
 
 
-def test_the_election_tells_phase_and_hours(site) -> None:
+def test_election_endpoint_returns_phase_and_timetable(site) -> None:
     answer = site.device().get("/election").json()
     hours = site.box.public.manifest.timetable
     assert answer["phase"] == "open"
@@ -134,7 +134,7 @@ def test_the_election_tells_phase_and_hours(site) -> None:
     )
 
 
-def test_who_comes_learns_that_a_contest_is_suspended(site) -> None:
+def test_api_reports_suspended_contest_and_rejects_its_ballots(site) -> None:
     ada = site.device("ada")
     ballot = ada.encrypt("one")
     assert ada.get("/election").json()["suspended"] == []
@@ -159,7 +159,7 @@ def test_who_comes_learns_that_a_contest_is_suspended(site) -> None:
     ada.cast(ballot)
 
 
-def test_every_answer_has_its_headers(site) -> None:
+def test_every_api_response_has_security_headers(site) -> None:
     """WEB-7."""
     paths = ("/election", "/voter", "/nothing", "/turnout", "/record/nothing")
     for answer in [site.device("ada").get(path) for path in paths]:
@@ -169,7 +169,7 @@ def test_every_answer_has_its_headers(site) -> None:
         assert answer.headers["content-security-policy"] == "default-src 'none'; frame-ancestors 'none'"
 
 
-def test_who_is_not_signed_in_is_refused(site) -> None:
+def test_unauthenticated_voter_request_returns_401(site) -> None:
     nobody, ada = site.device(), site.device("ada")
     ballot = ada.encrypt("one")
     assert refusal(nobody.get("/voter")) == (401, "NotSignedIn", "WEB-4")
@@ -179,14 +179,14 @@ def test_who_is_not_signed_in_is_refused(site) -> None:
     ada.cast(ballot)
 
 
-def test_a_hook_that_names_nobody_lets_nobody_in(site_of) -> None:
+def test_authentication_hook_returning_falsy_value_denies_access(site_of) -> None:
     for nobody in ("", None, False, 0):
         site = site_of(authenticate=lambda _, found=nobody: found, bureau=lambda _, found=nobody: found)
         assert refusal(site.device("ada").get("/voter")) == (401, "NotSignedIn", "WEB-4")
         assert refusal(site.bureau().get("/turnout")) == (403, "BureauOnly", "WEB-5")
 
 
-def test_a_hook_may_refuse_as_the_framework_does(site_of) -> None:
+def test_hook_http_exception_keeps_status_and_hides_detail(site_of) -> None:
     from starlette.exceptions import HTTPException
 
     async def refuse(request):
@@ -202,7 +202,7 @@ def test_a_hook_may_refuse_as_the_framework_does(site_of) -> None:
     assert "secret" not in answer.text
 
 
-def test_who_is_on_no_roll_is_refused(site) -> None:
+def test_voter_not_on_roll_gets_403(site) -> None:
     assert refusal(site.device("eve").get("/voter")) == (403, "NotEligible", "BOX-7")
     assert refusal(site.device("eve").post("/slot", {"contest": "one"})) == (403, "NotEligible", "BOX-7")
     assert refusal(site.device("dan").post("/slot", {"contest": "one"})) == (403, "NotEligible", "BOX-7")
@@ -210,7 +210,7 @@ def test_who_is_on_no_roll_is_refused(site) -> None:
     assert refusal(site.device("dan").get("/voter/attendance/one")) == (403, "NotEligible", "BOX-7")
 
 
-def test_a_second_ballot_is_refused_and_the_first_one_gets_its_receipt_again(site) -> None:
+def test_second_ballot_returns_409_and_resent_first_returns_receipt(site) -> None:
     ada = site.device("ada")
     first, second = ada.encrypt("one", "a"), ada.encrypt("one", "b")
     receipt = ada.cast(first)
@@ -218,7 +218,7 @@ def test_a_second_ballot_is_refused_and_the_first_one_gets_its_receipt_again(sit
     assert ada.cast(first) == receipt
 
 
-def test_anybody_with_a_cast_ballot_gets_its_receipt_again(site) -> None:
+def test_receipt_endpoint_returns_receipt_of_cast_ballot_without_sign_in(site) -> None:
     ada, nobody = site.device("ada"), site.device()
     ballot = ada.encrypt("one", "a")
     assert nobody.post("/receipt", ballot.to_bytes()).status_code == 404
@@ -226,7 +226,7 @@ def test_anybody_with_a_cast_ballot_gets_its_receipt_again(site) -> None:
     assert ada.cast(ballot) == check_receipt(ballot, nobody.post("/receipt", ballot.to_bytes()))
 
 
-def test_a_ballot_that_breaks_a_rule_is_refused(site) -> None:
+def test_invalid_ballot_returns_422_with_rule_id(site) -> None:
     ada, bea = site.device("ada"), site.device("bea")
     good = ada.encrypt("one", "a")
     proof = good.ballot.proof
@@ -239,7 +239,7 @@ def test_a_ballot_that_breaks_a_rule_is_refused(site) -> None:
     assert bea.get("/voter").json()["contests"]["one"] != "voted"
 
 
-def test_a_form_of_another_site_casts_nothing(site) -> None:
+def test_ballot_post_without_json_content_type_returns_415(site) -> None:
     ada = site.device("ada")
     ballot = ada.encrypt("one", "a")
     for kind in ("text/plain", "application/x-www-form-urlencoded", "multipart/form-data", ""):
@@ -249,7 +249,7 @@ def test_a_form_of_another_site_casts_nothing(site) -> None:
     check_receipt(ballot, answer)
 
 
-def test_a_request_that_is_not_understood_is_refused(site) -> None:
+def test_malformed_api_request_returns_400_404_or_405(site) -> None:
     ada = site.device("ada")
     for body in (
         b"",
@@ -270,7 +270,7 @@ def test_a_request_that_is_not_understood_is_refused(site) -> None:
     assert refusal(ada.http.put("/ballot")) == (405, "MethodNotAllowed", "WEB-1")
 
 
-def test_outside_the_hours_nothing_is_cast(site) -> None:
+def test_api_rejects_ballot_started_after_closing_time(site) -> None:
     ada = site.device("ada")
     ballot = ada.encrypt("one")
     grace = site.box.public.manifest.timetable.closes
@@ -284,7 +284,7 @@ def test_outside_the_hours_nothing_is_cast(site) -> None:
     assert refusal(bea.post("/ballot", bea.encrypt("one").to_bytes())) == (403, "NotOpen", "BOX-8")
 
 
-def test_an_attendance_proof_is_the_registers_note(site) -> None:
+def test_attendance_endpoint_returns_note_signed_by_register(site) -> None:
     ada = site.device("ada")
     assert refusal(ada.get("/voter/attendance/one")) == (404, "NotFound", "BOX-7")
     ada.cast(ada.encrypt("one"))
@@ -296,7 +296,7 @@ def test_an_attendance_proof_is_the_registers_note(site) -> None:
     assert refusal(ada.get("/voter/attendance/two")) == (404, "NotFound", "BOX-7")
 
 
-def test_turnout_is_for_the_bureau_until_the_vote_is_closed(site_of) -> None:
+def test_turnout_endpoint_is_bureau_only_until_closing(site_of) -> None:
     for audience in ("bureau", "public"):  # the audience of the log, not of the counters
         site = site_of(audience)
         for voter in ("ada", "bea"):
@@ -312,13 +312,13 @@ def test_turnout_is_for_the_bureau_until_the_vote_is_closed(site_of) -> None:
         assert site.device().get("/turnout").json()["contests"][0]["voted"] == 2
 
 
-def test_without_a_hook_nobody_is_of_the_bureau(site_of) -> None:
+def test_bureau_endpoints_return_403_without_bureau_hook(site_of) -> None:
     site = site_of(bureau=None)
     assert refusal(site.bureau().get("/turnout")) == (403, "BureauOnly", "WEB-5")
     assert refusal(site.bureau().get("/record/checkpoint")) == (403, "BureauOnly", "WEB-5")
 
 
-def test_a_damaged_log_is_no_verdict(site) -> None:
+def test_reference_lookup_on_damaged_log_returns_503(site) -> None:
     ada = site.device("ada")
     receipt = ada.cast(ada.encrypt("one"))
     (site.folder / "record" / "checkpoint").write_bytes(b"nothing\n")
@@ -330,7 +330,7 @@ def test_a_damaged_log_is_no_verdict(site) -> None:
 
 
 @pytest.mark.parametrize(("failures", "status"), [(3, 200), (4, 503)])
-def test_a_look_up_in_the_log_is_tried_four_times(site, monkeypatch, failures, status) -> None:
+def test_reference_lookup_returns_503_after_four_failed_attempts(site, monkeypatch, failures, status) -> None:
     ada = site.device("ada")
     receipt = ada.cast(ada.encrypt("one"))
     verdict = site.box.check_reference(str(receipt.reference))
@@ -340,7 +340,7 @@ def test_a_look_up_in_the_log_is_tried_four_times(site, monkeypatch, failures, s
 
 
 @pytest.mark.resilience
-def test_while_the_log_is_written_nothing_wrong_is_said(site_of) -> None:
+def test_reference_lookup_during_publication_never_gives_wrong_verdict(site_of) -> None:
     """Readers and the writer share no lock: a reader that meets both looks again, or says that it cannot answer."""
     site = site_of(served=True)
     devices = [site.device(voter) for voter in ("ada", "bea", "cyd")]
@@ -371,14 +371,14 @@ def test_while_the_log_is_written_nothing_wrong_is_said(site_of) -> None:
     assert said[-1] == "found"
 
 
-def test_a_hook_that_returns_a_number_is_told_what_is_wanted(site_of) -> None:
+def test_authentication_hook_returning_integer_gives_500_with_hint(site_of) -> None:
     site = site_of(authenticate=lambda _: 7, bureau=lambda _: 7)
     answer = site.device("ada").get("/voter")
     assert (answer.status_code, "str(user.id)" in answer.json()["message"]) == (500, True)
     assert refusal(site.bureau().get("/turnout")) == (403, "BureauOnly", "WEB-5")
 
 
-def test_slot_and_receipt_say_what_the_box_says(site) -> None:
+def test_slot_and_receipt_responses_match_ballot_box(site) -> None:
     dan = site.device("dan")
     slot = dan.post("/slot", {"contest": "two"}).json()
     assert (slot["contest"], slot["section"], slot["weight"]) == ("two", "y", 3)
@@ -392,14 +392,14 @@ def test_slot_and_receipt_say_what_the_box_says(site) -> None:
     }
 
 
-def test_turnout_lists_the_hours_in_their_order(site, monkeypatch) -> None:
+def test_turnout_endpoint_lists_hours_chronologically(site, monkeypatch) -> None:
     monkeypatch.setattr(BallotBox, "turnout_by_hour", lambda _: {"one": {OPENS + 3600: 2, OPENS: 5}})
     one, two = site.bureau().get("/turnout").json()["contests"]
     assert one["hours"] == [{"start": OPENS, "voted": 5}, {"start": OPENS + 3600, "voted": 2}]
     assert (two["registered"], two["hours"]) == (4, [])
 
 
-def test_turnout_and_log_are_public_in_no_phase_before_closed(site, monkeypatch) -> None:
+def test_turnout_and_log_become_public_only_after_closing(site, monkeypatch) -> None:
     nobody = site.device()
     for phase in Phase:
         monkeypatch.setattr(BallotBox, "phase", phase)

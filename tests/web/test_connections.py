@@ -10,10 +10,10 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from evote.record.ballot import Ballot
-from evote.web import border
-from support.device import check_receipt
+from evote.web import middleware
+from support.voter_client import check_receipt
 from support.waiting import DEADLINE
-from support.website import connect, head, read_all
+from support.web_api import connect, head, read_all
 
 pytestmark = pytest.mark.e2e
 TEN_MEGABYTES = 10 << 20
@@ -23,7 +23,7 @@ SMALL_BODY = 4096
 @pytest.fixture
 def brief_linger(monkeypatch) -> None:
     """Close a refused connection without waiting for the rest of a body that never comes."""
-    monkeypatch.setattr(border, "_LINGER_SECONDS", 0.05)
+    monkeypatch.setattr(middleware, "_LINGER_SECONDS", 0.05)
 
 
 def is_well(site) -> bool:
@@ -31,9 +31,7 @@ def is_well(site) -> bool:
 
 
 @pytest.mark.parametrize("path", ["/v1/ballot", "/v1/receipt", "/v1/slot", "/v1/reference", "/v1/election"])
-def test_a_body_that_declares_ten_megabytes_is_refused_before_it_is_sent(
-    served_site, brief_linger, path
-) -> None:
+def test_server_returns_413_before_ten_megabyte_body_is_sent(served_site, brief_linger, path) -> None:
     method = "GET" if path == "/v1/election" else "POST"
     with connect(served_site.url) as connection:
         connection.sendall(head(method, path, f"Content-Length: {TEN_MEGABYTES}"))
@@ -44,7 +42,7 @@ def test_a_body_that_declares_ten_megabytes_is_refused_before_it_is_sent(
 
 
 @pytest.mark.parametrize(("path", "limit"), [("/v1/ballot", Ballot.max_bytes), ("/v1/slot", SMALL_BODY)])
-def test_a_body_that_declares_nothing_is_cut_at_its_limit(served_site, brief_linger, path, limit) -> None:
+def test_server_returns_413_when_chunked_body_exceeds_limit(served_site, brief_linger, path, limit) -> None:
     with connect(served_site.url) as connection:
         connection.sendall(head("POST", path, "Transfer-Encoding: chunked"))
         connection.sendall(b"%x\r\n" % limit + b" " * limit + b"\r\n")  # as much as it may be
@@ -54,8 +52,8 @@ def test_a_body_that_declares_nothing_is_cut_at_its_limit(served_site, brief_lin
     assert is_well(served_site)
 
 
-def test_a_whole_upload_of_ten_megabytes_leaves_the_service_well(served_site, monkeypatch) -> None:
-    monkeypatch.setattr(border, "_LINGER_SECONDS", DEADLINE)
+def test_server_stays_healthy_after_rejecting_ten_megabyte_upload(served_site, monkeypatch) -> None:
+    monkeypatch.setattr(middleware, "_LINGER_SECONDS", DEADLINE)
     ada = served_site.device("ada")
     for path in ("/ballot", "/slot"):
         answer = ada.post(path, b" " * TEN_MEGABYTES)  # answered, not cut off
@@ -64,7 +62,7 @@ def test_a_whole_upload_of_ten_megabytes_leaves_the_service_well(served_site, mo
 
 
 @pytest.mark.timing
-def test_a_slow_body_is_refused_within_the_deadline(site_of) -> None:
+def test_server_returns_408_for_trickled_body(site_of) -> None:
     site = site_of(served=True, body_seconds=1.0)
     with connect(site.url) as connection:
         connection.sendall(head("POST", "/v1/ballot", "Content-Length: 1000"))
@@ -90,7 +88,7 @@ def test_a_slow_body_is_refused_within_the_deadline(site_of) -> None:
 
 
 @pytest.mark.timing
-def test_many_slow_clients_keep_nobody_waiting(site_of) -> None:
+def test_many_slow_clients_do_not_block_voting(site_of) -> None:
     site = site_of(served=True, body_seconds=5.0, threads=2)
     waiting = [connect(site.url) for _ in range(50)]
     try:
@@ -105,7 +103,7 @@ def test_many_slow_clients_keep_nobody_waiting(site_of) -> None:
             connection.close()
 
 
-def test_a_client_that_goes_away_leaves_the_service_well(served_site) -> None:
+def test_server_stays_healthy_after_clients_disconnect_mid_request(served_site) -> None:
     for _ in range(10):
         with connect(served_site.url) as connection:
             connection.sendall(head("POST", "/v1/ballot", "Content-Length: 1000") + b" ")
@@ -113,7 +111,7 @@ def test_a_client_that_goes_away_leaves_the_service_well(served_site) -> None:
 
 
 @pytest.mark.resilience
-def test_of_two_casts_at_once_one_is_accepted(site_of) -> None:
+def test_concurrent_http_casts_accept_one_ballot_per_voter(site_of) -> None:
     site = site_of(served=True, threads=4)
     for voter in ("ada", "bea", "cyd"):
         devices = [site.device(voter) for _ in range(6)]
@@ -135,7 +133,7 @@ def test_of_two_casts_at_once_one_is_accepted(site_of) -> None:
 
 
 @pytest.mark.resilience
-def test_of_two_casts_of_one_ballot_at_once_both_get_the_receipt(served_site) -> None:
+def test_concurrent_casts_of_same_ballot_return_same_receipt(served_site) -> None:
     devices = [served_site.device("ada") for _ in range(4)]
     ballot = devices[0].encrypt("one")
     with ThreadPoolExecutor(4) as pool:

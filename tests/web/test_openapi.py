@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The OpenAPI document: complete, and true when a fuzzer takes it at its word."""
+"""The OpenAPI document is complete, and the API conforms to it under fuzzing."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def test_schemathesis_finds_no_server_error(served_site, tmp_path, phases, examp
 
 
 @pytest.mark.e2e
-def test_schemathesis_would_find_one(site_of, tmp_path) -> None:
+def test_schemathesis_detects_injected_server_error(site_of, tmp_path) -> None:
     def fail(_: object) -> str:
         raise RuntimeError
 
@@ -67,7 +67,7 @@ def test_schemathesis_would_find_one(site_of, tmp_path) -> None:
     assert "Server error" in run.stdout
 
 
-def test_every_path_and_every_answer_is_documented_with_schema_and_example(site) -> None:
+def test_openapi_documents_every_path_and_response_with_schema_and_example(site) -> None:
     document = site.device().get("/openapi.json").json()
     schemas = document["components"]["schemas"]
     assert "HTTPValidationError" not in schemas
@@ -85,6 +85,6 @@ def test_every_path_and_every_answer_is_documented_with_schema_and_example(site)
                 assert "example" in content or schema.get("examples") or status == "default", (path, status)
 
 
-def test_no_page_that_loads_programs_from_elsewhere_is_served(site) -> None:
+def test_swagger_and_redoc_pages_return_404(site) -> None:
     for path in ("/docs", "/redoc", "/../docs"):
         assert site.device().get(path).status_code == 404

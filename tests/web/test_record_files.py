@@ -10,9 +10,9 @@ import pytest
 
 from evote.board.record_folder import RecordFolder
 from evote.verify import audit_record
-from evote.web import files
-from support.website import connect, head, read_all
-from web.raw import RawRequest
+from evote.web import file_routes
+from support.web_api import connect, head, read_all
+from web.raw_requests import RawRequest
 
 
 def published(site) -> None:
@@ -32,7 +32,7 @@ def of_the_sealing(name: str) -> bool:
     )
 
 
-def test_the_bureaus_record_is_the_bureaus_until_the_vote_is_closed(site) -> None:
+def test_restricted_record_is_bureau_only_until_closing(site) -> None:
     published(site)
     assert any(name.startswith("ballots/") for name in files_of(site))
     for name in files_of(site):
@@ -54,7 +54,7 @@ def test_the_bureaus_record_is_the_bureaus_until_the_vote_is_closed(site) -> Non
         assert site.device().get(f"/record/{name}").content == (site.folder / "record" / name).read_bytes()
 
 
-def test_a_public_record_can_be_fetched_and_verified_by_anybody(site_of, tmp_path) -> None:
+def test_public_record_can_be_downloaded_and_verified_anonymously(site_of, tmp_path) -> None:
     site = site_of("public")
     published(site)
     for name in files_of(site):
@@ -65,7 +65,7 @@ def test_a_public_record_can_be_fetched_and_verified_by_anybody(site_of, tmp_pat
     assert audit_record(tmp_path / "copy", until="open").verified
 
 
-def test_where_the_record_is_public_a_reference_tells_its_place(site_of) -> None:
+def test_reference_lookup_returns_log_index_when_record_is_public(site_of) -> None:
     site = site_of("public")
     ada = site.device("ada")
     receipt = ada.cast(ada.encrypt("one"))
@@ -77,7 +77,7 @@ def test_where_the_record_is_public_a_reference_tells_its_place(site_of) -> None
     assert site.device().get(f"/code/{receipt.code}").json()["ballots"][0]["index"] == place
 
 
-def test_only_what_never_changes_may_be_kept(site_of) -> None:
+def test_only_immutable_record_files_get_long_lived_cache_headers(site_of) -> None:
     site = site_of("public")
     (partial,) = RecordFolder(site.folder / "record").names_in("tile/0")
     assert ".p/" in partial
@@ -119,7 +119,7 @@ HOSTILE = [
 
 
 @pytest.mark.parametrize("served", [False, pytest.param(True, marks=pytest.mark.e2e)])
-def test_no_other_name_leads_anywhere(site_of, served) -> None:
+def test_record_route_rejects_path_traversal_and_unknown_names(site_of, served) -> None:
     site = site_of("public", served=served)
     (site.folder / "record" / ".checkpoint.0123456789abcdef.tmp").write_bytes(b"half a checkpoint")
     assert fetch(site, "/v1/record/seal.json")[0] == 200
@@ -141,14 +141,14 @@ def fetch(site, path: str) -> tuple[int, bytes]:
     return int(answer.split(b" ", 2)[1]), answer
 
 
-def test_a_file_is_closed_when_its_reader_leaves_before_the_first_byte(site, monkeypatch) -> None:
-    opened, open_plain = [], files.open_plain
-    monkeypatch.setattr(files, "open_plain", lambda path: opened.append(open_plain(path)) or opened[-1])
+def test_record_file_is_closed_when_client_disconnects_early(site, monkeypatch) -> None:
+    opened, open_plain = [], file_routes.open_plain
+    monkeypatch.setattr(file_routes, "open_plain", lambda path: opened.append(open_plain(path)) or opened[-1])
     assert RawRequest("GET", "/v1/record/seal.json", reads_answer=False).send_to(site.app).content == b""
     assert [one.closed for one in opened] == [True]
 
 
-def test_a_known_name_that_is_no_plain_file_is_not_there(site_of) -> None:
+def test_missing_or_non_regular_record_file_returns_404(site_of) -> None:
     site = site_of("public")
     record: Path = site.folder / "record"
     assert site.device().get("/record/end.json").status_code == 404
@@ -160,13 +160,13 @@ def test_a_known_name_that_is_no_plain_file_is_not_there(site_of) -> None:
     assert site.device().get(f"/record/{partial}").status_code == 404
 
 
-def test_without_a_folder_no_file_of_the_log_is_served(site_of) -> None:
+def test_log_files_return_404_without_record_folder(site_of) -> None:
     site = site_of("public", record=None)
     assert site.device().get("/record/checkpoint").status_code == 404
     assert site.device().get("/seal.json").status_code == 200
 
 
-def test_a_reader_with_an_earlier_checkpoint_gets_its_partial_tiles(site_of) -> None:
+def test_partial_tiles_of_earlier_checkpoint_are_still_served(site_of) -> None:
     site = site_of("public")
     reader = site.device()
     before = {

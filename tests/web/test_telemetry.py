@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Traces hold addresses and times, and logs of a framework hold exceptions' texts: of casts there are none."""
+"""Casting a ballot emits no telemetry traces or framework logs."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanE
 
 from evote.web import SILENT
 from support.asgi import AsgiTransport
-from support.device import Device
-from support.website import HOST
+from support.voter_client import Device
+from support.web_api import HOST
 
 with warnings.catch_warnings(
     action="ignore", category=DeprecationWarning
@@ -43,9 +43,7 @@ def authenticate(request) -> str:
 
 
 @pytest.mark.parametrize(("host", "silent"), [("alone", True), ("silent", True), ("talking", False)])
-def test_a_tracing_host_learns_of_no_cast_if_it_is_told_to_be_silent(
-    exporters, site_of, host, silent
-) -> None:
+def test_cast_emits_no_telemetry_when_host_app_is_set_silent(exporters, site_of, host, silent) -> None:
     app, url = site_of(authenticate=authenticate).app, f"http://{HOST}"
     if host != "alone":
         api, app, url = app, FastAPI(telemetry=SILENT if host == "silent" else None), f"{url}/vote"

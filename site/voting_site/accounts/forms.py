@@ -13,10 +13,10 @@ from django.utils.text import format_lazy
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from voting_site.accounts.codes import LONG, SHORT
+from voting_site.accounts.identifiers import begins_with_department, kind_of, normal_identifier
 from voting_site.accounts.models import known_kinds, read_number
-from voting_site.accounts.numbers import begins_with_department, kind_of, normal_identifier
-from voting_site.hours import in_language
+from voting_site.accounts.sign_in_codes import LONG, SHORT
+from voting_site.time_formatting import in_language
 
 LABELS = {
     "rpps": _("RPPS number"),

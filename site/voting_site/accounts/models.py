@@ -11,7 +11,7 @@ from django.db import models
 from django.db.models import QuerySet
 from django.utils import timezone
 
-from voting_site.accounts.numbers import kind_of, normal_number, plain_number
+from voting_site.accounts.identifiers import kind_of, normal_number, plain_number
 
 
 class Account(models.Model):

@@ -21,8 +21,8 @@ from django.urls import reverse
 from django.views.decorators.http import require_GET, require_http_methods
 from requests import RequestException
 
+from voting_site.accounts.external_services import Outside
 from voting_site.accounts.models import Account
-from voting_site.accounts.outside import Outside
 from voting_site.accounts.views import LEAVE, forget_last_voter, onward, proven
 
 log = logging.getLogger("voting_site")

@@ -25,10 +25,10 @@ from fido2.webauthn import (
     UserVerificationRequirement,
 )
 
+from voting_site.accounts.messaging import send_notice
 from voting_site.accounts.models import Account, Passkey
-from voting_site.accounts.sending import send_notice
 from voting_site.accounts.views import forget_last_voter, proven
-from voting_site.wording import assistance
+from voting_site.configured_texts import assistance
 
 MOST = 10
 LIFE = 300  # seconds of a challenge

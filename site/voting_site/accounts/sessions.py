@@ -12,9 +12,9 @@ from django.contrib.sessions.backends.db import SessionStore as DatabaseSessions
 from django.db import connection
 from django.utils import timezone
 
-from voting_site.accounts.codes import LIFE
-from voting_site.accounts.limits import this_hour
 from voting_site.accounts.models import Code, Trial
+from voting_site.accounts.rate_limits import this_hour
+from voting_site.accounts.sign_in_codes import LIFE
 
 EVERY = 60
 log = logging.getLogger("voting_site")

@@ -19,9 +19,10 @@ from django.utils.translation import gettext as _
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
 from django.views.decorators.http import require_GET, require_http_methods, require_POST
 
-from voting_site.accounts.codes import codes_of, new_code, use_code
 from voting_site.accounts.forms import CodeForm, NumberForm, SignInForm
-from voting_site.accounts.limits import (
+from voting_site.accounts.messaging import send_code, send_identifier, send_notice
+from voting_site.accounts.models import Account, Code, accounts_with, sign_out_everywhere
+from voting_site.accounts.rate_limits import (
     CODES,
     IDENTITIES,
     RECOVERIES,
@@ -29,10 +30,9 @@ from voting_site.accounts.limits import (
     forgive,
     within_limit,
 )
-from voting_site.accounts.models import Account, Code, accounts_with, sign_out_everywhere
-from voting_site.accounts.sending import send_code, send_identifier, send_notice
+from voting_site.accounts.sign_in_codes import codes_of, new_code, use_code
+from voting_site.configured_texts import assistance
 from voting_site.pages.signing_out import naming_ballots
-from voting_site.wording import assistance
 
 LEAVE = "leave"  # in a session: where a browser is signed out of the identity provider
 PROVEN = (

@@ -13,7 +13,7 @@ from typing import Any
 import click
 
 from evote.errors import EvoteError
-from evote.manifest.kinds import KINDS
+from evote.manifest.question_templates import KINDS
 from voting_site.configuration import FOLDER
 
 folder_argument = click.argument("folder", type=click.Path(file_okay=False, path_type=Path))
@@ -75,7 +75,7 @@ def show_version(context: click.Context, _: click.Parameter, asked: bool) -> Non
     """Print the digests that the page «Check the software» shows."""
     if asked:
         from evote.software import software
-        from voting_site.digests import in_groups, site_digest
+        from voting_site.asset_digests import in_groups, site_digest
 
         library = software()
         click.echo(f"evote {library.release}\n  {in_groups(library.digest)}")
@@ -260,6 +260,6 @@ def compare(address: str, election_id: tuple[str, ...], session: bool) -> None:
 
     Exits with 0 if it does, 1 if it does not, and 3 if that could not be checked.
     """
-    from voting_site import served
+    from voting_site import deployment_check
 
-    served.main(address, "".join(election_id), "-" if session else "")
+    deployment_check.main(address, "".join(election_id), "-" if session else "")

@@ -21,8 +21,8 @@ import click
 from evote.ballot.qr import verify_host
 from evote.board.record_folder import RecordFolder
 from evote.errors import EvoteError
-from evote.files import write_durably
 from evote.record import layout
+from evote.storage.files import write_durably
 from voting_site.configuration import FILE, SECRET_FILE
 
 PACKAGE = Path(__file__).parents[1]

@@ -12,10 +12,10 @@ from django.core.mail import send_mail
 from django.utils.module_loading import import_string
 
 from evote.board.record_folder import RecordFolder
-from evote.office.setup import voter_ids
+from evote.office.setup.folder import voter_ids
 from evote.software import software
 from voting_site.accounts.models import Account
-from voting_site.pages.texts import TITLES, text_of
+from voting_site.pages.custom_pages import TITLES, text_of
 
 HEAVY_EMBLEM = 15_000  # bytes; with more, a first visit weighs over 80 kB
 LONG_NAME = 60

@@ -10,11 +10,10 @@ from pathlib import Path
 from django.utils.translation import gettext as _
 
 from evote.board.record_folder import ElectionFolder
-from evote.disk import is_file
-from evote.files import read_bounded, write_durably
 from evote.manifest import Profession
-from evote.office.lists import MAX_PROFESSION_BYTES
-from voting_site.desk.typed import Wrong
+from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES
+from evote.storage.files import is_file, read_bounded, write_durably
+from voting_site.desk.form_errors import Wrong
 
 
 def keep_statement(folder: Path, data: bytes, place: str) -> str:

@@ -13,40 +13,40 @@ from django.utils.translation import gettext as _
 
 from evote.documents.fonts import missing_fonts
 from evote.manifest import Candidate, Draft, Option, verify_election
-from evote.manifest.candidates import PLACEHOLDER, is_invented, person
+from evote.manifest.candidate_checks import PLACEHOLDER, is_invented, person
 from evote.manifest.contests import AnyContest
-from evote.office.list_import import MAX_LISTS_BYTES
-from evote.office.lists import MAX_PROFESSION_BYTES
-from voting_site.desk import electors, sheet, thresholds
+from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES
+from evote.office.setup.list_import import MAX_LISTS_BYTES
+from voting_site.desk import ballot_form, thresholds, voter_import
 from voting_site.desk.attachments import is_kept, keep_statement
-from voting_site.desk.ballots import with_ballots
+from voting_site.desk.ballot_draft import with_ballots
 from voting_site.desk.candidates_table import fill_from_table, model_names
-from voting_site.desk.examples import EXAMPLES, titles_of
-from voting_site.desk.options import Names, people_of_list
-from voting_site.desk.revisions import digest_of, verify_current
-from voting_site.desk.shelf import Dossier
-from voting_site.desk.standing import Standing
-from voting_site.desk.steps import step
-from voting_site.desk.typed import Wrong, bytes_of, every
+from voting_site.desk.election_templates import EXAMPLES, titles_of
+from voting_site.desk.elections import Dossier
+from voting_site.desk.form_errors import Wrong, bytes_of, every
+from voting_site.desk.optimistic_locking import digest_of, verify_current
+from voting_site.desk.option_parsing import Names, people_of_list
+from voting_site.desk.setup_steps import step
+from voting_site.desk.status import Standing
 
 
 def _is_example(standing: Standing) -> bool:
     return "ballots" in standing.notes.to_do and standing.notes.example in EXAMPLES
 
 
-def saved_page(standing: Standing) -> list[sheet.Ballot]:
+def saved_page(standing: Standing) -> list[ballot_form.Ballot]:
     """Return the page before anything is typed."""
     draft = standing.dossier.office.draft
     if _is_example(standing):
-        return sheet.from_example(draft, EXAMPLES[standing.notes.example])
-    return sheet.from_draft(draft)
+        return ballot_form.from_example(draft, EXAMPLES[standing.notes.example])
+    return ballot_form.from_draft(draft)
 
 
 @step
 def ballots_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]) -> bool:
     """What is voted on."""
     dossier, draft, form = standing.dossier, standing.dossier.office.draft, request.POST
-    ballots = sheet.numbered(sheet.from_form(form) if form else saved_page(standing))
+    ballots = ballot_form.numbered(ballot_form.from_form(form) if form else saved_page(standing))
     people = [each for one in draft.options for each in one.candidates]
     invented = set() if _is_example(standing) else {one.name for one in people if is_invented(one)}
     names = Names(
@@ -54,17 +54,17 @@ def ballots_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]
         {one.name for one in people} if dossier.is_second_round else (),
     )
     try:
-        every(*(partial(_attach, request, dossier, one) for one in sheet.with_files(ballots)))
+        every(*(partial(_attach, request, dossier, one) for one in ballot_form.with_files(ballots)))
         if "table" in request.FILES or form.get("do") == "read":
             table = bytes_of(request.FILES.get("table"), MAX_LISTS_BYTES, "table")
             shown["filled"] = filled = fill_from_table(ballots, table, invented)
             shown["fonts"] = missing_fonts(filled.names)
-            _verify_read(sheet.numbered(ballots), names)
+            _verify_read(ballot_form.numbered(ballots), names)
         elif form.get("do"):
-            shown["focus"] = sheet.rearrange(ballots, form["do"])
+            shown["focus"] = ballot_form.rearrange(ballots, form["do"])
         elif form:
             *_files, changed = every(
-                *(partial(_verify_file, dossier, one) for one in sheet.with_files(ballots)),
+                *(partial(_verify_file, dossier, one) for one in ballot_form.with_files(ballots)),
                 partial(with_ballots, dossier.folder, draft, ballots, names),
             )
             if changed != draft:
@@ -77,14 +77,17 @@ def ballots_page(request: HttpRequest, standing: Standing, shown: dict[str, Any]
             return True
         return False
     finally:
-        shown |= _context(standing, draft, sheet.numbered(ballots))
+        shown |= _context(standing, draft, ballot_form.numbered(ballots))
 
 
-def _context(standing: Standing, draft: Draft, ballots: list[sheet.Ballot]) -> dict[str, Any]:
+def _context(standing: Standing, draft: Draft, ballots: list[ballot_form.Ballot]) -> dict[str, Any]:
     questions = [asked for one in ballots for asked in one.parts]
-    files = {one.statement for one in sheet.with_files(ballots) if one.statement}
+    files = {one.statement for one in ballot_form.with_files(ballots) if one.statement}
     alone = (
-        one for each in draft.questions.values() if sheet.kind_of(each) == "names" for one in each.options
+        one
+        for each in draft.questions.values()
+        if ballot_form.kind_of(each) == "names"
+        for one in each.options
     )
     return {
         "ballots": ballots,
@@ -99,18 +102,18 @@ def _context(standing: Standing, draft: Draft, ballots: list[sheet.Ballot]) -> d
     }
 
 
-def _attach(request: HttpRequest, dossier: Dossier, part: sheet.Asked | sheet.Entry) -> None:
+def _attach(request: HttpRequest, dossier: Dossier, part: ballot_form.Asked | ballot_form.Entry) -> None:
     """Keep a file at once: a browser empties the fields for files."""
     if file := request.FILES.get(place := f"{part.key}-file"):
         part.statement = keep_statement(dossier.folder, bytes_of(file, MAX_PROFESSION_BYTES, place), place)
 
 
-def _verify_file(dossier: Dossier, part: sheet.Asked | sheet.Entry) -> None:
+def _verify_file(dossier: Dossier, part: ballot_form.Asked | ballot_form.Entry) -> None:
     if part.statement and not is_kept(dossier.folder, part.statement):
         raise Wrong(_("This file is not here. Add it again, or remove it."), f"{part.key}-file")
 
 
-def _verify_read(ballots: list[sheet.Ballot], names: Names) -> None:
+def _verify_read(ballots: list[ballot_form.Ballot], names: Names) -> None:
     """Mark at once the lists that could not be saved as they were read."""
     lists = [
         (asked, one) for ballot in ballots for asked in ballot.parts for one in asked.parts if one.people
@@ -122,7 +125,7 @@ def _standing_in(contest: AnyContest) -> Iterator[tuple[Candidate | Option, str]
     """Yield every candidate, and their list if they have one. Someone who stands alone may be a bare option."""
     for question in (one for one in contest.questions if one.seats):
         for option in (one for one in question.options if one.id != PLACEHOLDER):
-            party = option.name if sheet.kind_of(question) == "lists" else ""
+            party = option.name if ballot_form.kind_of(question) == "lists" else ""
             yield from ((one, party) for one in option.candidates or (option,))
 
 
@@ -148,10 +151,10 @@ def _save(dossier: Dossier, old: Draft, new: Draft) -> None:
     others = [(one.id, one.title, one.college) for one in old.contests] != [
         (one.id, one.title, one.college) for one in new.contests
     ]
-    table = others and (electors.waiting(dossier) or electors.imported(dossier))
+    table = others and (voter_import.waiting(dossier) or voter_import.imported(dossier))
     verify_election(new)
     if table:
         dossier.mark("electors", done=False)
     dossier.office.revise(new)
     if table:
-        electors.take(dossier, table)
+        voter_import.take(dossier, table)

@@ -10,13 +10,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.encoding.text import plain_words
-from evote.manifest.candidates import person
-from evote.office.list_import import COLUMNS, MAX_LISTS_BYTES
+from evote.manifest.candidate_checks import person
+from evote.office.setup.list_import import COLUMNS, MAX_LISTS_BYTES
 from evote.phrases import Phrase
 from evote.tables import BadLine, UnknownName, read_rows, whole_number, write_table
-from voting_site.desk.headings import OF_CANDIDATES, ModelFaults
-from voting_site.desk.sheet import Asked, Ballot, Entry, candidates_in
-from voting_site.desk.typed import Wrong
+from voting_site.desk.ballot_form import Asked, Ballot, Entry, candidates_in
+from voting_site.desk.form_errors import Wrong
+from voting_site.desk.spreadsheet_headings import OF_CANDIDATES, ModelFaults
 
 
 @dataclass

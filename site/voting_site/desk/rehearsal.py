@@ -10,22 +10,22 @@ from typing import Final
 from django.utils.translation import gettext_lazy as _
 
 from evote.box import Phase
+from evote.demo.scripted_bureau import hold_ceremony, hold_tally, plan_answers
+from evote.demo.synthetic_voters import Plan, cast_all
 from evote.errors import StateError
-from evote.files import make_folder, remove_tree
 from evote.manifest import Draft, Timetable
-from evote.manifest.candidates import SECOND_ROUND, is_second_round
-from evote.manifest.template import made_up
-from evote.office.lists import profession_files
-from evote.office.setup import create_election_folder
-from evote.tally.ties import open_ties
-from evote.trial.bureau import hold_ceremony, hold_tally, plan_answers
-from evote.trial.electorate import Plan, cast_all
-from evote.verify.work.engine import Engine
-from voting_site.desk import electors
-from voting_site.desk.conversation import Conversation
-from voting_site.desk.examples import new_origin, trial_parameters
-from voting_site.desk.parcel import discard
-from voting_site.desk.shelf import Dossier, desk_file
+from evote.manifest.candidate_checks import SECOND_ROUND, is_second_round
+from evote.manifest.templates import made_up
+from evote.office.count.ties import open_ties
+from evote.office.setup.candidate_lists import profession_files
+from evote.office.setup.folder import create_election_folder
+from evote.storage.files import make_folder, remove_tree
+from evote.verify.parallel.engine import Engine
+from voting_site.desk import voter_import
+from voting_site.desk.election_templates import new_origin, trial_parameters
+from voting_site.desk.elections import Dossier, desk_file
+from voting_site.desk.transfer_file import discard
+from voting_site.desk.wizard_thread import Conversation
 
 FOR_PEOPLE: Final = 3
 """How many made-up voters are left for the organiser to try; they come first."""
@@ -41,10 +41,10 @@ def rehearse(talk: Conversation) -> Dossier:
     make_folder(made.folder.parent, mode=0o700)
     draft, notes = _rehearsed(real.office.draft), real.notes
     create_election_folder(made.folder, draft, profession_files(real.folder, draft))
-    number_name = electors.number_name(real) or notes.number_name  # made-up voters are no doctors
+    number_name = voter_import.number_name(real) or notes.number_name  # made-up voters are no doctors
     made.note(rehearsal=True, zone=notes.zone, organiser=notes.organiser, number_name=number_name)
     table = _electors(draft)
-    electors.take(made, table)
+    voter_import.take(made, table)
     with talk.working(_("Creating a key")):
         hold_ceremony(made.folder)
         made.office.seal()
@@ -79,14 +79,14 @@ def _rehearsed(draft: Draft) -> Draft:
     )
 
 
-def _electors(draft: Draft) -> electors.Electors:
+def _electors(draft: Draft) -> voter_import.Electors:
     contests = ";".join(one.id for one in draft.contests)
     rows = {}
     for number, person in enumerate(made_up(101, FOR_PEOPLE + _CROWD), 101):
         first, last = person.name.split()
         row = {"voter_id": str(number), "first_name": first, "name": last, "contests": contests}
         rows[str(number)] = row | {"email": f"voter-{number}@example.org"}
-    return electors.Electors("", rows)
+    return voter_import.Electors("", rows)
 
 
 def count_rehearsal(talk: Conversation) -> None:

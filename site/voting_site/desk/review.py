@@ -13,7 +13,7 @@ from django.utils.translation import ngettext
 
 from evote.documents.fonts import missing_fonts, printed_texts
 from evote.manifest import AnswerRule, Draft, Question
-from evote.manifest.candidates import (
+from evote.manifest.candidate_checks import (
     PLACEHOLDER,
     candidate_faults,
     is_second_round,
@@ -22,20 +22,20 @@ from evote.manifest.candidates import (
     too_long,
 )
 from evote.manifest.motions import abstentions, motion_answers
-from evote.manifest.pairs import double_candidates, spelled_differently
-from evote.office.first_round import already_elected, barred
-from evote.office.setup import count_roll
+from evote.manifest.substitute_pairs import double_candidates, spelled_differently
+from evote.office.setup.first_round_winners import already_elected, barred
+from evote.office.setup.folder import count_roll
 from evote.record.quorum import role_name
-from evote.sessions.people import quorum_in_words
-from voting_site.desk import electors
-from voting_site.desk.examples import titles_of
-from voting_site.desk.revisions import verify_current
-from voting_site.desk.sheet import kind_of
-from voting_site.desk.shelf import Dossier
-from voting_site.desk.standing import Standing
-from voting_site.desk.steps import step
-from voting_site.desk.typed import Wrong, sentence
-from voting_site.desk.weights import rare_weights, weights_of
+from evote.wizard.bureau_summary import quorum_in_words
+from voting_site.desk import voter_import
+from voting_site.desk.ballot_form import kind_of
+from voting_site.desk.election_templates import titles_of
+from voting_site.desk.elections import Dossier
+from voting_site.desk.form_errors import Wrong, sentence
+from voting_site.desk.optimistic_locking import verify_current
+from voting_site.desk.setup_steps import step
+from voting_site.desk.status import Standing
+from voting_site.desk.weight_warnings import rare_weights, weights_of
 
 _LEAST_PERCENTAGE: Final = 10
 """A joint list whose parts are all smaller was meant as a ratio, such as 2 to 1."""
@@ -62,7 +62,7 @@ def review_page(request: HttpRequest, standing: Standing, shown: dict[str, Any])
         "minimum": draft.counting.minimum,
         "weighted": any(len(one) > 1 for one in weights.values()),
         "rare": ", ".join(map(str, rare)),
-        "no_account": electors.sign_in_warning(dossier),
+        "no_account": voter_import.sign_in_warning(dossier),
     }
     if "ballots" not in left:
         long_lists_stay = dossier.is_second_round and is_second_round(

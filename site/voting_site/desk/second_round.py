@@ -7,12 +7,12 @@ import secrets
 from contextlib import suppress
 
 from evote.board.record_folder import ElectionFolder
-from evote.documents.reading import read_contest
+from evote.documents.record_data import read_contest
 from evote.errors import EvoteError
-from evote.manifest.candidates import SECOND_ROUND
-from evote.office.second_round import create_second_round
-from voting_site.desk import electors
-from voting_site.desk.shelf import Dossier, dossiers, free_folder
+from evote.manifest.candidate_checks import SECOND_ROUND
+from evote.office.setup.second_round import create_second_round
+from voting_site.desk import voter_import
+from voting_site.desk.elections import Dossier, dossiers, free_folder
 
 
 def vacant_seats(dossier: Dossier) -> int:
@@ -60,7 +60,7 @@ def adopt(dossier: Dossier) -> None:
 
 
 def _carry_over(first: Dossier, second: Dossier) -> None:
-    electors.carry_over(first, second)
+    voter_import.carry_over(first, second)
     notes = first.notes
     second.note(
         id=secrets.token_hex(16), zone=notes.zone, organiser=notes.organiser, number_name=notes.number_name

@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from evote.manifest.questions import Threshold
-from voting_site.desk.typed import Wrong
+from voting_site.desk.form_errors import Wrong
 
 USUAL: Final = {
     "0/1": gettext_lazy("none"),

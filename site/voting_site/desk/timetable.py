@@ -14,9 +14,9 @@ from django.utils.translation import gettext as _
 
 from evote.languages import own_zone, zone_of
 from evote.manifest import Draft
-from evote.manifest.template import daily_times
-from voting_site.desk.typed import Wrong, every
-from voting_site.hours import time_of_day
+from evote.manifest.templates import daily_times
+from voting_site.desk.form_errors import Wrong, every
+from voting_site.time_formatting import time_of_day
 
 _REGIONS = ("Africa/", "America/", "Asia/", "Atlantic/", "Australia/", "Europe/", "Indian/", "Pacific/")
 _YEAR = 366 * 86_400

@@ -5,24 +5,24 @@ from __future__ import annotations
 
 from typing import Any
 
-from voting_site.desk import ballots_page, drafting, pages, review, views
+from voting_site.desk import ballots_page, draft_views, review, view_support, views
 
 COMMON: list[tuple[str, Any, str]] = [
     ("", views.index, "index"),
-    ("new/", drafting.new, "new"),
+    ("new/", draft_views.new, "new"),
     ("receive/", views.receive, "arrival"),
-    ("files/<str:name>", pages.own_file, "own-file"),
+    ("files/<str:name>", view_support.own_file, "own-file"),
     ("elections/<slug:name>/", views.election, "election"),
-    ("elections/<slug:name>/name/", drafting.rename, "rename"),
+    ("elections/<slug:name>/name/", draft_views.rename, "rename"),
     ("elections/<slug:name>/ballots/", ballots_page.ballots_page, "ballots"),
-    ("elections/<slug:name>/hours/", drafting.hours_page, "hours"),
-    ("elections/<slug:name>/electors/", drafting.electors_page, "electors"),
-    ("elections/<slug:name>/bureau/", drafting.bureau_page, "bureau"),
+    ("elections/<slug:name>/hours/", draft_views.hours_page, "hours"),
+    ("elections/<slug:name>/electors/", draft_views.electors_page, "electors"),
+    ("elections/<slug:name>/bureau/", draft_views.bureau_page, "bureau"),
     ("elections/<slug:name>/review/", review.review_page, "review"),
-    ("elections/<slug:name>/preview/", drafting.preview, "preview"),
-    ("elections/<slug:name>/preview/<str:file>", drafting.statement, "statement"),
-    ("elections/<slug:name>/model/<slug:table>.csv", drafting.model, "model"),
-    ("elections/<slug:name>/second-round/", drafting.begin_second_round, "second-round"),
+    ("elections/<slug:name>/preview/", draft_views.preview, "preview"),
+    ("elections/<slug:name>/preview/<str:file>", draft_views.statement, "statement"),
+    ("elections/<slug:name>/model/<slug:table>.csv", draft_views.model, "model"),
+    ("elections/<slug:name>/second-round/", draft_views.begin_second_round, "second-round"),
     ("elections/<slug:name>/delete/", views.delete, "delete"),
     ("elections/<slug:name>/files/<str:file>", views.file, "file"),
     ("elections/<slug:name>/send/", views.send, "send"),

@@ -15,26 +15,25 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_GET, require_http_methods
 
+from evote.board.draft_file import DRAFT_FILE
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
-from evote.disk import is_file
 from evote.errors import EvoteError
-from evote.files import open_plain
-from evote.keys.handover import not_handed_over
-from evote.manifest.draft import DRAFT_FILE
+from evote.office.ceremony.share_handover import not_handed_over
+from evote.storage.files import is_file, open_plain
 from voting_site.configuration import ONLINE
-from voting_site.desk import electors, parcel, second_round, trial_site
-from voting_site.desk.conversation import running
-from voting_site.desk.examples import titles_of
-from voting_site.desk.pages import TROUBLES, as_wrong, of_election, page
+from voting_site.desk import local_test_site, second_round, transfer_file, voter_import
+from voting_site.desk.election_templates import titles_of
+from voting_site.desk.elections import Dossier, dossiers, online, slug
+from voting_site.desk.form_errors import Wrong
 from voting_site.desk.rehearsal import FOR_PEOPLE
-from voting_site.desk.shelf import Dossier, dossiers, online, slug
-from voting_site.desk.standing import STAGES, Standing
-from voting_site.desk.typed import Wrong
-from voting_site.hours import in_language, language
+from voting_site.desk.status import STAGES, Standing
+from voting_site.desk.view_support import TROUBLES, as_wrong, of_election, page
+from voting_site.desk.wizard_thread import running
 from voting_site.pages.outcomes import shown_audience, shown_contest
-from voting_site.policy import POLICY, PUBLISHED_POLICY
-from voting_site.publishing import is_published, published
+from voting_site.result_files import is_published, published
+from voting_site.security_headers import POLICY, PUBLISHED_POLICY
+from voting_site.time_formatting import in_language, language
 
 _DOCUMENTS: Final = {
     "minutes-fr.pdf": gettext_lazy("Minutes in French (PDF)"),
@@ -58,7 +57,7 @@ def index(request: HttpRequest) -> HttpResponse:
     if [one.folder for one in found] == [settings.DESK]:
         return redirect(found[0].url)
     readable = [one for one in map(Standing, found) if not one.trouble]
-    left = parcel.superseded([one.dossier for one in readable])
+    left = transfer_file.superseded([one.dossier for one in readable])
     shown = [one for one in readable if one.dossier not in left and not one.notes.rehearsal]
     own = {one.election.origin for one in shown if not one.dossier.is_copy}
     shown = [one for one in shown if not (one.dossier.is_copy and one.election.origin in own)]
@@ -76,7 +75,7 @@ def index(request: HttpRequest) -> HttpResponse:
 
 def remove_what_was_left() -> None:
     """Remove the folders of elections that are back in another; on a server, once no process can be reading them."""
-    for one in parcel.superseded([one for one in dossiers() if not Standing(one).trouble]):
+    for one in transfer_file.superseded([one for one in dossiers() if not Standing(one).trouble]):
         if not settings.DESK_IS_LOCAL:
             served = one.folder in settings.ELECTIONS or one.folder.name == online().get("folder")
             if (
@@ -86,7 +85,7 @@ def remove_what_was_left() -> None:
             ):
                 continue
         with suppress(EvoteError, OSError):  # another request was quicker
-            parcel.remove_superseded(one)
+            transfer_file.remove_superseded(one)
 
 
 @require_GET
@@ -102,7 +101,7 @@ def election(request: HttpRequest, standing: Standing) -> HttpResponse:
         if is_published(dossier.folder)
         else {},
         "rehearsal": dossier.rehearsal.exists and dossier.rehearsal,
-        "has_accounts": is_file(dossier.own(electors.IMPORTED)),
+        "has_accounts": is_file(dossier.own(voter_import.IMPORTED)),
     }
     if shown["documents"]:
         record = ElectionFolder(dossier.folder).record
@@ -113,19 +112,19 @@ def election(request: HttpRequest, standing: Standing) -> HttpResponse:
         shown["second_round"] = vacant and second_round.second_round_of(dossier)
         shown["minutes_file"] = f"minutes-{language()}.pdf"
     if standing.stage in (1, 2) and not standing.notes.away:
-        shown["no_account"] = electors.sign_in_warning(dossier)
+        shown["no_account"] = voter_import.sign_in_warning(dossier)
     if standing.notes.away:
-        shown |= {"password": parcel.password_of(dossier), "at_once": "download" in request.GET}
+        shown |= {"password": transfer_file.password_of(dossier), "at_once": "download" in request.GET}
     elif dossier.was_opened:
         shown["turnout"] = _turnout(dossier)
     if settings.DESK_IS_LOCAL:
         shown["left_together"] = ", ".join(
             one.header.name for one in not_handed_over(dossier.folder).values()
         )
-    if site := trial_site.site_of(dossier):
-        voters = list(electors.accounts_of(dossier).values())
+    if site := local_test_site.site_of(dossier):
+        voters = list(voter_import.accounts_of(dossier).values())
         shown |= {"site": site, "voters": voters[: FOR_PEOPLE if standing.notes.rehearsal else _VOTERS_SHOWN]}
-        shown["number_name"] = in_language(electors.number_name(dossier) or "RPPS")
+        shown["number_name"] = in_language(voter_import.number_name(dossier) or "RPPS")
     shown["second"] = "site" in shown or standing.is_untried
     return page(request, "election", standing=standing, **shown)
 
@@ -145,7 +144,7 @@ def _turnout(dossier: Dossier) -> list[tuple[str, int, int]]:
 @of_election
 def messages(request: HttpRequest, standing: Standing) -> HttpResponse:
     """What the trial site would have sent; the election's page asks for it by itself."""
-    return page(request, "parts/messages", site=trial_site.site_of(standing.dossier))
+    return page(request, "parts/messages", site=local_test_site.site_of(standing.dossier))
 
 
 @require_GET
@@ -171,7 +170,7 @@ def send(request: HttpRequest, standing: Standing) -> StreamingHttpResponse:
     name = f"{slug(standing.election.event) or 'election'}-{standing.notes.journey}.evote"
     headers = {"Content-Disposition": f'attachment; filename="{name}"'}
     return StreamingHttpResponse(
-        parcel.pack(standing.dossier), content_type="application/octet-stream", headers=headers
+        transfer_file.pack(standing.dossier), content_type="application/octet-stream", headers=headers
     )
 
 
@@ -183,7 +182,9 @@ def receive(request: HttpRequest, name: str = "") -> HttpResponse:
     try:
         if "parcel" not in request.FILES:
             raise Wrong(_("First choose a file."), "parcel")
-        dossier = parcel.receive(cast("Any", request.FILES["parcel"]), request.POST.get("password", ""))
+        dossier = transfer_file.receive(
+            cast("Any", request.FILES["parcel"]), request.POST.get("password", "")
+        )
     except TROUBLES as error:
         wrong = as_wrong(error)
         return page(request, "receive", wrong=wrong, known=bool(name) and wrong.place != "password")
@@ -201,9 +202,9 @@ def delete(request: HttpRequest, standing: Standing) -> HttpResponse:
     if request.method == "GET":
         return page(request, "delete", standing=standing)
     if dossier.rehearsal.exists and dossier.rehearsal.notes.rehearsal:
-        trial_site.stop(dossier.rehearsal)
-        parcel.discard(dossier.rehearsal.folder)
-    parcel.discard(dossier.folder)
+        local_test_site.stop(dossier.rehearsal)
+        transfer_file.discard(dossier.rehearsal.folder)
+    transfer_file.discard(dossier.folder)
     return redirect("desk:index")
 
 

@@ -19,11 +19,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.languages import say_in
-from evote.record.event_details import read_detail
-from voting_site.accounts.sending import mail_now
-from voting_site.hours import language
+from evote.record.event_translation import read_detail
+from voting_site.accounts.messaging import mail_now
 from voting_site.models import Report
-from voting_site.office.examining import NOTICE, REFUSED, UNCHECKED, Finding
+from voting_site.office.integrity_worker import NOTICE, REFUSED, UNCHECKED, Finding
+from voting_site.time_formatting import language
 
 AGAIN = timedelta(minutes=1)
 SAME_ALERT = 600  # seconds

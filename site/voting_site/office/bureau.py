@@ -22,14 +22,14 @@ from evote.box import Phase
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening
 from voting_site.accounts.models import Code
-from voting_site.box import Place, places
-from voting_site.context import standing
-from voting_site.hours import clock, language, moment
+from voting_site.ballot_boxes import Place, places
 from voting_site.models import Help, Look, Report
-from voting_site.office import turnout, watch
+from voting_site.office import integrity_scheduler, turnout
 from voting_site.office.alerts import beside
-from voting_site.office.examining import NOTICE, UNCHECKED
-from voting_site.office.officers import bureau_only
+from voting_site.office.integrity_worker import NOTICE, UNCHECKED
+from voting_site.office.officer_sign_in import bureau_only
+from voting_site.page_context import standing
+from voting_site.time_formatting import clock, language, moment
 
 PATIENCE = 25  # seconds that the button waits; a longer check goes on by itself
 HISTORY = 50
@@ -51,7 +51,9 @@ def bureau(request: HttpRequest) -> HttpResponse:
     """Every election at a glance. The button checks their integrity, which the public log notes."""
     if request.method == "POST":
         end = time.monotonic() + PATIENCE
-        for thread in [beside(watch.check, place, request.user.get_username()) for place in places()]:
+        for thread in [
+            beside(integrity_scheduler.check, place, request.user.get_username()) for place in places()
+        ]:
             thread.join(end - time.monotonic())
         return redirect("bureau")
     points = [point for place in places() for point in (*_findings(place), *_steps_due(place))]
@@ -66,17 +68,17 @@ def bureau(request: HttpRequest) -> HttpResponse:
 
 
 def _election(request: HttpRequest, place: Place) -> dict[str, Any]:
-    due = watch.next_check(place)
+    due = integrity_scheduler.next_check(place)
     return {
         "place": place,
         "turnout": turnout.by_contest(place),
         "chart": turnout.by_hour(place, request.GET.get("day", ""), request.GET.get("contest", "")),
         "timeline": _timeline(place),
-        "check": watch.last_check(place),
+        "check": integrity_scheduler.last_check(place),
         "found": [
             (one.time, found[language()]) for one in _with_findings(place)[:HISTORY] for found in one.findings
         ],
-        "checking": watch.is_checking(place),
+        "checking": integrity_scheduler.is_checking(place),
         "next_check": moment(due) if due else None,
     }
 
@@ -103,7 +105,7 @@ def _timeline(place: Place) -> list[tuple[str, str, str]]:
 
 def _findings(place: Place) -> Iterator[Point]:
     """Yield what the last check found, and all else of the last day; each thing once, with when it was last seen."""
-    last = watch.last_check(place)
+    last = integrity_scheduler.last_check(place)
     recent = _with_findings(place).filter(Q(time__gt=timezone.now() - DAY) | Q(pk=last.pk if last else 0))
     latest = {found[language()]: (report, found) for report in reversed(recent) for found in report.findings}
     for text, (report, found) in latest.items():

@@ -18,11 +18,11 @@ from django.views.decorators.http import require_http_methods
 
 from evote.errors import ParameterError
 from voting_site.accounts.forms import NumberForm
+from voting_site.accounts.messaging import send_identifier
 from voting_site.accounts.models import Account, accounts_with, sign_out_everywhere
-from voting_site.accounts.sending import send_identifier
-from voting_site.box import places
+from voting_site.ballot_boxes import places
 from voting_site.models import Help
-from voting_site.office.officers import help_desk_only
+from voting_site.office.officer_sign_in import help_desk_only
 
 
 class ShortCodeForm(forms.Form):

@@ -13,8 +13,8 @@ from django.utils.timezone import localtime
 from evote.manifest.contests import AnyContest
 from evote.record import layout
 from evote.record.acts import Closing, Opening
-from voting_site.box import Place
-from voting_site.hours import moment
+from voting_site.ballot_boxes import Place
+from voting_site.time_formatting import moment
 
 HOUR = 3600
 

@@ -30,12 +30,12 @@ from django.views.decorators.http import require_GET, require_http_methods, requ
 from evote.encoding.base64url import decode_base64url, encode_base64url
 from evote.errors import REFUSALS
 from evote.record.attendance_note import FIRST_LINE, AttendanceNote
-from voting_site.accounts.limits import PROOFS_OF_ATTENDANCE, within_limit
-from voting_site.accounts.sending import send_mail, signed
-from voting_site.box import Place, place_of, places
-from voting_site.digests import PACKAGE, in_groups
-from voting_site.hours import language, moment, written
-from voting_site.pages.texts import emblem_file
+from voting_site.accounts.messaging import send_mail, signed
+from voting_site.accounts.rate_limits import PROOFS_OF_ATTENDANCE, within_limit
+from voting_site.asset_digests import PACKAGE, in_groups
+from voting_site.ballot_boxes import Place, place_of, places
+from voting_site.pages.custom_pages import emblem_file
+from voting_site.time_formatting import language, moment, written
 
 LINK = re.compile(rb"proof=([\w-]{100,4000})")
 PROOFS_TO_OTHERS = 10

@@ -15,10 +15,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from evote.board.record_folder import RecordFolder
-from evote.documents.councils import audience_basis, audience_title, tell_mandates
-from evote.documents.reading import QuestionReading, read_contest
-from evote.documents.telling import contest_name, in_sentences, percent_in_words
-from evote.documents.verdicts import (
+from evote.documents.labels import TENTHS
+from evote.documents.outcome_text import (
     counting_notes,
     quorum_needed,
     thresholds,
@@ -28,21 +26,23 @@ from evote.documents.verdicts import (
     verdict,
     winners,
 )
-from evote.documents.words import TENTHS
+from evote.documents.question_text import contest_name, in_sentences, percent_in_words
+from evote.documents.record_data import QuestionReading, read_contest
+from evote.documents.works_council import audience_basis, audience_title, tell_mandates
 from evote.languages import say_in
 from evote.manifest import AnswerRule, Base, Manifest, MostVotesRule, Option, SeatsRule
 from evote.manifest.contests import AnyContest
-from evote.manifest.pairs import shares_seats
+from evote.manifest.substitute_pairs import shares_seats
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
 from evote.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
 from evote.seats.audience import audience_contests, union_audience
 from evote.seats.majority import majority_of
 from evote.seats.motions import motion_result
-from voting_site.asking import Asked, asked
-from voting_site.figures import hundredths, number, percent_of
-from voting_site.hours import language
-from voting_site.pages.chamber import chamber
+from voting_site.number_tags import hundredths, number, percent_of
+from voting_site.pages.seat_chart import chamber
+from voting_site.question_text import Asked, asked
+from voting_site.time_formatting import language
 
 SHADES = ("first", "second", "third", "fourth")
 

@@ -10,10 +10,10 @@ from django.views.decorators.http import require_GET
 
 from evote.record import layout
 from evote.record.acts import MinutesAct
-from voting_site.box import places
-from voting_site.context import phase
-from voting_site.hours import moment
+from voting_site.ballot_boxes import places
+from voting_site.page_context import phase
 from voting_site.pages.outcomes import shown_audience, shown_contest
+from voting_site.time_formatting import moment
 
 FILES = {
     "minutes-fr.pdf": _("Minutes in French (PDF)"),

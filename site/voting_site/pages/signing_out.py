@@ -20,8 +20,8 @@ from django.shortcuts import render
 from django.urls import reverse
 
 from evote.errors import EvoteError, NotEligible
-from voting_site.box import places
-from voting_site.context import standing
+from voting_site.ballot_boxes import places
+from voting_site.page_context import standing
 
 COOKIE: Final = "ballots"
 TOKEN_SECONDS: Final = 3600

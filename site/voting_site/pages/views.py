@@ -18,15 +18,15 @@ from django.views.decorators.http import require_GET, require_POST
 from evote.errors import REFUSALS, NotEligible
 from evote.manifest.contests import AnyContest
 from voting_site.accounts.views import SIGNED_OUT
-from voting_site.asking import subject_of
-from voting_site.box import Place, place_of, places
-from voting_site.context import scrutins
-from voting_site.hours import language
-from voting_site.pages.offline import page_settings
-from voting_site.pages.opened import note_opened, opened
+from voting_site.ballot_boxes import Place, place_of, places
+from voting_site.page_context import scrutins
+from voting_site.pages.counting_units import has_whole_log
+from voting_site.pages.custom_pages import text_of
+from voting_site.pages.offline_check_page import page_settings
+from voting_site.pages.opened_ballots import note_opened, opened
 from voting_site.pages.signing_out import forget_marks
-from voting_site.pages.texts import text_of
-from voting_site.pages.units import has_whole_log
+from voting_site.question_text import subject_of
+from voting_site.time_formatting import language
 
 log = logging.getLogger("voting_site")
 

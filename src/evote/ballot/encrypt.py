@@ -10,16 +10,16 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from evote.ballot.choice import Choice
-from evote.board.entries import Entry, Kind
 from evote.crypto.fixed_base import PowerOfBase, signed_power
 from evote.crypto.integers import random_bits
 from evote.crypto.merkle import leaf_hash
 from evote.errors import FaultyBoard, ParameterError, VerificationError
 from evote.proofs.selection import SelectionWitness, encrypt_selection, exponent_bits, prove_selection
+from evote.protocol.eligibility import verify_place
 from evote.record.ballot import Ballot, Slot
 from evote.record.election import PublicElection
+from evote.record.log_entry import Entry, Kind
 from evote.record.reference import Receipt, short_code, verify_reference
-from evote.verify.claims.place import verify_place
 
 
 @dataclass(frozen=True)

@@ -10,19 +10,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from evote.board.checkpoint import Checkpoint
-from evote.board.entries import Entry, Kind
-from evote.board.entries import LogPhase as Phase
-from evote.board.reader import LogItem, LogReader, read_checkpoint
-from evote.files import read_bounded, write_durably
-from evote.lazy import lazy_names
+from evote.board.log_reader import LogItem, LogReader, read_checkpoint
+from evote.lazy_imports import lazy_names
+from evote.record.checkpoint import Checkpoint
+from evote.record.log_entry import Entry, Kind
+from evote.record.log_entry import LogPhase as Phase
+from evote.storage.files import read_bounded, write_durably
 
 if TYPE_CHECKING:
-    from evote.board.cosigned import Cosigned
-    from evote.board.cosigning import CosignResult
-    from evote.board.lookup import FoundBallot, ReferenceVerdict
-    from evote.board.writer import LogLine, LogWriter
-    from evote.crypto.notes import NoteKey
+    from evote.board.ballot_lookup import FoundBallot, ReferenceVerdict
+    from evote.board.log_writer import LogLine, LogWriter
+    from evote.board.witness.collector import CosignResult
+    from evote.board.witness.quorum import Cosigned
+    from evote.crypto.signed_notes import NoteKey
 
 __all__ = [
     "Checkpoint",
@@ -44,9 +44,9 @@ __all__ = [
 ]
 __getattr__ = lazy_names(
     __all__,
-    "evote.crypto.notes",
-    "evote.board.lookup",
-    "evote.board.cosigned",
-    "evote.board.cosigning",
-    "evote.board.writer",
+    "evote.crypto.signed_notes",
+    "evote.board.ballot_lookup",
+    "evote.board.witness.quorum",
+    "evote.board.witness.collector",
+    "evote.board.log_writer",
 )

@@ -11,18 +11,19 @@ from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from evote.board.damage import write_again
-from evote.board.entries import Kind
+from evote.board.damage_check import write_again
+from evote.board.log_reader import LogReader
 from evote.board.log_state import LOG_KEY
-from evote.board.reader import LogReader
 from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder, RecordFolder
-from evote.crypto.notes import NoteSigner
-from evote.disk import name_below, printable, storing, walk_files
+from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, WrongFile
-from evote.files import read_bounded, write_durably
 from evote.notices import notice
+from evote.phrases import printable
 from evote.record import layout
 from evote.record.acts import End, Seal
+from evote.record.log_entry import Kind
+from evote.storage.files import read_bounded, storing, walk_files, write_durably
+from evote.storage.location import name_below
 
 
 def mend_acts(directory: Path) -> None:
@@ -49,11 +50,11 @@ def _truncated(home: ElectionFolder) -> Iterator[tuple[Path, bytes]]:
     with suppress(OSError):  # another user may read the record, but not the private folder
         copies = list(walk_files(home.copies, leftovers=True))
     for copy in copies:
-        path = home.path / name_below(home.copies, copy)
+        path = home.path / name_below(home.copies, copy.path)
         with suppress(WrongFile):  # the step that needs the file reports that it is missing
             with storing(path):
-                is_shorter = path.stat().st_size < copy.stat().st_size
-            data = read_bounded(Path(copy.path), MAX_FILE_BYTES) if is_shorter else b""
+                is_shorter = path.stat().st_size < copy.path.stat().st_size
+            data = read_bounded(copy.path, MAX_FILE_BYTES) if is_shorter else b""
             if data and data.startswith(read_bounded(path, MAX_FILE_BYTES)):
                 yield path, data
 

@@ -11,11 +11,11 @@ import os
 from pathlib import Path
 from typing import Final, Literal
 
-from evote.disk import printable, storing
 from evote.encoding import Count, Digest, Document, Text
 from evote.errors import StateError, storage_error
-from evote.files import make_folder
-from evote.owner import open_owned
+from evote.phrases import printable
+from evote.storage.files import make_folder, storing
+from evote.storage.ownership import open_owned
 
 STATE_FILE: Final = "log.json"
 LOG_KEY: Final = "log.key"

@@ -11,11 +11,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import TypeVar
 
-from evote.board.checkpoint import Checkpoint
-from evote.board.reader import LogReader, read_checkpoint
-from evote.board.tiles import CHECKPOINT, is_log_name, is_log_path
-from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
-from evote.disk import exists, is_file, is_folder, is_link, name_below, printable, walk_files
+from evote.board.log_reader import LogReader, read_checkpoint
+from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
 from evote.encoding import Document
 from evote.errors import (
     REFUSALS,
@@ -28,14 +25,26 @@ from evote.errors import (
     WrongFile,
     concerning,
 )
-from evote.files import AnyDocument, read_bounded, write_durably
 from evote.manifest import Manifest
-from evote.phrases import Phrase
+from evote.phrases import Phrase, printable
 from evote.record import layout
 from evote.record.acts import Seal
 from evote.record.amendments import Amendment
+from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
+from evote.record.log_tiles import CHECKPOINT, is_log_name, is_log_path
+from evote.storage.files import (
+    AnyDocument,
+    exists,
+    is_file,
+    is_folder,
+    is_link,
+    read_bounded,
+    walk_files,
+    write_durably,
+)
+from evote.storage.location import name_below
 
 MAX_FILE_BYTES = 64 << 20
 _ATTEMPTS, _PAUSE = 4, 0.05  # seconds
@@ -150,12 +159,12 @@ class RecordFolder:
             StorageError: The folder cannot be read.
         """
         for entry in walk_files(self.path):
-            yield name_below(self.path, entry)
+            yield name_below(self.path, entry.path)
 
     def names_in(self, folder: str) -> list[str]:
         """Return the relative paths of all files under a subfolder, sorted."""
         found = () if is_link(self.path / folder) else walk_files(self.path / folder)
-        return sorted(name_below(self.path, entry) for entry in found)
+        return sorted(name_below(self.path, entry.path) for entry in found)
 
     def election(self) -> PublicElection:
         """Read seal, manifest, keys and amendments.

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from evote.box.alerts import Alert, AlertKind, IntegrityReport
 from evote.box.phase import Phase
-from evote.box.proving import ProofProcesses
+from evote.box.proof_pool import ProofProcesses
 from evote.box.service import BallotBox, VoterStatus
 
 __all__ = ["Alert", "AlertKind", "BallotBox", "IntegrityReport", "Phase", "ProofProcesses", "VoterStatus"]

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import LiteralString
 
-from evote.box.stores.troubles import tell_operator
+from evote.box.stores.operator_log import tell_operator
 from evote.phrases import Phrase
 
 

@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from evote.box import locks
-from evote.box.operations import note_operation
+from evote.box.context import Premises
+from evote.box.operations_log import note_operation
 from evote.box.phase import Phase
-from evote.box.premises import Premises
-from evote.box.roll_place import is_closed, mark_path, roll_place, sealed_trees
-from evote.box.stores.ports import Attendance
+from evote.box.roll_proofs import is_closed, mark_path, roll_place, sealed_trees
+from evote.box.stores.interfaces import Attendance
 from evote.box.stores.roll import Roll
 from evote.errors import ParameterError, StateError, VerificationError
 from evote.record import layout

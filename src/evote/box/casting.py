@@ -13,12 +13,12 @@ from typing import Final
 from evote.board import Entry, Kind
 from evote.box import locks
 from evote.box.alerts import AlertKind, make_alert
+from evote.box.context import Premises
 from evote.box.phase import Phase
-from evote.box.premises import Premises
-from evote.box.proving import verify_proof
+from evote.box.proof_pool import verify_proof
 from evote.box.publication import publication_slot
 from evote.box.service_keys import REFERENCE_KEY
-from evote.box.stores.ports import Attendance, Entitlement
+from evote.box.stores.interfaces import Attendance, Entitlement
 from evote.crypto.merkle import leaf_hash
 from evote.errors import (
     REFUSALS,

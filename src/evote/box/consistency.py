@@ -12,25 +12,25 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from evote.board import LogWriter
-from evote.board.entries import LogPhase
+from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.box import locks
-from evote.box.census import logged_ballots
+from evote.box.ballot_scan import logged_ballots
+from evote.box.context import Premises
 from evote.box.phase import log_phase
-from evote.box.premises import Premises
-from evote.box.stores.high_water import restored, verify_not_fewer
-from evote.box.stores.ports import CopiedStore, SnapshotStore
-from evote.box.stores.urn import Urn
-from evote.disk import is_file, printable
+from evote.box.stores.high_water_mark import restored, verify_not_fewer
+from evote.box.stores.interfaces import CopiedStore, SnapshotStore
+from evote.box.stores.sealed_ballots import Urn
 from evote.errors import StateError
-from evote.keys.ceremony import is_dealt_anew
 from evote.manifest import Draft, Manifest
-from evote.manifest.completion import complete_draft
-from evote.manifest.draft import DRAFT_FILE, read_draft
-from evote.manifest.plan import keeps_plan
-from evote.nouns import ballots_in_words, marks_in_words
-from evote.phrases import Phrase
+from evote.manifest.counting_plan import keeps_plan
+from evote.manifest.draft_completion import complete_draft
+from evote.office.ceremony.dealing import is_dealt_anew
+from evote.phrases import Phrase, printable
+from evote.plurals import ballots_in_words, marks_in_words
 from evote.record.election import PublicElection
+from evote.record.log_entry import LogPhase
 from evote.software import software
+from evote.storage.files import is_file
 
 
 @dataclass(frozen=True, slots=True)

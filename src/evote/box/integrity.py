@@ -11,28 +11,28 @@ from contextlib import suppress
 from typing import Final
 
 from evote.board import Kind
-from evote.board.acts_folder import amendment_name
-from evote.board.damage import EVIDENCE
+from evote.board.damage_check import EVIDENCE
+from evote.board.pending_acts import amendment_name
 from evote.box import locks
 from evote.box.alerts import Alert, AlertKind, IntegrityReport, make_alert
-from evote.box.census import Census, logged_ballots
+from evote.box.ballot_scan import Census, logged_ballots
 from evote.box.consistency import count_beside_casts
-from evote.box.counts import Marks, marks_by_unit
-from evote.box.mending import mend_all
-from evote.box.operations import note_operation, publish_operations
+from evote.box.context import Premises
+from evote.box.log_repair import mend_all
+from evote.box.operations_log import note_operation, publish_operations
 from evote.box.phase import Phase
-from evote.box.premises import Premises
 from evote.box.publication import last_slot
 from evote.box.service_keys import KEY_FILES
-from evote.disk import paths_in
+from evote.box.turnout import Marks, marks_by_unit
 from evote.errors import REFUSALS, CouldNotCheck, StateError
-from evote.manifest.commitment import total_weight
+from evote.manifest.roll_commitment import total_weight
 from evote.notices import notice
-from evote.owner import is_exposed, protect
 from evote.phrases import utc
 from evote.record import layout
 from evote.record.acts import Closing, Opening
 from evote.software import software
+from evote.storage.files import paths_in
+from evote.storage.permissions import is_exposed, protect
 from evote.verify import audit_record
 from evote.verify.report import Stage
 

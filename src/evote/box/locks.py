@@ -15,7 +15,7 @@ from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
 from typing import Final
 
-from evote.files import hold_lock, lock_file
+from evote.storage.files import hold_lock, lock_file
 
 _GATE: Final = "gate.lock"
 _SEQUENCER: Final = "sequencer.lock"

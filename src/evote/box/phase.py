@@ -7,13 +7,12 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Final
 
-from evote.board.acts_folder import CLOSE, ActsFolder
-from evote.board.entries import LogPhase
 from evote.board.log_state import STATE_FILE, LogState
+from evote.board.pending_acts import CLOSE, ActsFolder
 from evote.board.record_folder import ElectionFolder
-from evote.disk import exists
-from evote.files import read_document
 from evote.record import layout
+from evote.record.log_entry import LogPhase
+from evote.storage.files import exists, read_document
 
 
 class Phase(StrEnum):

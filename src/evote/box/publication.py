@@ -12,17 +12,17 @@ from datetime import UTC, datetime
 from itertools import islice
 
 from evote.board import Entry, Kind
-from evote.board.checkpoint import Checkpoint
-from evote.board.tiles import TILE_WIDTH
 from evote.box import locks
-from evote.box.census import logged_ballots
-from evote.box.operations import note_operation, publish_operations
+from evote.box.ballot_scan import logged_ballots
+from evote.box.context import Premises
+from evote.box.operations_log import note_operation, publish_operations
 from evote.box.phase import Phase
-from evote.box.premises import Premises
-from evote.box.stores.urn import sharing_python
+from evote.box.stores.sealed_ballots import sharing_python
 from evote.crypto.merkle import HASH_BYTES, leaf_hash
 from evote.errors import StateError
+from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection
+from evote.record.log_tiles import TILE_WIDTH
 
 
 def publication_slot(election: PublicElection, now: float, closed_until: int) -> int:

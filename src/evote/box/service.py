@@ -13,22 +13,22 @@ from pathlib import Path
 from types import TracebackType
 from typing import TYPE_CHECKING, Final, Literal, Self
 
-from evote.board.cosigning import CosignResult
-from evote.board.known_log import KnownLog
-from evote.board.lookup import FoundBallot, ReferenceVerdict, check_reference_in, find_code_in
-from evote.box import acts, casting, locks, publication
+from evote.board.ballot_lookup import FoundBallot, ReferenceVerdict, check_reference_in, find_code_in
+from evote.board.log_cache import KnownLog
+from evote.board.witness.collector import CosignResult
+from evote.box import casting, locks, open_close, publication
 from evote.box.alerts import Alert, IntegrityReport, log_alert
 from evote.box.attendance import export_attendance, prove_attendance
 from evote.box.consistency import verify_at_start
-from evote.box.counts import turnout_by_contest, turnout_by_hour
+from evote.box.context import Premises
 from evote.box.integrity import check_integrity
 from evote.box.phase import Phase
-from evote.box.premises import Premises
-from evote.box.roll_place import keep_trees, shown_slot
+from evote.box.roll_proofs import keep_trees, shown_slot
 from evote.box.service_keys import REGISTER_KEY
-from evote.box.stores.places import Places
-from evote.box.stores.ports import Attendance, BoxStore, RegisterStore
-from evote.box.stores.urn import sharing_python
+from evote.box.stores.interfaces import Attendance, BoxStore, RegisterStore
+from evote.box.stores.locations import Places
+from evote.box.stores.sealed_ballots import sharing_python
+from evote.box.turnout import turnout_by_contest, turnout_by_hour
 from evote.clock import Clock, system_clock
 from evote.errors import EvoteError, NotEligible, StateError, verify_type
 from evote.record.acts import Closing, Opening
@@ -367,7 +367,7 @@ class BallotBox:
 
         Spec: ACT-2
         """
-        acts.verify_empty(self._premises)
+        open_close.verify_empty(self._premises)
 
     def open_vote(self, *, actor: str = "service", signed: bool = False) -> Opening:
         """Open the vote, and return the act published as `open.json`. Safe to repeat after an interruption.
@@ -385,7 +385,7 @@ class BallotBox:
 
         Spec: ACT-2, ACT-8
         """
-        return acts.open_vote(self._premises, actor=actor, signed=signed)
+        return open_close.open_vote(self._premises, actor=actor, signed=signed)
 
     def propose_opening(self) -> Opening:
         """Propose the opening for the bureau to sign, and return it with its signatures so far.
@@ -396,7 +396,7 @@ class BallotBox:
 
         Spec: ACT-2, ACT-8
         """
-        return acts.propose_opening(self._premises)
+        return open_close.propose_opening(self._premises)
 
     def close_vote(self, *, actor: str = "service", signed: bool = False) -> Closing:
         """Close the vote, and return the act published as `close.json`. Safe to repeat after an interruption.
@@ -415,7 +415,7 @@ class BallotBox:
 
         Spec: ACT-3 to ACT-5, ACT-8
         """
-        return acts.close_vote(self._premises, actor=actor, signed=signed)
+        return open_close.close_vote(self._premises, actor=actor, signed=signed)
 
     def propose_closing(self) -> Closing:
         """Stop accepting ballots, propose the closing for the bureau to sign, and return it with its signatures so far.
@@ -425,4 +425,4 @@ class BallotBox:
 
         Spec: ACT-3, ACT-8
         """
-        return acts.propose_closing(self._premises)
+        return open_close.propose_closing(self._premises)

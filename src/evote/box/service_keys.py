@@ -11,10 +11,9 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.log_state import LOG_KEY
-from evote.crypto.notes import NoteSigner
-from evote.disk import exists, storing
+from evote.crypto.signed_notes import NoteSigner
 from evote.errors import StateError
-from evote.files import make_folder, remove_file
+from evote.storage.files import exists, make_folder, remove_file, storing
 
 REFERENCE_KEY: Final = "reference.key"
 REGISTER_KEY: Final = "register.key"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command line. Commands build on the guided `sessions`, and both use `terminal` for input and output.
+"""The command line. Commands build on the `wizard`, and both use `terminal` for input and output.
 
 A command's module is imported only when the command runs.
 """
@@ -14,9 +14,9 @@ from typing import Any, Final
 
 import click
 
-from evote.cli.terminal.ending import answering, in_one_sentence
-from evote.cli.terminal.speech import localised, speaking
-from evote.cli.terminal.voice import spoken_text
+from evote.cli.terminal.exit_status import answering, in_one_sentence
+from evote.cli.terminal.i18n import spoken_text
+from evote.cli.terminal.language_option import localised, speaking
 from evote.phrases import Phrase
 
 _SECTIONS: Final = {
@@ -25,32 +25,32 @@ _SECTIONS: Final = {
         "status": ("status", Phrase("Show where an election stands and what to type next.")),
     },
     Phrase("Before the vote"): {
-        "new": ("office", Phrase("Create an election folder.")),
-        "stores": ("office", Phrase("Choose the two databases.")),
+        "new": ("lifecycle", Phrase("Create an election folder.")),
+        "stores": ("lifecycle", Phrase("Choose the two databases.")),
         "lists": ("lists", Phrase("Import and print the lists of candidates.")),
-        "draw": ("draw", Phrase("Draw lots for the order of the lists, or for a tie.")),
+        "draw": ("lots", Phrase("Draw lots for the order of the lists, or for a tie.")),
         "roll": ("roll", Phrase("Import or show the electoral roll.")),
         "ceremony": ("ceremony", Phrase("Guide the bureau from the key to the opening.")),
-        "seal": ("office", Phrase("Check the set-up and seal the election.")),
-        "open": ("office:open_", Phrase("Open the vote.")),
+        "seal": ("lifecycle", Phrase("Check the set-up and seal the election.")),
+        "open": ("lifecycle:open_", Phrase("Open the vote.")),
     },
     Phrase("Trustees"): {
-        "share": ("share", Phrase("Show, check, recode or destroy a key share.")),
-        "export": ("exchange", Phrase("Copy the files for trustees to a USB stick.")),
-        "collect": ("exchange", Phrase("Bring their work back from the stick.")),
+        "share": ("key_share", Phrase("Show, check, recode or destroy a key share.")),
+        "export": ("file_exchange", Phrase("Copy the files for trustees to a USB stick.")),
+        "collect": ("file_exchange", Phrase("Bring their work back from the stick.")),
         "sign": ("acts", Phrase("Sign the bureau's pending acts.")),
         "withdraw": ("acts", Phrase("Withdraw a pending act.")),
     },
     Phrase("During the vote"): {
         "vote": ("voter", Phrase("Encrypt and cast a ballot.")),
-        "publish": ("service", Phrase("Publish the ballots that are due.")),
-        "integrity": ("service", Phrase("Check that register, box and record agree.")),
+        "publish": ("operator_commands", Phrase("Publish the ballots that are due.")),
+        "integrity": ("operator_commands", Phrase("Check that register, box and record agree.")),
         "amend": ("amend", Phrase("Change the closing time, the software or a service key.")),
         "suspend": ("amend", Phrase("Suspend voting.")),
         "resume": ("amend", Phrase("Resume voting.")),
     },
     Phrase("After the vote"): {
-        "close": ("office", Phrase("Close the vote.")),
+        "close": ("lifecycle", Phrase("Close the vote.")),
         "tally": ("tally", Phrase("Guide the bureau from the closing to the result.")),
         "minutes": ("documents", Phrase("Write the minutes as HTML, PDF or PNG.")),
         "results": ("documents", Phrase("Print the results as CSV or JSON.")),
@@ -60,9 +60,9 @@ _SECTIONS: Final = {
     },
     Phrase("For anybody"): {
         "check": ("voter", Phrase("Check a ballot reference, or look up a code.")),
-        "verify": ("verifying.verifier", Phrase("Verify a published record.")),
-        "inspect": ("verifying.inspecting", Phrase("Explain a file of a record.")),
-        "selftest": ("verifying.selftest", Phrase("Test a verifier on genuine and forged records.")),
+        "verify": ("verify.command", Phrase("Verify a published record.")),
+        "inspect": ("verify.inspect_file", Phrase("Explain a file of a record.")),
+        "selftest": ("verify.selftest", Phrase("Test a verifier on genuine and forged records.")),
         "events": ("events", Phrase("Print the log of operations.")),
         "board": ("board", Phrase("Monitor the public log, or add cosignatures.")),
         "witness": ("witness", Phrase("Act as a witness of the public log.")),

@@ -8,10 +8,9 @@ from pathlib import Path
 
 import click
 
-from evote.board.acts_folder import SEAL, ActsFolder
+from evote.board.pending_acts import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say, verify_is_no_record
-from evote.cli.terminal.holder import open_holder
 from evote.cli.terminal.options import (
     A_FOLDER,
     actor_option,
@@ -20,16 +19,17 @@ from evote.cli.terminal.options import (
     share_option,
     workers_option,
 )
+from evote.cli.terminal.share_unlock import open_holder
 from evote.errors import CouldNotCheck, StateError
-from evote.files import make_folder
-from evote.keys.share_file import read_share_file
+from evote.keys.share_encryption import read_share_file
+from evote.office.act_withdrawal import office_command
+from evote.office.count.remarks import Remarks
 from evote.office.office import Office
-from evote.office.proposals import office_command
 from evote.office.trustee import Proposal, Trustee
 from evote.phrases import Phrase
 from evote.record.quorum import describe_need, role_name
-from evote.sessions.holder import read_out_act
-from evote.tally.remarks import Remarks
+from evote.storage.files import make_folder
+from evote.wizard.share_operations import read_out_act
 
 
 @click.command()

@@ -9,12 +9,11 @@ import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say
-from evote.cli.terminal.hour import Hour
 from evote.cli.terminal.options import Commands, actor_option, folder_argument, signed_option
-from evote.documents.acts import describe_act, hour_everywhere, name_contests
+from evote.cli.terminal.times import Hour
+from evote.documents.act_text import describe_act, hour_everywhere, name_contests
 from evote.office.office import Office
-from evote.record.amendments import Amendment
-from evote.record.changes import (
+from evote.record.amendment_changes import (
     Cause,
     Change,
     HoursChange,
@@ -23,8 +22,9 @@ from evote.record.changes import (
     SoftwareChange,
     SuspendChange,
 )
+from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
-from evote.sessions.dialogue import read_out
+from evote.wizard.prompts import read_out
 
 reason_option = click.option("--reason", required=True, help="What happened (will be published).")
 contest_option = click.option(

@@ -12,8 +12,8 @@ import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import moment, progress_bar, say, say_digest, say_json
-from evote.cli.terminal.dialogue import confirm
-from evote.cli.terminal.new_codes import ask_new_code
+from evote.cli.terminal.i18n import sentence_of, spoken_text
+from evote.cli.terminal.new_code_prompt import ask_new_code
 from evote.cli.terminal.options import (
     A_FILE,
     A_FOLDER,
@@ -24,16 +24,13 @@ from evote.cli.terminal.options import (
     json_option,
     workers_option,
 )
-from evote.cli.terminal.paths import verify_exist
-from evote.cli.terminal.reading import ask_code, ask_unseen, read_codes
-from evote.cli.terminal.voice import sentence_of, spoken_text
-from evote.disk import is_file, is_folder, printable
+from evote.cli.terminal.path_arguments import verify_exist
+from evote.cli.terminal.prompts import confirm
+from evote.cli.terminal.secret_input import ask_code, ask_unseen, read_codes
 from evote.errors import ParameterError
-from evote.files import create_file
-from evote.keys.codes import verify_new_code
-from evote.office.bundle import audit_bundle, open_bundle, open_sealed_roll
-from evote.office.office import Office
-from evote.office.purge import (
+from evote.keys.activation_codes import verify_new_code
+from evote.office.archive.copy_search import find_ballots
+from evote.office.archive.purge import (
     ITEMS,
     delete_due,
     hold_purge,
@@ -43,9 +40,12 @@ from evote.office.purge import (
     unknown_files,
     verify_due,
 )
-from evote.office.remains import find_ballots
-from evote.phrases import Phrase
+from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
+from evote.office.office import Office
+from evote.phrases import Phrase, printable
 from evote.record.archive import Purge
+from evote.storage.files import is_file, is_folder
+from evote.storage.folder import create_file
 
 _FEWEST_KEEPERS = 2
 _MOST_NAMED = 10

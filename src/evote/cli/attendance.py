@@ -10,8 +10,9 @@ import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
-from evote.box.premises import Premises
+from evote.box.context import Premises
 from evote.cli.terminal.console import moment, say, say_digest, say_json
+from evote.cli.terminal.i18n import Misuse
 from evote.cli.terminal.options import (
     A_FILE,
     Commands,
@@ -19,20 +20,18 @@ from evote.cli.terminal.options import (
     folder_argument,
     json_option,
 )
-from evote.cli.terminal.paths import given_record, record_option, verify_exist
-from evote.cli.terminal.voice import Misuse
-from evote.disk import printable
+from evote.cli.terminal.path_arguments import given_record, record_option, verify_exist
 from evote.errors import REFUSALS, TooEarly
-from evote.files import read_bounded, write_durably
 from evote.manifest import verify_manifest
 from evote.manifest.model import Manifest
-from evote.office.roll_import import MAX_ROLL_BYTES, parse_roll
-from evote.phrases import Phrase
+from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
+from evote.phrases import Phrase, printable
 from evote.record import layout
 from evote.record.attendance import AttendanceLine, AttendanceProof
 from evote.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
 from evote.record.attendance_note import FIRST_LINE, AttendanceNote
 from evote.record.election import PublicElection
+from evote.storage.files import read_bounded, write_durably
 from evote.verify.claims.attendance import (
     read_closing,
     verify_attendance,

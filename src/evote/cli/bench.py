@@ -12,13 +12,13 @@ import click
 from rich.table import Table
 
 from evote.cli.terminal.console import console, progress_bar, say, say_json
+from evote.cli.terminal.i18n import spoken_text
 from evote.cli.terminal.options import json_option
-from evote.cli.terminal.voice import spoken_text
 from evote.crypto.fixed_base import base_table
 from evote.crypto.integers import product
+from evote.demo.timings import Bench, Figure, Progress, Task, in_turns, machine, table_memory
 from evote.params import DEFAULT_PARAMETERS, MAX_OPTIONS, PARAMETER_NAMES
 from evote.phrases import Phrase
-from evote.trial.measures import Bench, Figure, Progress, Task, in_turns, machine, table_memory
 
 _BATCHES: Final = (100, 1000)
 _LARGEST_BATCH: Final = 10_000

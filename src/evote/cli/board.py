@@ -7,18 +7,18 @@ from pathlib import Path
 
 import click
 
-from evote.board.cosigned import count_cosignatures, import_cosignatures
-from evote.board.monitor import open_place, sealed_log_key, watch_log
+from evote.board.checkpoint_monitor import open_place, sealed_log_key, watch_log
 from evote.board.record_folder import ElectionFolder
+from evote.board.witness.quorum import count_cosignatures, import_cosignatures
 from evote.cli.terminal.console import say, say_digest, verify_is_no_record
-from evote.cli.terminal.ending import in_one_sentence
+from evote.cli.terminal.exit_status import in_one_sentence
+from evote.cli.terminal.i18n import Refusal
 from evote.cli.terminal.options import A_FILE, Commands, folder_argument
-from evote.cli.terminal.voice import Refusal
-from evote.crypto.notes import MAX_NOTE_BYTES, NoteKey
+from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
 from evote.errors import StateError
-from evote.files import read_bounded
 from evote.phrases import Joined, Phrase
 from evote.record import layout
+from evote.storage.files import read_bounded
 
 
 class Unseen(Refusal):

@@ -9,11 +9,12 @@ from pathlib import Path
 
 import click
 
+from evote.board.draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say, waiting
-from evote.cli.terminal.holder import check_share, open_holder
+from evote.cli.terminal.i18n import Refusal
 from evote.cli.terminal.keyboard import is_attended
-from evote.cli.terminal.new_codes import ask_new_code
+from evote.cli.terminal.new_code_prompt import ask_new_code
 from evote.cli.terminal.options import (
     A_FILE,
     A_FOLDER,
@@ -24,32 +25,31 @@ from evote.cli.terminal.options import (
     out_option,
     share_option,
 )
-from evote.cli.terminal.reading import ask_code, ask_unseen, read_codes
-from evote.cli.terminal.voice import Refusal
-from evote.files import make_folder, read_document
-from evote.keys.ceremony import (
+from evote.cli.terminal.secret_input import ask_code, ask_unseen, read_codes
+from evote.cli.terminal.share_unlock import check_share, open_holder
+from evote.keys.activation_codes import random_code
+from evote.keys.share_encryption import read_share_file
+from evote.manifest import Draft
+from evote.notices import notice
+from evote.office.ceremony.dealing import (
     dealing,
     is_dealt_anew,
     read_keys,
     read_verified_keys,
     verify_code_of,
 )
-from evote.keys.codes import random_code
-from evote.keys.drill_progress import read_drill_progress
-from evote.keys.handover import write_share
-from evote.keys.share_file import read_share_file
-from evote.manifest import Draft
-from evote.manifest.draft import read_draft
-from evote.notices import notice
+from evote.office.ceremony.drill_progress import read_drill_progress
+from evote.office.ceremony.share_handover import write_share
 from evote.office.office import Office
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.keys import KeyShareFile
 from evote.record.quorum import names_at
-from evote.sessions.circle import say_circle
-from evote.sessions.dealing import say_fingerprint
-from evote.sessions.dialogue import confirm
-from evote.sessions.people import named
+from evote.storage.files import make_folder, read_document
+from evote.wizard.bureau_summary import named
+from evote.wizard.dealing import say_fingerprint
+from evote.wizard.dkg_steps import say_circle
+from evote.wizard.prompts import confirm
 
 
 @click.group(cls=SessionCommands)
@@ -72,7 +72,7 @@ def session(directory: Path, actor: str) -> None:
 
     Example: evote ceremony election
     """
-    from evote.cli.guided import hold_ceremony
+    from evote.cli.wizard import hold_ceremony
 
     hold_ceremony(directory, actor)
 
@@ -154,23 +154,23 @@ def relay(directory: Path, absent: tuple[Path, ...], observer: tuple[str, ...], 
 
     Example: evote ceremony relay election
     """
-    from evote.circle.invitation import Invitation
-    from evote.sessions import circle
+    from evote.keys.dkg.invitation import Invitation
+    from evote.wizard import dkg_steps
 
     invitation = Invitation.of(
         read_draft(directory),
-        absent=[one for place in absent for one in circle.read_expected(place)],
+        absent=[one for place in absent for one in dkg_steps.read_expected(place)],
         observers=observer,
         first=first,
         by_stick=bool(medium),
         accepts_unreviewed=accept_unreviewed,
     )
     with dealing(directory, again=again):
-        circle.say_trust(invitation)
+        dkg_steps.say_trust(invitation)
         if medium:
-            circle.host_by_stick(directory, invitation, actor, medium)
+            dkg_steps.host_by_stick(directory, invitation, actor, medium)
         else:
-            circle.host_by_relay(directory, invitation, actor, listen, port)
+            dkg_steps.host_by_relay(directory, invitation, actor, listen, port)
     say_fingerprint(read_keys(directory))
     say(
         "Next: the drill, for which each trustee needs a new copy: evote export {directory} STICK",
@@ -194,24 +194,24 @@ def join(directory: Path, who: str, address: str | None, medium: Path | None, ho
 
     Example: evote ceremony join copy --as moreau --relay 192.168.1.20:8642 --out /media/usb
     """
-    from evote.circle.carriers import RelayClient, Stick
-    from evote.circle.meeting import await_invitation
-    from evote.circle.seat import Seat
-    from evote.sessions import circle, circling
+    from evote.keys.dkg.participant import Seat
+    from evote.office.ceremony.dkg_runner import await_invitation
+    from evote.office.ceremony.dkg_transport import RelayClient, Stick
+    from evote.wizard import dkg, dkg_steps
 
     if bool(address) == bool(medium):
         raise Refusal("Give either --relay or --medium.")
     if not yes and not is_attended():
         raise Refusal("There is no terminal for the questions; add --yes.")
     draft, carrier = read_draft(directory), Stick(medium) if medium else RelayClient(address or "")
-    with circle.showing_waits() as wait:
+    with dkg_steps.showing_waits() as wait:
         invitation = await_invitation(carrier, wait)
-    circle.verify_invited(draft, invitation)
+    dkg_steps.verify_invited(draft, invitation)
     me, code = invitation.number_of(who), ""
-    circle.verify_vacant(carrier, invitation, me)
+    dkg_steps.verify_vacant(carrier, invitation, me)
     if (trustee := invitation.participants[me - 1].trustee) and home is None:
         raise Refusal("Say with --out where your share file goes.")
-    circle.say_trust(invitation)
+    dkg_steps.say_trust(invitation)
     if not yes and not confirm("Do you agree?"):
         raise SystemExit(1)
     if trustee and home:
@@ -226,9 +226,9 @@ def join(directory: Path, who: str, address: str | None, medium: Path | None, ho
         )
         return path
 
-    agree = str if yes else circling.agree_on_attempt
-    finished = circle.join_circle(directory, carrier, Seat(invitation, me), code, agree=agree, save=save)
-    circling.say_made(finished.keys.digest())
+    agree = str if yes else dkg.agree_on_attempt
+    finished = dkg_steps.join_circle(directory, carrier, Seat(invitation, me), code, agree=agree, save=save)
+    dkg.say_made(finished.keys.digest())
 
 
 def _own_code(draft: Draft, trustee: str, code_file: Path | None) -> str:
@@ -252,10 +252,10 @@ def expect(directory: Path, who: str, home: Path, code_file: Path | None) -> Non
 
     Example: evote ceremony expect copy --as roux --out /media/usb
     """
-    from evote.sessions import circle
+    from evote.wizard import dkg_steps
 
     draft = read_draft(directory)
-    path = circle.expect(directory, draft, who, _own_code(draft, who, code_file), home)
+    path = dkg_steps.expect(directory, draft, who, _own_code(draft, who, code_file), home)
     say("Written for {who}: {path}", who=named(draft.policy.find(who)[1]), path=path)
 
 
@@ -268,11 +268,11 @@ def fetch(directory: Path, expected: Path, code_file: Path | None) -> None:
 
     Example: evote ceremony fetch copy --expected /media/usb/roux-1a2b3c4d.expected
     """
-    from evote.circle.absent import ExpectedFile
-    from evote.sessions import circle
+    from evote.keys.dkg.offline_trustee import ExpectedFile
+    from evote.wizard import dkg_steps
 
     member = read_draft(directory).policy.find(read_document(expected, ExpectedFile).public.trustee)[1]
-    path = circle.fetch(directory, expected, ask_code(member.name, code_file))
+    path = dkg_steps.fetch(directory, expected, ask_code(member.name, code_file))
     say("Written for {who}: {path}", who=named(member), path=path)
     say_fingerprint(read_keys(directory))
 
@@ -287,14 +287,14 @@ def open_attempt(directory: Path, medium: Path | None, copies: tuple[Path, ...])
 
     Example: evote ceremony open election
     """
-    from evote.circle.carriers import Stick
-    from evote.circle.meeting import opened_on
-    from evote.sessions import circle
+    from evote.office.ceremony.dkg_runner import opened_on
+    from evote.office.ceremony.dkg_transport import Stick
+    from evote.wizard import dkg_steps
 
-    opened = opened_on(Stick(medium)) if medium else circle.read_opened(directory)
+    opened = opened_on(Stick(medium)) if medium else dkg_steps.read_opened(directory)
     for copy in copies:
-        opened = opened.completed_by(circle.read_opened(copy))
-    if circle.say_verdict(opened):
+        opened = opened.completed_by(dkg_steps.read_opened(copy))
+    if dkg_steps.say_verdict(opened):
         raise SystemExit(1)
 
 

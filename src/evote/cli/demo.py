@@ -17,36 +17,35 @@ from typing import LiteralString
 
 import click
 
+from evote.board.draft_file import DRAFT_FILE
 from evote.box import BallotBox
 from evote.cli.demo_summary import winner_lines
 from evote.cli.terminal.console import console, moment, progress_bar, say, spoken, waiting
-from evote.cli.terminal.findings import print_steps
+from evote.cli.terminal.i18n import Unchecked, language_in_use, spoken_text
 from evote.cli.terminal.options import A_FOLDER
-from evote.cli.terminal.voice import Unchecked, language_in_use, spoken_text
-from evote.disk import exists
-from evote.documents.reading import read_record
-from evote.documents.whole import render_minutes
+from evote.cli.terminal.report_format import print_steps
+from evote.demo import scripted_bureau
+from evote.demo.june_2024 import plan_2024
+from evote.demo.scripted_bureau import plan_answers, plan_voters
+from evote.demo.synthetic_voters import Plan, cast_all
+from evote.documents.record_data import read_record
+from evote.documents.render import render_minutes
 from evote.errors import StateError, TallyMismatch
-from evote.files import write_durably
-from evote.keys.ceremony import read_keys
 from evote.manifest import Draft, Manifest
 from evote.manifest.ballot_plan import QuestionCount
-from evote.manifest.draft import DRAFT_FILE
-from evote.manifest.figures_2024 import COLLEGES, College
-from evote.manifest.kinds import KINDS, works_council
-from evote.manifest.template import bureau_policy, demonstration, replay_2024
+from evote.manifest.june_2024_figures import COLLEGES, College
+from evote.manifest.question_templates import KINDS, works_council
+from evote.manifest.templates import bureau_policy, demonstration, replay_2024
+from evote.office.ceremony.dealing import read_keys
+from evote.office.count.pipeline import Outcome
 from evote.office.office import Office
 from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
 from evote.phrases import Phrase
 from evote.record.tally import QuestionOutcome
-from evote.sessions.results import say_result, say_results
-from evote.tally.session import Outcome
-from evote.trial import bureau
-from evote.trial.bureau import plan_answers, plan_voters
-from evote.trial.electorate import Plan, cast_all
-from evote.trial.june_2024 import plan_2024
+from evote.storage.files import exists, write_durably
 from evote.verify import Engine, Means, Report, audit_record
-from evote.verify.local import local_engine
+from evote.verify.local_workers import local_engine
+from evote.wizard.results_summary import say_result, say_results
 
 REPLAYS = ("cspm-2024",)
 MADE_UP = Phrase("""\
@@ -167,7 +166,9 @@ def _run(folder: Path, draft: Draft, plan: Plan, engine: Engine, *, replay: bool
         references = cast_all(folder, plan, engine, bar)
     with _chapter("Close"):
         _close(folder, references)
-    with _chapter("Tally by the secretary and two delegates: {names}", names=", ".join(bureau.QUORUM)):
+    with _chapter(
+        "Tally by the secretary and two delegates: {names}", names=", ".join(scripted_bureau.QUORUM)
+    ):
         outcome = hold_tally(folder, engine)
         _verify_counts(draft, plan, outcome)
     if replay:
@@ -236,7 +237,7 @@ def _own_command() -> str:
 def hold_ceremony(folder: Path, draft: Draft) -> None:
     """Deal and drill the key; the released demonstration site calls this too."""
     with waiting("Searching for two safe primes"):
-        bureau.deal(folder)
+        scripted_bureau.deal(folder)
     keys = read_keys(folder)
     say(
         "   {parameters}: key {fingerprint} …, {shares} shares",
@@ -245,7 +246,7 @@ def hold_ceremony(folder: Path, draft: Draft) -> None:
         shares=len(keys.trustees),
     )
     with progress_bar("Each trustee decrypts test values") as bar:
-        bureau.drill(folder, bar)
+        scripted_bureau.drill(folder, bar)
     say("   The drill shows that the key opens with every required quorum.")
 
 
@@ -270,7 +271,7 @@ def _close(folder: Path, references: Sequence[str]) -> None:
 def hold_tally(folder: Path, engine: Engine) -> Outcome:
     """Let a quorum decrypt, and count; the released demonstration site calls this too."""
     with progress_bar("Verifying, decrypting and counting") as progress:
-        return bureau.hold_tally(folder, progress, engine.workers)
+        return scripted_bureau.hold_tally(folder, progress, engine.workers)
 
 
 def _verify_counts(draft: Draft, plan: Plan, outcome: Outcome) -> None:

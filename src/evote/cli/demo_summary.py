@@ -6,15 +6,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Final
 
-from evote.cli.terminal.voice import spoken_text
-from evote.documents.councils import elected_twice, passed_over
-from evote.documents.telling import contest_name, is_of_pairs, seats_in_words
-from evote.documents.verdicts import verdict
+from evote.cli.terminal.i18n import spoken_text
+from evote.documents.outcome_text import verdict
+from evote.documents.question_text import contest_name, is_of_pairs, seats_in_words
+from evote.documents.works_council import elected_twice, passed_over
 from evote.manifest import Manifest, Question
 from evote.manifest.contests import AnyContest
+from evote.office.count.pipeline import Outcome
 from evote.phrases import Phrase
 from evote.record.tally import QuestionOutcome
-from evote.tally.session import Outcome
 
 _COLUMNS: Final = 80
 _INDENT: Final = "  "

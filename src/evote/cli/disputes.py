@@ -9,15 +9,15 @@ from pathlib import Path
 import click
 
 from evote.board.record_folder import RecordFolder
-from evote.board.tiles import CHECKPOINT
 from evote.cli.terminal.console import say, say_json
-from evote.cli.terminal.voice import spoken_text
-from evote.files import read_document, write_durably
+from evote.cli.terminal.i18n import spoken_text
 from evote.record import layout
 from evote.record.ballot import Ballot
 from evote.record.dispute import Dispute
 from evote.record.election import PublicElection
+from evote.record.log_tiles import CHECKPOINT
 from evote.record.reference import Reference
+from evote.storage.files import read_document, write_durably
 from evote.verify.claims.dispute import SENTENCES, settle_dispute
 
 

@@ -12,23 +12,22 @@ import click
 
 from evote.board.record_folder import RecordFolder
 from evote.cli.terminal.console import progress_bar, say
+from evote.cli.terminal.i18n import language_chosen, spoken_text
 from evote.cli.terminal.options import A_FILE, A_FOLDER, workers_option
-from evote.cli.terminal.voice import language_chosen, spoken_text
-from evote.disk import paths_in
 from evote.documents.blocks import Paper
+from evote.documents.candidate_lists import lists_paper
 from evote.documents.cerfa import cerfa_csv
-from evote.documents.composition import Plain, compose
 from evote.documents.fonts import missing_fonts, printed_texts
-from evote.documents.lists import lists_paper
+from evote.documents.formatting import Wording
+from evote.documents.layout_data import Plain, compose
 from evote.documents.minutes import minutes_paper
-from evote.documents.reading import Reading
-from evote.documents.results import results_csv, results_json
+from evote.documents.record_data import Reading
+from evote.documents.render import all_documents as all_documents  # noqa: PLC0414 - released here
+from evote.documents.render import as_unverified, read_verified, record_in, render, would_replace
+from evote.documents.results_export import results_csv, results_json
 from evote.documents.spreadsheet import results_table
-from evote.documents.whole import all_documents as all_documents  # noqa: PLC0414 - released here
-from evote.documents.whole import as_unverified, read_verified, record_in, render, would_replace
-from evote.documents.wording import Wording
-from evote.files import write_durably
 from evote.languages import DEFAULT_ZONE, Language, zone_of
+from evote.storage.files import paths_in, write_durably
 
 record_argument = click.argument("folder", metavar="RECORD|DIR", type=A_FOLDER)
 _out_option = click.option(

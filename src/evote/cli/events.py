@@ -8,17 +8,17 @@ from pathlib import Path
 
 import click
 
-from evote.board.journal import Journal, read_chain
+from evote.board.operations_journal import Journal, read_chain
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import console, moment, say_json
+from evote.cli.terminal.i18n import spoken_text
 from evote.cli.terminal.options import A_FOLDER, json_option
-from evote.cli.terminal.voice import spoken_text
-from evote.disk import is_file, printable
 from evote.errors import StateError
-from evote.phrases import Phrase
+from evote.phrases import Phrase, printable
 from evote.record import layout
-from evote.record.event_details import read_detail
+from evote.record.event_translation import read_detail
 from evote.record.events import Event
+from evote.storage.files import is_file
 
 
 def _events_in(folder: Path) -> Iterator[Event]:

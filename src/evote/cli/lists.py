@@ -9,12 +9,12 @@ import click
 
 from evote.cli.documents import print_lists
 from evote.cli.terminal.console import say, say_digest
-from evote.cli.terminal.dialogue import confirm
+from evote.cli.terminal.i18n import spoken_text
 from evote.cli.terminal.keyboard import is_attended
 from evote.cli.terminal.options import A_FILE, Commands, folder_argument
-from evote.cli.terminal.voice import spoken_text
-from evote.office.list_import import Removing
+from evote.cli.terminal.prompts import confirm
 from evote.office.office import Office
+from evote.office.setup.list_import import Removing
 from evote.phrases import Phrase
 
 _yes_option = click.option(

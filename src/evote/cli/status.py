@@ -10,34 +10,34 @@ from typing import Any
 
 import click
 
-from evote.board.cosigned import count_cosignatures
-from evote.board.journal import Journal, publish_events
+from evote.board.draft_file import DRAFT_FILE, read_draft
 from evote.board.log_state import STATE_FILE
+from evote.board.log_writer import open_log
+from evote.board.operations_journal import Journal, publish_events
 from evote.board.record_folder import ElectionFolder, RecordFolder
-from evote.board.writer import open_log
+from evote.board.witness.quorum import count_cosignatures
 from evote.box import BallotBox, Phase, locks
-from evote.box.stores.places import private_folder
+from evote.box.stores.locations import private_folder
 from evote.cli.terminal.console import moment, say, say_json, verify_is_no_record
-from evote.cli.terminal.dialogue import say_mode, show_command, tell
 from evote.cli.terminal.options import folder_argument, json_option
-from evote.disk import is_file
+from evote.cli.terminal.prompts import say_mode, show_command, tell
 from evote.errors import REFUSALS, ParameterError
-from evote.keys.ceremony import is_dealt_anew, is_key_dealt
-from evote.keys.handover import not_handed_over
 from evote.manifest import Election
-from evote.manifest.draft import DRAFT_FILE, read_draft
 from evote.office.agenda import (
     Agenda,
     is_without_service,
 )
+from evote.office.ceremony.dealing import is_dealt_anew, is_key_dealt
+from evote.office.ceremony.share_handover import not_handed_over
 from evote.office.office import Office
-from evote.office.posted import read_statements
-from evote.office.setup import count_roll
+from evote.office.setup.folder import count_roll
+from evote.office.trustee_file_checks import read_statements
 from evote.phrases import Phrase
 from evote.record import layout
 from evote.record.acts import Closing
-from evote.sessions.dealing import remind_of_handover
-from evote.verify.claims.availability import Availability
+from evote.storage.files import is_file
+from evote.verify.claims.share_availability import Availability
+from evote.wizard.dealing import remind_of_handover
 
 _WORDS = {
     Phase.DRAFT: Phrase("The election is being set up; nothing is sealed yet."),

@@ -7,11 +7,10 @@ from pathlib import Path
 
 import click
 
-from evote.board.inbox import inbox_folder
 from evote.board.record_folder import ElectionFolder
+from evote.board.trustee_inbox import inbox_folder
 from evote.cli.terminal.console import moment, progress_bar, say, say_digest, verify_is_no_record, waiting
-from evote.cli.terminal.findings import print_report
-from evote.cli.terminal.holder import open_holder
+from evote.cli.terminal.i18n import spoken_text
 from evote.cli.terminal.options import (
     A_FILE,
     SessionCommands,
@@ -23,23 +22,23 @@ from evote.cli.terminal.options import (
     signed_option,
     workers_option,
 )
-from evote.cli.terminal.reading import read_text
-from evote.cli.terminal.voice import spoken_text
-from evote.disk import printable
+from evote.cli.terminal.report_format import print_report
+from evote.cli.terminal.secret_input import read_text
+from evote.cli.terminal.share_unlock import open_holder
 from evote.errors import StateError
-from evote.keys.share_file import read_share_file
+from evote.keys.share_encryption import read_share_file
 from evote.notices import notice
+from evote.office.count.decryption_shares import posted_trustees
+from evote.office.count.remarks import Remarks
 from evote.office.office import Office
 from evote.office.trustee import read_verified_closing
-from evote.phrases import Phrase
+from evote.phrases import Phrase, printable
+from evote.protocol.sums import needs_opening
 from evote.record import layout
 from evote.record.quorum import describe_need, role_name
-from evote.sessions.results import say_results
-from evote.tally.posted_shares import posted_trustees
-from evote.tally.remarks import Remarks
-from evote.tally.shares import machine_in_use
+from evote.tally.decrypt import machine_in_use
 from evote.verify import VerifiedClosing
-from evote.verify.sums import needs_opening
+from evote.wizard.results_summary import say_results
 
 
 @click.group(cls=SessionCommands)
@@ -62,7 +61,7 @@ def session(directory: Path, actor: str) -> None:
 
     Example: evote tally election
     """
-    from evote.cli.guided import hold_tally
+    from evote.cli.wizard import hold_tally
 
     hold_tally(directory, actor)
 

@@ -16,30 +16,29 @@ import click
 
 from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.ballot.qr import draw_qr, verify_drawable
-from evote.board.lookup import FoundBallot, check_reference_in, find_code_in
+from evote.board.ballot_lookup import FoundBallot, check_reference_in, find_code_in
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase
 from evote.cli.disputes import complain, settle
 from evote.cli.terminal.console import moment, say, say_json
+from evote.cli.terminal.i18n import Misuse, Unchecked, spoken_text
 from evote.cli.terminal.options import A_FILE, folder_argument, json_option
-from evote.cli.terminal.paths import given_record, record_option, verify_exist
-from evote.cli.terminal.reading import ask_unseen
-from evote.cli.terminal.voice import Misuse, Unchecked, spoken_text
-from evote.disk import exists
-from evote.documents.telling import how_to_vote, with_candidates
+from evote.cli.terminal.path_arguments import given_record, record_option, verify_exist
+from evote.cli.terminal.secret_input import ask_unseen
+from evote.documents.question_text import how_to_vote, with_candidates
 from evote.encoding.text import decode_text
 from evote.errors import AlreadyVoted, InvalidBallot, ParameterError, StateError
-from evote.files import read_document, write_durably
 from evote.manifest import Contest, QuestionContest
-from evote.manifest.company import FEW
+from evote.manifest.anonymity import FEW
 from evote.manifest.contests import AnyContest
 from evote.manifest.questions import Answer
 from evote.phrases import Phrase
+from evote.protocol.eligibility import verify_place
 from evote.record.ballot import Ballot, Slot
 from evote.record.election import PublicElection
 from evote.record.reference import Receipt, parse_code
-from evote.sessions.dialogue import ask
-from evote.verify.claims.place import verify_place
+from evote.storage.files import exists, read_document, write_durably
+from evote.wizard.prompts import ask
 
 _MAX_RECEIPT_BYTES = 1 << 20
 _OF_A_REFERENCE = re.compile(r"[\w-]{20}|^[ \t]*r[eé]f", re.IGNORECASE | re.MULTILINE)

@@ -8,16 +8,16 @@ from pathlib import Path
 
 import click
 
-from evote.board.cosigning import cosign_record
 from evote.board.record_folder import RecordFolder, log_key
-from evote.board.witness import KEY_FILE, Witness
+from evote.board.witness.collector import cosign_record
+from evote.board.witness.server import KEY_FILE, Witness
 from evote.cli.terminal.console import say, say_digest
+from evote.cli.terminal.i18n import Refusal
 from evote.cli.terminal.options import A_FILE, A_FOLDER, Commands
-from evote.cli.terminal.voice import Refusal
-from evote.crypto.notes import NoteKey
-from evote.disk import is_file, is_folder, printable
+from evote.crypto.signed_notes import NoteKey
 from evote.errors import EncodingError, ParameterError, WrongFile, reason_of
-from evote.files import write_durably
+from evote.phrases import printable
+from evote.storage.files import is_file, is_folder, write_durably
 
 _MOST_REQUESTS = 64
 folder_of_witness = click.argument("folder", type=A_FOLDER)
@@ -62,7 +62,7 @@ def serve(folder: Path, logs: tuple[str, ...], listen: str) -> None:
         import uvicorn
     except ImportError:
         raise Refusal("A witness on the web needs uvicorn; to install it: pip install uvicorn") from None
-    from evote.board.witness_app import WitnessApp
+    from evote.board.witness.asgi_app import WitnessApp
 
     _verify_made(folder)
     served = Witness(folder, [_log_key(text) for text in logs])

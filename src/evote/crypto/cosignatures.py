@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Final
 
-from evote.crypto.notes import (
+from evote.crypto.signed_notes import (
     MAX_NOTE_BYTES,
     MAX_SIGNATURES,
     NamedKey,

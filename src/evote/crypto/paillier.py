@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from phe.paillier import PaillierPrivateKey, PaillierPublicKey
 
-from evote.crypto.group import PublicKey
+from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.integers import is_unit, mpz
 from evote.errors import ParameterError
 

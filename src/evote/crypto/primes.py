@@ -13,7 +13,7 @@ from functools import lru_cache
 from threading import Event
 
 from evote.crypto.integers import is_prime, mpz, power, release_interpreter
-from evote.crypto.threads import thread_count
+from evote.crypto.thread_pool import thread_count
 from evote.errors import ParameterError
 
 _SIEVE_BOUND = 1 << 20

@@ -24,8 +24,8 @@ from evote.errors import (
     WrongFile,
     storage_error,
 )
-from evote.files import create_file, sync_folder
 from evote.phrases import Phrase
+from evote.storage.folder import create_file, sync_folder
 
 KEY_BYTES: Final = 32
 SIGNATURE_BYTES: Final = 64

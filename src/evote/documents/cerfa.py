@@ -14,14 +14,14 @@ from fractions import Fraction
 from typing import Final
 
 from evote.documents.blocks import Moment
-from evote.documents.councils import audience_basis, audience_title, tell_mandates
+from evote.documents.formatting import Wording
 from evote.documents.minutes import cautions
+from evote.documents.outcome_text import quorum_needed
 from evote.documents.percent import percent
-from evote.documents.reading import ContestReading, QuestionReading, Reading
+from evote.documents.question_text import tell_round
+from evote.documents.record_data import ContestReading, QuestionReading, Reading
 from evote.documents.short_lists import is_out, tell_short_lists
-from evote.documents.telling import tell_round
-from evote.documents.verdicts import quorum_needed
-from evote.documents.wording import Wording
+from evote.documents.works_council import audience_basis, audience_title, tell_mandates
 from evote.encoding.text import plain_words
 from evote.errors import StateError
 from evote.languages import own_zone, say_in, zone_in_words

@@ -10,7 +10,7 @@ from functools import cache
 
 from jinja2 import Environment, PackageLoader, StrictUndefined, Template
 
-from evote.documents.composition import Plain
+from evote.documents.layout_data import Plain
 
 
 @cache

@@ -23,13 +23,13 @@ from evote.documents.blocks import (
     exact_votes,
     fingerprint_table,
 )
-from evote.documents.contest import contest_chapter, turnout
-from evote.documents.councils import audience_basis, audience_title, elected_twice, passed_over
-from evote.documents.operations import operations_chapter
-from evote.documents.proof import proof_chapter
-from evote.documents.reading import ContestReading, Reading
-from evote.documents.telling import contest_name, is_of_pairs, places_in_words, tell_round
-from evote.documents.verdicts import counting_notes, tie_for_last_seats, ties_of_lists, verdict
+from evote.documents.contest_minutes import contest_chapter, turnout
+from evote.documents.operations_minutes import operations_chapter
+from evote.documents.outcome_text import counting_notes, tie_for_last_seats, ties_of_lists, verdict
+from evote.documents.proof_annex import proof_chapter
+from evote.documents.question_text import contest_name, is_of_pairs, places_in_words, tell_round
+from evote.documents.record_data import ContestReading, Reading
+from evote.documents.works_council import audience_basis, audience_title, elected_twice, passed_over
 from evote.manifest import Question
 from evote.phrases import Phrase
 from evote.seats.audience import UnionAudience, union_audience

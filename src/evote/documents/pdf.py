@@ -10,8 +10,8 @@ import json
 from importlib.resources import as_file, files
 from typing import Literal
 
-from evote.documents.composition import Plain
 from evote.documents.fonts import missing_packages, printed_texts
+from evote.documents.layout_data import Plain
 from evote.errors import StateError
 from evote.languages import say_in
 from evote.phrases import Phrase

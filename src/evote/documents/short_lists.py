@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from fractions import Fraction
 
-from evote.documents.reading import QuestionReading
-from evote.documents.telling import seats_in_words
+from evote.documents.question_text import seats_in_words
+from evote.documents.record_data import QuestionReading
 from evote.manifest import SeatsRule
 from evote.phrases import Phrase
 

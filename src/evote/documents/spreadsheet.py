@@ -11,12 +11,12 @@ from decimal import Decimal
 from fractions import Fraction
 from typing import Final
 
-from evote.documents.councils import audience_basis, audience_title, tell_mandates, tell_union
 from evote.documents.minutes import cautions
+from evote.documents.outcome_text import counting_notes, thresholds, tie_for_last_seats, verdict
 from evote.documents.percent import percent
-from evote.documents.reading import ContestReading, QuestionReading, Reading
-from evote.documents.telling import in_sentences, tell_round
-from evote.documents.verdicts import counting_notes, thresholds, tie_for_last_seats, verdict
+from evote.documents.question_text import in_sentences, tell_round
+from evote.documents.record_data import ContestReading, QuestionReading, Reading
+from evote.documents.works_council import audience_basis, audience_title, tell_mandates, tell_union
 from evote.languages import Language, say_in
 from evote.phrases import Joined, Phrase
 from evote.seats.audience import union_audience

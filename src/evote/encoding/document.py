@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Final, Self
 
 from pydantic import VERSION, BaseModel, ConfigDict, Discriminator, Tag, ValidationError
 
-from evote.encoding.pieces import (
+from evote.encoding.streaming import (
     Place,
     WrongPiece,
     canonical_text,

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from evote.crypto.group import PublicKey, delta, verification_base
+from evote.crypto.ciphertext_group import PublicKey, delta, verification_base
 from evote.crypto.integers import encode_number, inverse, mpz, random_below, random_bits, secret_power
 from evote.crypto.paillier import decrypt_integer
 from evote.crypto.primes import safe_prime_pair
@@ -18,8 +18,8 @@ from evote.crypto.signing import SigningKey
 from evote.errors import StateError
 from evote.manifest import Election, Group
 from evote.proofs.modulus import prove_modulus
+from evote.protocol.keys import verify_key_record
 from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, KeyShareSecret, TrusteeRecord
-from evote.verify.keys import verify_key_record
 
 
 @dataclass(frozen=True)

@@ -11,13 +11,10 @@ from collections.abc import Sequence
 from functools import partial
 
 from evote.crypto.integers import mpz
-from evote.crypto.threads import parallel_map
-from evote.crypto.threshold import combine_shares, root_from_combination
+from evote.crypto.thread_pool import parallel_map
+from evote.crypto.threshold_roots import combine_shares, root_from_combination
 from evote.errors import FaultyTrustee, InvalidProof, ProtocolError
-from evote.record.key_share import KeyShare, prove_share
-from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord
-from evote.record.quorum import names_at
-from evote.verify.drill import (
+from evote.protocol.drill import (
     drill_contexts,
     drill_seed,
     drill_share_table,
@@ -25,6 +22,9 @@ from evote.verify.drill import (
     verify_drill_roots,
     verify_drill_shares,
 )
+from evote.record.key_share import KeyShare, prove_share
+from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord
+from evote.record.quorum import names_at
 
 
 def contribute_to_drill(keys: KeyRecord, share: KeyShare) -> DrillContribution:

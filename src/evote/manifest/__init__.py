@@ -6,10 +6,12 @@ Spec: MAN
 
 from __future__ import annotations
 
-from evote.manifest.commitment import RollCommitment, UnitCommitment, WeightCount, count_weights, roll_digest
-from evote.manifest.completion import complete_draft
 from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
-from evote.manifest.drawing import (
+from evote.manifest.counting_plan import merge_small_units
+from evote.manifest.draft_completion import complete_draft
+from evote.manifest.key_policy import Group, KeyPolicy, Member
+from evote.manifest.lists import Candidate, CandidateList, Option, Partner, Profession
+from evote.manifest.lots import (
     Attempt,
     Drawing,
     DrawingSubject,
@@ -17,7 +19,6 @@ from evote.manifest.drawing import (
     drawn_by_hand,
     verify_drawing,
 )
-from evote.manifest.lists import Candidate, CandidateList, Option, Partner, Profession
 from evote.manifest.model import (
     CountingPlan,
     Draft,
@@ -30,8 +31,6 @@ from evote.manifest.model import (
     Unit,
     Witness,
 )
-from evote.manifest.plan import merge_small_units
-from evote.manifest.policy import Group, KeyPolicy, Member
 from evote.manifest.questions import (
     Answer,
     AnswerRule,
@@ -43,7 +42,20 @@ from evote.manifest.questions import (
     SeatsRule,
     Threshold,
 )
-from evote.manifest.rules import MAX_GRACE, check_capacity, verify_drawn, verify_election, verify_manifest
+from evote.manifest.roll_commitment import (
+    RollCommitment,
+    UnitCommitment,
+    WeightCount,
+    count_weights,
+    roll_digest,
+)
+from evote.manifest.validation import (
+    MAX_GRACE,
+    check_capacity,
+    verify_drawn,
+    verify_election,
+    verify_manifest,
+)
 from evote.params import ParameterSet
 
 __all__ = [

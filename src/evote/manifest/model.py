@@ -16,13 +16,13 @@ from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Rem
 from evote.encoding.document import tagged, told_apart_by
 from evote.errors import ParameterError
 from evote.manifest.ballot_plan import BallotPlan, plan_ballot
-from evote.manifest.commitment import RollCommitment
 from evote.manifest.contests import AnyContest, Contest, QuestionContest
-from evote.manifest.drawing import Drawing, Origin
+from evote.manifest.key_policy import KeyPolicy
 from evote.manifest.lists import Option, Positive, Profession
-from evote.manifest.pairs import find_pairs
-from evote.manifest.policy import KeyPolicy
+from evote.manifest.lots import Drawing, Origin
 from evote.manifest.questions import Question
+from evote.manifest.roll_commitment import RollCommitment
+from evote.manifest.substitute_pairs import find_pairs
 from evote.params import ParameterSet, parameter_set
 
 MAX_WITNESSES = 50

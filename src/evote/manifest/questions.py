@@ -16,8 +16,8 @@ from evote.encoding import Count, Field, Identifier, Part, Text
 from evote.encoding.document import tagged, told_apart_by
 from evote.encoding.text import plain_words
 from evote.errors import ParameterError, verify_type
-from evote.manifest.drawing import Drawing, DrawingSubject
 from evote.manifest.lists import Option, Profession
+from evote.manifest.lots import Drawing, DrawingSubject
 from evote.params import MAX_OPTIONS
 
 Method = Literal["highest-average", "largest-remainder"]

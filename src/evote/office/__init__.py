@@ -5,22 +5,22 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from evote.lazy import lazy_names
+from evote.lazy_imports import lazy_names
 
 if TYPE_CHECKING:
     from evote.clock import Clock
     from evote.languages import Language
     from evote.office.agenda import Agenda, Wait
-    from evote.office.checklist import CheckItem
-    from evote.office.exchange import Collected, Exported
-    from evote.office.list_import import ImportedLists
+    from evote.office.count.pipeline import Outcome
+    from evote.office.file_exchange import Collected, Exported
+    from evote.office.lots.commit_reveal import DrawingTable
     from evote.office.office import Settings
-    from evote.office.reports import Archived, CheckList
-    from evote.office.sealing import seal_election
-    from evote.office.setup import Table, import_roll
+    from evote.office.return_types import Archived, CheckList
+    from evote.office.setup.checklist import CheckItem
+    from evote.office.setup.folder import Table, import_roll
+    from evote.office.setup.list_import import ImportedLists
+    from evote.office.setup.sealing import seal_election
     from evote.office.trustee import Duty, Proposal
-    from evote.tally.draws import DrawingTable
-    from evote.tally.session import Outcome
 
 __all__ = [
     "Agenda",
@@ -43,5 +43,9 @@ __all__ = [
     "seal_election",
 ]
 __getattr__ = lazy_names(
-    __all__, "evote.office.office", "evote.office.agenda", "evote.office.checklist", "evote.office.trustee"
+    __all__,
+    "evote.office.office",
+    "evote.office.agenda",
+    "evote.office.setup.checklist",
+    "evote.office.trustee",
 )

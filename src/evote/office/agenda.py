@@ -13,38 +13,37 @@ from pathlib import Path
 from typing import Final, Literal, get_args
 
 from evote.board import Kind
-from evote.board.acts_folder import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, act_name, amendment_number
-from evote.board.cosigned import count_cosignatures
-from evote.board.inbox import inbox_folder, share_name
+from evote.board.draft_file import read_draft
 from evote.board.log_state import STATE_FILE
+from evote.board.pending_acts import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, act_name, amendment_number
 from evote.board.record_folder import ElectionFolder, RecordFolder, counted_beside
-from evote.board.tiles import CHECKPOINT
+from evote.board.trustee_inbox import inbox_folder, share_name
+from evote.board.witness.quorum import count_cosignatures
 from evote.box.consistency import verify_as_sealed
 from evote.box.phase import Phase, phase_of
 from evote.clock import Clock, system_clock
-from evote.disk import is_file, is_folder, paths_in
 from evote.errors import REFUSALS, StateError
-from evote.files import read_document
-from evote.keys.ceremony import is_drilled, is_key_dealt, read_keys, read_verified_keys
-from evote.keys.drill_progress import read_drill_progress
-from evote.keys.holders import changed_holders
-from evote.manifest.candidates import awaiting_candidates
-from evote.manifest.draft import read_draft
-from evote.manifest.drawing import DrawingSubject
+from evote.manifest.candidate_checks import awaiting_candidates
+from evote.manifest.lots import DrawingSubject
 from evote.manifest.model import Draft
-from evote.manifest.rules import undrawn
-from evote.office.proposals import office_command
-from evote.office.setup import count_roll, roll_commitments
+from evote.manifest.validation import undrawn
+from evote.office.act_withdrawal import office_command
+from evote.office.ceremony.dealing import is_drilled, is_key_dealt, read_keys, read_verified_keys
+from evote.office.ceremony.drill_progress import read_drill_progress
+from evote.office.ceremony.trustee_check import changed_holders
+from evote.office.count.remarks import Remarks
+from evote.office.count.ties import open_ties
+from evote.office.lots.commit_reveal import DrawingTable, next_step
+from evote.office.setup.folder import count_roll, roll_commitments
 from evote.phrases import Phrase
+from evote.protocol.sums import needs_opening
 from evote.record import layout
 from evote.record.election import PublicElection
 from evote.record.keys import KeyRecord
+from evote.record.log_tiles import CHECKPOINT
 from evote.record.quorum import describe_need, names_at
 from evote.record.tally import DecryptionShare, Sum
-from evote.tally.draws import DrawingTable, next_step
-from evote.tally.remarks import Remarks
-from evote.tally.ties import open_ties
-from evote.verify.sums import needs_opening
+from evote.storage.files import is_file, is_folder, paths_in, read_document
 
 NextStep = Literal[
     "import_roll", "import_lists", "deal_keys", "drill", "draw", "seal", "sign", "open_vote", "vote", "amend",

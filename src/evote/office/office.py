@@ -10,56 +10,62 @@ from pathlib import Path
 from typing import Self, TypedDict, Unpack
 
 from evote.board.act_repair import mend_acts
+from evote.board.draft_file import DRAFT_FILE, read_draft, write_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
-from evote.box.stores.places import private_folder
+from evote.box.stores.locations import private_folder
 from evote.box.stores.roll import Roll
 from evote.clock import Clock, system_clock
-from evote.crypto.sealing import STANDARD_COST, TOY_COST
-from evote.disk import is_file
+from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
 from evote.errors import ParameterError, verify_type
-from evote.keys.ceremony import deal_sealed, dealing, hold_drill, read_verified_keys, verify_code_of
-from evote.keys.codes import verify_new_code
-from evote.keys.handover import hand_out_together, verify_free
+from evote.keys.activation_codes import verify_new_code
 from evote.languages import Language
 from evote.manifest import Draft, Profession, Question
-from evote.manifest.draft import DRAFT_FILE, read_draft, write_draft
-from evote.manifest.drawing import Drawing
-from evote.manifest.rules import verify_election
-from evote.office import amending
+from evote.manifest.lots import Drawing
+from evote.manifest.validation import verify_election
+from evote.office import amendments
+from evote.office.act_withdrawal import withdraw_act
 from evote.office.agenda import (
     Agenda,
     read_agenda,
 )
-from evote.office.checklist import check_set_up
-from evote.office.exchange import Collected, Exported, collect_posts, export_election
-from evote.office.list_import import MAX_LISTS_BYTES, ImportedLists, declare_no_candidates, import_lists
-from evote.office.lists import (
+from evote.office.ceremony.dealing import deal_sealed, dealing, hold_drill, read_verified_keys, verify_code_of
+from evote.office.ceremony.share_handover import hand_out_together, verify_free
+from evote.office.count.pipeline import Outcome, finish_tally, start_tally
+from evote.office.count.remarks import Remarks
+from evote.office.file_exchange import Collected, Exported, collect_posts, export_election
+from evote.office.lots.commit_reveal import DrawingTable
+from evote.office.return_types import Archived, CheckList
+from evote.office.setup.candidate_lists import (
     apply_drawing,
     attach_text,
     bind_profession,
     drawing_tables,
     verify_lists_open,
 )
-from evote.office.proposals import withdraw_act
-from evote.office.reports import Archived, CheckList
-from evote.office.sealing import seal_election
-from evote.office.setup import Table, configure_stores, create_election_folder, import_roll, table_bytes
+from evote.office.setup.checklist import check_set_up
+from evote.office.setup.folder import (
+    Table,
+    configure_stores,
+    create_election_folder,
+    import_roll,
+    table_bytes,
+)
+from evote.office.setup.list_import import MAX_LISTS_BYTES, ImportedLists, declare_no_candidates, import_lists
+from evote.office.setup.sealing import seal_election
 from evote.office.trustee import Trustee
 from evote.phrases import Phrase
-from evote.record import changes, layout
+from evote.record import amendment_changes, layout
 from evote.record.acts import Closing, Opening, Seal
 from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
 from evote.software import software
-from evote.tally.draws import DrawingTable
-from evote.tally.remarks import Remarks
-from evote.tally.session import Outcome, finish_tally, start_tally
+from evote.storage.files import is_file
 from evote.verify.audit import VerifiedClosing, audit_record
-from evote.verify.local import local_engine, trusting_means
+from evote.verify.local_workers import local_engine, trusting_means
 from evote.verify.log import Progress
+from evote.verify.options import Means
 from evote.verify.report import Report, Stage, silent
-from evote.verify.state import Means
 
 Codes = Mapping[str, str]
 
@@ -276,26 +282,26 @@ class Office:
         """Propose a later closing time; by default the grace period keeps its length. `amend` applies it."""
         old, new = self.election.timetable, _seconds(closes)
         until = new + old.grace_ends - old.closes if grace_ends is None else _seconds(grace_ends)
-        return self._propose(changes.HoursChange.make(closes=new, grace_ends=until), reason)
+        return self._propose(amendment_changes.HoursChange.make(closes=new, grace_ends=until), reason)
 
     def suspend(self, *contests: str, reason: str) -> Amendment:
         """Propose to stop taking ballots in some contests, or in all. `amend` applies it."""
-        return self._propose(changes.SuspendChange.make(contests=self._in_order(contests)), reason)
+        return self._propose(amendment_changes.SuspendChange.make(contests=self._in_order(contests)), reason)
 
     def resume(self, *contests: str, reason: str) -> Amendment:
         """Propose to take ballots again. `amend` applies it."""
-        return self._propose(changes.ResumeChange.make(contests=self._in_order(contests)), reason)
+        return self._propose(amendment_changes.ResumeChange.make(contests=self._in_order(contests)), reason)
 
     def accept_software(self, *, reason: str) -> Amendment:
         """Propose the software installed here instead of the sealed one. `amend` applies it."""
-        return self._propose(changes.SoftwareChange.make(software=software()), reason)
+        return self._propose(amendment_changes.SoftwareChange.make(software=software()), reason)
 
-    def replace_reference_key(self, cause: changes.Cause, *, reason: str) -> Amendment:
+    def replace_reference_key(self, cause: amendment_changes.Cause, *, reason: str) -> Amendment:
         """Propose a new key for ballot references, the old one being `lost` or `stolen`. `amend` applies it."""
-        return amending.propose_reference_key(self.folder, cause=cause, reason=reason, now=self.clock())
+        return amendments.propose_reference_key(self.folder, cause=cause, reason=reason, now=self.clock())
 
-    def _propose(self, change: changes.Change, reason: str) -> Amendment:
-        return amending.propose_change(self.folder, change, reason=reason, now=self.clock())
+    def _propose(self, change: amendment_changes.Change, reason: str) -> Amendment:
+        return amendments.propose_change(self.folder, change, reason=reason, now=self.clock())
 
     def _in_order(self, contests: Iterable[str]) -> tuple[str, ...]:
         manifest = self.election.manifest
@@ -304,7 +310,7 @@ class Office:
 
     def amend(self) -> Amendment:
         """Put the proposed amendment into force; where the bureau signs, once a quorum has signed it."""
-        return amending.apply_amendment(self.folder, actor=self.actor, now=self.clock(), signed=self.signed)
+        return amendments.apply_amendment(self.folder, actor=self.actor, now=self.clock(), signed=self.signed)
 
     def withdraw(self, act: str, *, reason: str = "") -> None:
         """Withdraw a proposal that no quorum has signed: `seal`, `open`, `amend-1`, `close` or `minutes`."""
@@ -358,7 +364,7 @@ class Office:
         self, file: Path | str, *, language: Language | None = None, progress: Progress = silent
     ) -> Report:
         """Verify the record and write its minutes as `.html` or `.pdf`; if it does not verify, they say so."""
-        from evote.documents.whole import write_minutes
+        from evote.documents.render import write_minutes
 
         return write_minutes(self.folder, Path(file), language, self.workers, progress)
 
@@ -367,7 +373,7 @@ class Office:
 
         Warnings about its candidates are logged. Raises `StateError` if no seat is vacant (BOX-21).
         """
-        from evote.office.second_round import create_second_round
+        from evote.office.setup.second_round import create_second_round
 
         create_second_round(Path(folder), self.folder)
         return replace(self, folder=Path(folder))
@@ -379,8 +385,8 @@ class Office:
 
         `keepers` maps at least two names to secret codes, each of which opens the sealed roll in the bundle.
         """
-        from evote.documents.whole import all_documents
-        from evote.office.archive import ArchiveOrder, Lock, make_archive
+        from evote.documents.render import all_documents
+        from evote.office.archive.writer import ArchiveOrder, Lock, make_archive
 
         manifest = self.election.manifest
         for name, code in keepers.items():

@@ -8,36 +8,36 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Literal, Self
 
-from evote.board.acts_folder import MINUTES, SEAL, ActsFolder, act_name
-from evote.board.inbox import CHECKED, DESTROYED, post
+from evote.board.draft_file import read_draft
+from evote.board.pending_acts import MINUTES, SEAL, ActsFolder, act_name
 from evote.board.record_folder import ElectionFolder
+from evote.board.trustee_inbox import CHECKED, DESTROYED, post
 from evote.clock import Clock, system_clock
-from evote.disk import is_folder
-from evote.documents.acts import describe_act
+from evote.documents.act_text import describe_act
 from evote.errors import StateError
-from evote.keys.acts import sign_act, verify_waiting
-from evote.keys.ceremony import is_key_dealt, read_keys, read_verified_keys, take_part_in_drill
-from evote.keys.drill_progress import read_drill_progress
-from evote.keys.share_file import open_key_share, read_share_file
-from evote.keys.share_medium import begin_destruction, finish_destruction
-from evote.keys.statements import state_destruction, state_share_opens, verify_not_needed
+from evote.keys.share_encryption import open_key_share, read_share_file
 from evote.languages import Language, say_in
-from evote.manifest.draft import read_draft
+from evote.office.act_signing import sign_act, verify_waiting
 from evote.office.agenda import has_posted, position_of, published_sums
+from evote.office.ceremony.dealing import is_key_dealt, read_keys, read_verified_keys, take_part_in_drill
+from evote.office.ceremony.drill_progress import read_drill_progress
+from evote.office.ceremony.share_files import begin_destruction, finish_destruction
+from evote.office.ceremony.share_statements import state_destruction, state_share_opens, verify_not_needed
+from evote.office.count.pipeline import post_decryption_shares
+from evote.office.count.remarks import Remarks
+from evote.office.count.share_usage import ServedElections
 from evote.phrases import Phrase
+from evote.protocol.sums import needs_opening
 from evote.record import layout
 from evote.record.election import PublicElection
 from evote.record.key_share import KeyShare
 from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
 from evote.record.signatures import SignedAct
-from evote.tally.memory import ServedElections
-from evote.tally.remarks import Remarks
-from evote.tally.session import post_decryption_shares
+from evote.storage.files import is_folder
 from evote.verify.audit import VerifiedClosing, verify_closing
-from evote.verify.local import trusting_means
+from evote.verify.local_workers import trusting_means
 from evote.verify.log import Progress
 from evote.verify.report import silent
-from evote.verify.sums import needs_opening
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,10 +17,10 @@ from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from evote.crypto.group import PublicKey, verification_base
+from evote.crypto.ciphertext_group import PublicKey, verification_base
 from evote.crypto.integers import RandomBits, is_unit, mpz, power, random_bits, secret_power
-from evote.crypto.multi_power import multi_power
-from evote.crypto.residues import PlainResidues
+from evote.crypto.modular_multiplication import PlainResidues
+from evote.crypto.multi_exponentiation import multi_power
 from evote.crypto.transcript import challenge, u32, u64
 from evote.errors import InvalidProof
 from evote.proofs.batch import agree, find_invalid

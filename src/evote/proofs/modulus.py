@@ -18,7 +18,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import count, islice
 
-from evote.crypto.group import PublicKey
+from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.integers import (
     gcd,
     inverse,
@@ -30,7 +30,7 @@ from evote.crypto.integers import (
     primorial,
     secret_power,
 )
-from evote.crypto.threads import parallel_map
+from evote.crypto.thread_pool import parallel_map
 from evote.crypto.transcript import hash_to_unit
 from evote.errors import InvalidProof
 from evote.params import MOD_ROOTS, MOD_SQUARES, MOD_TRIAL_BOUND

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from evote.crypto.group import PublicKey
+from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.integers import inverse, is_unit, mpz, power
 from evote.errors import InvalidProof
 

@@ -17,11 +17,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
+from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.fixed_base import PowerOfBase, plain_power
-from evote.crypto.group import PublicKey
 from evote.crypto.integers import RandomBits, fma, gcd, inverses, mpz, power, product, random_bits
-from evote.crypto.multi_power import multi_power
-from evote.crypto.residues import SquareResidues
+from evote.crypto.modular_multiplication import SquareResidues
+from evote.crypto.multi_exponentiation import multi_power
 from evote.crypto.transcript import challenge, u32, u64
 from evote.errors import InvalidProof, ParameterError
 from evote.proofs.batch import agree, find_invalid

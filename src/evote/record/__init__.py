@@ -8,14 +8,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from evote.lazy import lazy_names
+from evote.lazy_imports import lazy_names
 
 if TYPE_CHECKING:
     from evote.record.acts import BallotsHead, Closing, ContestMinutes, MinutesAct, Opening, Seal, UnitMarks
-    from evote.record.amendments import Amendment
-    from evote.record.archive import Archive, ArchivedFile
-    from evote.record.attendance import AttendanceLine, AttendanceProof
-    from evote.record.changes import (
+    from evote.record.amendment_changes import (
         Cause,
         HoursChange,
         ReferenceKeyChange,
@@ -23,7 +20,10 @@ if TYPE_CHECKING:
         SoftwareChange,
         SuspendChange,
     )
-    from evote.record.in_force import InForce, ReferenceKey
+    from evote.record.amendments import Amendment
+    from evote.record.archive import Archive, ArchivedFile
+    from evote.record.attendance import AttendanceLine, AttendanceProof
+    from evote.record.effective_terms import InForce, ReferenceKey
     from evote.record.keys import Absence, CircleRecord, Drill, KeyGroup, TrusteeRecord, Voucher
     from evote.record.signatures import SignedAct, TrusteeSignature
     from evote.record.tally import (
@@ -88,8 +88,8 @@ __getattr__ = lazy_names(
     "evote.record.amendments",
     "evote.record.archive",
     "evote.record.attendance",
-    "evote.record.changes",
-    "evote.record.in_force",
+    "evote.record.amendment_changes",
+    "evote.record.effective_terms",
     "evote.record.keys",
     "evote.record.signatures",
     "evote.record.tally",

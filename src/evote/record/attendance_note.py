@@ -9,7 +9,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Annotated, Final, Self
 
-from evote.crypto.notes import NoteKey, NoteSigner, open_note, sign_note
+from evote.crypto.signed_notes import NoteKey, NoteSigner, open_note, sign_note
 from evote.encoding import Field, Identifier, Part, Text, Time, encode_base64url
 from evote.errors import VerificationError
 from evote.record.attendance import MAX_VOTER

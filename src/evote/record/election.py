@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Self
 
-from evote.crypto.group import PublicKey
+from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.integers import mpz
 from evote.errors import ParameterError, VerificationError, verify_type
 from evote.manifest import Manifest, Software, Timetable
@@ -21,7 +21,7 @@ from evote.proofs.selection import SelectionItem, SelectionStatement
 from evote.record.acts import Seal
 from evote.record.amendments import Amendment
 from evote.record.ballot import Ballot
-from evote.record.in_force import InForce, ReferenceKey
+from evote.record.effective_terms import InForce, ReferenceKey
 from evote.record.keys import KeyRecord
 from evote.record.signatures import verify_signed_act
 

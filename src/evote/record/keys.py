@@ -11,9 +11,9 @@ from dataclasses import asdict
 from functools import cached_property
 from typing import Annotated, ClassVar, Literal
 
-from evote.crypto.group import PublicKey, delta
+from evote.crypto.ciphertext_group import PublicKey, delta
 from evote.crypto.integers import decode_number, encode_number, mpz, power
-from evote.crypto.sealing import SealedBox
+from evote.crypto.password_encryption import SealedBox
 from evote.crypto.transcript import framed_digest
 from evote.encoding import (
     Bytes,

@@ -11,8 +11,8 @@ from typing import Annotated, ClassVar, Literal
 from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
 from evote.manifest import Contest, Mode, Software
 from evote.manifest.contests import AnyContest
-from evote.manifest.policy import Role
-from evote.record.changes import What
+from evote.manifest.key_policy import Role
+from evote.record.amendment_changes import What
 from evote.record.layout import MAX_AMENDMENTS
 from evote.record.tally import Machine, QuestionsRecord, SeatsRecord
 from evote.record.turnout import MAX_CELLS, TurnoutCell

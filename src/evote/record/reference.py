@@ -12,12 +12,12 @@ import string
 from dataclasses import dataclass
 from typing import Final, Self
 
-from evote.crypto.notes import NoteKey, NoteSigner
+from evote.crypto.signed_notes import NoteKey, NoteSigner
 from evote.crypto.signing import verify_signature
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import EncodingError, ParameterError, VerificationError
+from evote.record.effective_terms import ReferenceKey
 from evote.record.election import PublicElection
-from evote.record.in_force import ReferenceKey
 
 _VERSION: Final = 1
 _LENGTH: Final = 1 + 4 + 8 + 2 + 32 + 8 + 64

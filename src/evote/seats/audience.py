@@ -12,7 +12,7 @@ from fractions import Fraction
 
 from evote.manifest import Election, SeatsRule
 from evote.manifest.contests import AnyContest
-from evote.manifest.pairs import is_named_substitutes, shares_seats
+from evote.manifest.substitute_pairs import is_named_substitutes, shares_seats
 from evote.record.tally import AnyOutcome
 from evote.seats.unions import union_parts, votes_of_unions
 

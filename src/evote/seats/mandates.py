@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from evote.manifest import Election, Question, SeatsRule
-from evote.manifest.pairs import shares_seats
+from evote.manifest.substitute_pairs import shares_seats
 from evote.record.tally import AnyOutcome, QuestionOutcome
 from evote.seats.strike_outs import order_names
 

@@ -7,9 +7,9 @@ Spec: BOX-1, MAN-16
 from __future__ import annotations
 
 from evote.tables.cells import read_id, whole_number
-from evote.tables.faults import BadLine, Faults, UnknownName
 from evote.tables.header import FIRST_NAME, Column
 from evote.tables.reading import read_rows
+from evote.tables.row_errors import BadLine, Faults, UnknownName
 from evote.tables.writing import write_table
 
 __all__ = [

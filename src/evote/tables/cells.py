@@ -8,7 +8,7 @@ from typing import Final
 
 from evote.encoding.characters import is_visible
 from evote.encoding.text import without_marks
-from evote.tables.faults import BadLine
+from evote.tables.row_errors import BadLine
 
 _AS_TEXT: Final = re.compile(r'="(.*)"|\'([-+=@0-9].*|[^\' ]+)')
 _NOTHING: Final = re.compile(r"(?i:n/[acd])|NULL|NaN|\\N|[-–—?]+")

@@ -10,7 +10,7 @@ from typing import Final
 
 from evote.encoding.text import plain_words
 from evote.tables.cells import tidy_cell
-from evote.tables.faults import BadLine
+from evote.tables.row_errors import BadLine
 
 _LONGEST: Final = 100
 

@@ -12,12 +12,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 from typing import Final
 
-from evote.disk import printable
 from evote.encoding.text import decode_text, encoding_of
 from evote.notices import notice
-from evote.phrases import Phrase
-from evote.tables.faults import BadLine, Faults
+from evote.phrases import Phrase, printable
 from evote.tables.header import Column, Header
+from evote.tables.row_errors import BadLine, Faults
 from evote.tables.workbook import UNREADABLE, Rows, sheets_of
 
 _SEPARATORS: Final = ",;\t|"

@@ -14,7 +14,7 @@ from zipfile import ZipFile
 
 from evote.notices import notice
 from evote.phrases import Phrase
-from evote.tables.faults import Faults
+from evote.tables.row_errors import Faults
 
 Rows = Iterator[tuple[int, list[str]]]
 """Line numbers and cells."""

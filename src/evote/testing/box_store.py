@@ -11,7 +11,14 @@ from functools import partial
 from hashlib import sha256
 from typing import Final
 
-from evote.box.stores.ports import BoxState, BoxStore, ForgettingBox, PublishedBallot, PutResult, SealedBallot
+from evote.box.stores.interfaces import (
+    BoxState,
+    BoxStore,
+    ForgettingBox,
+    PublishedBallot,
+    PutResult,
+    SealedBallot,
+)
 from evote.testing.requirements import at_once, require, require_equal
 
 _KEY: Final = b"slot-key"

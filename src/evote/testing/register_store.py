@@ -9,7 +9,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Final
 
-from evote.box.stores.ports import Attendance, Attendee, InFlight, MarkCount, RegisterStore
+from evote.box.stores.interfaces import Attendance, Attendee, InFlight, MarkCount, RegisterStore
 from evote.box.stores.roll import RegisteredVoter
 from evote.errors import StateError
 from evote.manifest import Unit

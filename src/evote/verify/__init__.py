@@ -6,20 +6,20 @@ Spec: the catalogue of checks in record.md
 
 from __future__ import annotations
 
+from evote.protocol.sums import ClosingPoint
 from evote.verify.audit import VerifiedClosing, audit_record, verify_closing, verify_record
-from evote.verify.claims.proposed import (
+from evote.verify.claims.proposed_acts import (
     verify_proposed_closing,
     verify_proposed_minutes,
     verify_proposed_opening,
     verify_proposed_seal,
 )
-from evote.verify.growth import audit_since
+from evote.verify.incremental import audit_since
 from evote.verify.log import Progress
+from evote.verify.options import Means
+from evote.verify.parallel.cache import Certificates
+from evote.verify.parallel.engine import Engine
 from evote.verify.report import Finding, Report, Stage, Step
-from evote.verify.state import Means
-from evote.verify.sums import ClosingPoint
-from evote.verify.work.certificate import Certificates
-from evote.verify.work.engine import Engine
 
 __all__ = [
     "Certificates",

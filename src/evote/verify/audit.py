@@ -12,10 +12,8 @@ from contextlib import nullcontext, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from evote.board.acts_folder import MINUTES
-from evote.board.checkpoint import Checkpoint
-from evote.board.entries import Kind
-from evote.board.reader import LogReader
+from evote.board.log_reader import LogReader
+from evote.board.pending_acts import MINUTES
 from evote.board.record_folder import RecordFolder
 from evote.errors import (
     CouldNotCheck,
@@ -27,10 +25,16 @@ from evote.errors import (
 )
 from evote.manifest import verify_manifest
 from evote.notices import gathered
+from evote.protocol.drill import verify_drill
+from evote.protocol.keys import verify_key_record
+from evote.protocol.minutes import Course
+from evote.protocol.sums import ClosingPoint, expected_sums
 from evote.record import layout
 from evote.record.acts import Closing, MinutesAct, Opening
+from evote.record.checkpoint import Checkpoint
 from evote.record.election import PublicElection, election_id
 from evote.record.keys import Drill
+from evote.record.log_entry import Kind
 from evote.record.tally import Sum
 from evote.verify.acts import (
     audit_amendments,
@@ -40,18 +44,19 @@ from evote.verify.acts import (
     verify_opening_act,
     verify_seal,
 )
-from evote.verify.circle import audit_circle
 from evote.verify.closing import audit_closing_checkpoint, audit_cosignatures
-from evote.verify.copies import stop_at_an_empty_file, verify_at_rest
-from evote.verify.destroyed import audit_destructions
-from evote.verify.drill import verify_drill
+from evote.verify.dkg import audit_circle
 from evote.verify.events import audit_events, verify_not_withdrawn
-from evote.verify.files import verify_entries, verify_known_files, verify_professions
-from evote.verify.keys import verify_key_record
+from evote.verify.file_inventory import verify_entries, verify_known_files, verify_professions
+from evote.verify.incomplete_copy import stop_at_an_empty_file, verify_at_rest
 from evote.verify.log import LogAudit, Progress
-from evote.verify.minutes import Course
-from evote.verify.notes import add_notes
-from evote.verify.published import (
+from evote.verify.options import AuditState, Means
+from evote.verify.parallel.ballots import empty_tallies
+from evote.verify.parallel.cache import Certificate
+from evote.verify.report import STAGES, Report, Stage, Step, raise_first, silent
+from evote.verify.report_notes import add_notes
+from evote.verify.share_destruction import audit_destructions
+from evote.verify.tally_files import (
     audit_end,
     audit_outcomes,
     audit_results,
@@ -59,12 +64,7 @@ from evote.verify.published import (
     audit_sums,
     verify_minutes_act,
 )
-from evote.verify.report import STAGES, Report, Stage, Step, raise_first, silent
-from evote.verify.state import AuditState, Means
-from evote.verify.sums import ClosingPoint, expected_sums
-from evote.verify.totals import verify_ballots_so_far
-from evote.verify.work.ballots import empty_tallies
-from evote.verify.work.certificate import Certificate
+from evote.verify.voter_totals import verify_ballots_so_far
 
 
 @dataclass(frozen=True, slots=True)

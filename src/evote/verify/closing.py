@@ -6,14 +6,14 @@ Spec: ACT-5, ACT-6
 
 from __future__ import annotations
 
-from evote.board.cosigned import count_cosignatures, verify_cosigned
 from evote.board.record_folder import RecordFolder
-from evote.board.tiles import CHECKPOINT
+from evote.board.witness.quorum import count_cosignatures, verify_cosigned
 from evote.errors import VerificationError
+from evote.protocol.sums import ClosingPoint
 from evote.record import layout
 from evote.record.election import PublicElection
+from evote.record.log_tiles import CHECKPOINT
 from evote.verify.report import Report, Step
-from evote.verify.sums import ClosingPoint
 
 
 def audit_closing_checkpoint(

@@ -9,16 +9,16 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Container, Iterator
 
-from evote.board.acts_folder import CLOSE, OPEN, amendment_name
-from evote.board.entries import Kind
-from evote.board.journal import read_chain
+from evote.board.operations_journal import read_chain
+from evote.board.pending_acts import CLOSE, OPEN, amendment_name
 from evote.errors import BoardInconsistency, VerificationError
 from evote.record import layout
 from evote.record.amendments import Amendment
 from evote.record.events import withdrawal
+from evote.record.log_entry import Kind
 from evote.record.signatures import SignedAct
+from evote.verify.options import AuditState
 from evote.verify.report import Report
-from evote.verify.state import AuditState
 
 
 def audit_events(report: Report, state: AuditState) -> None:

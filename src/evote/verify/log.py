@@ -10,14 +10,13 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 
-from evote.board.entries import Kind
-from evote.board.reader import Bundle, LogPrefix, LogReader
+from evote.board.log_reader import Bundle, LogPrefix, LogReader
 from evote.errors import REFUSALS, CouldNotCheck, EncodingError, VerificationError
 from evote.phrases import Phrase
 from evote.record.election import PublicElection
-from evote.verify.report import Report, Step
-from evote.verify.work.ballots import BallotFinding, Squares, Tallies, empty_tallies
-from evote.verify.work.certificate import (
+from evote.record.log_entry import Kind
+from evote.verify.parallel.ballots import BallotFinding, Squares, Tallies, empty_tallies
+from evote.verify.parallel.cache import (
     Certificate,
     Certificates,
     NamedFile,
@@ -26,8 +25,9 @@ from evote.verify.work.certificate import (
     tallies_of,
     unit_sums,
 )
-from evote.verify.work.engine import Engine, PartQueue
-from evote.verify.work.parts import BundlePart, LogPart, PartResult
+from evote.verify.parallel.engine import Engine, PartQueue
+from evote.verify.parallel.work_units import BundlePart, LogPart, PartResult
+from evote.verify.report import Report, Step
 
 Progress = Callable[[str, int, int], None]
 """Called with (what, done, total)."""

@@ -13,9 +13,8 @@ from dataclasses import dataclass, field
 from time import monotonic
 from typing import Final, Literal, LiteralString
 
-from evote.disk import printable
 from evote.errors import REFUSALS, EvoteError, TooEarly, VerificationError
-from evote.phrases import Phrase
+from evote.phrases import Phrase, printable
 
 Stage = Literal["nothing", "sealed", "open", "closed", "end"]
 _MOST_FINDINGS: Final = 10

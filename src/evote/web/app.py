@@ -18,10 +18,10 @@ from evote.ballot.qr import verify_host
 from evote.box import BallotBox
 from evote.errors import EvoteError
 from evote.record.ballot import Ballot
-from evote.web import everybody, files, voters
-from evote.web.border import BodyLimits, Guard
-from evote.web.refusals import answer_error, answer_http, answer_invalid
-from evote.web.sequencer import publishing
+from evote.web import file_routes, public_routes, voter_routes
+from evote.web.errors import answer_error, answer_http, answer_invalid
+from evote.web.middleware import BodyLimits, Guard
+from evote.web.publisher import publishing
 from evote.web.service import Hook, Service
 
 if TYPE_CHECKING:
@@ -88,7 +88,7 @@ def create_app(
     )
     folder = None if record is None else Path(record)
     app.state.service = Service(box, authenticate, bureau, host, folder, threads)
-    for part in (voters, everybody, files):
+    for part in (voter_routes, public_routes, file_routes):
         app.include_router(part.router, prefix=_PREFIX)
     _add_border(app, body_seconds)
     return app

@@ -22,10 +22,10 @@ from starlette.requests import Request
 
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase
-from evote.box.stores.troubles import tell_operator
+from evote.box.stores.operator_log import tell_operator
 from evote.errors import EncodingError, EvoteError, StateError, StorageError, VerificationError
 from evote.record.election import PublicElection
-from evote.web.refusals import (
+from evote.web.errors import (
     VOTING_ERRORS,
     AnotherVoter,
     BureauOnly,

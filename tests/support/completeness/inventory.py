@@ -18,8 +18,8 @@ from typing import is_typeddict
 import click
 
 import evote
-from evote.web import everybody, files, voters
-from voting_site.digests import PACKAGE
+from evote.web import file_routes, public_routes, voter_routes
+from voting_site.asset_digests import PACKAGE
 
 ROOT = Path(__file__).parents[3]
 RULE = re.compile(r"\b[A-Z]{3}-\d+\b")
@@ -71,9 +71,9 @@ def _commands(command: click.Command, path: str) -> Iterator[str]:
 
 def routes() -> Iterator[str]:
     """Yield the web API's operations, and the addresses of the site and of the laptop's desk."""
-    from support.in_process import configured, site_environment
+    from support.django_in_process import configured, site_environment
 
-    for part in (voters, everybody, files):
+    for part in (voter_routes, public_routes, file_routes):
         yield from (f"api {route.name}" for route in part.router.routes)
     with TemporaryDirectory() as scratch, configured(site_environment(Path(scratch))):
         patterns = {module: import_module(module).urlpatterns for module in URL_MODULES}

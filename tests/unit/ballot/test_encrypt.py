@@ -30,40 +30,40 @@ def findings(world: World, *ballots: bytes) -> list[str]:
 
 
 @pytest.mark.parametrize("choice", ["a", "b", "c", "blank"])
-def test_every_choice_gives_a_ballot_that_verifies(world, choice) -> None:
+def test_every_choice_encrypts_to_valid_ballot(world, choice) -> None:
     ballot = encrypt_ballot(world.election, SLOT, Choice(choice))
     assert findings(world, ballot.to_bytes()) == []
     read = Ballot.from_bytes(ballot.to_bytes())
     assert (read.election, read.contest, read.unit, read.weight) == (world.election.id, "one", "one-x", 2)
 
 
-def test_with_and_without_a_table(world) -> None:
+def test_ballot_encrypted_without_precomputed_table_verifies(world) -> None:
     ballot = encrypt_ballot(world.election, SLOT, Choice.list("a"), powers=plain_power(world.election.key))
     assert findings(world, ballot.to_bytes()) == []
 
 
 @pytest.mark.parametrize("choice", ["d", "A", "", "one", "Blank", "0"])
-def test_a_choice_that_is_not_on_the_list_is_refused(world, choice) -> None:
+def test_encrypting_unknown_choice_raises_parameter_error(world, choice) -> None:
     with pytest.raises(ParameterError) as caught:
         encrypt_ballot(world.election, SLOT, Choice(choice))
     assert caught.value.check == "MAN-1"
 
 
 @pytest.mark.parametrize("choice", ["a", "blank", None])
-def test_a_choice_that_is_none_is_refused(world, choice) -> None:
+def test_encrypting_non_choice_object_raises_parameter_error(world, choice) -> None:
     encrypt_ballot(world.election, SLOT, Choice("a"))
     with pytest.raises(ParameterError) as caught:
         encrypt_ballot(world.election, SLOT, choice)
     assert caught.value.check == "MAN-1"
 
 
-def test_a_contest_that_is_not_there_is_refused(world) -> None:
+def test_encrypting_for_unknown_contest_raises_parameter_error(world) -> None:
     with pytest.raises(ParameterError) as caught:
         encrypt_ballot(world.election, Slot("three", "x", "one-x", 1), Choice.blank())
     assert caught.value.check == "MAN-1"
 
 
-def test_the_same_choice_encrypted_twice_is_two_ballots(world) -> None:
+def test_same_choice_encrypted_twice_gives_distinct_ballots(world) -> None:
     first, second = (encrypt_ballot(world.election, SLOT, Choice.blank()) for _ in range(2))
     assert first.ballot.ciphertext != second.ballot.ciphertext
     assert first.code != second.code
@@ -71,7 +71,7 @@ def test_the_same_choice_encrypted_twice_is_two_ballots(world) -> None:
     assert findings(world, first.to_bytes(), first.to_bytes()) == ["BAL-4"]
 
 
-def test_all_ballots_of_a_contest_are_equally_long(world) -> None:
+def test_ballot_length_is_independent_of_choice(world) -> None:
     lengths = {
         len(encrypt_ballot(world.election, SLOT, Choice(one)).to_bytes())
         for one in ("a", "b", "c", "blank") * 3
@@ -79,7 +79,7 @@ def test_all_ballots_of_a_contest_are_equally_long(world) -> None:
     assert len(lengths) == 1
 
 
-def test_code_and_leaf_are_known_before_anything_is_sent(world) -> None:
+def test_tracking_code_and_leaf_hash_are_known_before_casting(world) -> None:
     ballot = encrypt_ballot(world.election, SLOT, Choice.list("b"))
     leaf = leaf_hash(Entry.of(Kind.BALLOT, ballot.to_bytes()).to_bytes())
     assert (ballot.leaf_hash, ballot.code) == (leaf, short_code(world.election.id, leaf))
@@ -92,7 +92,7 @@ def receipt(world: World, ballot: EncryptedBallot, publish_by: int = OPENS + 360
 
 
 @pytest.mark.parametrize("publish_by", [5, OPENS + 3600, OPENS + 4201, CLOSES + 86_400])
-def test_a_receipt_that_puts_publication_off_is_refused(world, publish_by) -> None:
+def test_receipt_with_wrong_publication_deadline_is_rejected(world, publish_by) -> None:
     ballot = encrypt_ballot(world.election, SLOT, Choice.list("b"))
     ballot.check_receipt(receipt(world, ballot))
     with pytest.raises(FaultyBoard) as caught:
@@ -100,14 +100,14 @@ def test_a_receipt_that_puts_publication_off_is_refused(world, publish_by) -> No
     assert caught.value.check == "REF-6"
 
 
-def test_a_choice_is_not_shown(world) -> None:
+def test_repr_hides_choice_and_ciphertext(world) -> None:
     ballot = encrypt_ballot(world.election, SLOT, Choice.list("b"))
     assert "b" not in repr(Choice.list("b")).removeprefix("Choice")
     assert "ciphertext" not in repr(ballot)
     assert (Choice.list("blank"), Choice.blank().id) == (Choice.blank(), "blank")
 
 
-def test_neither_choice_nor_nonce_is_kept(world) -> None:
+def test_encrypted_ballot_retains_neither_choice_nor_nonce(world) -> None:
     """What is left after encryption is what is sent: rebuilt from the bytes it is the same object."""
     ballot = encrypt_ballot(world.election, SLOT, Choice.list("b"))
     assert Ballot.from_bytes(ballot.to_bytes()) == ballot.ballot
@@ -125,7 +125,7 @@ def test_neither_choice_nor_nonce_is_kept(world) -> None:
         Slot("one", "x", "one-x", 6),  # four others have 1 or more of the 9
     ],
 )
-def test_a_slot_that_the_election_does_not_have_is_refused(world, slot) -> None:
+def test_encrypting_for_invalid_unit_or_weight_is_rejected(world, slot) -> None:
     with pytest.raises(VerificationError) as caught:
         encrypt_ballot(world.election, slot, Choice.blank())
     assert caught.value.check == "BAL-3"

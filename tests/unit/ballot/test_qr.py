@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The QR code of a reference: what it holds, how large it is, what host it takes."""
+"""QR codes of ballot references: content, size and host validation."""
 
 from __future__ import annotations
 
@@ -54,20 +54,20 @@ def svg_modules(image: bytes) -> set[tuple[int, int]]:
     return dark
 
 
-def test_the_png_holds_the_address_and_it_reads_as_the_reference() -> None:
+def test_qr_png_decodes_to_ballot_reference_url() -> None:
     text = decode(qr_png(REFERENCE, HOST))
     assert text == reference_url(REFERENCE, HOST) == f"https://{HOST}/r#{REFERENCE}"
     assert Reference.parse(text) == REFERENCE
 
 
-def test_the_svg_has_the_modules_of_the_png() -> None:
+def test_qr_svg_and_png_have_same_modules() -> None:
     dark = svg_modules(qr_svg(REFERENCE, HOST))
     assert len(dark) > 1000
     assert dark == png_modules(qr_png(REFERENCE, HOST, scale=3), 3)
 
 
 @pytest.mark.parametrize(("host", "side"), [("a" * 10, 53), ("a" * 11, 57), ("a" * 43, 57), ("a" * 44, 61)])
-def test_it_is_the_smallest_of_level_m(host, side) -> None:
+def test_qr_code_uses_smallest_size_with_error_correction_level_m(host, side) -> None:
     image = Image.open(io.BytesIO(qr_png(REFERENCE, host, scale=1)))
     assert image.size == (side + 8, side + 8)
     (found,) = zxingcpp.read_barcodes(
@@ -76,7 +76,7 @@ def test_it_is_the_smallest_of_level_m(host, side) -> None:
     assert found.ec_level in ("M", "Q", "H")
 
 
-def test_it_is_read_with_a_stain() -> None:
+def test_partly_erased_qr_code_still_decodes() -> None:
     image = Image.open(io.BytesIO(qr_png(REFERENCE, HOST))).convert("L")
     middle = image.width // 2
     image.paste(255, (middle - 40, middle - 40, middle + 40, middle + 40))
@@ -87,7 +87,7 @@ def test_it_is_read_with_a_stain() -> None:
 @pytest.mark.parametrize(
     "host", ["vote.example.org", "localhost", "vote.example.org:8443", "10.0.0.1", "xn--lection-9xa.fr"]
 )
-def test_a_host_is_taken_as_its_address_too(host) -> None:
+def test_reference_url_accepts_bare_host_or_base_url(host) -> None:
     for written in (host, f"https://{host}", f"https://{host}/"):
         verify_host(written)
         assert reference_url(REFERENCE, written) == f"https://{host}/r#{REFERENCE}"
@@ -103,7 +103,7 @@ def test_a_host_is_taken_as_its_address_too(host) -> None:
         "élection.fr", "vote.example.org\n", "vote.example.org\u0662", "[::1]", "a" * 64, ".".join(["a" * 60] * 5),
     ],
 )  # fmt: skip
-def test_what_is_no_host_is_refused(host) -> None:
+def test_qr_code_rejects_malformed_host(host) -> None:
     for draw in (reference_url, qr_svg, qr_png):
         with pytest.raises(ParameterError) as caught:
             draw(REFERENCE, host)
@@ -111,14 +111,14 @@ def test_what_is_no_host_is_refused(host) -> None:
 
 
 @pytest.mark.parametrize("scale", [0, 41])
-def test_a_size_out_of_range_is_refused(scale) -> None:
+def test_qr_png_rejects_scale_out_of_range(scale) -> None:
     qr_png(REFERENCE, HOST, scale=40)
     with pytest.raises(ParameterError) as caught:
         qr_png(REFERENCE, HOST, scale=scale)
     assert caught.value.check == "REF-8"
 
 
-def test_a_file_says_what_is_drawn() -> None:
+def test_file_extension_selects_qr_image_format() -> None:
     for name in ("code.svg", "CODE.PNG"):
         verify_drawable(name, HOST)
     assert draw_qr("code.svg", REFERENCE, HOST) == qr_svg(REFERENCE, HOST)
@@ -129,7 +129,7 @@ def test_a_file_says_what_is_drawn() -> None:
         assert caught.value.check == "REF-8"
 
 
-def test_without_the_extra_it_says_what_to_install(monkeypatch) -> None:
+def test_qr_code_without_segno_raises_error_with_install_hint(monkeypatch) -> None:
     monkeypatch.setitem(sys.modules, "segno", None)
     spec = find_spec("evote.ballot.qr")
     spec.loader.exec_module(fresh := module_from_spec(spec))  # importing it must work, too

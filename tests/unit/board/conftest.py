@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A small log to change one thing in."""
+"""Fixtures that build a small log for tests to tamper with."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from evote.board import Entry, Kind, LogWriter
-from evote.crypto.notes import NoteSigner
+from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 
 LOG = NoteSigner("vote.example/2024", SigningKey.from_seed(bytes(range(32))))

@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-from evote.board.acts_folder import CLOSE, MINUTES, ActsFolder
+from evote.board.pending_acts import CLOSE, MINUTES, ActsFolder
 from evote.record.acts import BallotsHead, Closing, ContestMinutes, MinutesAct, UnitMarks
 from evote.record.turnout import ContestTurnout, TurnoutCell
 
 HOUR = 3600
 
 
-def test_a_large_closing_can_wait(tmp_path) -> None:
+def test_closing_proposal_over_one_megabyte_round_trips(tmp_path) -> None:
     """What the record may hold may wait: a thousand units, two hundred contests over a week of hours."""
     cells = tuple(TurnoutCell.make(start=one * HOUR, end=(one + 1) * HOUR, voters=40) for one in range(168))
     act = Closing.make(
@@ -27,7 +27,7 @@ def test_a_large_closing_can_wait(tmp_path) -> None:
     assert folder.read_any(CLOSE) == act
 
 
-def test_minutes_with_the_longest_remarks_can_wait(tmp_path) -> None:
+def test_minutes_proposal_with_longest_remarks_round_trips(tmp_path) -> None:
     act = MinutesAct.make(
         election=bytes(32),
         time=0,

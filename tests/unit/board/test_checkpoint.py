@@ -1,22 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Signed heads of logs (A32)."""
+"""Encoding and signing of log checkpoints (A32)."""
 
 from __future__ import annotations
 
 import pytest
 
-from evote.board.checkpoint import Checkpoint
 from evote.crypto.merkle import EMPTY_ROOT
-from evote.crypto.notes import NoteKey, NoteSigner, sign_note
+from evote.crypto.signed_notes import NoteKey, NoteSigner, sign_note
 from evote.crypto.signing import SigningKey
 from evote.errors import BoardInconsistency, EncodingError, InvalidSignature, ParameterError
+from evote.record.checkpoint import Checkpoint
 
 LOG = NoteSigner("vote.example/2024", SigningKey.from_seed(bytes(range(32))))
 CHECKPOINT = Checkpoint(LOG.name, 12, bytes(32))
 TEXT = CHECKPOINT.to_text()
 
 
-def test_text() -> None:
+def test_checkpoint_round_trips_as_text_and_signed_note() -> None:
     assert TEXT == "vote.example/2024\n12\nAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=\n"
     assert Checkpoint.from_text(TEXT) == CHECKPOINT
     assert Checkpoint.from_note(CHECKPOINT.sign(LOG), LOG.note_key) == CHECKPOINT
@@ -44,13 +44,13 @@ def test_text() -> None:
         TEXT.replace("vote.example/2024", ""),
     ],
 )
-def test_changed_texts(changed: str) -> None:
+def test_malformed_checkpoint_text_raises_encoding_error(changed: str) -> None:
     with pytest.raises(EncodingError) as caught:
         Checkpoint.from_text(changed)
     assert caught.value.check == "BRD-7"
 
 
-def test_origin_and_key_belong_together() -> None:
+def test_checkpoint_with_mismatched_origin_or_key_is_rejected() -> None:
     other = Checkpoint("vote.example/2025", 12, bytes(32))
     with pytest.raises(ParameterError) as caught:
         other.sign(LOG)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Answers of servers that nobody trusts: bounded, whole, in time."""
+"""HTTP requests to untrusted servers: size limit, truncation and timeouts."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from evote.board import fetch
-from evote.board.fetch import ask_server
+from evote.board import http_fetch
+from evote.board.http_fetch import ask_server
 from evote.errors import StorageError
 
 
@@ -25,35 +25,35 @@ def _answer(body: bytes, announced: int, status: int = 200):
 
 
 @pytest.mark.parametrize("status", [200, 409])
-def test_an_answer_comes_back_whole(local_web, status: int) -> None:
+def test_fetch_returns_status_content_type_and_full_body(local_web, status: int) -> None:
     with local_web.answering(_answer(b"twelve bytes", 12, status)) as url:
         answer = ask_server(url, 12, 5, b"question")
     assert (answer.status, answer.content_type, answer.body) == (status, "text/plain", b"twelve bytes")
 
 
 @pytest.mark.parametrize("status", [200, 409])
-def test_an_answer_that_ends_early_is_none(local_web, status: int) -> None:
+def test_fetch_of_truncated_response_raises_storage_error(local_web, status: int) -> None:
     """The server was killed while it answered."""
     with local_web.answering(_answer(b"twelve bytes", 13, status)) as url, pytest.raises(StorageError):
         ask_server(url, 100, 5)
 
 
-def test_an_answer_that_is_too_long_is_none(local_web) -> None:
+def test_fetch_of_oversized_response_raises_storage_error(local_web) -> None:
     with local_web.answering(_answer(b"twelve bytes", 12)) as url, pytest.raises(StorageError):
         ask_server(url, 11, 5)
 
 
-def test_an_answer_that_is_too_slow_is_none(local_web, monkeypatch) -> None:
+def test_fetch_of_too_slow_response_raises_storage_error(local_web, monkeypatch) -> None:
     """Each byte is read on its own, and a second passes with each."""
-    monkeypatch.setattr(fetch, "_CHUNK", 1)
-    monkeypatch.setattr(fetch, "time", SimpleNamespace(monotonic=count().__next__))
+    monkeypatch.setattr(http_fetch, "_CHUNK", 1)
+    monkeypatch.setattr(http_fetch, "time", SimpleNamespace(monotonic=count().__next__))
     with local_web.answering(_answer(b"twelve bytes", 12)) as url:
         assert ask_server(url, 100, 12).body == b"twelve bytes"
         with pytest.raises(StorageError, match="too slow"):
             ask_server(url, 100, 11)
 
 
-def test_a_server_that_never_answers_is_given_up(local_web) -> None:
+def test_fetch_from_silent_server_times_out(local_web) -> None:
     local_web.patient = False
     silent = local_web.answering(lambda _: local_web.ended.wait())
     with silent as url, pytest.raises(StorageError, match="timed out"):
@@ -63,7 +63,7 @@ def test_a_server_that_never_answers_is_given_up(local_web) -> None:
 @pytest.mark.parametrize(
     "url", ["{file}", "ftp://x.invalid/y", "x", "{nobody}/", "http://[", "https://\ud800/"]
 )
-def test_what_cannot_be_asked_is_one_error(local_web, tmp_path, url: str) -> None:
+def test_fetch_of_invalid_or_unreachable_url_raises_storage_error(local_web, tmp_path, url: str) -> None:
     (file := tmp_path / "readable").write_text("text")
     with pytest.raises(StorageError):
         ask_server(url.format(file=file.as_uri(), nobody=local_web.nobody()), 100, 1)

@@ -9,12 +9,13 @@ from pathlib import Path
 
 import pytest
 
-from evote import files
-from evote.disk import walk_files
 from evote.errors import StorageError
+from evote.phrases import printable
+from evote.storage import files
+from evote.storage.files import walk_files
 
 
-def test_write_and_replace(tmp_path: Path) -> None:
+def test_durable_write_replaces_file_and_leaves_no_temporary_file(tmp_path: Path) -> None:
     path = tmp_path / "a" / "b" / "file"
     files.write_durably(path, b"one")
     files.write_durably(path, b"two", mode=0o600)
@@ -23,7 +24,7 @@ def test_write_and_replace(tmp_path: Path) -> None:
     assert [entry.name for entry in walk_files(tmp_path, leftovers=True)] == ["file"]
 
 
-def test_interrupted_write_leaves_the_old_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_failed_durable_write_keeps_old_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     path = tmp_path / "file"
     files.write_durably(path, b"one")
 
@@ -37,7 +38,7 @@ def test_interrupted_write_leaves_the_old_file(tmp_path: Path, monkeypatch: pyte
     assert list(tmp_path.iterdir()) == [path]
 
 
-def test_temporary_files_are_removed(tmp_path: Path) -> None:
+def test_temporary_file_cleanup_keeps_other_hidden_files(tmp_path: Path) -> None:
     (tmp_path / "deep").mkdir()
     (tmp_path / "deep" / ".file.0123456789abcdef.tmp").write_bytes(b"half")
     (tmp_path / ".keep").write_bytes(b"")
@@ -46,7 +47,7 @@ def test_temporary_files_are_removed(tmp_path: Path) -> None:
     assert [entry.name for entry in walk_files(tmp_path, leftovers=True)] == [".keep"]
 
 
-def test_reading(tmp_path: Path) -> None:
+def test_bounded_read_rejects_oversized_missing_or_special_file(tmp_path: Path) -> None:
     path = tmp_path / "file"
     path.write_bytes(b"12345")
     assert files.read_bounded(path, 5) == b"12345"
@@ -57,7 +58,7 @@ def test_reading(tmp_path: Path) -> None:
             files.read_bounded(bad, limit)
 
 
-def test_writing_where_it_cannot_be(tmp_path: Path) -> None:
+def test_durable_write_to_invalid_path_raises_storage_error(tmp_path: Path) -> None:
     (tmp_path / "file").write_bytes(b"")
     (tmp_path / "folder").mkdir()
     for path in (tmp_path / "file" / "x", tmp_path / "folder", tmp_path / ("n" * 300), tmp_path / "a\0b"):
@@ -65,5 +66,5 @@ def test_writing_where_it_cannot_be(tmp_path: Path) -> None:
             files.write_durably(path, b"")
 
 
-def test_names_are_shown_without_surprises() -> None:
-    assert files.printable(os.fsdecode(b"a\xff\x1b[31mb")) == "a\\xff\\x1b[31mb"
+def test_printable_file_name_escapes_control_and_non_utf8_bytes() -> None:
+    assert printable(os.fsdecode(b"a\xff\x1b[31mb")) == "a\\xff\\x1b[31mb"

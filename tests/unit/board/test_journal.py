@@ -8,7 +8,7 @@ import threading
 import pytest
 
 from evote.board import Kind
-from evote.board.journal import Journal, read_chain
+from evote.board.operations_journal import Journal, read_chain
 from evote.errors import EncodingError, StateError
 from evote.record import layout
 from evote.record.events import Event
@@ -38,7 +38,7 @@ def logged(world: World) -> list[bytes]:
     return [item.entry.digest for item in world.reader().items() if item.entry.kind == Kind.EVENT]
 
 
-def test_what_is_recorded_is_read_back(journal) -> None:
+def test_journal_events_are_read_back_numbered_and_hash_chained(journal) -> None:
     assert list(journal.events()) == []
     made = filled(journal)
     assert list(journal.events()) == made
@@ -49,12 +49,12 @@ def test_what_is_recorded_is_read_back(journal) -> None:
     assert path.stat().st_mode & 0o777 == 0o600
 
 
-def test_times_are_minutes_and_never_go_back(journal) -> None:
+def test_journal_times_are_whole_minutes_and_never_decrease(journal) -> None:
     times = [journal.record("settled", actor="a", now=now).time for now in (1000.9, 1019, 1020, 100, 2000)]
     assert times == [960, 960, 1020, 1020, 1980]
 
 
-def test_once_adds_nothing_twice(journal) -> None:
+def test_journal_record_with_once_flag_skips_duplicate_event(journal) -> None:
     first = journal.record("opened", actor="a", now=60, detail="x", once=True)
     assert journal.record("opened", actor="b", now=900, detail="x", once=True) == first
     assert journal.record("opened", actor="b", now=900, detail="y", once=True).number == 2
@@ -62,14 +62,14 @@ def test_once_adds_nothing_twice(journal) -> None:
     assert journal.record("opened", actor="b", now=900, detail="x").number == 4
 
 
-def test_a_bad_text_is_refused_and_nothing_is_written(journal) -> None:
+def test_journal_rejects_control_character_and_writes_nothing(journal) -> None:
     filled(journal, 1)
     with refused(EncodingError, "ENC-5"):
         journal.record("sealed", actor="a\x1b", now=60)
     assert len(list(journal.events())) == 1
 
 
-def test_threads_do_not_share_a_number(journal) -> None:
+def test_concurrent_journal_writes_get_consecutive_numbers(journal) -> None:
     threads = [threading.Thread(target=filled, args=(journal, 5)) for _ in range(6)]
     for one in threads:
         one.start()
@@ -80,7 +80,7 @@ def test_threads_do_not_share_a_number(journal) -> None:
 
 @pytest.mark.parametrize("number", [1, 2, 3])
 @pytest.mark.parametrize("fault", ["gone", "cut", "empty", "changed", "other"])
-def test_a_damaged_journal_is_refused_until_it_is_repaired(journal, number, fault) -> None:
+def test_damaged_journal_is_rejected_until_repaired(journal, number, fault) -> None:
     made = filled(journal)
     path = journal.folder / f"{number}.json"
     whole = path.read_bytes()
@@ -102,7 +102,7 @@ def test_a_damaged_journal_is_refused_until_it_is_repaired(journal, number, faul
     assert journal.record("opened", actor="a", now=600).number == 5
 
 
-def test_the_last_places_are_for_the_bureau(journal, monkeypatch) -> None:
+def test_nearly_full_journal_reserves_space_for_bureau_acts(journal, monkeypatch) -> None:
     monkeypatch.setattr(layout, "MAX_EVENTS", 1003)
     for _ in range(3):
         journal.record("integrity-checked", actor="a", now=60)
@@ -115,7 +115,7 @@ def test_the_last_places_are_for_the_bureau(journal, monkeypatch) -> None:
 
 
 @pytest.mark.resilience
-def test_an_event_is_there_as_a_whole_or_not_at_all(world, tmp_path) -> None:
+def test_journal_write_is_atomic_when_process_is_killed(world, tmp_path) -> None:
     filled(Journal(world.private), 2)
     world.publish_events()
     found = deaths("record", world.folder, tmp_path)
@@ -127,7 +127,7 @@ def test_an_event_is_there_as_a_whole_or_not_at_all(world, tmp_path) -> None:
 
 @pytest.mark.resilience
 @pytest.mark.parametrize("every", [5, SLOW])
-def test_publishing_is_killed_at_any_write_and_done_again(world, tmp_path, every) -> None:
+def test_event_publication_recovers_from_kill_at_any_write(world, tmp_path, every) -> None:
     filled(Journal(world.private), 3)
     found = deaths("publish", world.folder, tmp_path, every)
     assert len(found) >= 3 * 2 * 8 // every  # three events, two tiles and two bundles, state, checkpoint
@@ -135,7 +135,7 @@ def test_publishing_is_killed_at_any_write_and_done_again(world, tmp_path, every
         assert (one["failures"], one["temporary"]) == ([], []), one
 
 
-def test_a_half_written_event_never_counts(journal) -> None:
+def test_half_written_journal_event_is_ignored_and_removed(journal) -> None:
     """EVT-3"""
     made = filled(journal, 2)
     (journal.folder / ".3.json.0123.tmp").write_bytes(made[1].to_bytes()[:50])
@@ -144,7 +144,7 @@ def test_a_half_written_event_never_counts(journal) -> None:
     assert sorted(path.name for path in journal.folder.iterdir()) == ["1.json", "2.json", "3.json"]
 
 
-def test_events_from_before_the_seal_follow_it_in_the_log(world) -> None:
+def test_journal_events_are_published_to_log_once_and_in_order(world) -> None:
     made = filled(Journal(world.private))
     assert world.publish_events() == 4
     assert world.publish_events() == 0
@@ -152,7 +152,7 @@ def test_events_from_before_the_seal_follow_it_in_the_log(world) -> None:
     assert logged(world) == [one.digest() for one in made]
 
 
-def test_a_log_that_takes_no_events_is_left_alone(tmp_path) -> None:
+def test_journal_events_are_not_published_to_ended_log(tmp_path) -> None:
     world = World(tmp_path / "w", sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
     world.open()
     world.close()
@@ -164,7 +164,7 @@ def test_a_log_that_takes_no_events_is_left_alone(tmp_path) -> None:
 
 
 @pytest.mark.parametrize("kept", [0, 1, 3])
-def test_a_journal_from_a_backup_is_refused(world, kept) -> None:
+def test_journal_rollback_blocks_event_publication(world, kept) -> None:
     journal = Journal(world.private)
     filled(journal)
     world.publish_events()

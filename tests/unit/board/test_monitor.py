@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Watching a log over the web and from a folder: it grows, or both notes are kept."""
+"""The log monitor, over HTTP and from a folder: it accepts growth and keeps evidence of a fork."""
 
 from __future__ import annotations
 
@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 
 from evote.board import Checkpoint, write_durably
-from evote.board.monitor import open_place, sealed_log_key, watch_log
+from evote.board.checkpoint_monitor import open_place, sealed_log_key, watch_log
 from evote.crypto.cosignatures import WitnessSigner
-from evote.crypto.notes import NoteKey, NoteSigner
+from evote.crypto.signed_notes import NoteKey, NoteSigner
 from evote.errors import (
     BoardInconsistency,
     CouldNotCheck,
@@ -47,7 +47,7 @@ def refused(
     assert saved.read_bytes() == before
 
 
-def test_a_log_that_grows(place, place_of, tmp_path) -> None:
+def test_monitor_saves_each_new_checkpoint_of_growing_log(place, place_of, tmp_path) -> None:
     place.fill(list(place.opening), place.ballots(0, 10))
     where, saved, old = place_of(place.record), tmp_path / "saved", None
     for count in (0, 1, 0, 250, 300, 500):
@@ -60,7 +60,7 @@ def test_a_log_that_grows(place, place_of, tmp_path) -> None:
     assert not (tmp_path / "saved.conflict").exists()
 
 
-def test_a39_another_history(place, place_of, tmp_path) -> None:
+def test_a39_monitor_detects_forked_log_and_keeps_evidence(place, place_of, tmp_path) -> None:
     place.fill(list(place.opening), place.ballots(0, 300))
     other = type(place)(tmp_path / "other")
     other.fill(list(place.opening), place.ballots(1, 301))
@@ -77,7 +77,9 @@ def test_a39_another_history(place, place_of, tmp_path) -> None:
         assert Checkpoint.from_note(path.read_bytes(), place.key).size == 302
 
 
-def test_a_log_that_lost_entries(place, place_of, tmp_path) -> None:
+def test_monitor_raises_could_not_check_for_shorter_log_and_keeps_checkpoint(
+    place, place_of, tmp_path
+) -> None:
     place.fill(list(place.opening), place.ballots(0, 10))
     shutil.copytree(place.record, tmp_path / "old")
     grow(place, 5)
@@ -91,7 +93,7 @@ def test_a_log_that_lost_entries(place, place_of, tmp_path) -> None:
     )
 
 
-def test_tiles_that_do_not_lead_to_the_checkpoint_say_nothing(place, place_of, tmp_path) -> None:
+def test_monitor_reports_damaged_tiles_without_recording_fork(place, place_of, tmp_path) -> None:
     place.fill(list(place.opening), place.ballots(0, 10))
     where, saved = place_of(place.record), tmp_path / "saved"
     watch_log(open_place(where), place.key, saved)
@@ -109,7 +111,7 @@ def test_tiles_that_do_not_lead_to_the_checkpoint_say_nothing(place, place_of, t
     watch_log(open_place(where), place.key, saved)
 
 
-def test_keys(place, place_of, tmp_path) -> None:
+def test_monitor_rejects_wrong_log_key_or_damaged_saved_checkpoint(place, place_of, tmp_path) -> None:
     place.fill(list(place.opening))
     where, saved = place_of(place.record), tmp_path / "saved"
     stranger = NoteSigner.generate(place.key.name)
@@ -124,7 +126,7 @@ def test_keys(place, place_of, tmp_path) -> None:
     refused(where, place.key, saved, "BRD-7", EncodingError)
 
 
-def test_cosigned_checkpoints_are_read_and_kept(place, place_of, tmp_path) -> None:
+def test_monitor_saves_checkpoint_with_cosignatures(place, place_of, tmp_path) -> None:
     place.fill(list(place.opening))
     path = place.record / "checkpoint"
     witness = WitnessSigner.generate("w")
@@ -134,7 +136,7 @@ def test_cosigned_checkpoints_are_read_and_kept(place, place_of, tmp_path) -> No
     assert (tmp_path / "saved").read_bytes() == path.read_bytes()
 
 
-def test_the_key_of_the_seal(tmp_path, place_of) -> None:
+def test_monitor_reads_log_key_from_seal(tmp_path, place_of) -> None:
     world = small_world(tmp_path / "world", votes={})
     where = place_of(world.record.path)
     assert sealed_log_key(open_place(where)) == world.log_signer.note_key
@@ -144,7 +146,7 @@ def test_the_key_of_the_seal(tmp_path, place_of) -> None:
 
 
 @pytest.mark.parametrize("hostile", ["long", "redirect", "cut", "garbage", "file"])
-def test_hostile_servers(place, local_web, tmp_path, hostile) -> None:
+def test_monitor_rejects_hostile_http_response_and_saves_nothing(place, local_web, tmp_path, hostile) -> None:
     place.fill(list(place.opening))
     note = (place.record / "checkpoint").read_bytes()
     (tmp_path / "checkpoint").write_bytes(note)

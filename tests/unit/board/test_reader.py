@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reading logs that lie (A8, A9, A38)."""
+"""The log reader verifies valid logs and rejects tampered ones (A8, A9, A38)."""
 
 from __future__ import annotations
 
@@ -8,10 +8,10 @@ import shutil
 
 import pytest
 
-from evote.board import Checkpoint, Kind, LogReader, Phase, tiles
-from evote.board.reader import LogPrefix
+from evote.board import Checkpoint, Kind, LogReader, Phase
+from evote.board.log_reader import LogPrefix
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, root_of, verify_consistency, verify_inclusion
-from evote.crypto.notes import NoteKey, NoteSigner
+from evote.crypto.signed_notes import NoteKey, NoteSigner
 from evote.errors import (
     BoardInconsistency,
     EncodingError,
@@ -21,6 +21,7 @@ from evote.errors import (
     StorageError,
     WrongFile,
 )
+from evote.record import log_tiles
 
 
 @pytest.fixture
@@ -50,7 +51,7 @@ def leaves(place) -> list[bytes]:
     return [leaf_hash(entry.to_bytes()) for entry, _ in place.lines]
 
 
-def test_honest_log(filled) -> None:
+def test_log_reader_verifies_valid_log_and_returns_all_entries(filled) -> None:
     log = reader(filled)
     log.verify_log()
     items = list(log.items())
@@ -61,7 +62,7 @@ def test_honest_log(filled) -> None:
     assert log.checkpoint.root == root_of(leaves(filled))
 
 
-def test_empty_log(place) -> None:
+def test_empty_log_verifies_unless_stray_tile_exists(place) -> None:
     place.fill()
     log = reader(place)
     log.verify_log()
@@ -72,7 +73,7 @@ def test_empty_log(place) -> None:
     assert refused(place) == (BoardInconsistency, "BRD-14")
 
 
-def test_roots_and_proofs(filled) -> None:
+def test_log_reader_returns_valid_roots_and_merkle_proofs(filled) -> None:
     log, hashes = reader(filled), leaves(filled)
     for size in (0, 1, 2, 200, 255, 256, 257, 306, 307):
         assert log.root_at(size) == root_of(hashes[:size])
@@ -91,7 +92,7 @@ def test_roots_and_proofs(filled) -> None:
             call()
 
 
-def test_roots_come_proven(filled) -> None:
+def test_log_reader_rejects_root_or_proof_from_tampered_tile(filled) -> None:
     """A caller may ask for a root without having read the entries; the tiles may lie then."""
     path = filled.record / "tile/0/000"
     data = path.read_bytes()
@@ -115,7 +116,7 @@ def test_roots_come_proven(filled) -> None:
         ("checkpoint", None),
     ],
 )
-def test_every_file_is_checked(filled, path: str, check: str | None) -> None:
+def test_log_reader_rejects_any_altered_or_missing_file(filled, path: str, check: str | None) -> None:
     target = filled.record / path
     good = target.read_bytes()
     for changed in (b"", good[:-1], good + b"\0", good[:-20] + bytes([good[-20] ^ 1]) + good[-19:], bytes(9)):
@@ -132,7 +133,7 @@ def test_every_file_is_checked(filled, path: str, check: str | None) -> None:
     reader(filled).verify_log()
 
 
-def test_every_byte_of_a_small_log(place) -> None:
+def test_log_reader_detects_change_to_any_byte(place) -> None:
     place.fill([*place.opening, *place.ballots(0, 1)])
     for path, good in place.files().items():
         for i in range(len(good)):
@@ -149,14 +150,14 @@ def test_every_byte_of_a_small_log(place) -> None:
         "ballots/001.p/50", "ballots/.hidden", "tile/entries/000.p/7", "tile/0/000.p/x/y", "tile/0/x000/000", "tile/\udcff",
     ],
 )  # fmt: skip
-def test_unknown_files(filled, path: str) -> None:
+def test_log_reader_rejects_unknown_files(filled, path: str) -> None:
     target = filled.record / path
     target.parent.mkdir(parents=True, exist_ok=True)
     target.write_bytes(b"")
     assert refused(filled) == (BoardInconsistency, "BRD-14")
 
 
-def test_links_and_pipes(filled) -> None:
+def test_log_reader_rejects_symlinks_and_named_pipes(filled) -> None:
     tile = filled.record / "tile/0/000"
     tile.rename(filled.record.parent / "elsewhere")
     tile.symlink_to(filled.record.parent / "elsewhere")
@@ -171,7 +172,7 @@ def test_links_and_pipes(filled) -> None:
     assert refused(filled) == (BoardInconsistency, "BRD-14")
 
 
-def test_a_ballot_that_is_withheld_is_missed_even_without_reading_it(filled) -> None:
+def test_listing_log_entries_detects_missing_ballot_bundle(filled) -> None:
     (filled.record / "ballots/000").unlink()
     with pytest.raises(BoardInconsistency) as caught:
         list(reader(filled).entries())
@@ -181,12 +182,14 @@ def test_a_ballot_that_is_withheld_is_missed_even_without_reading_it(filled) -> 
 def rebuild(place, lines) -> None:
     """Write a log that is right in itself, whatever its entries are: the server has the key."""
     shutil.rmtree(place.record)
-    edge = tiles.TileEdge()
+    edge = log_tiles.TileEdge()
     store = {}
-    for number, width in tiles.tile_widths(len(lines)):
+    for number, width in log_tiles.tile_widths(len(lines)):
         bundle = lines[number * 256 : number * 256 + width]
-        store[tiles.entries_path(number, width)] = tiles.pack_entries([line for line, _ in bundle])
-        store[tiles.ballots_path(number, width)] = b"".join(tiles.pack_ballot(ballot) for _, ballot in bundle)
+        store[log_tiles.entries_path(number, width)] = log_tiles.pack_entries([line for line, _ in bundle])
+        store[log_tiles.ballots_path(number, width)] = b"".join(
+            log_tiles.pack_ballot(ballot) for _, ballot in bundle
+        )
     for line, _ in lines:
         store.update({tile.path: tile.data for tile in edge.add(leaf_hash(line))})
     store.update({tile.path: tile.data for tile in edge.partial_tiles()})
@@ -196,7 +199,7 @@ def rebuild(place, lines) -> None:
     sign(place, len(lines), edge.root())
 
 
-def test_a_server_that_signs_what_it_must_not(filled) -> None:
+def test_log_reader_rejects_signed_log_with_misordered_or_malformed_entries(filled) -> None:
     good = [(entry.to_bytes(), ballot) for entry, ballot in filled.lines]
     rebuild(filled, good)
     reader(filled).verify_log()
@@ -218,20 +221,20 @@ def test_a_server_that_signs_what_it_must_not(filled) -> None:
         assert refused(filled) == (kind, check)
 
 
-def test_empty_ballot(place) -> None:
+def test_log_reader_rejects_empty_ballot(place) -> None:
     place.fill(list(place.opening))
     empty = b"evote/ballot/v1 47DEQpj8HBSa-_TImW-5JCeuQeRkm5NMpJWZG3hSuFU\n"
     rebuild(place, [*((entry.to_bytes(), b"") for entry, _ in place.opening), (empty, b"")])
     assert refused(place) == (BoardInconsistency, "BRD-12")
 
 
-def test_oversized_ballot_is_not_read(filled) -> None:
+def test_log_reader_rejects_oversized_ballot_length(filled) -> None:
     path = filled.record / "ballots/000"
     path.write_bytes(bytes(8) + b"\xff\xff\xff\xff" + bytes(100))
     assert refused(filled) == (EncodingError, "BRD-12")
 
 
-def test_checkpoint_of_another_key_size_or_root(filled) -> None:
+def test_log_reader_rejects_checkpoint_with_wrong_key_size_or_root(filled) -> None:
     with pytest.raises(InvalidSignature) as caught:
         LogReader(filled.record, NoteKey(filled.key.name, NoteSigner.generate("x").key.public))
     assert caught.value.check == "BRD-6"
@@ -247,7 +250,7 @@ def test_checkpoint_of_another_key_size_or_root(filled) -> None:
         LogReader(filled.record.parent, filled.key)
 
 
-def test_a9_truncation_fork_and_rewrite(filled) -> None:
+def test_a9_log_consistency_check_detects_truncation_fork_and_rewrite(filled) -> None:
     older = reader(filled).checkpoint
     at_100 = Checkpoint(older.origin, 100, reader(filled).root_at(100))
     reader(filled).verify_extends(older)
@@ -270,7 +273,7 @@ def test_a9_truncation_fork_and_rewrite(filled) -> None:
     assert caught.value.check == "BRD-15"
 
 
-def test_kinds_are_what_was_written(filled) -> None:
+def test_log_reader_returns_entry_kinds_as_written(filled) -> None:
     kinds = [entry.kind for _, entry in reader(filled).entries()]
     assert kinds.count(Kind.BALLOT) == 300
     assert kinds[-1] == Kind.END
@@ -294,7 +297,7 @@ def prefix_of(place, size: int, **changes) -> LogPrefix:
 
 
 @pytest.mark.parametrize("size", PREFIXES)
-def test_only_what_follows_a_prefix_is_read(filled, size) -> None:
+def test_incremental_log_read_returns_only_entries_after_prefix(filled, size) -> None:
     bundles = list(reader(filled).bundles(prefix_of(filled, size)))
     entries = [entry for bundle in bundles for entry in bundle.entries]
     assert entries == [entry for entry, _ in filled.lines[size:]]
@@ -310,23 +313,23 @@ def prefix_refused(place, prefix: LogPrefix) -> str:
 
 
 @pytest.mark.parametrize("size", PREFIXES)
-def test_a_log_that_began_otherwise_is_refused(filled, size) -> None:
+def test_incremental_log_read_rejects_wrong_prefix_root(filled, size) -> None:
     assert prefix_refused(filled, prefix_of(filled, size, root=b"r" * 32)) == "BRD-3"
     other = prefix_of(filled, size).root
     assert prefix_refused(filled, prefix_of(filled, 300 if size != 300 else 303, root=other)) == "BRD-3"
 
 
-def test_a_log_that_is_shorter_than_what_was_read_of_it_has_lost_entries(filled) -> None:
+def test_incremental_log_read_rejects_log_shorter_than_prefix(filled) -> None:
     sign(filled, 200, root_of(leaves(filled)[:200]))
     assert prefix_refused(filled, prefix_of(filled, 300)) == "BRD-15"
 
 
-def test_a_phase_goes_on_from_the_prefix(filled) -> None:
+def test_incremental_log_read_rejects_ballots_after_closed_prefix(filled) -> None:
     """Ballots that follow a close are refused, though the close itself is not read again."""
     assert prefix_refused(filled, prefix_of(filled, 200, phase=Phase.CLOSED)) == "BRD-9"
 
 
-def test_entries_of_a_bundle_that_are_known_are_still_those_of_the_tile(filled) -> None:
+def test_incremental_log_read_rejects_reordered_entries_in_prefix(filled) -> None:
     path = filled.record / "tile" / "entries" / "001.p" / "51"
     data = path.read_bytes()
     first = int.from_bytes(data[:2], "big")
@@ -336,7 +339,7 @@ def test_entries_of_a_bundle_that_are_known_are_still_those_of_the_tile(filled) 
     assert prefix_refused(filled, prefix_of(filled, 300)) == "BRD-3"
 
 
-def test_a_tile_that_lies_about_the_prefix_is_refused(filled) -> None:
+def test_incremental_log_read_rejects_tampered_tile_in_prefix(filled) -> None:
     path = filled.record / "tile" / "0" / "001.p" / "51"
     data = bytearray(path.read_bytes())
     data[0] ^= 1

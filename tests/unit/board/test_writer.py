@@ -11,9 +11,9 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from evote.board import Entry, Kind, LogReader, LogWriter, Phase, writer
-from evote.board.writer import LogLine
-from evote.crypto.notes import NoteSigner
+from evote.board import Entry, Kind, LogReader, LogWriter, Phase, log_writer
+from evote.board.log_writer import LogLine
+from evote.crypto.signed_notes import NoteSigner
 from evote.errors import EncodingError, EvoteError, InvalidSignature, ParameterError, StateError, StorageError
 
 
@@ -25,7 +25,7 @@ def verified(place) -> LogReader:
 
 @settings(max_examples=8, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(st.lists(st.integers(1, 300), min_size=1, max_size=4))
-def test_any_batches_give_the_same_log(tmp_path_factory, place, sizes: list[int]) -> None:
+def test_log_files_do_not_depend_on_append_batch_sizes(tmp_path_factory, place, sizes: list[int]) -> None:
     """However the same entries arrive, the files are byte for byte the same."""
     place = type(place)(tmp_path_factory.mktemp("log"))
     once = type(place)(tmp_path_factory.mktemp("log"))
@@ -41,7 +41,7 @@ def test_any_batches_give_the_same_log(tmp_path_factory, place, sizes: list[int]
     assert place.files() == once.files()
 
 
-def test_reopening(place) -> None:
+def test_reopened_log_writer_keeps_size_phase_and_entries(place) -> None:
     place.fill(list(place.opening))
     with place.open() as log:
         assert (log.size, log.phase) == (2, Phase.VOTING)
@@ -56,19 +56,17 @@ def test_reopening(place) -> None:
     assert verified(place).checkpoint.size == 707
 
 
-def test_appending_looks_at_no_file_but_those_that_it_replaces(
-    place, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_log_append_does_not_scan_directory(place, monkeypatch: pytest.MonkeyPatch) -> None:
     """Else a log of n ballots takes n^2 steps."""
     with place.create() as log:
         log.append(place.opening)
-        monkeypatch.setattr(writer, "walk_files", None)
+        monkeypatch.setattr(log_writer, "walk_files", None)
         for start in range(0, 900, 130):
             log.append(place.ballots(start, start + 130))
             assert verified(place).checkpoint == log.checkpoint
 
 
-def test_what_an_unfinished_call_has_left_goes_with_the_next(place, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_log_append_removes_leftovers_of_failed_append(place, monkeypatch: pytest.MonkeyPatch) -> None:
     def refuse(*_: object) -> None:
         raise StorageError("The disk is full.")
 
@@ -82,14 +80,14 @@ def test_what_an_unfinished_call_has_left_goes_with_the_next(place, monkeypatch:
         assert verified(place).checkpoint == log.checkpoint
 
 
-def test_the_acts_of_a_log(place) -> None:
+def test_log_writer_acts_returns_only_non_ballot_entries(place) -> None:
     lines = [*place.opening, *place.ballots(0, 600), *place.closing]
     place.fill(lines)
     with place.open() as log:
         assert list(log.acts()) == [entry for entry, _ in lines if entry.kind != Kind.BALLOT]
 
 
-def test_order_is_kept(place) -> None:
+def test_log_writer_rejects_entries_out_of_order(place) -> None:
     with place.create() as log:
         before = place.files()
         with pytest.raises(StateError) as caught:
@@ -106,7 +104,7 @@ def test_order_is_kept(place) -> None:
         assert caught.value.check == "BRD-9"
 
 
-def test_ballots_belong_to_their_entries(place) -> None:
+def test_log_writer_rejects_mismatched_empty_or_oversized_ballot(place) -> None:
     with place.create() as log:
         log.append(place.opening)
         (entry, body), *_ = place.ballots(0, 1)
@@ -120,7 +118,7 @@ def test_ballots_belong_to_their_entries(place) -> None:
     verified(place)
 
 
-def test_repeating_a_call(place) -> None:
+def test_log_append_at_given_index_is_idempotent(place) -> None:
     with place.create() as log:
         log.append(place.opening, at=0)
         first = log.append(place.ballots(0, 300), at=2)
@@ -140,7 +138,9 @@ class Crash(BaseException):
 
 @pytest.mark.parametrize("done", [False, True])
 @pytest.mark.parametrize("retry", [True, False])
-def test_a35_crash_at_every_step(place, monkeypatch: pytest.MonkeyPatch, *, done: bool, retry: bool) -> None:
+def test_a35_log_writer_recovers_from_crash_at_every_step(
+    place, monkeypatch: pytest.MonkeyPatch, *, done: bool, retry: bool
+) -> None:
     """Stop before or after each write or removal; then go on, with the same entries or with fewer."""
     place.fill(list(place.opening), place.ballots(0, 200))
     backup = place.record.parent / "backup"
@@ -165,8 +165,8 @@ def test_a35_crash_at_every_step(place, monkeypatch: pytest.MonkeyPatch, *, done
             return run
 
         with monkeypatch.context() as patch:
-            patch.setattr(writer, "write_durably", interrupted(writer.write_durably))
-            patch.setattr(writer, "remove_file", interrupted(writer.remove_file))
+            patch.setattr(log_writer, "write_durably", interrupted(log_writer.write_durably))
+            patch.setattr(log_writer, "remove_file", interrupted(log_writer.remove_file))
             try:
                 with place.open() as log:
                     log.append(place.ballots(200, 600), at=202)
@@ -187,14 +187,14 @@ def test_a35_crash_at_every_step(place, monkeypatch: pytest.MonkeyPatch, *, done
 
 
 @pytest.mark.resilience
-def test_killed_process(place) -> None:
+def test_killed_log_writer_releases_lock_and_leaves_usable_log(place) -> None:
     """A real process that ends without any clean-up gives its lock back and leaves a usable log."""
     place.fill(list(place.opening))
     place.signer.save(place.private / "log.key")
     program = (
         "import os, sys, pathlib\n"
         "from evote.board import writer, Entry, Kind\n"
-        "from evote.crypto.notes import NoteSigner\n"
+        "from evote.crypto.signed_notes import NoteSigner\n"
         "private = pathlib.Path(sys.argv[2])\n"
         "log = writer.LogWriter(pathlib.Path(sys.argv[1]), private, NoteSigner.load(private / 'log.key'))\n"
         "writer.LogWriter._publish = lambda self: os._exit(9)\n"
@@ -208,14 +208,16 @@ def test_killed_process(place) -> None:
     assert verified(place).checkpoint.size == 3
 
 
-def test_failed_write_is_an_error_and_not_a_second_history(place, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_failed_log_write_raises_storage_error_and_log_stays_valid(
+    place, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def full(*_arguments, **_options):
         raise StorageError("full")
 
     with place.create() as log:
         log.append(place.opening)
         with monkeypatch.context() as patch:
-            patch.setattr(writer, "write_durably", full)
+            patch.setattr(log_writer, "write_durably", full)
             with pytest.raises(StorageError):
                 log.append(place.ballots(0, 300))
         log.append(place.ballots(7, 9))
@@ -229,7 +231,7 @@ def refused(place, **options: int) -> str:
     return caught.value.check
 
 
-def test_a37_restored_backup(place) -> None:
+def test_a37_log_writer_detects_rollback_of_state_or_record(place) -> None:
     place.fill(list(place.opening), place.ballots(0, 10))
     old_state = (place.private / "log.json").read_bytes()
     shutil.copytree(place.record, place.record.parent / "old")
@@ -253,7 +255,7 @@ def test_a37_restored_backup(place) -> None:
         assert log.size == 12
 
 
-def test_another_history_is_never_signed(place, tmp_path) -> None:
+def test_log_writer_rejects_checkpoint_or_tile_of_forked_log(place, tmp_path) -> None:
     other = type(place)(tmp_path / "other")
     place.fill(list(place.opening), place.ballots(0, 10))
     other.fill(list(place.opening), place.ballots(50, 60))
@@ -267,7 +269,7 @@ def test_another_history_is_never_signed(place, tmp_path) -> None:
     assert refused(place) == "BRD-18"
 
 
-def test_missing_checkpoint_is_signed_again(place) -> None:
+def test_log_writer_recreates_missing_checkpoint(place) -> None:
     place.fill(list(place.opening))
     good = place.files()
     (place.record / "checkpoint").unlink()
@@ -277,7 +279,7 @@ def test_missing_checkpoint_is_signed_again(place) -> None:
         assert place.files() == good
 
 
-def test_damaged_state_and_foreign_key(place) -> None:
+def test_log_writer_rejects_damaged_state_or_wrong_key(place) -> None:
     place.fill(list(place.opening))
     state = place.private / "log.json"
     good = state.read_bytes()
@@ -297,7 +299,7 @@ def test_damaged_state_and_foreign_key(place) -> None:
         place.open()
 
 
-def test_beginning_twice(place) -> None:
+def test_log_can_be_created_again_only_while_empty(place) -> None:
     place.create().close()
     with place.create() as log:
         log.append(place.opening)
@@ -306,7 +308,7 @@ def test_beginning_twice(place) -> None:
     assert caught.value.check == "BRD-18"
 
 
-def test_one_sequencer(place) -> None:
+def test_log_lock_allows_only_one_writer(place) -> None:
     with place.create() as log:
         for attempt in (place.open, place.create):
             with pytest.raises(StateError) as caught:
@@ -319,7 +321,7 @@ def test_one_sequencer(place) -> None:
     assert caught.value.check == "BRD-17"
 
 
-def test_state_is_replaced_by_compare_and_set(place) -> None:
+def test_log_append_fails_if_state_file_changed_concurrently(place) -> None:
     with place.create() as log:
         old = (place.private / "log.json").read_bytes()
         log.append(place.opening)
@@ -329,7 +331,7 @@ def test_state_is_replaced_by_compare_and_set(place) -> None:
         assert caught.value.check == "BRD-17"
 
 
-def test_private_files_are_private(place) -> None:
+def test_log_writer_state_is_owner_only(place) -> None:
     place.fill()
     assert (place.private.stat().st_mode & 0o777, (place.private / "log.json").stat().st_mode & 0o777) == (
         0o700,
@@ -337,14 +339,14 @@ def test_private_files_are_private(place) -> None:
     )
 
 
-def test_unwritable_place(place) -> None:
+def test_log_writer_with_unusable_state_folder_raises_storage_error(place) -> None:
     place.private.parent.mkdir(exist_ok=True)
     place.private.write_bytes(b"")
     with pytest.raises(StorageError):
         LogWriter(place.record, place.private, place.signer)
 
 
-def test_lines_that_were_appended_are_read_back(place) -> None:
+def test_appended_log_entries_are_read_back(place) -> None:
     lines: list[LogLine] = [*place.opening, *place.ballots(0, 2)]
     place.fill(lines)
     assert [(item.entry, item.ballot) for item in verified(place).items()] == lines

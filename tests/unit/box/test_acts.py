@@ -10,18 +10,18 @@ from pathlib import Path
 import pytest
 
 from evote.board import Entry, Kind
-from evote.board.journal import Journal
+from evote.board.operations_journal import Journal
 from evote.board.record_folder import RecordFolder
-from evote.box import BallotBox, Phase, acts
+from evote.box import BallotBox, Phase, open_close
 from evote.box.attendance import sealed_trees
 from evote.box.casting import minute
-from evote.box.operations import note_operation
+from evote.box.operations_log import note_operation
 from evote.box.publication import publish_rest
-from evote.box.stores.ports import PublishedBallot
-from evote.crypto.notes import NoteKey, open_note
+from evote.box.stores.interfaces import PublishedBallot
+from evote.crypto.signed_notes import NoteKey, open_note
 from evote.errors import EvoteError, NotOpen, StateError, StorageError
-from evote.office import setup
-from evote.office.sealing import seal_election
+from evote.office.setup import folder
+from evote.office.setup.sealing import seal_election
 from evote.record import layout
 from evote.record.acts import Closing, Opening
 from evote.verify import audit_record
@@ -44,7 +44,9 @@ def _refused(box: BallotBox, act: str, error: type[EvoteError], check: str) -> s
     return str(caught.value)
 
 
-def test_opening_is_a_signed_zero_state(world_of: Callable[[Path], World], sealed: Path) -> None:
+def test_opening_act_certifies_zero_ballots_and_attendance_marks(
+    world_of: Callable[[Path], World], sealed: Path
+) -> None:
     world = world_of(sealed)
     world.clock.now = OPENS - 100
     box = world.enter()
@@ -56,14 +58,18 @@ def test_opening_is_a_signed_zero_state(world_of: Callable[[Path], World], seale
     _refused(box, "open_vote", StateError, "ACT-2")
 
 
-def test_opening_waits_for_the_seal(world_of: Callable[[Path], World], drafted: Path) -> None:
+def test_unsealed_election_cannot_be_opened_or_closed(
+    world_of: Callable[[Path], World], drafted: Path
+) -> None:
     box = world_of(drafted).enter()
     assert box.phase == Phase.DRAFT
     _refused(box, "open_vote", StateError, "ACT-1")
     _refused(box, "close_vote", NotOpen, "ACT-3")
 
 
-def test_opening_waits_for_the_hour(world_of: Callable[[Path], World], sealed_for_real: Path) -> None:
+def test_real_vote_opens_only_when_signed_and_at_opening_time(
+    world_of: Callable[[Path], World], sealed_for_real: Path
+) -> None:
     world = world_of(sealed_for_real)
     box = world.enter()
     world.clock.now = OPENS - 3600
@@ -79,7 +85,7 @@ def test_opening_waits_for_the_hour(world_of: Callable[[Path], World], sealed_fo
     assert not list((world.directory / "inbox").rglob("*.json"))
 
 
-def test_opening_goes_on_after_a_crash(world_of: Callable[[Path], World], sealed: Path) -> None:
+def test_vote_opening_resumes_after_crash(world_of: Callable[[Path], World], sealed: Path) -> None:
     world = world_of(sealed)
     act = world.enter().open_vote()
     copy = world_of(sealed)
@@ -95,7 +101,7 @@ def _full(*_: object) -> None:
     raise StorageError("No space left.")
 
 
-def test_an_opening_that_failed_does_not_keep_the_bureau_from_sealing_again(
+def test_election_can_be_resealed_after_failed_vote_opening(
     world_of: Callable[[Path], World], sealed: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world = world_of(sealed)
@@ -103,20 +109,22 @@ def test_an_opening_that_failed_does_not_keep_the_bureau_from_sealing_again(
         disk.setattr(RecordFolder, "write", _full)
         with pytest.raises(StorageError):
             world.enter().open_vote()
-    setup.import_roll(world.directory, ROLL.replace("Eve", "Eva").encode())
+    folder.import_roll(world.directory, ROLL.replace("Eve", "Eva").encode())
     seal_election(world.directory, reason="A name was misspelt.")
     box = world.enter()
     box.open_vote()
     assert box.phase == Phase.OPEN
 
 
-def test_a_box_that_is_not_empty_does_not_open(world_of: Callable[[Path], World], sealed: Path) -> None:
+def test_vote_does_not_open_with_non_empty_ballot_box(
+    world_of: Callable[[Path], World], sealed: Path
+) -> None:
     world = world_of(sealed)
     world.premises().urn.store.add([PublishedBallot(b"d" * 32, b"s" * 32, 1, b"ballot")])
     _refused(world.enter(), "open_vote", StateError, "ACT-2")
 
 
-def test_an_attendance_list_that_is_not_empty_does_not_open(
+def test_vote_does_not_open_with_non_empty_attendance_list(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
@@ -124,15 +132,15 @@ def test_an_attendance_list_that_is_not_empty_does_not_open(
     _refused(world.enter(), "open_vote", StateError, "ACT-2")
 
 
-def test_another_roll_than_the_sealed_one_does_not_open(
+def test_vote_does_not_open_if_roll_was_reimported_after_sealing(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
-    setup.import_roll(world.directory, ROLL.encode())
+    folder.import_roll(world.directory, ROLL.encode())
     _refused(world.enter(), "open_vote", StateError, "ACT-2")
 
 
-def test_closing_publishes_everything_and_commits_to_the_attendance(world: World) -> None:
+def test_closing_publishes_ballots_commits_to_attendance_and_ends_casting(world: World) -> None:
     """BOX-10"""
     box = world.enter()
     _vote(box)
@@ -159,7 +167,7 @@ def test_closing_publishes_everything_and_commits_to_the_attendance(world: World
     assert late.value.check == "BOX-6"
 
 
-def test_a_register_with_another_roll_does_not_close(world: World) -> None:
+def test_vote_does_not_close_if_register_differs_from_sealed_roll(world: World) -> None:
     box = world.enter()
     _vote(box)
     path = world.directory / "private" / "register.db"
@@ -170,7 +178,7 @@ def test_a_register_with_another_roll_does_not_close(world: World) -> None:
     assert not (world.record / "close.json").exists()
 
 
-def test_an_election_without_voters_closes(world: World) -> None:
+def test_election_without_ballots_closes_and_verifies(world: World) -> None:
     act = world.enter().close_vote()
     assert act.early
     assert sum(one.voters for one in act.marks) == 0
@@ -187,7 +195,9 @@ def _opened_for_real(world: World) -> BallotBox:
     return box
 
 
-def test_a_real_election_closes_at_its_hour(world_of: Callable[[Path], World], sealed_for_real: Path) -> None:
+def test_real_vote_closes_only_after_closing_time_pending_voters_and_signatures(
+    world_of: Callable[[Path], World], sealed_for_real: Path
+) -> None:
     world = world_of(sealed_for_real)
     box = _opened_for_real(world)
     ballot = encrypt(box, "bea", "board").to_bytes()
@@ -201,7 +211,9 @@ def test_a_real_election_closes_at_its_hour(world_of: Callable[[Path], World], s
     assert not box.close_vote().early
 
 
-def test_after_grace_nobody_is_waited_for(world_of: Callable[[Path], World], sealed_for_real: Path) -> None:
+def test_closing_after_grace_period_ignores_voters_in_progress(
+    world_of: Callable[[Path], World], sealed_for_real: Path
+) -> None:
     world = world_of(sealed_for_real)
     box = _opened_for_real(world)
     box.slot("bea", "board")
@@ -212,7 +224,7 @@ def test_after_grace_nobody_is_waited_for(world_of: Callable[[Path], World], sea
 
 
 @pytest.mark.parametrize("fault", ["mark", "ballot"])
-def test_marks_and_ballots_must_agree(world: World, fault: str) -> None:
+def test_vote_does_not_close_if_attendance_marks_and_ballots_differ(world: World, fault: str) -> None:
     box = world.enter()
     _vote(box)
     premises = world.premises()
@@ -232,7 +244,7 @@ def test_marks_and_ballots_must_agree(world: World, fault: str) -> None:
 
 
 @pytest.mark.parametrize("steps", range(6))
-def test_closing_goes_on_after_a_crash_at_any_step(world: World, steps: int) -> None:
+def test_vote_closing_resumes_after_crash_at_any_step(world: World, steps: int) -> None:
     box = world.enter()
     _vote(box)
     premises = world.premises()
@@ -244,14 +256,14 @@ def test_closing_goes_on_after_a_crash_at_any_step(world: World, steps: int) -> 
     if steps > 1:
         publish_rest(premises)
     if steps > 2:
-        act = acts._make_closing(premises, sealed_trees(premises), premises.clock())
+        act = open_close._make_closing(premises, sealed_trees(premises), premises.clock())
         premises.record.write(layout.CLOSE, act)
         assert box.phase == Phase.CLOSED
     if steps > 3 and act:
         with premises.log() as log:
             log.append([(Entry.of(Kind.CLOSE, act.to_bytes()), b"")])
     if steps > 4 and act:
-        acts._log_closing(premises, act, "service")
+        open_close._log_closing(premises, act, "service")
         premises.urn.store.rebuild()
     world.clock.now += 60
     closed = world.enter().close_vote()
@@ -260,7 +272,7 @@ def test_closing_goes_on_after_a_crash_at_any_step(world: World, steps: int) -> 
     assert audit_record(world.record, until="closed").verified
 
 
-def test_the_closing_checkpoint_ends_with_the_closing_whatever_came_after(world: World) -> None:
+def test_lost_closing_checkpoint_is_rebuilt_despite_later_log_entries(world: World) -> None:
     box, premises = world.enter(), world.premises()
     _vote(box)
     act = box.close_vote()
@@ -270,7 +282,7 @@ def test_the_closing_checkpoint_ends_with_the_closing_whatever_came_after(world:
     assert audit_record(world.record, until="closed").verified
 
 
-def test_a_cast_that_crashed_is_settled_before_the_count(world: World) -> None:
+def test_closing_does_not_count_cast_interrupted_before_ballot_was_stored(world: World) -> None:
     box = world.enter()
     ballot = encrypt(box, "ada-lovelace", "board").to_bytes()
     premises = world.premises()
@@ -280,7 +292,7 @@ def test_a_cast_that_crashed_is_settled_before_the_count(world: World) -> None:
     assert sum(one.voters for one in box.close_vote().marks) == 0
 
 
-def test_proof_of_attendance_names_no_ballot(world: World) -> None:
+def test_attendance_proof_requires_vote_and_names_no_ballot(world: World) -> None:
     box = world.enter()
     with pytest.raises(StateError) as caught:
         box.attendance_proof("bea", "council")
@@ -293,7 +305,7 @@ def test_proof_of_attendance_names_no_ballot(world: World) -> None:
     assert lines[3:] == ["council", "bea", str(OPENS + 60)]
 
 
-def test_turnout_is_counted(world: World) -> None:
+def test_turnout_is_counted_by_contest_and_by_hour(world: World) -> None:
     """BOX-11"""
     box = world.enter()
     _vote(box)
@@ -301,7 +313,7 @@ def test_turnout_is_counted(world: World) -> None:
     assert box.turnout_by_hour() == {"council": {OPENS: 2}, "board": {OPENS: 1}}
 
 
-def test_a_closing_tells_the_turnout_by_hour(world: World) -> None:
+def test_closing_act_contains_hourly_turnout(world: World) -> None:
     box = world.enter()
     _vote(box)
     world.clock.now = OPENS + 3 * 3600
@@ -315,18 +327,18 @@ def test_a_closing_tells_the_turnout_by_hour(world: World) -> None:
     assert [(one.start, one.end, one.voters) for one in turnout["board"]] == [(OPENS, CLOSES + 3600, 1)]
 
 
-def test_the_opening_is_read_back_as_it_was_written(world: World) -> None:
+def test_stored_opening_act_has_time_of_opening(world: World) -> None:
     assert world.premises().record.read(layout.OPEN, Opening).time == OPENS + 60
 
 
-def test_a_box_is_empty_until_somebody_connects(world: World) -> None:
+def test_assert_empty_fails_once_voter_has_connected(world: World) -> None:
     box = world.enter()
     box.assert_empty()
     encrypt(box, "bea", "board")
     _refused(box, "assert_empty", StateError, "ACT-2")
 
 
-def test_opening_and_closing_are_journalled_once_with_their_actors(
+def test_opening_and_closing_are_journalled_once_with_actor(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
@@ -344,7 +356,7 @@ def test_opening_and_closing_are_journalled_once_with_their_actors(
     assert [(one.operation, one.actor) for one in events[-2:]] == [("opened", "anne"), ("closed", "bob")]
 
 
-def test_closing_erases_when_voters_connected_and_the_slots_of_ballots(world: World) -> None:
+def test_closing_erases_connection_times_and_ballot_time_slots(world: World) -> None:
     """BOX-10"""
     box = world.enter()
     _vote(box)
@@ -365,7 +377,7 @@ def test_closing_erases_when_voters_connected_and_the_slots_of_ballots(world: Wo
     assert kept() == []
 
 
-def test_a_box_with_another_ballot_in_place_of_a_logged_one_does_not_close(world: World) -> None:
+def test_vote_does_not_close_if_logged_ballot_was_replaced_in_database(world: World) -> None:
     box = world.enter()
     box.cast("bea", encrypt(box, "bea", "board").to_bytes())
     box.publish(forced=True)
@@ -376,11 +388,11 @@ def test_a_box_with_another_ballot_in_place_of_a_logged_one_does_not_close(world
     assert box.phase == Phase.OPEN
 
 
-def test_a_pending_closing_is_right_until_the_register_changes(world: World) -> None:
+def test_proposed_closing_becomes_invalid_when_register_changes(world: World) -> None:
     world.enter().propose_closing()
     premises = world.premises()
-    assert acts.is_closing_right(premises)
+    assert open_close.is_closing_right(premises)
     with refused(StateError, "ATT-11"):
         world.enter().export_attendance(actor="anne", reason="too early")
     premises.register.reserve("dan", "council", b"t", OPENS)
-    assert not acts.is_closing_right(premises)
+    assert not open_close.is_closing_right(premises)

@@ -12,12 +12,12 @@ from evote.phrases import Phrase
 PAGE = Path(__file__).parents[3] / "docs" / "spec" / "box.md"
 
 
-def test_a_report_with_an_alert_is_not_sound() -> None:
+def test_integrity_report_with_alert_is_not_sound() -> None:
     alert = Alert(AlertKind.BALLOT_LOST, "box.db", Phrase("The log holds 1 ballot that the box does not."))
     assert IntegrityReport(7).sound
     assert not IntegrityReport(7, (alert,)).sound
 
 
-def test_the_specification_names_every_kind() -> None:
+def test_specification_lists_every_alert_kind() -> None:
     section = PAGE.read_text(encoding="utf-8").split("**BOX-13", 1)[1].split("## ", 1)[0]
     assert re.findall(r"(?m)^\| `([a-z-]+)`", section) == [kind.value for kind in AlertKind]

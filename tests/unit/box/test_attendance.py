@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The register makes every voter's proof after the closing, and the bureau's list never while the vote is open."""
+"""Attendance proofs after the closing, and export of the attendance list, which is refused during the vote."""
 
 from __future__ import annotations
 
@@ -9,13 +9,13 @@ from pathlib import Path
 
 import pytest
 
-from evote.board.journal import Journal
+from evote.board.operations_journal import Journal
 from evote.box import BallotBox
 from evote.box.attendance import export_attendance, prove_attendance, verify_roll_file
-from evote.box.premises import Premises
+from evote.box.context import Premises
 from evote.errors import EvoteError, NotEligible, ParameterError, StateError, VerificationError
-from evote.office import setup
-from evote.office.roll_import import parse_roll
+from evote.office.setup import folder
+from evote.office.setup.roll_import import parse_roll
 from evote.record.acts import Closing
 from evote.record.attendance_list import read_attendance_list
 from evote.verify.claims.attendance import (
@@ -50,7 +50,7 @@ def _refused(kind: type[EvoteError], check: str, call: Callable[[], object]) -> 
     assert caught.value.check == check
 
 
-def test_every_voter_has_a_right_proof_in_every_contest_of_theirs(world: World) -> None:
+def test_every_voter_gets_valid_attendance_proof_for_each_eligible_contest(world: World) -> None:
     box, act, premises = _close(world)
     assert read_closing(premises.record, box.public) == act
     rights = {(voter.id, slot.contest) for voter in premises.roll(box.public.manifest).entries for slot in voter.slots}  # fmt: skip
@@ -61,13 +61,13 @@ def test_every_voter_has_a_right_proof_in_every_contest_of_theirs(world: World) 
         assert proof.present == ((voter, contest) in VOTED)
 
 
-def test_nobody_else_has_one(world: World) -> None:
+def test_attendance_proof_for_ineligible_voter_raises_not_eligible(world: World) -> None:
     _, _, premises = _close(world)
     for voter, contest in (("eve", "board"), ("zoe", "council"), ("bea", "senate"), ("\ud800", "board")):
         _refused(NotEligible, "BOX-7", lambda v=voter, c=contest: prove_attendance(premises, v, c))
 
 
-def test_there_are_no_proofs_before_the_closing(world: World) -> None:
+def test_proving_attendance_before_closing_raises_state_error(world: World) -> None:
     _refused(StateError, "ATT-11", lambda: prove_attendance(world.premises(), "bea", "council"))
 
 
@@ -77,14 +77,14 @@ def _change(world: World, statement: str) -> None:
     changed.close()
 
 
-def test_no_proof_is_made_that_the_closing_refuses(world: World) -> None:
+def test_proving_attendance_fails_if_mark_was_erased_after_closing(world: World) -> None:
     box, act, premises = _close(world)
     _change(world, "UPDATE entitlements SET state = 0, voted_at = 0 WHERE voter = 'bea'")
     _refused(VerificationError, "ATT-6", lambda: prove_attendance(premises, "bea", "council"))
     verify_attendance(box.public, act, prove_attendance(premises, "eve", "council"))
 
 
-def test_no_proof_is_made_from_another_roll(world: World) -> None:
+def test_proving_attendance_fails_if_roll_entry_changed_after_closing(world: World) -> None:
     box, act, premises = _close(world)
     _change(world, "UPDATE entitlements SET weight = 4 WHERE voter = 'bea'")
     _change(world, "DELETE FROM entitlements WHERE voter = 'eve'")
@@ -93,7 +93,7 @@ def test_no_proof_is_made_from_another_roll(world: World) -> None:
     verify_attendance(box.public, act, prove_attendance(premises, "cyd", "council"))
 
 
-def test_the_list_is_the_whole_roll_and_opens_the_closing(world: World) -> None:
+def test_exported_attendance_list_covers_roll_and_verifies_against_closing(world: World) -> None:
     box, act, premises = _close(world)
     lines = read_attendance_list(export_attendance(premises, **REASON))
     assert _exports(premises) == [(REASON["actor"], REASON["reason"])]
@@ -118,7 +118,7 @@ def test_the_list_is_the_whole_roll_and_opens_the_closing(world: World) -> None:
         ("dan,Dan,council:south", "dan,Dan,council:south;board"),
     ],
 )
-def test_a_list_that_is_not_the_bureaus_own_roll_is_refused(
+def test_attendance_list_differing_from_roll_file_fails_verification(
     world_of: Callable[[Path], World], sealed: Path, old: str, new: str
 ) -> None:
     lines = read_attendance_list(export_attendance(world_of(sealed).premises(), **REASON))
@@ -127,7 +127,7 @@ def test_a_list_that_is_not_the_bureaus_own_roll_is_refused(
     _refused(VerificationError, "ATT-10", lambda: verify_roll_file(lines, roll))
 
 
-def test_before_the_opening_the_list_is_the_roll_without_marks(
+def test_attendance_export_before_opening_is_roll_without_marks(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
@@ -135,11 +135,11 @@ def test_before_the_opening_the_list_is_the_roll_without_marks(
     lines = read_attendance_list(export_attendance(premises, **REASON))
     verify_roll(premises.manifest, lines)
     assert not any(line.voted for line in lines)
-    setup.import_roll(world.directory, ROLL.encode())  # a new salt
+    folder.import_roll(world.directory, ROLL.encode())  # a new salt
     _refused(StateError, "ATT-3", lambda: export_attendance(premises, **REASON))
 
 
-def test_there_is_no_list_before_sealing_nor_while_the_vote_is_open(
+def test_attendance_export_is_rejected_before_sealing_and_during_vote(
     world_of: Callable[[Path], World], drafted: Path, opened: Path
 ) -> None:
     for source, now, check in (
@@ -154,7 +154,7 @@ def test_there_is_no_list_before_sealing_nor_while_the_vote_is_open(
         assert _exports(premises) == []
 
 
-def test_a_list_that_cannot_be_noted_or_has_no_reason_stays_inside(
+def test_attendance_export_is_rejected_without_reason_or_with_damaged_journal(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     premises = world_of(sealed).premises()

@@ -11,11 +11,11 @@ from unittest.mock import Mock
 
 import pytest
 
-from evote.board.journal import Journal
+from evote.board.operations_journal import Journal
 from evote.box import BallotBox, Phase, casting
 from evote.box.casting import minute
-from evote.box.stores.high_water import HighWater
-from evote.box.stores.urn import Urn
+from evote.box.stores.high_water_mark import HighWater
+from evote.box.stores.sealed_ballots import Urn
 from evote.errors import (
     AlreadyVoted,
     CouldNotCheck,
@@ -29,13 +29,13 @@ from evote.errors import (
     WrongFile,
 )
 from evote.record.ballot import Ballot
-from evote.verify.work.ballots import square_digest
+from evote.verify.parallel.ballots import square_digest
 from support.forgery import refused
 from support.honest_server import put
 from support.small_election import CLOSES, FIRST, GRACE_ENDS, OPENS, SECOND, World, encrypt
 
 
-def test_a_ballot_is_taken_and_its_receipt_checks(world: World) -> None:
+def test_valid_ballot_is_accepted_with_verifiable_receipt(world: World) -> None:
     box = world.enter()
     assert box.status("bea") == {"council": "not voted", "board": "not voted"}
     ballot = encrypt(box, "bea", "council")
@@ -47,7 +47,7 @@ def test_a_ballot_is_taken_and_its_receipt_checks(world: World) -> None:
     assert box.turnout() == {"council": 1, "board": 0}
 
 
-def test_a_retry_gives_the_same_receipt_and_another_ballot_is_refused(world: World) -> None:
+def test_cast_retry_returns_same_receipt_and_second_ballot_is_rejected(world: World) -> None:
     box = world.enter()
     ballot = encrypt(box, "ada-lovelace", "board").to_bytes()
     receipt = box.cast("ada-lovelace", ballot)
@@ -64,7 +64,7 @@ def test_a_retry_gives_the_same_receipt_and_another_ballot_is_refused(world: Wor
 
 
 @pytest.mark.parametrize("steps", [2, 3])
-def test_whose_answer_was_lost_has_the_receipt_after_the_hour_too(world: World, steps: int) -> None:
+def test_cast_retry_after_closing_time_returns_receipt(world: World, steps: int) -> None:
     """The service died after the ballot was stored, before or after it confirmed the mark."""
     box = world.enter()
     ballot, other = (encrypt(box, "ada-lovelace", "board") for _ in range(2))
@@ -81,14 +81,14 @@ def test_whose_answer_was_lost_has_the_receipt_after_the_hour_too(world: World, 
 @pytest.mark.parametrize(
     ("voter", "contest"), [("zoe", "board"), ("eve", "board"), ("ada-lovelace", "senate")]
 )
-def test_who_is_not_on_the_roll_has_no_slot(world: World, voter: str, contest: str) -> None:
+def test_slot_request_by_ineligible_voter_raises_not_eligible(world: World, voter: str, contest: str) -> None:
     with pytest.raises(NotEligible) as caught:
         world.enter().slot(voter, contest)
     assert caught.value.check == "BOX-7"
 
 
 @pytest.mark.parametrize("voter", ["zoe", "eve"])
-def test_who_is_not_on_the_roll_cannot_cast(world: World, voter: str) -> None:
+def test_cast_by_ineligible_voter_raises_not_eligible(world: World, voter: str) -> None:
     box = world.enter()
     with pytest.raises(NotEligible) as caught:
         box.cast(voter, encrypt(box, "ada-lovelace", "board").to_bytes())
@@ -145,7 +145,7 @@ NAMES = [
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_one_change_makes_a_ballot_invalid_and_records_nothing(world: World, name: str) -> None:
+def test_tampered_ballot_is_rejected_and_not_stored(world: World, name: str) -> None:
     box = world.enter()
     ballot = encrypt(box, "ada-lovelace", "council")
     data, check = _mutations(ballot.ballot, world)[name]
@@ -157,7 +157,7 @@ def test_one_change_makes_a_ballot_invalid_and_records_nothing(world: World, nam
     ballot.check_receipt(box.cast("ada-lovelace", ballot.to_bytes()))
 
 
-def test_another_voters_ballot_is_a_copy(world: World) -> None:
+def test_ballot_already_cast_by_another_voter_is_rejected(world: World) -> None:
     box = world.enter()
     stolen = encrypt(box, "ada-lovelace", "board").to_bytes()
     box.cast("bea", stolen)
@@ -168,7 +168,7 @@ def test_another_voters_ballot_is_a_copy(world: World) -> None:
     box.cast("ada-lovelace", encrypt(box, "ada-lovelace", "board").to_bytes())
 
 
-def test_the_same_square_is_a_copy_whatever_its_bytes(world: World) -> None:
+def test_ballot_with_same_squared_ciphertext_is_rejected_as_duplicate(world: World) -> None:
     premises, box = world.premises(), world.enter()
     ballot = encrypt(box, "ada-lovelace", "board")
     number, _ = ballot.ballot.numbers(premises.election.key)
@@ -180,7 +180,7 @@ def test_the_same_square_is_a_copy_whatever_its_bytes(world: World) -> None:
 
 
 @pytest.mark.parametrize("now", [GRACE_ENDS + 1, GRACE_ENDS + 10**6])
-def test_nothing_is_taken_after_grace(world: World, now: int) -> None:
+def test_cast_after_grace_period_raises_not_open(world: World, now: int) -> None:
     box = world.enter()
     ballot = encrypt(box, "ada-lovelace", "board").to_bytes()
     world.clock.now = now
@@ -189,7 +189,7 @@ def test_nothing_is_taken_after_grace(world: World, now: int) -> None:
     assert caught.value.check == "BOX-8"
 
 
-def test_in_grace_connected_voters_may_finish(world: World) -> None:
+def test_only_already_connected_voters_can_cast_in_grace_period(world: World) -> None:
     box = world.enter()
     connected = encrypt(box, "ada-lovelace", "board").to_bytes()
     world.clock.now = CLOSES
@@ -205,7 +205,7 @@ def test_in_grace_connected_voters_may_finish(world: World) -> None:
     assert box.cast("ada-lovelace", connected) == receipt
 
 
-def test_nothing_is_taken_before_opening(world_of: Callable[[Path], World], sealed: Path) -> None:
+def test_cast_before_opening_raises_not_open(world_of: Callable[[Path], World], sealed: Path) -> None:
     world = world_of(sealed)
     box = world.enter()
     assert box.phase == Phase.SEALED
@@ -221,7 +221,7 @@ def test_nothing_is_taken_before_opening(world_of: Callable[[Path], World], seal
     ("now", "slot"),
     [(OPENS, FIRST), (FIRST, FIRST), (FIRST + 0.5, SECOND), (SECOND, SECOND), (SECOND + 1, GRACE_ENDS)],
 )
-def test_a_ballot_has_the_slot_of_its_arrival(world: World, now: float, slot: int) -> None:
+def test_receipt_publication_deadline_follows_arrival_time_slot(world: World, now: float, slot: int) -> None:
     world.clock.now = now
     box = world.enter()
     assert (
@@ -230,7 +230,7 @@ def test_a_ballot_has_the_slot_of_its_arrival(world: World, now: float, slot: in
     )
 
 
-def test_no_ballot_gets_a_slot_that_is_published(world: World) -> None:
+def test_ballot_cast_in_already_published_time_slot_gets_next_slot(world: World) -> None:
     world.clock.now = FIRST
     box = world.enter()
     assert box.publish() == 0
@@ -240,7 +240,7 @@ def test_no_ballot_gets_a_slot_that_is_published(world: World) -> None:
     )
 
 
-def test_of_many_threads_one_ballot_wins(world: World) -> None:
+def test_one_voter_casting_from_many_threads_stores_one_ballot(world: World) -> None:
     boxes = [world.enter(), world.enter()]
     ballots = [encrypt(boxes[0], "ada-lovelace", "board").to_bytes() for _ in range(8)]
 
@@ -276,7 +276,7 @@ with BallotBox.open(directory, clock=lambda: float(start)) as box:
 
 
 @pytest.mark.resilience
-def test_of_two_processes_one_ballot_wins(world: World, tmp_path: Path) -> None:
+def test_one_voter_casting_from_two_processes_stores_one_ballot(world: World, tmp_path: Path) -> None:
     box = world.enter()
     casters = []
     for i in range(2):
@@ -316,7 +316,7 @@ def _steps(world: World, ballot: bytes, steps: int) -> None:
 
 @pytest.mark.parametrize("steps", [0, 1, 2, 3])
 @pytest.mark.parametrize("reopen", [False, True])
-def test_an_interrupted_cast_is_finished_or_undone(world: World, steps: int, reopen: bool) -> None:
+def test_interrupted_cast_is_completed_or_rolled_back(world: World, steps: int, reopen: bool) -> None:
     box = world.enter()
     encrypted = encrypt(box, "ada-lovelace", "board")
     _steps(world, encrypted.to_bytes(), steps)
@@ -331,19 +331,19 @@ def test_an_interrupted_cast_is_finished_or_undone(world: World, steps: int, reo
 
 
 @pytest.mark.parametrize(("steps", "status"), [(1, "in progress"), (2, "voted")])
-def test_status_is_voted_only_with_a_ballot_in_the_box(
+def test_status_after_interrupted_cast_is_voted_only_if_ballot_was_stored(
     world: World, monkeypatch: pytest.MonkeyPatch, steps: int, status: str
 ) -> None:
     box = world.enter()
     _steps(world, encrypt(box, "ada-lovelace", "board").to_bytes(), steps)
     with monkeypatch.context() as patch:
-        patch.setattr("evote.box.premises.Premises.alone", Mock(side_effect=StorageError("The box is down.")))
+        patch.setattr("evote.box.context.Premises.alone", Mock(side_effect=StorageError("The box is down.")))
         assert box.status("ada-lovelace")["board"] == "in progress"
     assert box.status("ada-lovelace")["board"] == status
 
 
 @pytest.mark.parametrize(("steps", "error"), [(1, None), (2, AlreadyVoted), (3, AlreadyVoted)])
-def test_after_a_crash_another_ballot_is_taken_only_if_the_first_was_not(
+def test_new_ballot_after_crash_is_accepted_only_if_first_was_not_stored(
     world: World, steps: int, error: type[EvoteError] | None
 ) -> None:
     box = world.enter()
@@ -357,7 +357,7 @@ def test_after_a_crash_another_ballot_is_taken_only_if_the_first_was_not(
     assert world.premises().urn.store.count() == 1
 
 
-def test_tickets_are_not_judged_without_their_key(world: World) -> None:
+def test_recovering_interrupted_cast_without_slot_key_raises_state_error(world: World) -> None:
     box = world.enter()
     _steps(world, encrypt(box, "ada-lovelace", "board").to_bytes(), 2)
     (world.directory / "private" / "slot.key").unlink()
@@ -367,7 +367,7 @@ def test_tickets_are_not_judged_without_their_key(world: World) -> None:
 
 
 @pytest.mark.parametrize("reopen", [False, True])
-def test_who_casts_a_copy_and_is_interrupted_gets_no_mark(world: World, reopen: bool) -> None:
+def test_interrupted_cast_of_duplicate_ballot_leaves_no_attendance_mark(world: World, reopen: bool) -> None:
     """The ticket is of this cast, and not of the ballot that the box holds."""
     box = world.enter()
     stolen = encrypt(box, "ada-lovelace", "board").to_bytes()
@@ -390,7 +390,9 @@ def test_who_casts_a_copy_and_is_interrupted_gets_no_mark(world: World, reopen: 
 
 
 @pytest.mark.parametrize("by", ["cast", "receipt", "publication"])
-def test_a_rotation_that_stopped_half_way_is_finished_by_whoever_comes_next(world: World, by: str) -> None:
+def test_interrupted_slot_key_rotation_is_completed_by_cast_restart_or_publication(
+    world: World, by: str
+) -> None:
     """The disk was full: slot.key is overwritten, and the right key waits beside it."""
     box = world.enter()
     first = encrypt(box, "bea", "board")
@@ -416,7 +418,7 @@ def test_a_rotation_that_stopped_half_way_is_finished_by_whoever_comes_next(worl
     assert box.check_integrity().sound
 
 
-def test_neither_store_holds_what_links_voter_and_ballot(world: World) -> None:
+def test_register_and_ballot_databases_hold_no_link_between_voter_and_ballot(world: World) -> None:
     box = world.enter()
     ballot = encrypt(box, "ada-lovelace", "board")
     box.cast("ada-lovelace", ballot.to_bytes())
@@ -436,7 +438,7 @@ def test_neither_store_holds_what_links_voter_and_ballot(world: World) -> None:
     assert not [name for name in names if name.endswith(("-wal", "-journal", "-shm"))]
 
 
-def test_no_ballot_is_stored_unless_its_receipt_can_be_signed(world: World) -> None:
+def test_ballot_is_not_stored_if_receipt_signing_key_is_missing(world: World) -> None:
     box = world.enter()
     ballot, key = encrypt(box, "bea", "council").to_bytes(), world.directory / "private" / "reference.key"
     aside = key.rename(key.with_suffix(".aside"))
@@ -449,7 +451,7 @@ def test_no_ballot_is_stored_unless_its_receipt_can_be_signed(world: World) -> N
     assert box.turnout() == {"council": 1, "board": 0}
 
 
-def test_a_real_election_takes_nothing_before_its_hour_even_if_it_is_open(
+def test_opened_real_election_rejects_cast_before_opening_time(
     world_of: Callable[[Path], World], sealed_for_real: Path
 ) -> None:
     world = world_of(sealed_for_real)
@@ -466,7 +468,7 @@ def test_a_real_election_takes_nothing_before_its_hour_even_if_it_is_open(
     ballot.check_receipt(box.cast("bea", ballot.to_bytes()))
 
 
-def test_nothing_is_taken_if_the_vote_ends_while_the_proof_is_verified(
+def test_ballot_is_rejected_if_vote_ends_during_proof_verification(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     box, verify = world.enter(), casting.verify_proof
@@ -482,7 +484,7 @@ def test_nothing_is_taken_if_the_vote_ends_while_the_proof_is_verified(
     assert (box.turnout()["board"], world.premises().urn.store.count()) == (0, 0)
 
 
-def test_a_cast_that_the_box_does_not_store_is_tried_three_times_and_leaves_no_mark(
+def test_cast_gives_up_after_three_failed_writes_without_attendance_mark(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     box = world.enter()
@@ -492,7 +494,7 @@ def test_a_cast_that_the_box_does_not_store_is_tried_three_times_and_leaves_no_m
     assert (stale.call_count, box.status("bea")["board"]) == (3, "in progress")
 
 
-def test_a_ballot_is_taken_even_if_it_cannot_be_added_to_the_counter(
+def test_ballot_is_accepted_even_if_ballot_counter_write_fails(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     box = world.enter()
@@ -506,7 +508,7 @@ def test_a_ballot_is_taken_even_if_it_cannot_be_added_to_the_counter(
     assert counter.read() == 1
 
 
-def test_a_cast_under_way_has_no_attendance_note_and_its_settling_is_journalled(world: World) -> None:
+def test_interrupted_cast_gets_no_attendance_proof_and_recovery_is_journalled(world: World) -> None:
     box = world.enter()
     _steps(world, encrypt(box, "ada-lovelace", "board").to_bytes(), 1)
     with refused(StateError, "BOX-7", "board"):
@@ -515,14 +517,14 @@ def test_a_cast_under_way_has_no_attendance_note_and_its_settling_is_journalled(
     assert list(Journal(world.directory / "private").events())[-1].operation == "settled"
 
 
-def test_the_register_keeps_the_minute_of_a_cast_and_not_its_second(world: World) -> None:
+def test_register_truncates_cast_time_to_minute(world: World) -> None:
     box = world.enter()
     world.clock.now = OPENS + 179.9
     box.cast("bea", encrypt(box, "bea", "board").to_bytes())
     assert world.premises().entitlement("bea", "board").voted_at == OPENS + 120
 
 
-def test_a_voter_id_must_be_text(world: World) -> None:
+def test_non_string_or_malformed_voter_id_is_rejected(world: World) -> None:
     box = world.enter()
     for voter in (1001, b"bea", None):
         with refused(ParameterError, "BOX-7"):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The integrity check finds each thing that can be wrong, and nothing where nothing is."""
+"""The integrity check raises an alert for each kind of fault, and none for a sound election."""
 
 from __future__ import annotations
 
@@ -12,19 +12,19 @@ from unittest.mock import Mock
 import pytest
 from click.testing import CliRunner
 
-from evote.board.journal import Journal
+from evote.board.operations_journal import Journal
 from evote.board.record_folder import RecordFolder, log_key
-from evote.board.witness import Witness
+from evote.board.witness.server import Witness
 from evote.box import BallotBox
 from evote.box.alerts import Alert, AlertKind
+from evote.box.context import Premises
 from evote.box.integrity import _look_at_machine, check_integrity
-from evote.box.premises import Premises
-from evote.box.stores.ports import PublishedBallot
+from evote.box.stores.interfaces import PublishedBallot
 from evote.box.stores.slot_key import mark_spare
 from evote.cli import main
 from evote.errors import CouldNotCheck, InvalidBallot, StateError
 from evote.manifest import Witness as Named
-from evote.verify.work.ballots import square_digest
+from evote.verify.parallel.ballots import square_digest
 from support.honest_server import copy, enter, open_office, two_contests
 from support.honest_server import encrypt as encrypt_vote
 from support.local_web import LocalWeb
@@ -49,7 +49,7 @@ def _execute(world: World, file: str, statement: str, *values: object) -> None:
     database.close()
 
 
-def test_nothing_is_wrong_from_the_sealing_to_the_closing(
+def test_integrity_check_raises_no_alert_from_sealing_to_closing(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
@@ -70,13 +70,15 @@ def test_nothing_is_wrong_from_the_sealing_to_the_closing(
     assert "alert" not in noted
 
 
-def test_a_draft_cannot_be_checked(world_of: Callable[[Path], World], drafted: Path) -> None:
+def test_integrity_check_of_unsealed_election_raises_state_error(
+    world_of: Callable[[Path], World], drafted: Path
+) -> None:
     with pytest.raises(StateError) as caught:
         world_of(drafted).enter().check_integrity()
     assert caught.value.check == "ACT-1"
 
 
-def test_a_mark_without_a_ballot(world: World) -> None:
+def test_attendance_mark_without_ballot_raises_alert(world: World) -> None:
     box = world.enter()
     _vote(box)
     _execute(world, "register.db", "UPDATE entitlements SET state = 2, voted_at = 60 WHERE voter = 'eve'")
@@ -87,14 +89,14 @@ def test_a_mark_without_a_ballot(world: World) -> None:
     assert [event.detail for event in events] == ["ballots-and-marks-differ"]
 
 
-def test_an_altered_ballot(world: World) -> None:
+def test_altered_unpublished_ballot_raises_alert(world: World) -> None:
     box = world.enter()
     _vote(box)
     _execute(world, "box.db", "UPDATE sealed SET sealed = zeroblob(200)")
     assert _kinds(box) == [AlertKind.BALLOT_ALTERED]
 
 
-def test_a_ballot_that_the_box_has_lost(world: World) -> None:
+def test_published_ballot_deleted_from_database_raises_alert(world: World) -> None:
     box = world.enter()
     ballots = _vote(box)
     box.publish(forced=True)
@@ -102,7 +104,7 @@ def test_a_ballot_that_the_box_has_lost(world: World) -> None:
     assert _kinds(box) == [AlertKind.BALLOTS_AND_MARKS_DIFFER, AlertKind.BALLOT_LOST]
 
 
-def test_a_ballot_that_is_called_published_and_is_not(world: World) -> None:
+def test_ballot_stored_as_published_but_absent_from_log_raises_alert(world: World) -> None:
     box = world.enter()
     ballot = encrypt(box, "eve", "council")
     square = square_digest(box.public, ballot.ballot.numbers(box.public.key)[0])
@@ -113,7 +115,7 @@ def test_a_ballot_that_is_called_published_and_is_not(world: World) -> None:
 
 
 @pytest.mark.parametrize("change", ["digit", "unit"])
-def test_an_altered_published_ballot(world: World, change: str) -> None:
+def test_altered_published_ballot_raises_alert(world: World, change: str) -> None:
     box = world.enter()
     ballots = _vote(box)
     box.publish(forced=True)
@@ -125,14 +127,14 @@ def test_an_altered_published_ballot(world: World, change: str) -> None:
     assert _kinds(box) == [AlertKind.BALLOT_ALTERED]
 
 
-def test_ballots_that_there_were(world: World) -> None:
+def test_ballot_count_below_high_water_mark_raises_alert(world: World) -> None:
     box = world.enter()
     _vote(box)
     (world.directory / "private" / "ballots.most").write_bytes(b"4")
     assert _kinds(box) == [AlertKind.BALLOT_LOST]
 
 
-def test_a_clock_that_was_wrong(world: World) -> None:
+def test_clock_set_back_raises_alert(world: World) -> None:
     box = world.enter()
     _vote(box)
     now, world.clock.now = world.clock.now, CLOSES
@@ -141,7 +143,7 @@ def test_a_clock_that_was_wrong(world: World) -> None:
     assert _kinds(box) == [AlertKind.CLOCK_WENT_BACK]
 
 
-def test_a_spare_folder_that_is_away(world: World, tmp_path: Path) -> None:
+def test_missing_spare_key_folder_raises_alert(world: World, tmp_path: Path) -> None:
     spare = tmp_path / "spare"
     spare.mkdir()
     mark_spare(spare)
@@ -153,7 +155,7 @@ def test_a_spare_folder_that_is_away(world: World, tmp_path: Path) -> None:
         assert _kinds(box) == [AlertKind.SPARE_AWAY]
 
 
-def test_a_log_that_is_restored(world: World) -> None:
+def test_rollback_of_log_state_raises_alert(world: World) -> None:
     box = world.enter()
     state = (world.directory / "private" / "log.json").read_bytes()
     _vote(box)
@@ -162,7 +164,9 @@ def test_a_log_that_is_restored(world: World) -> None:
     assert set(_kinds(box)) == {AlertKind.RECORD_WRONG, AlertKind.CHECK_NOT_NOTED}
 
 
-def test_a_witness_of_another_history(tmp_path: Path, local_web: LocalWeb) -> None:
+def test_log_fork_seen_by_witness_blocks_startup_and_raises_alert(
+    tmp_path: Path, local_web: LocalWeb
+) -> None:
     """A real witness has cosigned what a copy of the folder published."""
     folder, url = tmp_path / "witness", local_web.nobody()
     named = Named.make(key=Witness.create(folder, "witness.example/1").to_text(), url=url)
@@ -192,7 +196,7 @@ def test_a_witness_of_another_history(tmp_path: Path, local_web: LocalWeb) -> No
     assert AlertKind.OTHER_HISTORY in kinds
 
 
-def test_a_publication_that_is_late(world: World) -> None:
+def test_overdue_ballot_publication_raises_alert(world: World) -> None:
     box = world.enter()
     _vote(box)
     world.clock.now = FIRST + 600 - 1
@@ -204,14 +208,14 @@ def test_a_publication_that_is_late(world: World) -> None:
     assert _kinds(box) == []
 
 
-def test_a_slot_key_that_is_gone(world: World) -> None:
+def test_missing_slot_key_raises_alert(world: World) -> None:
     box = world.enter()
     _vote(box)
     (world.directory / "private" / "slot.key").unlink()
     assert _kinds(box) == [AlertKind.CASTS_UNSETTLED]
 
 
-def test_a_record_that_does_not_verify(world: World) -> None:
+def test_tampered_public_record_raises_alert(world: World) -> None:
     box = world.enter()
     _vote(box)
     box.publish(forced=True)
@@ -220,7 +224,7 @@ def test_a_record_that_does_not_verify(world: World) -> None:
     assert set(_kinds(box)) == {AlertKind.RECORD_WRONG}
 
 
-def test_another_software(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_changed_software_release_raises_alert(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     from evote.box import integrity
 
     box = world.enter()
@@ -228,7 +232,7 @@ def test_another_software(world: World, monkeypatch: pytest.MonkeyPatch) -> None
     assert _kinds(box) == [AlertKind.SOFTWARE_CHANGED]
 
 
-def test_a_copy_is_told_when_it_is_cast(world: World) -> None:
+def test_duplicate_ballot_raises_alert(world: World) -> None:
     alerts: list[Alert] = []
     with BallotBox.open(world.directory, clock=world.clock, on_alert=alerts.append) as box:
         ballot = encrypt(box, "bea", "board").to_bytes()
@@ -239,7 +243,9 @@ def test_a_copy_is_told_when_it_is_cast(world: World) -> None:
     assert "bea" not in alerts[0].detail
 
 
-def test_the_command_says_what_is_wrong(world_of: Callable[[Path], World], sealed: Path) -> None:
+def test_integrity_command_reports_alerts_and_exits_1(
+    world_of: Callable[[Path], World], sealed: Path
+) -> None:
     world = world_of(sealed)
     run = CliRunner().invoke(main, ["integrity", str(world.directory), "--reason", "before the opening"])
     assert (run.exit_code, run.output) == (0, "No problems found.\n")
@@ -254,7 +260,7 @@ def _found(box: BallotBox) -> list[tuple[AlertKind, str]]:
     return [(alert.kind, alert.subject) for alert in box.check_integrity().alerts]
 
 
-def test_marks_of_another_weight_than_the_ballots(world: World) -> None:
+def test_weight_mismatch_between_attendance_marks_and_ballots_raises_alert(world: World) -> None:
     box = world.enter()
     _vote(box)
     for weight in (2, 4):
@@ -263,7 +269,7 @@ def test_marks_of_another_weight_than_the_ballots(world: World) -> None:
         assert alert.detail == f"Marks: 1, of weight {weight}. Ballots: 1, of weight 3."
 
 
-def test_missing_service_keys_are_named_and_their_kind_is_journalled_once(world: World) -> None:
+def test_missing_service_keys_raise_one_alert_each_and_one_journal_alert(world: World) -> None:
     box, private = world.enter(), world.directory / "private"
     (private / "reference.key").replace(private / "register.key")
     report = box.check_integrity(actor="anne", reason="routine")
@@ -277,7 +283,7 @@ def test_missing_service_keys_are_named_and_their_kind_is_journalled_once(world:
     assert (alerted.operation, alerted.detail) == ("alert", "service-key-missing")
 
 
-def test_secrets_that_others_can_read_are_protected_or_reported(
+def test_world_readable_secrets_are_made_private_or_raise_alert(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     box, key = world.enter(), world.directory / "private" / "log.key"
@@ -288,7 +294,9 @@ def test_secrets_that_others_can_read_are_protected_or_reported(
     assert _found(box) == [(AlertKind.SECRETS_EXPOSED, "private")]
 
 
-def test_one_role_for_both_stores(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_database_role_shared_by_register_and_ballot_box_raises_alert(
+    world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
     premises = world.premises()
     monkeypatch.setattr(type(premises.register), "role", lambda _: "clerk")
     for role, expected in (("teller", []), ("clerk", [AlertKind.STORES_SHARE_A_ROLE])):
@@ -296,14 +304,14 @@ def test_one_role_for_both_stores(world: World, monkeypatch: pytest.MonkeyPatch)
         assert [alert.kind for alert in _look_at_machine(premises)] == expected
 
 
-def test_a_witness_that_does_not_answer(tmp_path: Path, local_web: LocalWeb) -> None:
+def test_unreachable_witness_raises_alert(tmp_path: Path, local_web: LocalWeb) -> None:
     key = Witness.create(tmp_path / "witness", "witness.example/1").to_text()
     plan = two_contests(witnesses=(Named.make(key=key, url=local_web.nobody()),), witness_quorum=1)
     with enter(open_office(tmp_path / "election", plan)) as box:
         assert _found(box) == [(AlertKind.WITNESSES_MISSING, "checkpoint")]
 
 
-def test_what_could_not_be_checked_is_never_sound_and_hides_no_alert(
+def test_incomplete_integrity_check_raises_error_or_returns_alerts_found(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     box, journal = world.enter(), Journal(world.directory / "private")
@@ -316,7 +324,7 @@ def test_what_could_not_be_checked_is_never_sound_and_hides_no_alert(
     assert _kinds(box) == [AlertKind.SERVICE_KEY_MISSING]
 
 
-def test_an_opening_that_is_written_but_not_logged_is_not_judged(
+def test_integrity_check_of_unlogged_opening_raises_could_not_check(
     world_of: Callable[[Path], World], sealed: Path, opened: Path
 ) -> None:
     world = world_of(sealed)

@@ -11,16 +11,18 @@ import pytest
 from evote.box import Phase
 from evote.box.alerts import AlertKind
 from evote.errors import StateError
-from evote.office.amending import apply_amendment, propose_change
-from evote.record.changes import ResumeChange, SuspendChange
-from evote.tally.memory import ServedElections
-from evote.tally.session import finish_tally, post_decryption_shares, start_tally
+from evote.office.amendments import apply_amendment, propose_change
+from evote.office.count.pipeline import finish_tally, post_decryption_shares, start_tally
+from evote.office.count.share_usage import ServedElections
+from evote.record.amendment_changes import ResumeChange, SuspendChange
 from evote.verify import verify_closing
 from support.simulator import LAWFUL, dealt
 from support.small_election import CLOSES, FIRST, GRACE_ENDS, World, encrypt, make_draft
 
 
-def test_no_alert_in_any_phase(world_of: Callable[[Path], World], sealed: Path) -> None:
+def test_honest_election_raises_no_integrity_alert_in_any_phase(
+    world_of: Callable[[Path], World], sealed: Path
+) -> None:
     world, seen = world_of(sealed), set()
     box, folder = world.enter(), world.directory
 

@@ -15,11 +15,11 @@ from types import SimpleNamespace
 import pytest
 
 from evote.box import locks
-from evote.files import hold_lock, lock_file
+from evote.storage.files import hold_lock, lock_file
 from support.waiting import DEADLINE
 
 
-def test_casts_work_side_by_side(tmp_path: Path) -> None:
+def test_shared_lock_admits_concurrent_casts(tmp_path: Path) -> None:
     inside = threading.Barrier(4, timeout=DEADLINE)
 
     def cast() -> None:
@@ -61,7 +61,7 @@ def note_inside(lock: AbstractContextManager[None], events: list[str], event: st
         events.append(event)
 
 
-def test_who_is_alone_keeps_everybody_out(tmp_path: Path, at_gate: threading.Semaphore) -> None:
+def test_exclusive_lock_blocks_casts_until_released(tmp_path: Path, at_gate: threading.Semaphore) -> None:
     events: list[str] = []
     with ThreadPoolExecutor(1) as threads, locks.alone(tmp_path):
         threads.submit(note_inside, locks.beside_others(tmp_path), events, "cast")
@@ -71,7 +71,7 @@ def test_who_is_alone_keeps_everybody_out(tmp_path: Path, at_gate: threading.Sem
     assert events == ["alone", "cast"]
 
 
-def test_a_stream_of_casts_does_not_keep_the_publication_out(
+def test_waiting_exclusive_lock_is_not_starved_by_later_casts(
     tmp_path: Path, at_gate: threading.Semaphore
 ) -> None:
     """A cast that comes while the publication waits does not join those that are inside."""
@@ -85,7 +85,7 @@ def test_a_stream_of_casts_does_not_keep_the_publication_out(
     assert events == ["earlier cast", "publication", "later cast"]
 
 
-def test_a_publication_pauses_and_then_waits_a_bounded_time_for_casts(
+def test_publication_yields_to_casts_for_bounded_time(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     pauses: list[float] = []
@@ -126,7 +126,7 @@ sys.stdin.readline()
 
 
 @pytest.mark.resilience
-def test_a_child_that_was_forked_meanwhile_does_not_keep_the_lock(tmp_path: Path) -> None:
+def test_forked_child_does_not_keep_parent_lock(tmp_path: Path) -> None:
     command = [sys.executable, "-c", _FORKER, str(tmp_path)]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as forker:
         assert forker.stdout
@@ -142,7 +142,7 @@ def test_a_child_that_was_forked_meanwhile_does_not_keep_the_lock(tmp_path: Path
 
 
 @pytest.mark.resilience
-def test_a_dead_process_gives_its_lock_back(tmp_path: Path) -> None:
+def test_lock_is_released_when_owning_process_is_killed(tmp_path: Path) -> None:
     command = [sys.executable, "-c", _HOLDER, str(tmp_path)]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as holder:
         assert holder.stdout

@@ -11,12 +11,12 @@ from unittest.mock import Mock
 import pytest
 
 from evote.board import Entry, Kind
-from evote.board.journal import Journal
-from evote.board.known_log import KnownLog
-from evote.board.lookup import check_reference_in
-from evote.board.reader import Bundle, LogPrefix, LogReader
+from evote.board.ballot_lookup import check_reference_in
+from evote.board.log_cache import KnownLog
+from evote.board.log_reader import Bundle, LogPrefix, LogReader
+from evote.board.operations_journal import Journal
 from evote.board.record_folder import RecordFolder
-from evote.board.witness import Witness
+from evote.board.witness.server import Witness
 from evote.crypto.merkle import leaf_hash
 from evote.errors import BoardInconsistency, ParameterError, StateError
 from evote.manifest import Witness as Named
@@ -38,7 +38,7 @@ def _publications(world: World) -> list[str]:
     return [one.detail for one in journal.events() if one.operation == "published"]
 
 
-def test_ballots_enter_the_log_at_the_sealed_times_and_sorted(world: World) -> None:
+def test_ballots_are_published_at_scheduled_times_sorted_by_hash(world: World) -> None:
     box = world.enter()
     ballots = {name: encrypt(box, *name) for name in VOTES}
     for voter, contest in VOTES[:3]:
@@ -57,7 +57,7 @@ def test_ballots_enter_the_log_at_the_sealed_times_and_sorted(world: World) -> N
     assert audit_record(world.record, until="open").verified
 
 
-def test_a_time_that_passed_is_published_late_and_all_at_once(world: World) -> None:
+def test_late_publication_publishes_all_overdue_ballots_at_once(world: World) -> None:
     box = world.enter()
     for name in VOTES[:2]:
         box.cast(name[0], encrypt(box, *name).to_bytes())
@@ -65,7 +65,7 @@ def test_a_time_that_passed_is_published_late_and_all_at_once(world: World) -> N
     assert box.publish() == 2
 
 
-def test_the_slot_key_changes_at_every_publication(world: World) -> None:
+def test_slot_key_is_rotated_at_every_publication(world: World) -> None:
     box, path = world.enter(), world.directory / "private" / "slot.key"
     seen = {path.read_bytes()}
     box.cast("bea", encrypt(box, "bea", "board").to_bytes())
@@ -78,7 +78,7 @@ def test_the_slot_key_changes_at_every_publication(world: World) -> None:
     assert path.stat().st_mode & 0o777 == 0o600
 
 
-def test_a_test_election_may_publish_at_once(world: World) -> None:
+def test_forced_publication_is_allowed_in_test_mode(world: World) -> None:
     box = world.enter()
     ballot = encrypt(box, "bea", "board")
     receipt = box.cast("bea", ballot.to_bytes())
@@ -91,7 +91,9 @@ def test_a_test_election_may_publish_at_once(world: World) -> None:
     assert _publications(world)[0] == "1 ballots, before the sealed time (mode TEST)."
 
 
-def test_a_real_election_may_not(world_of: Callable[[Path], World], sealed_for_real: Path) -> None:
+def test_forced_publication_is_rejected_in_real_election(
+    world_of: Callable[[Path], World], sealed_for_real: Path
+) -> None:
     world = world_of(sealed_for_real)
     box = world.enter()
     assert box.publish() == 0
@@ -105,7 +107,7 @@ def test_a_real_election_may_not(world_of: Callable[[Path], World], sealed_for_r
 
 
 @pytest.mark.parametrize("published", [0, 1, 2])
-def test_a_crash_before_the_bookkeeping_publishes_nothing_twice(world: World, published: int) -> None:
+def test_publication_resumed_after_crash_logs_no_ballot_twice(world: World, published: int) -> None:
     box = world.enter()
     for name in VOTES[:2]:
         box.cast(name[0], encrypt(box, *name).to_bytes())
@@ -119,7 +121,7 @@ def test_a_crash_before_the_bookkeeping_publishes_nothing_twice(world: World, pu
     assert len(_publications(world)) == 1
 
 
-def test_the_order_of_arrival_leaves_no_trace(
+def test_record_and_databases_do_not_depend_on_ballot_arrival_order(
     world_of: Callable[[Path], World], world: World, tmp_path: Path
 ) -> None:
     box = world.enter()
@@ -142,7 +144,7 @@ def test_the_order_of_arrival_leaves_no_trace(
     assert all(outcome == outcomes[0] for outcome in outcomes)
 
 
-def test_references_are_pending_then_found_and_codes_lead_to_ballots(world: World) -> None:
+def test_ballot_is_found_by_reference_and_tracking_code_only_after_publication(world: World) -> None:
     box = world.enter()
     receipt = box.cast("cyd", encrypt(box, "cyd", "council").to_bytes())
     text = str(receipt.reference)
@@ -161,7 +163,7 @@ def test_references_are_pending_then_found_and_codes_lead_to_ballots(world: Worl
     assert (match.index, match.unit, match.section) == (place, "council-south", "Sud")
 
 
-def test_a_ballot_that_is_not_published_in_time_is_missing(world: World) -> None:
+def test_ballot_not_published_by_deadline_is_reported_missing(world: World) -> None:
     box = world.enter()
     text = str(box.cast("cyd", encrypt(box, "cyd", "council").to_bytes()).reference)
     world.clock.now = FIRST + 600
@@ -174,12 +176,12 @@ def test_a_ballot_that_is_not_published_in_time_is_missing(world: World) -> None
 
 
 @pytest.mark.parametrize("text", ["", "AAAA", "é", "0" * 159])
-def test_what_is_no_reference_is_invalid_and_never_missing(world: World, text: str) -> None:
+def test_malformed_ballot_reference_is_reported_invalid_not_missing(world: World, text: str) -> None:
     verdict = world.enter().check_reference(text)
     assert (verdict.signature, verdict.presence, verdict.event) == (False, "unknown", "")
 
 
-def test_a_changed_character_makes_a_reference_invalid(world: World) -> None:
+def test_ballot_reference_with_changed_character_is_invalid(world: World) -> None:
     box = world.enter()
     text = str(box.cast("cyd", encrypt(box, "cyd", "council").to_bytes()).reference)
     world.clock.now = GRACE_ENDS
@@ -189,13 +191,13 @@ def test_a_changed_character_makes_a_reference_invalid(world: World) -> None:
         assert (verdict.signature, verdict.presence) == (False, "unknown")
 
 
-def test_a_wrong_code_is_refused(world: World) -> None:
+def test_lookup_of_invalid_tracking_code_raises_parameter_error(world: World) -> None:
     with pytest.raises(ParameterError) as caught:
         world.enter().find("0000-0000-0001")
     assert caught.value.check == "REF-5"
 
 
-def test_a_log_is_read_once_however_many_references_are_checked(world: World, monkeypatch) -> None:
+def test_repeated_reference_checks_read_log_only_once(world: World, monkeypatch) -> None:
     box = world.enter()
     receipts = [box.cast(voter, encrypt(box, voter, "council").to_bytes()) for voter in ("cyd", "bea")]
     read, bundles = [], LogReader.bundles
@@ -218,7 +220,7 @@ def test_a_log_is_read_once_however_many_references_are_checked(world: World, mo
     assert read == [0, size]  # only what has come since
 
 
-def test_nobody_is_accused_on_a_damaged_log(world: World) -> None:
+def test_reference_check_on_damaged_log_raises_board_inconsistency(world: World) -> None:
     box = world.enter()
     text = str(box.cast("cyd", encrypt(box, "cyd", "council").to_bytes()).reference)
     box.cast("bea", encrypt(box, "bea", "board").to_bytes())
@@ -233,7 +235,7 @@ def test_nobody_is_accused_on_a_damaged_log(world: World) -> None:
         assert caught.value.check == check
 
 
-def test_withdrawn_ballots_are_still_found(world: World) -> None:
+def test_reference_is_still_found_after_ballot_bundles_are_removed(world: World) -> None:
     box = world.enter()
     text = str(box.cast("cyd", encrypt(box, "cyd", "council").to_bytes()).reference)
     box.publish(forced=True)
@@ -242,7 +244,7 @@ def test_withdrawn_ballots_are_still_found(world: World) -> None:
     assert (verdict.presence, verdict.section) == ("found", "")
 
 
-def test_after_following_the_log_a_reference_is_found_without_reading_it(world: World, monkeypatch) -> None:
+def test_reference_check_after_follow_log_uses_cache(world: World, monkeypatch) -> None:
     box = world.enter()
     reference = str(box.cast("bea", encrypt(box, "bea", "board").to_bytes()).reference)
     box.publish(forced=True)
@@ -257,7 +259,7 @@ def test_after_following_the_log_a_reference_is_found_without_reading_it(world: 
     assert len(read) == followed > 0
 
 
-def test_a_late_publication_leaves_the_ballots_of_the_next_slot_sealed(world: World) -> None:
+def test_late_publication_leaves_next_time_slot_unpublished(world: World) -> None:
     box = world.enter()
     box.cast("bea", encrypt(box, "bea", "board").to_bytes())
     world.clock.now = FIRST + 1
@@ -268,14 +270,14 @@ def test_a_late_publication_leaves_the_ballots_of_the_next_slot_sealed(world: Wo
     assert _publications(world) == ["1 ballots, due 2027-01-15T10:00:00Z."]
 
 
-def test_missing_cosignatures_are_asked_for_again_once_a_minute(
+def test_missing_cosignatures_are_requested_again_once_a_minute(
     tmp_path: Path, local_web: LocalWeb, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     key = Witness.create(tmp_path / "witness", "witness.example/1").to_text()
     plan = office.two_contests(witnesses=(Named.make(key=key, url=local_web.nobody()),), witness_quorum=1)
     with office.enter(office.open_office(tmp_path / "election", plan)) as box:
-        monkeypatch.setattr("evote.box.premises.time", SimpleNamespace(monotonic=(clock := office.Clock())))
-        monkeypatch.setattr("evote.box.premises.cosign_published", ask := Mock())
+        monkeypatch.setattr("evote.box.context.time", SimpleNamespace(monotonic=(clock := office.Clock())))
+        monkeypatch.setattr("evote.box.context.cosign_published", ask := Mock())
         for clock.now, forced, asked in ((0, False, 1), (59, False, 1), (60, False, 2), (61, True, 3)):
             box.publish(forced=forced)
             assert ask.call_count == asked

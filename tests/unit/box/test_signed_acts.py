@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ACT-8 in the service: seal, opening and closing wait for the bureau, and nothing happens without it."""
+"""ACT-8: seal, opening and closing take effect only once a quorum of the bureau has signed."""
 
 from __future__ import annotations
 
@@ -9,17 +9,17 @@ from pathlib import Path
 
 import pytest
 
-from evote.board.acts_folder import ActsFolder
+from evote.board.pending_acts import ActsFolder
 from evote.board.record_folder import RecordFolder
 from evote.box import Phase
 from evote.errors import NotOpen, ParameterError, StateError, StorageError
 from evote.manifest import Software
-from evote.office.amending import apply_amendment, propose_change
-from evote.office.proposals import withdraw_act
-from evote.office.sealing import seal_election
+from evote.office.act_withdrawal import withdraw_act
+from evote.office.amendments import apply_amendment, propose_change
+from evote.office.setup.sealing import seal_election
 from evote.record import layout
 from evote.record.acts import Closing, Opening, Seal
-from evote.record.changes import HoursChange, SoftwareChange, SuspendChange
+from evote.record.amendment_changes import HoursChange, SoftwareChange, SuspendChange
 from evote.verify import audit_record, verify_closing
 from support.forgery import refused
 from support.simulator import LAWFUL
@@ -53,9 +53,7 @@ def _verified(world: World, until: str) -> bool:
 # Sealing
 
 
-def test_a_seal_is_in_force_when_a_quorum_has_signed_it(
-    world_of: Callable[[Path], World], drafted: Path
-) -> None:
+def test_seal_takes_effect_only_after_quorum_signs(world_of: Callable[[Path], World], drafted: Path) -> None:
     world = world_of(drafted)
     proposed = _waits(world, signed=True)
     assert not world.record.exists()
@@ -70,9 +68,7 @@ def test_a_seal_is_in_force_when_a_quorum_has_signed_it(
     assert _seal(world) == election.id  # done again
 
 
-def test_a_proposal_that_changes_loses_its_signatures(
-    world_of: Callable[[Path], World], drafted: Path
-) -> None:
+def test_changed_seal_proposal_loses_signatures(world_of: Callable[[Path], World], drafted: Path) -> None:
     world = world_of(drafted)
     before = _waits(world, signed=True)
     world.sign("seal")
@@ -94,7 +90,9 @@ def _proposed_keys(world: World):
     return ActsFolder(world.directory).proposed_election()[0].keys
 
 
-def test_a_seal_is_replaced_by_a_signed_one_only(world_of: Callable[[Path], World], drafted: Path) -> None:
+def test_seal_is_replaced_only_after_new_seal_is_signed(
+    world_of: Callable[[Path], World], drafted: Path
+) -> None:
     world = world_of(drafted)
     _waits(world, signed=True)
     world.sign("seal")
@@ -119,7 +117,7 @@ def test_a_seal_is_replaced_by_a_signed_one_only(world_of: Callable[[Path], Worl
     assert _verified(world, "open")
 
 
-def test_a_new_seal_that_is_taken_back_changes_nothing(
+def test_withdrawn_reseal_proposal_only_adds_log_event(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
@@ -141,7 +139,9 @@ def test_a_new_seal_that_is_taken_back_changes_nothing(
 # Opening
 
 
-def test_an_opening_is_signed_before_its_hour(world_of: Callable[[Path], World], sealed: Path) -> None:
+def test_signed_opening_waits_for_signatures_and_keeps_proposal_time(
+    world_of: Callable[[Path], World], sealed: Path
+) -> None:
     world = world_of(sealed)
     box = world.enter()
     with refused(StateError, "ACT-8", "open"):
@@ -154,7 +154,7 @@ def test_an_opening_is_signed_before_its_hour(world_of: Callable[[Path], World],
     assert _verified(world, "open")
 
 
-def test_an_opening_that_is_not_right_any_more_is_proposed_anew(
+def test_tampered_opening_proposal_is_replaced_by_new_proposal(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
@@ -169,7 +169,7 @@ def test_an_opening_that_is_not_right_any_more_is_proposed_anew(
 
 
 @pytest.mark.parametrize("fault", ["somebody connected", "the draft was edited"])
-def test_a_signed_opening_is_refused_when_it_is_not_true_any_more(
+def test_signed_opening_is_rejected_if_voter_connected_or_draft_changed(
     world_of: Callable[[Path], World], sealed: Path, fault: str
 ) -> None:
     world = world_of(sealed)
@@ -193,7 +193,7 @@ def _vote(world: World, voter: str = "bea") -> None:
         box.cast(voter, encrypt(box, voter, "board").to_bytes())
 
 
-def test_no_ballot_is_taken_from_the_proposal_on(world: World) -> None:
+def test_cast_is_rejected_once_closing_is_proposed(world: World) -> None:
     _vote(world)
     box = world.enter()
     late = encrypt(box, "ada-lovelace", "board").to_bytes()
@@ -220,7 +220,7 @@ def test_no_ballot_is_taken_from_the_proposal_on(world: World) -> None:
         box.propose_closing()
 
 
-def test_a_closing_that_is_taken_back_lets_the_vote_go_on(world: World) -> None:
+def test_voting_resumes_after_closing_proposal_is_withdrawn(world: World) -> None:
     _vote(world)
     box = world.enter()
     box.propose_closing()
@@ -236,7 +236,7 @@ def test_a_closing_that_is_taken_back_lets_the_vote_go_on(world: World) -> None:
     assert _verified(world, "closed")
 
 
-def test_a_closing_with_a_quorum_is_not_taken_back(world: World) -> None:
+def test_closing_signed_by_quorum_cannot_be_withdrawn(world: World) -> None:
     world.enter().propose_closing()
     world.sign("close")
     with refused(StateError, "ACT-8", "close"):
@@ -248,7 +248,7 @@ def test_a_closing_with_a_quorum_is_not_taken_back(world: World) -> None:
         withdraw_act(world.directory, "../record/close", now=world.clock.now)
 
 
-def test_a_closing_that_the_register_does_not_bear_out_is_refused(world: World) -> None:
+def test_signed_closing_that_contradicts_register_is_rejected(world: World) -> None:
     _vote(world)
     box = world.enter()
     act = box.propose_closing()
@@ -263,7 +263,7 @@ def test_a_closing_that_the_register_does_not_bear_out_is_refused(world: World) 
     assert box.propose_closing().marks == act.marks
 
 
-def test_hours_do_not_change_under_a_closing_that_waits(world: World) -> None:
+def test_closing_time_cannot_be_amended_while_closing_is_pending(world: World) -> None:
     box = world.enter()
     box.propose_closing()
     later = HoursChange.make(closes=CLOSES + 60, grace_ends=GRACE_ENDS + 60)
@@ -273,7 +273,7 @@ def test_hours_do_not_change_under_a_closing_that_waits(world: World) -> None:
     propose_change(world.directory, later, reason="r", now=OPENS + 60)
 
 
-def test_software_that_is_amended_while_a_closing_waits_is_in_the_minutes(world: World) -> None:
+def test_software_amendment_during_pending_closing_is_included_in_verified_closing(world: World) -> None:
     """The closing states an earlier time than an amendment before it in the log: no clock was wrong."""
     box = world.enter()
     waiting = box.propose_closing()
@@ -303,7 +303,7 @@ def _interrupted_withdrawal(world: World, name: str, monkeypatch: pytest.MonkeyP
             withdraw_act(world.directory, name, now=world.clock.now)
 
 
-def test_what_is_proposed_after_a_withdrawal_is_another_act(
+def test_act_proposed_again_after_withdrawal_has_different_signed_bytes(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     """Within the same second, too: signatures of the first proposal never count for the second."""
@@ -327,7 +327,7 @@ def test_what_is_proposed_after_a_withdrawal_is_another_act(
 
 
 @pytest.mark.parametrize("name", ["close", "amend-1"])
-def test_what_was_taken_back_comes_into_force_no_more(
+def test_act_cannot_take_effect_after_interrupted_withdrawal(
     world: World, name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     box = world.enter()
@@ -359,7 +359,7 @@ def test_what_was_taken_back_comes_into_force_no_more(
 # Signatures
 
 
-def test_what_is_posted_wrongly_is_named_and_keeps_nobody_from_signing(world: World) -> None:
+def test_invalid_act_signatures_are_reported_and_do_not_block_quorum(world: World) -> None:
     world.enter().propose_closing()
     world.sign("close", ("garnier", "moreau"))
     folder = ActsFolder(world.directory)
@@ -384,7 +384,7 @@ def test_what_is_posted_wrongly_is_named_and_keeps_nobody_from_signing(world: Wo
     assert world.enter().close_vote().signers == ("garnier", "moreau", "petit")
 
 
-def test_an_act_with_a_quorum_takes_no_more_signatures(world: World) -> None:
+def test_act_signed_by_quorum_ignores_further_signatures(world: World) -> None:
     world.enter().propose_closing()
     world.sign("close")
     folder = ActsFolder(world.directory)
@@ -395,7 +395,7 @@ def test_an_act_with_a_quorum_takes_no_more_signatures(world: World) -> None:
     assert Closing.from_bytes(folder.path("close").read_bytes()).signers == LAWFUL
 
 
-def test_a_signature_written_into_the_act_itself_is_verified(world: World) -> None:
+def test_forged_signatures_embedded_in_act_are_rejected(world: World) -> None:
     world.enter().propose_closing()
     world.sign("close")
     folder = ActsFolder(world.directory)

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.box.stores.ports import SealedHead
+from evote.box.stores.interfaces import SealedHead
 from evote.box.stores.slot_key import SPARE_MARK, SlotKey, SlotKeyFiles, mark_spare
 from evote.errors import StateError, StorageError
 
@@ -18,7 +18,7 @@ SQUARE = hashlib.sha256(b"square").digest()
 BODY = b"a ballot" * 100
 
 
-def test_what_is_sealed_is_as_specified() -> None:
+def test_slot_key_encryption_matches_specification() -> None:
     sealed = KEY.seal(BODY, SQUARE, 7)
     digest = hashlib.sha256(BODY).digest()
     assert sealed.key == hmac.digest(KEY.key, b"ballot\x00" + digest, "sha256") == KEY.name(digest)
@@ -34,7 +34,7 @@ def test_what_is_sealed_is_as_specified() -> None:
 
 
 @pytest.mark.parametrize("change", ["key", "byte", "short", "name"])
-def test_what_was_altered_does_not_open(change: str) -> None:
+def test_slot_key_decryption_rejects_altered_ballot_or_wrong_key(change: str) -> None:
     sealed, key = KEY.seal(BODY, SQUARE, 7), KEY
     if change == "key":
         key = SlotKey(bytes(32))
@@ -49,7 +49,7 @@ def test_what_was_altered_does_not_open(change: str) -> None:
     assert caught.value.check == "BOX-4"
 
 
-def test_a_slot_key_shows_itself_nowhere() -> None:
+def test_slot_key_repr_hides_secret() -> None:
     assert KEY.key.hex() not in repr(KEY)
     assert repr(KEY.key) not in repr(KEY)
 
@@ -72,7 +72,7 @@ def _files(folders: list[Path]) -> dict[str, bytes]:
     }
 
 
-def test_a_key_is_prepared_settled_and_destroyed(folders: list[Path]) -> None:
+def test_slot_key_files_are_created_rotated_and_destroyed_in_both_folders(folders: list[Path]) -> None:
     keys = SlotKeyFiles(*folders)
     with pytest.raises(StateError) as caught:
         keys.current()
@@ -94,7 +94,7 @@ def test_a_key_is_prepared_settled_and_destroyed(folders: list[Path]) -> None:
 @pytest.mark.parametrize(
     "lost", ["", "private/slot.key", "spare/slot.key", "private/slot.key.next", "spare/slot.key.next"]
 )
-def test_whatever_a_crash_leaves_the_right_key_is_made_the_only_one(
+def test_slot_key_recovery_after_crash_keeps_only_committed_key(
     folders: list[Path], decided: str, lost: str
 ) -> None:
     keys = SlotKeyFiles(*folders)
@@ -108,7 +108,7 @@ def test_whatever_a_crash_leaves_the_right_key_is_made_the_only_one(
     assert _files(folders) == {"private/slot.key": right.key, "spare/slot.key": right.key}
 
 
-def test_what_a_crash_leaves_of_writing_a_key_is_erased(folders: list[Path]) -> None:
+def test_temporary_slot_key_files_are_erased(folders: list[Path]) -> None:
     keys = SlotKeyFiles(*folders)
     key = keys.prepare()
     for name in (".slot.key.0011223344556677.tmp", ".slot.key.next.0011223344556677.tmp"):
@@ -121,7 +121,9 @@ def test_what_a_crash_leaves_of_writing_a_key_is_erased(folders: list[Path]) -> 
 
 
 @pytest.mark.parametrize("damage", ["gone", "zeroed", "short", "other"])
-def test_without_the_right_key_nothing_is_settled(folders: list[Path], damage: str) -> None:
+def test_slot_key_recovery_without_matching_key_fails_and_changes_nothing(
+    folders: list[Path], damage: str
+) -> None:
     keys = SlotKeyFiles(folders[0])
     key = keys.prepare()
     keys.settle(key.mark)
@@ -137,7 +139,7 @@ def test_without_the_right_key_nothing_is_settled(folders: list[Path], damage: s
     assert _files(folders) == before
 
 
-def test_a_spare_folder_that_is_away_is_left_out_and_never_made(folders: list[Path]) -> None:
+def test_unmounted_spare_key_folder_is_skipped_and_never_created(folders: list[Path]) -> None:
     private, spare = folders
     keys = SlotKeyFiles(private, spare)
     first = keys.prepare()
@@ -159,7 +161,7 @@ def test_a_spare_folder_that_is_away_is_left_out_and_never_made(folders: list[Pa
     assert _files(folders) == {"private/slot.key": third.key, "spare/slot.key": third.key}
 
 
-def test_only_a_folder_that_exists_is_marked(tmp_path: Path) -> None:
+def test_marking_nonexistent_spare_folder_raises_storage_error(tmp_path: Path) -> None:
     with pytest.raises(StorageError) as caught:
         mark_spare(tmp_path / "nowhere")
     assert caught.value.check == "BOX-15"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The stores that come with the library pass the suites that they ask of others; on SQLite here."""
+"""The built-in databases on SQLite: conformance suites, URLs, configuration and connection errors."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ import pytest
 from sqlalchemy import create_engine
 
 from evote.box import BallotBox
+from evote.box.stores.connect import open_register, read_places, save_places
 from evote.box.stores.engines import connect, read_url, sqlite_url
-from evote.box.stores.opening import open_register, read_places, save_places
-from evote.box.stores.places import Places
+from evote.box.stores.locations import Places
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_register import SqlRegister
-from evote.box.stores.sqlite import private_file
+from evote.box.stores.sqlite_file import private_file
 from evote.errors import ParameterError, StorageError
-from evote.office import setup
+from evote.office.setup import folder
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
 from support.honest_server import ROLL, two_contests
 from support.ports import reserved_port
@@ -54,7 +54,7 @@ class TestBoxOnSqlite(BoxStoreSuite):
         "postgresql+psycopg://r:p@/d?host=a:1&host=b:2&target_session_attrs=read-write",
     ],
 )
-def test_urls_of_two_kinds_are_read(url: str) -> None:
+def test_sqlite_and_postgresql_urls_are_accepted(url: str) -> None:
     assert read_url(url).database in ("a/b.db", "/a/b.db", "d")
 
 
@@ -62,7 +62,7 @@ def test_urls_of_two_kinds_are_read(url: str) -> None:
     "url",
     ["sqlite://", "sqlite:///", "x.db", "mysql://r@h/d", "postgresql+asyncpg://r@h/d", "postgresql://r@h/"],
 )
-def test_other_databases_are_refused(url: str) -> None:
+def test_unsupported_or_incomplete_database_url_is_rejected(url: str) -> None:
     with pytest.raises(ParameterError) as caught:
         read_url(url)
     assert caught.value.check == "BOX-2"
@@ -76,21 +76,23 @@ def test_other_databases_are_refused(url: str) -> None:
         ("postgresql://a@/d?host=p:1&host=q:2", "postgresql://b@/d?host=p:1&host=q:2"),
     ],
 )
-def test_register_and_box_are_two_databases(tmp_path: Path, register: str, box: str) -> None:
+def test_same_database_for_register_and_ballot_box_is_rejected(
+    tmp_path: Path, register: str, box: str
+) -> None:
     with pytest.raises(ParameterError) as caught:
         read_places(tmp_path, Places(register.format(tmp_path), box.format(tmp_path)))
     assert caught.value.check == "BOX-2"
     assert read_places(tmp_path, Places(register.format(tmp_path), "sqlite:///other.db"))
 
 
-def test_the_default_register_is_not_taken_for_a_box(tmp_path: Path) -> None:
+def test_default_register_database_is_rejected_as_ballot_database(tmp_path: Path) -> None:
     (tmp_path / "private").mkdir()
     with pytest.raises(ParameterError) as caught:
         BallotBox.open(tmp_path, box=f"sqlite:///{tmp_path}/private/register.db")
     assert caught.value.check == "BOX-2"
 
 
-def test_a_store_is_private_and_of_one_kind(tmp_path: Path) -> None:
+def test_register_database_is_owner_only_and_cannot_open_as_ballot_box(tmp_path: Path) -> None:
     path = tmp_path / "x.db"
     SqlRegister(connect(sqlite_url(path))).close()
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
@@ -100,7 +102,7 @@ def test_a_store_is_private_and_of_one_kind(tmp_path: Path) -> None:
     assert caught.value.check == "BOX-2"
 
 
-def test_an_engine_may_make_its_connections_itself(tmp_path: Path) -> None:
+def test_ballot_database_accepts_engine_with_custom_connection_creator(tmp_path: Path) -> None:
     path = tmp_path / "private" / "box.db"
     made = partial(sqlite3.connect, path, check_same_thread=False)
     box = SqlBox(create_engine(f"sqlite:///{path}", creator=made))
@@ -108,14 +110,14 @@ def test_an_engine_may_make_its_connections_itself(tmp_path: Path) -> None:
     box.close()
 
 
-def test_a_file_that_is_no_database_is_refused(tmp_path: Path) -> None:
+def test_opening_non_database_file_as_register_raises_storage_error(tmp_path: Path) -> None:
     (tmp_path / "x.db").write_bytes(b"not a database" * 100)
     with pytest.raises(StorageError) as caught:
         SqlRegister(connect(sqlite_url(tmp_path / "x.db")))
     assert caught.value.check == "BOX-2"
 
 
-def test_an_empty_database_is_no_store_of_a_sealed_election(tmp_path: Path) -> None:
+def test_missing_or_empty_database_is_rejected_when_creation_is_disabled(tmp_path: Path) -> None:
     (tmp_path / "empty.db").touch()
     for name in ("missing.db", "empty.db"):
         with pytest.raises(StorageError) as caught:
@@ -124,7 +126,7 @@ def test_an_empty_database_is_no_store_of_a_sealed_election(tmp_path: Path) -> N
     assert not (tmp_path / "missing.db").exists()
 
 
-def test_what_is_configured_is_found_and_kept_secret(tmp_path: Path) -> None:
+def test_database_settings_are_saved_owner_only_and_read_back(tmp_path: Path) -> None:
     save_places(tmp_path, "postgresql://r:secret@h/d", "", "/spare")
     assert stat.S_IMODE((tmp_path / "stores.json").stat().st_mode) == 0o600
     found = read_places(tmp_path, Places(box="sqlite:///given.db"))
@@ -138,30 +140,30 @@ def test_what_is_configured_is_found_and_kept_secret(tmp_path: Path) -> None:
 
 
 @pytest.mark.smoke
-def test_a_server_that_is_not_there_is_one_sentence_without_the_password() -> None:
+def test_unreachable_database_raises_storage_error_without_password() -> None:
     with pytest.raises(StorageError) as caught:
         SqlRegister(connect(read_url(f"postgresql://role:secret@127.0.0.1:{reserved_port()}/d")))
     assert caught.value.check == "BOX-2"
     assert "secret" not in str(caught.value)
 
 
-def test_databases_of_another_election_are_refused(tmp_path: Path) -> None:
+def test_databases_of_another_election_are_rejected(tmp_path: Path) -> None:
     for name in ("a", "b"):
         (tmp_path / name).mkdir()
-        setup.create_election_folder(tmp_path / name, two_contests())
+        folder.create_election_folder(tmp_path / name, two_contests())
     places = Places(f"sqlite:///{tmp_path}/register.db", f"sqlite:///{tmp_path}/box.db")
-    setup.configure_stores(tmp_path / "a", str(places.register), str(places.box), "")
-    setup.configure_stores(tmp_path / "a", str(places.register), str(places.box), "")
+    folder.configure_stores(tmp_path / "a", str(places.register), str(places.box), "")
+    folder.configure_stores(tmp_path / "a", str(places.register), str(places.box), "")
     for action in (
-        lambda: setup.configure_stores(tmp_path / "b", str(places.register), str(places.box), ""),
-        lambda: setup.import_roll(tmp_path / "b", ROLL.encode(), places=places),
+        lambda: folder.configure_stores(tmp_path / "b", str(places.register), str(places.box), ""),
+        lambda: folder.import_roll(tmp_path / "b", ROLL.encode(), places=places),
     ):
         with pytest.raises(StorageError) as caught:
             action()
         assert caught.value.check == "BOX-2"
 
 
-def test_an_engine_that_echoes_is_refused(tmp_path: Path) -> None:
+def test_database_engine_with_sql_echo_is_rejected(tmp_path: Path) -> None:
     engine = create_engine(f"sqlite:///{tmp_path}/x.db", echo=True)
     with pytest.raises(ParameterError) as caught:
         open_register(engine, "", create=True)
@@ -169,7 +171,7 @@ def test_an_engine_that_echoes_is_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.smoke
-def test_why_a_server_refuses_is_said() -> None:
+def test_database_connection_error_states_cause_without_password() -> None:
     with pytest.raises(StorageError) as caught:
         SqlRegister(connect(read_url(f"postgres://role:secret@127.0.0.1:{reserved_port()}/d")))
     assert "refused" in str(caught.value)
@@ -177,7 +179,7 @@ def test_why_a_server_refuses_is_said() -> None:
 
 
 @pytest.mark.smoke
-def test_opening_a_store_again_drops_no_lock_of_this_process(tmp_path: Path) -> None:
+def test_reopening_database_file_keeps_sqlite_lock_of_same_process(tmp_path: Path) -> None:
     """Another process would take the journal of a running transaction for that of a crash."""
     path = tmp_path / "box.db"
     reader = "import sqlite3, sys; sqlite3.connect(sys.argv[1], timeout=0).execute('PRAGMA user_version')"
@@ -188,7 +190,7 @@ def test_opening_a_store_again_drops_no_lock_of_this_process(tmp_path: Path) -> 
     assert b"database is locked" in other.stderr
 
 
-def test_the_connection_to_a_refused_file_is_closed(tmp_path: Path) -> None:
+def test_connection_to_invalid_database_file_is_closed(tmp_path: Path) -> None:
     (path := tmp_path / "x.db").write_bytes(b"not a database" * 100)
     connection = sqlite3.connect(path)
     with pytest.raises(StorageError):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Cosignatures: bytes computed here from the C2SP text alone, and notes with one change."""
+"""Witness cosignatures: known answers from the C2SP specification, and tampered notes."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from evote.crypto.cosignatures import (
     read_cosignatures,
     select_cosignatures,
 )
-from evote.crypto.notes import NoteKey, NoteSigner, open_note, sign_note
+from evote.crypto.signed_notes import NoteKey, NoteSigner, open_note, sign_note
 from evote.crypto.signing import SigningKey, encode_base64
 from evote.errors import EncodingError, InvalidSignature, ParameterError, StorageError
 
@@ -49,7 +49,7 @@ def made_here(text: str, time: int, *, key_type: bytes = b"\x04", tail: bytes = 
     return "\u2014 " + NAME + " " + base64.b64encode(blob).decode()
 
 
-def test_known_answers() -> None:
+def test_witness_key_and_cosignature_match_known_answers() -> None:
     public = Ed25519PrivateKey.from_private_bytes(SEED).public_key().public_bytes_raw()
     identifier = hashlib.sha256(NAME.encode() + b"\n\x04" + public).hexdigest()[:8]
     encoded = base64.b64encode(b"\x04" + public).decode()
@@ -58,7 +58,7 @@ def test_known_answers() -> None:
     assert len(base64.b64decode(LINE.rpartition(" ")[2])) == 76
 
 
-def test_the_example_of_the_specification_is_read() -> None:
+def test_c2sp_example_cosignature_parses_and_is_ignored_as_unknown() -> None:
     """The line of tlog-cosignature's own example: key id and time stand where they must."""
     line = (
         "\u2014 witness.example.com/w1 "
@@ -69,7 +69,7 @@ def test_the_example_of_the_specification_is_read() -> None:
     assert read_cosignatures(with_lines(line), KEYS) == {}
 
 
-def test_cosignatures_count_for_known_witnesses() -> None:
+def test_only_cosignatures_of_known_witnesses_are_returned() -> None:
     both = with_lines(OTHER.cosign(TEXT, TIME + 1), LINE)
     assert read_cosignatures(both, KEYS) == {KEYS[0]: TIME, KEYS[1]: TIME + 1}
     assert read_cosignatures(both, KEYS[:1]) == {KEYS[0]: TIME}
@@ -91,21 +91,21 @@ def test_cosignatures_count_for_known_witnesses() -> None:
         (OTHER.cosign(TEXT, TIME), LINE, LINE),
     ],
 )
-def test_a_wrong_line_of_a_known_witness_rejects_the_note(lines) -> None:
+def test_invalid_cosignature_of_known_witness_rejects_note(lines) -> None:
     assert read_cosignatures(with_lines(LINE), KEYS)
     with pytest.raises(InvalidSignature) as caught:
         read_cosignatures(with_lines(*lines), KEYS)
     assert caught.value.check == "WIT-3"
 
 
-def test_the_time_is_signed() -> None:
+def test_cosignature_with_altered_timestamp_is_rejected() -> None:
     blob = bytearray(base64.b64decode(LINE.rpartition(" ")[2]))
     blob[11] ^= 1
     with pytest.raises(InvalidSignature):
         read_cosignatures(with_lines(f"\u2014 {NAME} {encode_base64(bytes(blob))}"), KEYS)
 
 
-def test_a_note_signature_is_no_cosignature_and_the_other_way_round() -> None:
+def test_note_signatures_and_cosignatures_are_not_interchangeable() -> None:
     same = NoteSigner(NAME, WITNESS.key)
     both = sign_note(TEXT, [LOG, same])
     assert read_cosignatures(both, KEYS) == {}  # other key id
@@ -119,7 +119,7 @@ def test_a_note_signature_is_no_cosignature_and_the_other_way_round() -> None:
     assert WITNESS.witness_key != same.note_key
 
 
-def test_adding_keeps_what_is_there() -> None:
+def test_add_cosignatures_keeps_existing_lines_and_appends_only_valid_ones() -> None:
     unknown = WitnessSigner("stranger.example", SigningKey.generate())
     foreign = unknown.cosign(TEXT, TIME)
     note = with_lines(foreign)
@@ -138,17 +138,17 @@ def test_adding_keeps_what_is_there() -> None:
     assert caught.value.check == "BRD-4"
 
 
-def test_selecting_takes_one_line_of_each() -> None:
+def test_select_cosignatures_returns_one_line_per_witness() -> None:
     found = select_cosignatures(TEXT, [LINE, WITNESS.cosign(TEXT, TIME + 1), OTHER.cosign(TEXT, 7)], KEYS)
     assert found == {KEYS[0]: LINE, KEYS[1]: OTHER.cosign(TEXT, 7)}
 
 
 @given(st.lists(st.text(max_size=80), max_size=6))
-def test_garbage_is_never_added(lines: list[str]) -> None:
+def test_add_cosignatures_ignores_garbage_lines(lines: list[str]) -> None:
     assert add_cosignatures(NOTE, lines, KEYS) == NOTE
 
 
-def test_times_and_names() -> None:
+def test_witness_signer_rejects_invalid_timestamp_or_name() -> None:
     for time in (0, -1, 1 << 63):
         with pytest.raises(ParameterError) as caught:
             WITNESS.cosign(TEXT, time)
@@ -158,7 +158,7 @@ def test_times_and_names() -> None:
         WitnessSigner("two words", WITNESS.key)
 
 
-def test_key_file(tmp_path) -> None:
+def test_witness_key_file_round_trips_and_is_private(tmp_path) -> None:
     path = tmp_path / "witness.key"
     WITNESS.save(path)
     assert stat.S_IMODE(path.stat().st_mode) == 0o600

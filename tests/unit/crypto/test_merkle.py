@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Merkle tree: vectors of RFC 6962 implementations, properties, and proofs with one change."""
+"""Merkle tree: RFC 6962 vectors, properties and tampered proofs."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def hashes(count: int) -> list[bytes]:
     return [merkle.leaf_hash(b"%d" % i) for i in range(count)]
 
 
-def test_known_hashes() -> None:
+def test_merkle_hashes_match_known_answers() -> None:
     assert merkle.EMPTY_ROOT.hex() == "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
     assert merkle.leaf_hash(b"").hex() == "6e340b9cffb37a989ca544e6bb780a2c78901d3fb33738768511a30617afa01d"
     assert merkle.leaf_hash(b"L123456").hex() == (
@@ -45,12 +45,12 @@ def test_known_hashes() -> None:
 
 
 @pytest.mark.parametrize("size", range(1, 9))
-def test_known_roots(size: int) -> None:
+def test_merkle_roots_match_known_answers(size: int) -> None:
     leaves = [merkle.leaf_hash(leaf) for leaf in LEAVES[:size]]
     assert merkle.root_of(leaves).hex() == ROOTS[size - 1]
 
 
-def test_a_byte_moved_from_one_hash_to_its_neighbour_is_refused() -> None:
+def test_merkle_proof_with_shifted_hash_boundary_is_rejected() -> None:
     """Joined they are the same bytes; only the length of each tells."""
     leaves = hashes(4)
     root, (step, *steps) = merkle.root_of(leaves), merkle.inclusion_proof(leaves, 0)
@@ -65,7 +65,7 @@ def test_a_byte_moved_from_one_hash_to_its_neighbour_is_refused() -> None:
     assert caught.value.check == "BRD-3"
 
 
-def test_known_proofs() -> None:
+def test_merkle_proofs_match_rfc_6962_examples() -> None:
     """The inclusion and consistency examples of the figure in RFC 6962, 2.1.3: leaves a..g."""
     leaves = hashes(7)
     a, b, c, d, e, f, j = leaves
@@ -81,7 +81,7 @@ def test_known_proofs() -> None:
 
 
 @pytest.mark.parametrize("size", range(1, 34))
-def test_every_proof_of_small_trees_verifies(size: int) -> None:
+def test_every_merkle_proof_of_small_trees_verifies(size: int) -> None:
     leaves = hashes(size)
     root = merkle.root_of(leaves)
     for index in range(size):
@@ -93,7 +93,7 @@ def test_every_proof_of_small_trees_verifies(size: int) -> None:
 
 @settings(max_examples=60, deadline=None)
 @given(st.data())
-def test_one_change_breaks_inclusion(data: st.DataObject) -> None:
+def test_tampered_inclusion_proof_is_rejected(data: st.DataObject) -> None:
     size = data.draw(st.integers(2, 40))
     index = data.draw(st.integers(0, size - 1))
     leaves = hashes(size)
@@ -118,7 +118,7 @@ def test_one_change_breaks_inclusion(data: st.DataObject) -> None:
 
 @settings(max_examples=60, deadline=None)
 @given(st.data())
-def test_one_change_breaks_consistency(data: st.DataObject) -> None:
+def test_tampered_consistency_proof_is_rejected(data: st.DataObject) -> None:
     new = data.draw(st.integers(2, 40))
     old = data.draw(st.integers(1, new - 1))
     leaves = hashes(new)
@@ -144,7 +144,7 @@ def test_one_change_breaks_consistency(data: st.DataObject) -> None:
         assert caught.value.check == "BRD-3"
 
 
-def test_a_log_does_not_grow_from_what_is_greater_or_no_size() -> None:
+def test_consistency_proof_from_larger_or_negative_size_is_rejected() -> None:
     root = merkle.root_of(hashes(1))
     merkle.verify_consistency(1, root, 1, root, [])
     for old, proof in ((2, []), (-1, [root])):  # both walks would end at the same root
@@ -153,7 +153,7 @@ def test_a_log_does_not_grow_from_what_is_greater_or_no_size() -> None:
         assert caught.value.check == "BRD-3"
 
 
-def test_impossible_proofs_are_the_callers_fault() -> None:
+def test_merkle_proof_request_beyond_tree_size_raises_parameter_error() -> None:
     with pytest.raises(ParameterError) as caught:
         merkle.inclusion_proof(hashes(3), 3)
     assert caught.value.check == "BRD-2"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Numbers, transcript, primes, tables, multi-powers, sharing, and the door to phe (A26, A31, A34)."""
+"""Number encoding, transcripts, primes, exponentiation, sharing and the phe wrapper (A26, A31, A34)."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from phe.paillier import EncryptedNumber, PaillierPublicKey
 
 import evote
 from evote.crypto import fixed_base
+from evote.crypto.ciphertext_group import delta, verification_base
 from evote.crypto.fixed_base import FixedBase, SquareChain, base_table, chain_power, plain_power
-from evote.crypto.group import delta, verification_base
 from evote.crypto.integers import (
     decode_number,
     encode_number,
@@ -31,21 +31,21 @@ from evote.crypto.integers import (
     random_bits,
     secret_power,
 )
-from evote.crypto.multi_power import multi_power, plan_product
+from evote.crypto.modular_multiplication import PlainResidues, SquareResidues
+from evote.crypto.multi_exponentiation import multi_power, plan_product
 from evote.crypto.paillier import decrypt_integer, encrypt_integer
 from evote.crypto.primes import safe_prime, safe_prime_pair, small_primes
-from evote.crypto.residues import PlainResidues, SquareResidues
 from evote.crypto.shamir import evaluate, lagrange_at_zero, random_polynomial
 from evote.crypto.transcript import challenge, framed_digest, hash_to_unit
 from evote.errors import EncodingError, ParameterError
 from evote.params import parameter_set
-from support.toys import TOY, factored_key
+from support.toy_keys import TOY, factored_key
 
 naturals = st.integers(0, 2**600).map(mpz)
 
 
 @given(st.integers(0, 256**8 - 1))
-def test_a26_a_number_has_one_width(value: int) -> None:
+def test_a26_number_decodes_only_at_exact_width(value: int) -> None:
     data = encode_number(mpz(value), 8)
     assert decode_number(data, 8) == value
     for wrong in (data[1:], b"\x00" + data):
@@ -55,13 +55,13 @@ def test_a26_a_number_has_one_width(value: int) -> None:
 
 
 @pytest.mark.parametrize("value", [mpz(-1), mpz(256**8)])
-def test_a26_what_does_not_fit_is_refused(value: mpz) -> None:
+def test_a26_encoding_negative_or_oversized_number_is_rejected(value: mpz) -> None:
     with pytest.raises(ParameterError) as caught:
         encode_number(value, 8)
     assert caught.value.check == "PAR-3"
 
 
-def test_parameter_sets_have_the_widths_of_the_specification() -> None:
+def test_parameter_set_widths_match_specification() -> None:
     widths = {name: parameter_set(name) for name in ("evote-2048", "evote-3072", "evote-4096")}
     assert [one.number_bytes for one in widths.values()] == [256, 384, 512]
     assert [one.ciphertext_bytes for one in widths.values()] == [512, 768, 1024]
@@ -72,7 +72,7 @@ def test_parameter_sets_have_the_widths_of_the_specification() -> None:
     assert caught.value.check == "PAR-1"
 
 
-def test_a31_the_frame_is_the_one_of_the_specification() -> None:
+def test_a31_transcript_framing_matches_specification() -> None:
     frame = lambda data: len(data).to_bytes(4, "big") + data  # noqa: E731
     written = frame(b"domain") + (2).to_bytes(4, "big") + frame(b"ab") + frame(b"")
     assert framed_digest("domain", [b"ab", b""]) == hashlib.sha256(written).digest()
@@ -83,26 +83,26 @@ parts = st.lists(st.binary(max_size=4), max_size=4)
 
 
 @given(parts, parts, st.text(max_size=3), st.text(max_size=3))
-def test_a31_different_lists_have_different_digests(one, other, domain, second) -> None:
+def test_a31_different_transcripts_have_different_digests(one, other, domain, second) -> None:
     same = (domain, one) == (second, other)
     assert (framed_digest(domain, one) == framed_digest(second, other)) == same
 
 
 @given(st.binary(max_size=6), st.integers(0, 6))
-def test_a31_one_concatenation_split_differently_differs(data: bytes, cut: int) -> None:
+def test_a31_same_bytes_split_differently_give_different_digests(data: bytes, cut: int) -> None:
     split = [data[:cut], data[cut:]]
     assert framed_digest("d", split) != framed_digest("d", [data])
     assert framed_digest("d", [*split, b""]) != framed_digest("d", split)
 
 
-def test_derived_units_are_units_and_differ() -> None:
+def test_hash_to_unit_returns_distinct_invertible_values() -> None:
     key = factored_key()[0]
     values = [hash_to_unit(key.n, 64, label, index) for label in (b"a", b"b") for index in range(20)]
     assert len(set(values)) == 40
     assert all(is_unit(value, key.n) for value in values)
 
 
-def test_bases_are_derived_from_the_modulus() -> None:
+def test_public_key_bases_are_derived_from_modulus() -> None:
     key, p, q = factored_key()
     x = hash_to_unit(key.n, 64, b"h", 0)
     assert key.root_base == -x * x % key.n
@@ -113,7 +113,7 @@ def test_bases_are_derived_from_the_modulus() -> None:
 
 
 @pytest.mark.parametrize("bits", [64, 100, 256])
-def test_safe_primes_are_safe_and_of_exact_length(bits: int) -> None:
+def test_safe_prime_returns_safe_prime_of_exact_length(bits: int) -> None:
     p = safe_prime(bits)
     assert p.bit_length() == bits
     assert p >> (bits - 2) == 3
@@ -121,7 +121,7 @@ def test_safe_primes_are_safe_and_of_exact_length(bits: int) -> None:
     assert is_prime(p >> 1, 40)
 
 
-def test_a_pair_of_safe_primes_makes_a_modulus_of_exact_length() -> None:
+def test_safe_prime_pair_gives_modulus_of_exact_length() -> None:
     calls: list[int] = []
     p, q = safe_prime_pair(256, lambda: calls.append(1))
     assert p != q
@@ -131,7 +131,7 @@ def test_a_pair_of_safe_primes_makes_a_modulus_of_exact_length() -> None:
         safe_prime(32)
 
 
-def test_small_primes_are_all_odd_primes_below_two_to_the_twenty() -> None:
+def test_small_primes_lists_odd_primes_below_two_to_the_twenty() -> None:
     primes = small_primes()
     assert len(primes) == 82024
     assert primes[:4] == (3, 5, 7, 11)
@@ -149,18 +149,18 @@ def powers_of_base(request):
 @example(exponent=1)
 @example(exponent=2**200 - 1)
 @example(exponent=2**200)
-def test_table_and_chain_give_the_powers_of_their_base(powers_of_base, exponent: int) -> None:
+def test_fixed_base_table_and_chain_match_plain_exponentiation(powers_of_base, exponent: int) -> None:
     key = factored_key()[0]
     assert powers_of_base(mpz(exponent)) == power(key.base, mpz(exponent), key.square)
 
 
-def test_the_chain_of_a_key_serves_its_responses() -> None:
+def test_chain_power_is_correct_at_both_ends_of_response_range() -> None:
     key = factored_key()[0]
     for exponent in (mpz(0), (mpz(1) << key.parameters.response_bits) - 1):
         assert chain_power(key)(exponent) == plain_power(key)(exponent)
 
 
-def test_tables_are_kept_for_a_key() -> None:
+def test_fixed_base_table_is_cached_per_key() -> None:
     key = factored_key()[0]
     assert base_table(key) is base_table(key)
     assert base_table(key)(mpz(12345)) == plain_power(key)(mpz(12345))
@@ -171,7 +171,7 @@ def _expected(bases, exponents, modulus) -> mpz:
 
 
 @given(st.lists(st.tuples(st.integers(1, 2**200), st.integers(0, 2**300)), max_size=30))
-def test_many_powers_at_once(pairs) -> None:
+def test_multi_exponentiation_matches_product_of_powers(pairs) -> None:
     key = factored_key()[0]
     exponents = [mpz(e) for _, e in pairs]
     for modulus, residues in ((key.n, PlainResidues(key.n)), (key.square, SquareResidues(key.n))):
@@ -190,7 +190,9 @@ def test_many_powers_at_once(pairs) -> None:
         (2000, 600, True, 388),
     ],
 )
-def test_every_way_of_multiplying_powers(short: int, long: int, windows: bool, longest: int) -> None:
+def test_every_multi_exponentiation_strategy_gives_correct_product(
+    short: int, long: int, windows: bool, longest: int
+) -> None:
     """Few by interleaved windows, many by buckets, in between the long ones apart."""
     key = factored_key()[0]
     exponents = [random_bits(127) | 1 << 127 for _ in range(short)] + [
@@ -203,7 +205,7 @@ def test_every_way_of_multiplying_powers(short: int, long: int, windows: bool, l
         assert multi_power(bases, exponents, residues) == _expected(bases, exponents, modulus)
 
 
-def test_the_plan_counts_the_multiplications() -> None:
+def test_multi_exponentiation_plan_predicts_multiplication_count() -> None:
     """What the cost model counts is what is done; the bases' first arrival in a bucket is free."""
 
     class Counting(PlainResidues):
@@ -235,7 +237,7 @@ def test_the_plan_counts_the_multiplications() -> None:
         assert 0.9 * planned <= Counting.count <= 1.05 * planned + 20
 
 
-def test_a_base_that_is_no_unit_is_refused() -> None:
+def test_multi_exponentiation_rejects_non_invertible_base() -> None:
     key, p, _ = factored_key()
     good = key.base
     assert multi_power([good, good], [mpz(3), mpz(0)], SquareResidues(key.n)) == power(
@@ -248,7 +250,7 @@ def test_a_base_that_is_no_unit_is_refused() -> None:
 
 
 @given(st.integers(1, 2**1000), st.integers(1, 2**1000))
-def test_halves_multiply_like_numbers(a: int, b: int) -> None:
+def test_split_residue_arithmetic_matches_arithmetic_modulo_n_squared(a: int, b: int) -> None:
     key = factored_key()[0]
     residues = SquareResidues(key.n)
     x, y = (divmod(mpz(v) % key.square, key.n)[::-1] for v in (a, b))
@@ -257,7 +259,7 @@ def test_halves_multiply_like_numbers(a: int, b: int) -> None:
 
 
 @given(st.lists(naturals, max_size=9))
-def test_products(values) -> None:
+def test_modular_product_matches_naive_multiplication(values) -> None:
     expected = mpz(1)
     for value in values:
         expected *= value
@@ -265,7 +267,7 @@ def test_products(values) -> None:
 
 
 @given(st.integers(1, 5), st.data())
-def test_any_threshold_of_shares_gives_the_secret(threshold: int, data) -> None:
+def test_any_threshold_of_shamir_shares_reconstructs_secret(threshold: int, data) -> None:
     modulus = mpz(2) ** 127 - 1
     count = data.draw(st.integers(threshold, 7))
     secret = random_below(modulus)
@@ -277,7 +279,7 @@ def test_any_threshold_of_shares_gives_the_secret(threshold: int, data) -> None:
     assert total % modulus == clearing * secret % modulus
 
 
-def test_secret_powers_and_inverses() -> None:
+def test_secret_power_and_modular_inverse_return_correct_values() -> None:
     key = factored_key()[0]
     exponent = random_bits(300)
     assert secret_power(mpz(7), exponent, key.n) == power(mpz(7), exponent, key.n)
@@ -289,7 +291,7 @@ def test_secret_powers_and_inverses() -> None:
 
 
 @given(st.integers(0, 2**500))
-def test_a34_the_door_to_phe_is_plain_paillier(value: int) -> None:
+def test_a34_phe_wrapper_matches_textbook_paillier(value: int) -> None:
     key, p, q = factored_key()
     nonce = power(key.root_base, random_bits(TOY.nonce_bits), key.n)
     message = mpz(value) % key.n
@@ -299,7 +301,7 @@ def test_a34_the_door_to_phe_is_plain_paillier(value: int) -> None:
     assert decrypt_integer(key, p, q, ciphertext) == message
 
 
-def test_a34_what_phe_accepts_and_should_not_is_refused() -> None:
+def test_a34_phe_wrapper_rejects_out_of_range_inputs() -> None:
     key, p, q = factored_key()
     for message, nonce in (
         (key.n, mpz(3)),
@@ -319,7 +321,7 @@ def test_a34_what_phe_accepts_and_should_not_is_refused() -> None:
         decrypt_integer(key, p, p, good)
 
 
-def test_a34_the_trap_is_real_and_the_door_avoids_it() -> None:
+def test_a34_phe_rerandomises_ciphertexts_and_only_wrapper_imports_it() -> None:
     """phe re-randomises a ciphertext on its first read; ours is the same number every time."""
     key = factored_key()[0]
     ciphertext = encrypt_integer(key, mpz(5), mpz(3))
@@ -341,12 +343,12 @@ def imported(path: Path) -> set[str]:
     return found
 
 
-def test_a33_only_the_operating_systems_source_makes_secrets() -> None:
+def test_a33_only_demo_imports_non_cryptographic_randomness() -> None:
     sources = Path(evote.__file__).parent.rglob("*.py")
     assert {path.name for path in sources if imported(path) & {"random", "numpy"}} == {"demo.py"}
 
 
-def test_a_service_builds_its_table_once_it_is_worth_it(monkeypatch) -> None:
+def test_service_builds_fixed_base_table_only_after_repeated_use(monkeypatch) -> None:
     key, built = factored_key()[0], []
     monkeypatch.setattr(fixed_base, "base_table", lambda of: built.append(of) or plain_power(of))
     fixed_base.service_power.cache_clear()
@@ -362,5 +364,5 @@ def test_a_service_builds_its_table_once_it_is_worth_it(monkeypatch) -> None:
     fixed_base.service_power.cache_clear()
 
 
-def test_a_primorial_has_every_prime_up_to_its_bound() -> None:
+def test_primorial_multiplies_all_primes_up_to_bound() -> None:
     assert primorial(12) == primorial(11) == 2 * 3 * 5 * 7 * 11

@@ -15,7 +15,7 @@ from evote.errors import EncodingError, InvalidSignature, ParameterError, Storag
 SEED = bytes(range(32))
 
 
-def test_rfc_8032_vector() -> None:
+def test_ed25519_signature_matches_rfc_8032_vector() -> None:
     key = SigningKey.from_seed(
         bytes.fromhex("9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60")
     )
@@ -26,7 +26,7 @@ def test_rfc_8032_vector() -> None:
     )
 
 
-def test_signature_is_bound_to_key_and_message() -> None:
+def test_signature_is_rejected_if_key_message_or_signature_changes() -> None:
     key = SigningKey.generate()
     signature = key.sign(b"message")
     signing.verify_signature(key.public, b"message", signature, check="ACT-1")
@@ -47,7 +47,7 @@ def test_signature_is_bound_to_key_and_message() -> None:
         assert (caught.value.check, caught.value.subject) == ("ACT-1", "moreau")
 
 
-def test_a_key_under_which_anybody_signs_is_refused() -> None:
+def test_is_public_key_rejects_small_order_or_wrong_length_key() -> None:
     """All kinds of them are in the test vectors."""
     weak, forged = b"\1" + bytes(31), b"\x58" + b"\x66" * 31 + b"\1" + bytes(31)
     for message in (b"one", b"another"):  # OpenSSL takes it for every message
@@ -58,19 +58,19 @@ def test_a_key_under_which_anybody_signs_is_refused() -> None:
         assert not signing.is_public_key(key)
 
 
-def test_repr_shows_no_secret() -> None:
+def test_signing_key_repr_hides_seed() -> None:
     key = SigningKey.from_seed(SEED)
     assert key.seed_bytes() == SEED
     assert SEED.hex() not in repr(key)
 
 
-def test_wrong_seed() -> None:
+def test_signing_key_rejects_seed_of_wrong_length() -> None:
     with pytest.raises(ParameterError) as caught:
         SigningKey.from_seed(SEED[:-1])
     assert caught.value.check == "BRD-5"
 
 
-def test_key_file(tmp_path: Path) -> None:
+def test_signing_key_file_round_trips_privately_and_is_never_overwritten(tmp_path: Path) -> None:
     path = tmp_path / "log.key"
     signing.save_signing_key(path, "vote.example/2024", SigningKey.from_seed(SEED))
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
@@ -82,7 +82,7 @@ def test_key_file(tmp_path: Path) -> None:
     assert signing.load_signing_key(path)[1].seed_bytes() == SEED
 
 
-def test_bad_key_files(tmp_path: Path) -> None:
+def test_malformed_or_missing_signing_key_file_is_rejected(tmp_path: Path) -> None:
     path = tmp_path / "log.key"
     signing.save_signing_key(path, "vote.example/2024", SigningKey.from_seed(SEED))
     good = path.read_bytes()
@@ -114,7 +114,7 @@ def test_bad_key_files(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     "text", ["QR==", "QQ", "QQ= =", "QQ==\n", "Q-Q=", "QQ==QQ==", "\u0661Q==", "Q", "==="]
 )
-def test_base64_has_one_text_for_each_byte_string(text: str) -> None:
+def test_non_canonical_base64_is_rejected(text: str) -> None:
     assert signing.decode_base64("QQ==") == b"A"
     with pytest.raises(EncodingError) as caught:
         signing.decode_base64(text)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Powers in threads: order, errors, limits, and the search for primes."""
+"""Threaded exponentiation and prime search: result order, errors and thread limits."""
 
 from __future__ import annotations
 
@@ -9,25 +9,25 @@ from itertools import count
 import gmpy2
 import pytest
 
-from evote.crypto import fixed_base, primes, threads
+from evote.crypto import fixed_base, primes, thread_pool
 from evote.crypto.integers import is_prime, mpz
-from evote.crypto.threads import parallel_map, thread_count, thread_limit
-from evote.verify.local import local_engine
-from support.toys import factored_key
+from evote.crypto.thread_pool import parallel_map, thread_count, thread_limit
+from evote.verify.local_workers import local_engine
+from support.toy_keys import factored_key
 
 BITS = 3072
 
 
 @pytest.fixture(autouse=True)
 def four_cores(monkeypatch) -> None:
-    monkeypatch.setattr(threads, "free_cores", lambda: 4)
+    monkeypatch.setattr(thread_pool, "free_cores", lambda: 4)
 
 
 def threads_used(bits: int) -> set[int]:
     return set(parallel_map(lambda _: threading.get_ident(), range(8), bits))
 
 
-def test_calls_overlap_without_the_interpreter_lock_and_results_keep_their_order() -> None:
+def test_parallel_map_runs_concurrently_without_gil_and_keeps_order() -> None:
     together = threading.Barrier(4)
 
     def call(number: int) -> tuple[int, bool]:
@@ -37,7 +37,7 @@ def test_calls_overlap_without_the_interpreter_lock_and_results_keep_their_order
     assert parallel_map(call, range(8), BITS) == [(number, True) for number in range(8)]
 
 
-def test_error_of_the_first_item_is_raised_although_it_comes_last() -> None:
+def test_parallel_map_raises_error_of_first_item_even_if_it_fails_last() -> None:
     second_failed = threading.Event()
 
     def call(number: int) -> None:
@@ -50,10 +50,10 @@ def test_error_of_the_first_item_is_raised_although_it_comes_last() -> None:
         parallel_map(call, range(2), BITS)
 
 
-def test_interrupt_drops_the_calls_that_have_not_begun(monkeypatch) -> None:
+def test_parallel_map_cancels_pending_calls_on_interrupt(monkeypatch) -> None:
     begun, cancelled = [], threading.Event()
 
-    class Interrupted(threads.ThreadPoolExecutor):
+    class Interrupted(thread_pool.ThreadPoolExecutor):
         def map(self, *arguments):
             super().map(*arguments)
             raise KeyboardInterrupt
@@ -63,30 +63,30 @@ def test_interrupt_drops_the_calls_that_have_not_begun(monkeypatch) -> None:
             cancelled.set()
             super().shutdown()
 
-    monkeypatch.setattr(threads, "ThreadPoolExecutor", Interrupted)
+    monkeypatch.setattr(thread_pool, "ThreadPoolExecutor", Interrupted)
     with pytest.raises(KeyboardInterrupt):
         parallel_map(lambda number: begun.append(number) or cancelled.wait(600), range(100), BITS)
     assert len(begun) <= 4
 
 
-def test_toy_modulus_starts_no_thread() -> None:
+def test_parallel_map_starts_no_thread_for_toy_modulus() -> None:
     assert threads_used(512) == {threading.get_ident()}
     assert threading.get_ident() not in threads_used(2048)
 
 
-def test_one_worker_starts_no_thread() -> None:
+def test_parallel_map_starts_no_thread_with_one_worker() -> None:
     with local_engine(1):
         assert threads_used(BITS) == {threading.get_ident()}
     assert thread_count(BITS) == 4
 
 
 @pytest.mark.parametrize(("outer", "inner", "expected"), [(2, None, 2), (2, 3, 2), (3, 2, 2), (None, 9, 4)])
-def test_lowest_limit_holds(outer, inner, expected) -> None:
+def test_nested_thread_limits_use_lowest_limit(outer, inner, expected) -> None:
     with thread_limit(outer), thread_limit(inner):
         assert thread_count(BITS) == expected
 
 
-def test_caller_computes_when_no_thread_can_start(monkeypatch) -> None:
+def test_parallel_map_runs_inline_when_threads_cannot_start(monkeypatch) -> None:
     def refuse(_: threading.Thread) -> None:
         raise RuntimeError("can't start new thread")
 
@@ -94,7 +94,7 @@ def test_caller_computes_when_no_thread_can_start(monkeypatch) -> None:
     assert parallel_map(abs, [-1, -2], BITS) == [1, 2]
 
 
-def test_one_thread_may_find_both_primes_and_the_others_stop(monkeypatch) -> None:
+def test_prime_search_stops_other_threads_once_one_finds_both_primes(monkeypatch) -> None:
     windows, results = count(), iter([mpz(7), None, mpz(7), mpz(11)])
 
     def search(_: int, stop: threading.Event) -> mpz | None:
@@ -107,7 +107,7 @@ def test_one_thread_may_find_both_primes_and_the_others_stop(monkeypatch) -> Non
     assert set(primes.safe_prime_pair(BITS // 2)) == {7, 11}
 
 
-def test_interrupt_stops_the_search_for_primes(monkeypatch) -> None:
+def test_interrupt_stops_prime_search_threads(monkeypatch) -> None:
     def interrupt(*_: object, **__: object) -> None:
         raise KeyboardInterrupt
 
@@ -119,7 +119,7 @@ def test_interrupt_stops_the_search_for_primes(monkeypatch) -> None:
     assert set(threading.enumerate()) <= before
 
 
-def test_sieve_leaves_exactly_the_candidates_without_small_factors(monkeypatch) -> None:
+def test_prime_sieve_keeps_exactly_candidates_without_small_factors(monkeypatch) -> None:
     monkeypatch.setattr(primes.secrets, "randbits", lambda _: 123456789)
     start, window = 123456789 | 3 << 61, 64 * 64 // 4
     sieved = gmpy2.primorial(primes.small_primes()[window // 3 - 1])
@@ -130,7 +130,7 @@ def test_sieve_leaves_exactly_the_candidates_without_small_factors(monkeypatch) 
     assert primes._search_window(64, threading.Event()) == first
 
 
-def test_service_uses_a_table_that_the_process_has_built(monkeypatch) -> None:
+def test_service_reuses_already_built_fixed_base_table(monkeypatch) -> None:
     key = factored_key()[0]
     expected = fixed_base.base_table(key)(mpz(3))
     monkeypatch.setattr(fixed_base, "plain_power", lambda _: pytest.fail)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Minutes of a whole election as people read them: every figure is there, nothing runs out of the page."""
+"""Rendered minutes in HTML, PDF and PNG: content, layout and escaping."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ import pytest
 import typst
 from PIL import Image
 
-from evote.documents.composition import compose
-from evote.documents.contest import contest_chapter
+from evote.documents.contest_minutes import contest_chapter
+from evote.documents.formatting import Wording
 from evote.documents.html import css_text, render_html
+from evote.documents.layout_data import compose
 from evote.documents.minutes import minutes_paper
 from evote.documents.pdf import render_pdf, render_png
-from evote.documents.reading import Reading
-from evote.documents.wording import Wording
+from evote.documents.record_data import Reading
 from evote.errors import StateError
 from evote.languages import zone_of
 from evote.verify.report import Finding
-from support import gazette
+from support import sample_results
 from support.forgery import refused
 
 PARIS = zone_of("Europe/Paris")
@@ -41,7 +41,7 @@ POINTS_OF_MARGIN = 21 / 25.4 * 72
 
 @pytest.fixture(scope="module")
 def reading() -> Reading:
-    return gazette.reading()
+    return sample_results.reading()
 
 
 def plain(reading: Reading, language: str = "fr", **options):
@@ -95,7 +95,7 @@ class Page(HTMLParser):
             self.parts.append(data)
 
 
-def test_minutes_tell_what_they_must(reading) -> None:
+def test_minutes_contain_required_figures_and_elected_names(reading) -> None:
     """DOC-5"""
     said = " | ".join(texts(plain(reading, "en")))
     for words in (
@@ -113,7 +113,7 @@ def test_minutes_tell_what_they_must(reading) -> None:
 
 
 @pytest.mark.parametrize("language", ["fr", "en"])
-def test_pdf_and_html_say_the_same_and_all_of_it(reading, language) -> None:
+def test_pdf_and_html_minutes_both_contain_all_text(reading, language) -> None:
     """DOC-1"""
     document = plain(reading, language)
     pdf, pages = words_of(render_pdf(document))
@@ -125,7 +125,7 @@ def test_pdf_and_html_say_the_same_and_all_of_it(reading, language) -> None:
 
 
 @pytest.mark.parametrize("language", ["fr", "en"])
-def test_nothing_runs_out_of_the_page(reading, language) -> None:
+def test_pdf_minutes_stay_within_page_margins(reading, language) -> None:
     verify_margins(render_pdf(plain(reading, language)))
 
 
@@ -149,7 +149,7 @@ def verify_margins(pdf: bytes) -> None:
     [*HOSTILE[:2], *(pytest.param(name, marks=pytest.mark.e2e) for name in HOSTILE[2:])],  # many more pages
     ids=["markup", "html", "endless", "long", "scripts"],
 )
-def test_names_are_text_whatever_they_hold(reading, name) -> None:
+def test_hostile_names_render_as_plain_text_in_minutes(reading, name) -> None:
     hostile = renamed(reading, name)
     document = plain(hostile)
     html = render_html(document)
@@ -189,22 +189,22 @@ def renamed(reading: Reading, name: str) -> Reading:
     return replace(reading, election=election, contests=contests, events=events)
 
 
-def test_pdf_without_a_font_for_a_name_says_which_package_to_install(reading, monkeypatch) -> None:
+def test_pdf_with_missing_font_names_package_to_install(reading, monkeypatch) -> None:
     monkeypatch.setattr(typst, "compile", partial(typst.compile, ignore_system_fonts=True))
     document = plain(reading, "en") | {"chapters": []}
     assert "fontsnoto" not in words_of(render_pdf(document))[0]
     assert "aptinstallfontsnotocjk)" in words_of(render_pdf(document | {"election": "王芳"}))[0]
 
 
-def test_bars_show_shares_of_the_valid_votes_in_the_colours_of_the_site(reading) -> None:
+def test_minutes_charts_show_vote_shares_and_seats_in_site_colours(reading) -> None:
     html = render_html(plain(reading, contests=["ph"], operations=False)).decode()
     bars = re.findall(r'<rect width="(\d+)" height="24" fill="([^"]+)"/></svg>', html)
-    assert bars == [(str(1000 * votes // 7289), "#0b4a63") for votes in gazette.COUNTS["ph"][1:]]
+    assert bars == [(str(1000 * votes // 7289), "#0b4a63") for votes in sample_results.COUNTS["ph"][1:]]
     seats = re.findall(r'<polygon points="[^"]+" fill="([^"]+)"', html)
     assert seats == ["#0b4a63"] * 3 + ["#91aeb9"] * 2
 
 
-def test_no_title_is_printed_twice(reading) -> None:
+def test_minutes_print_no_title_twice(reading) -> None:
     first = reading.contests[0]
     title = first.contest.title
     alike = replace(first, minutes=first.minutes.replace(body=title, college=title))
@@ -217,27 +217,27 @@ def test_no_title_is_printed_twice(reading) -> None:
         assert f"<caption>{heading}" not in html
 
 
-def test_minutes_have_one_term_for_each_thing(reading) -> None:
+def test_minutes_use_consistent_terminology(reading) -> None:
     said = " | ".join(texts(plain(reading, "en")))
     assert not re.findall(r"(?i)votes cast|holder|was a test|CES?T\b", said)
     assert "Paris time" in said
 
 
-def test_a_page_is_a_picture(reading) -> None:
+def test_minutes_render_to_a4_png_pages(reading) -> None:
     pages = render_png(plain(reading, contests=["ph"], operations=False), 50)
     sizes = {Image.open(io.BytesIO(page)).size for page in pages}
     assert len(pages) > 3
     assert sizes == {(413, 585)}
 
 
-def test_a_test_says_so_on_every_page(reading) -> None:
+def test_test_mode_minutes_are_stamped_on_every_page(reading) -> None:
     with pypdfium2.PdfDocument(render_pdf(plain(reading))) as document:
         for page in document:
             assert page.get_textpage().get_text_range().count("TEST") >= 2  # across the page and at its foot
     assert b"<title>TEST" in render_html(plain(reading))
 
 
-def test_what_may_be_wrong_with_a_document(reading) -> None:
+def test_minutes_are_stamped_when_draft_unsigned_or_unverified(reading) -> None:
     real = replace(reading.election, manifest=reading.election.manifest)
     assert [str(one.stamp) for one in minutes_paper(reading).cautions] == ["TEST"]
     unended = replace(reading, ended=False, election=real)
@@ -245,13 +245,13 @@ def test_what_may_be_wrong_with_a_document(reading) -> None:
     unsigned = replace(reading, act=reading.act.replace(signatures=()))
     for one in (unsigned, replace(reading, act=None)):
         assert [str(each.stamp) for each in minutes_paper(one).cautions] == ["TEST", "NOT SIGNED"]
-    wrong = replace(reading, report=gazette.report(reading.election))
+    wrong = replace(reading, report=sample_results.report(reading.election))
     wrong.report.steps[5].failures.append(Finding("SEL-4", "ballots/7", "The proof does not verify."))
     assert [str(one.stamp) for one in minutes_paper(wrong).cautions] == ["TEST", "NOT VERIFIED"]
     assert "SEL-4 ballots/7: The proof does not verify." in texts(plain(wrong, "en"))
 
 
-def test_parts_of_a_document(reading) -> None:
+def test_minutes_options_select_chapters(reading) -> None:
     def kinds(**options):
         return [str(one.kind) for one in minutes_paper(reading, **options).chapters]
 
@@ -261,7 +261,7 @@ def test_parts_of_a_document(reading) -> None:
     assert kinds(contests=()) == [operations, annex]
 
 
-def test_html_is_fit_for_screen_readers(reading) -> None:
+def test_html_minutes_have_screen_reader_markup(reading) -> None:
     html = render_html(plain(reading)).decode()
     assert '<html lang="fr">' in html
     assert html.count("<caption") == html.count("<table>") > 20
@@ -272,11 +272,11 @@ def test_html_is_fit_for_screen_readers(reading) -> None:
     assert "http" not in re.sub(r"http-equiv", "", html)
 
 
-def test_texts_in_style_sheets_are_codes() -> None:
+def test_css_text_escapes_special_characters() -> None:
     assert css_text('a"}</style>é') == "a\\000022\\00007d\\00003c\\00002fstyle\\00003e\\0000e9"
 
 
-def test_minutes_say_what_was_too_few(reading) -> None:
+def test_minutes_explain_why_result_was_withheld(reading) -> None:
     first, minimum = reading.contests[0], reading.election.manifest.counting.minimum
     for voters, said in (
         (minimum - 1, "Fewer ballots were cast than"),
@@ -290,7 +290,7 @@ def test_minutes_say_what_was_too_few(reading) -> None:
         assert str(sentence.text).startswith(said)
 
 
-def test_minutes_tell_voters_from_votes(reading) -> None:
+def test_minutes_explain_that_weighted_votes_differ_from_voter_count(reading) -> None:
     first = reading.contests[0]
     one = replace(first, minutes=first.minutes.replace(voters=first.minutes.voters - 1))
     (_, sentence) = contest_chapter(reading, one).sections[0].blocks
@@ -299,7 +299,7 @@ def test_minutes_tell_voters_from_votes(reading) -> None:
     )
 
 
-def test_without_typst_there_is_a_sentence(reading, monkeypatch) -> None:
+def test_pdf_without_typst_raises_state_error(reading, monkeypatch) -> None:
     monkeypatch.setitem(sys.modules, "typst", None)
     document = plain(reading)
     assert render_html(document).startswith(b"<!DOCTYPE html>")

@@ -8,12 +8,12 @@ from pathlib import Path
 
 from PIL import Image
 
-from evote.documents.composition import compose
+from evote.documents.formatting import Wording
 from evote.documents.html import render_html
+from evote.documents.layout_data import compose
 from evote.documents.minutes import minutes_paper
-from evote.documents.wording import Wording
 from evote.languages import DEFAULT_ZONE, zone_of
-from support import gazette
+from support import sample_results
 
 DOCS = Path(__file__).parents[3] / "docs"
 DIGITS = re.compile(r"[0-9a-f]{16,}|[0-9a-f]{4}(?: [0-9a-f]{4}){3,}|(?:\\[0-9a-f]{6}[0-9a-f]*){4,}")
@@ -24,14 +24,14 @@ def without_digests(html: bytes) -> str:
     return DIGITS.sub("…", html.decode())
 
 
-def test_the_example_is_up_to_date() -> None:
-    document = compose(minutes_paper(gazette.reading()), Wording("fr", zone_of(DEFAULT_ZONE)))
+def test_example_minutes_in_docs_are_up_to_date() -> None:
+    document = compose(minutes_paper(sample_results.reading()), Wording("fr", zone_of(DEFAULT_ZONE)))
     kept = (DOCS / "examples" / "proces-verbal.html").read_bytes()
     assert without_digests(kept) == without_digests(render_html(document))
     assert len(kept) < 200_000
 
 
-def test_the_picture_is_small_and_whole() -> None:
+def test_example_minutes_image_is_small_file_with_high_resolution() -> None:
     path = DOCS / "images" / "proces-verbal.png"
     assert path.stat().st_size < 300_000
     with Image.open(path) as picture:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Names that a PDF would print as boxes are found beforehand (DOC-3)."""
+"""Detection of names for which the PDF has no font (DOC-3)."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def _only_the_fonts_of_typst(monkeypatch) -> None:
     monkeypatch.setattr(typst, "compile", partial(typst.compile, ignore_system_fonts=True))
 
 
-def test_each_script_is_named_with_its_package() -> None:
+def test_missing_font_check_names_package_for_each_script() -> None:
     contest = Contest.of_lists("Conseil", {"Union": ["Nguyễn Văn", "王芳", "Ольга", "முருகன்"]}, seats=4)
     assert missing_packages(printed_texts(contest)) == {
         "fonts-noto-cjk": ["王芳"],
@@ -27,11 +27,11 @@ def test_each_script_is_named_with_its_package() -> None:
     assert "apt install fonts-noto-cjk" in str(missing_fonts(printed_texts(contest))[0])
 
 
-def test_french_names_need_no_trial(monkeypatch) -> None:
+def test_font_check_skips_typst_for_french_names(monkeypatch) -> None:
     monkeypatch.delattr(typst, "compile")
     assert missing_fonts(["Œuvrard", "Liste « Çà et là » – d’union"]) == []
 
 
-def test_without_typst_no_font_is_asked_for(monkeypatch) -> None:
+def test_font_check_without_typst_reports_nothing_missing(monkeypatch) -> None:
     monkeypatch.setitem(sys.modules, "typst", None)
     assert missing_fonts(["王芳"]) == []

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Results for other programs, safe for spreadsheets."""
+"""CSV and JSON export of results, with spreadsheet formulas escaped."""
 
 from __future__ import annotations
 
@@ -10,20 +10,20 @@ from dataclasses import replace
 
 import pytest
 
-from evote.documents.results import COLUMNS, results_csv, results_json
-from support import gazette
+from evote.documents.results_export import COLUMNS, results_csv, results_json
+from support import sample_results
 
 
 @pytest.fixture(scope="module")
 def reading():
-    return gazette.reading()
+    return sample_results.reading()
 
 
 def rows(data: bytes, delimiter: str = ",") -> list[dict[str, str]]:
     return list(csv.DictReader(io.StringIO(data.decode("utf-8-sig"), newline=""), delimiter=delimiter))
 
 
-def test_one_line_for_each_list(reading) -> None:
+def test_results_csv_has_one_row_per_candidate_list(reading) -> None:
     """DOC-7"""
     found = rows(results_csv(reading))
     assert tuple(found[0]) == COLUMNS
@@ -34,14 +34,14 @@ def test_one_line_for_each_list(reading) -> None:
     assert line["elected"].count(";") == 2
 
 
-def test_excel_gets_a_byte_order_mark_and_semicolons(reading) -> None:
+def test_excel_results_csv_has_byte_order_mark_and_semicolons(reading) -> None:
     data = results_csv(reading, excel=True)
     assert data.startswith(b"\xef\xbb\xbfelection;mode;")
     assert rows(data, ";") == rows(results_csv(reading))
 
 
 @pytest.mark.parametrize("name", ["=1+1", "+33 1", "-2+3", "@SUM(A1)", '=HYPERLINK("x";"y")'])
-def test_no_text_is_a_formula(reading, name) -> None:
+def test_results_csv_escapes_spreadsheet_formulas(reading, name) -> None:
     first = reading.contests[0]
     lists = first.contest.lists
     contest = first.contest.replace(lists=(lists[0].replace(name=name), *lists[1:]))
@@ -51,7 +51,7 @@ def test_no_text_is_a_formula(reading, name) -> None:
     assert json.loads(results_json(hostile))["contests"][0]["lists"][0]["name"] == name
 
 
-def test_json_has_every_contest(reading) -> None:
+def test_results_json_includes_every_contest(reading) -> None:
     answer = json.loads(results_json(reading))
     assert [one["contest"] for one in answer["contests"]] == ["hu", "ph", "contractuels"]
     assert [one["list_seats"] for one in answer["contests"][1]["lists"]] == [3, 2, 0, 0, 0]
@@ -59,7 +59,7 @@ def test_json_has_every_contest(reading) -> None:
     assert (answer["mode"], answer["verified"]) == ("TEST", True)
 
 
-def test_votes_that_were_not_counted_are_no_zeros(reading) -> None:
+def test_results_csv_leaves_withheld_counts_empty(reading) -> None:
     first = reading.contests[0]
     outcome = first.outcome.replace(withheld=True)
     withheld = replace(first, minutes=first.minutes.replace(outcome=outcome))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ENC-3: one text for each byte string."""
+"""ENC-3: base64url has one canonical encoding for each byte string."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from evote.errors import EncodingError
 
 
 @given(st.binary(max_size=100))
-def test_every_byte_string_comes_back(data: bytes) -> None:
+def test_base64url_round_trips_any_bytes(data: bytes) -> None:
     text = encode_base64url(data)
     assert decode_base64url(text) == data
     assert set(text) <= set("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_")
@@ -38,7 +38,7 @@ def test_every_byte_string_comes_back(data: bytes) -> None:
         "QUJ",
     ],
 )
-def test_every_other_text_is_refused(text: str) -> None:
+def test_non_canonical_base64url_is_rejected(text: str) -> None:
     assert decode_base64url("QQ") == b"A"
     with pytest.raises(EncodingError) as caught:
         decode_base64url(text)
@@ -46,7 +46,7 @@ def test_every_other_text_is_refused(text: str) -> None:
 
 
 @given(st.text(max_size=12))
-def test_what_is_read_is_written_the_same(text: str) -> None:
+def test_accepted_base64url_reencodes_to_same_text(text: str) -> None:
     try:
         data = decode_base64url(text)
     except EncodingError:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ENC-4, BRD-5, MAN-8: what depends on characters is the same in every program and on every Python."""
+"""ENC-4, BRD-5, MAN-8: character tables agree across implementations and Python versions."""
 
 from __future__ import annotations
 
@@ -11,21 +11,21 @@ from pathlib import Path
 import pytest
 
 from evote.encoding.characters import HIDDEN, SPACES
-from evote.manifest.policy import Member
-from evote.manifest.policy_rules import _person
+from evote.manifest.key_policy import Member
+from evote.manifest.key_policy_validation import _person
 from support.second_verifier import SECOND
 
 ROOT = Path(__file__).parents[3]
 
 
-def test_the_tables_are_those_of_unicode_14() -> None:
+def test_character_tables_match_unicode_14() -> None:
     made = runpy.run_path(str(ROOT / "scripts" / "make" / "characters.py"))
     if unicodedata.unidata_version != made["VERSION"]:
         pytest.skip("Python 3.11 alone has this version of Unicode")
     assert (made["table"](made["HIDDEN"]), made["table"](made["SPACES"])) == (HIDDEN, SPACES)
 
 
-def test_library_client_second_verifier_and_specification_have_the_same_tables() -> None:
+def test_character_tables_match_across_implementations_and_specification() -> None:
     assert (SECOND.HIDDEN, SECOND.SPACES) == (HIDDEN, SPACES)
     client = (ROOT / "clients" / "js" / "src" / "characters.js").read_text(encoding="utf-8")
     assert f'"{HIDDEN}";' in client.replace('" +\n  "', "")
@@ -35,7 +35,7 @@ def test_library_client_second_verifier_and_specification_have_the_same_tables()
     assert f"({SPACES.replace(' ', ', ')})" in board.replace("\n", " ").replace("in hexadecimal ", "")
 
 
-def test_library_and_second_verifier_know_the_same_people_on_every_python() -> None:
+def test_name_normalisation_matches_second_verifier_and_pinned_digest() -> None:
     known = hashlib.sha256()
     for code in (*range(0xD800), *range(0xE000, 0x20000)):
         name = f"É{chr(code)}a Œ"

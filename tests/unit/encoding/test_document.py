@@ -24,7 +24,7 @@ from evote.encoding import (
 )
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import Draft
-from evote.manifest.template import small
+from evote.manifest.templates import small
 
 
 class Sample(Document):
@@ -48,13 +48,13 @@ def refused(data: bytes, check: str) -> None:
 
 
 @given(st.integers(0, 2**53 - 1), st.lists(st.binary(min_size=32, max_size=32), max_size=3), st.booleans())
-def test_reading_is_the_inverse_of_writing(count: int, digests: list[bytes], flag: bool) -> None:
+def test_document_round_trips_through_bytes(count: int, digests: list[bytes], flag: bool) -> None:
     sample = Sample.make(count=count, digests=tuple(digests), id="a", name="n", open=flag)
     assert Sample.from_bytes(sample.to_bytes()) == sample
     assert json.loads(sample.to_bytes())["count"] == count
 
 
-def test_a32_one_change_from_the_canonical_bytes_is_refused() -> None:
+def test_a32_non_canonical_document_bytes_are_rejected() -> None:
     data = GOOD.to_bytes()
     assert Sample.from_bytes(data) == GOOD
     assert data.startswith(b'{"count":12,"digests":["ZGRk')
@@ -94,19 +94,19 @@ def test_a32_one_change_from_the_canonical_bytes_is_refused() -> None:
 
 
 @given(st.binary(max_size=200))
-def test_random_bytes_raise_nothing_else(data: bytes) -> None:
+def test_parsing_random_bytes_raises_only_encoding_error(data: bytes) -> None:
     with pytest.raises(EncodingError):
         Sample.from_bytes(data)
 
 
-def test_messages_name_the_place_and_hold_no_value() -> None:
+def test_parse_error_names_field_without_leaking_value() -> None:
     with pytest.raises(EncodingError) as caught:
         Sample.from_bytes(GOOD.to_bytes().replace(b'["ZGRk', b'["secretZGRk'))
     assert "'digests' 1" in str(caught.value)
     assert "secret" not in str(caught.value)
 
 
-def test_edited_text_may_be_laid_out_freely_and_nothing_more() -> None:
+def test_edited_json_allows_whitespace_but_not_duplicate_or_unknown_keys() -> None:
     text = json.dumps(json.loads(GOOD.to_bytes()), indent=2).encode()
     assert Sample.from_edited_text(text) == GOOD
     for wrong in (
@@ -125,7 +125,7 @@ class Hours(Document):
     at: Time
 
 
-def test_hours_are_edited_as_iso_8601_and_published_as_seconds() -> None:
+def test_iso_8601_times_are_accepted_only_in_edited_json() -> None:
     text = b'{"type":"hours","version":1,"at":"2024-06-11T09:00:00+02:00"}'
     assert Hours.from_edited_text(text).at == 1718089200
     with pytest.raises(EncodingError) as caught:
@@ -137,7 +137,7 @@ def test_hours_are_edited_as_iso_8601_and_published_as_seconds() -> None:
 
 
 @given(st.binary(max_size=40))
-def test_base64url_has_one_text_for_each_bytes(data: bytes) -> None:
+def test_base64url_rejects_padding_whitespace_and_plus(data: bytes) -> None:
     text = encode_base64url(data)
     assert decode_base64url(text) == data
     for wrong in (text + "=", text + " ", "+" + text, text + "\n"):
@@ -146,20 +146,20 @@ def test_base64url_has_one_text_for_each_bytes(data: bytes) -> None:
         assert caught.value.check == "ENC-3"
 
 
-def test_a32_unused_bits_are_zero() -> None:
+def test_a32_base64url_rejects_nonzero_padding_bits_and_bad_length() -> None:
     assert decode_base64url("QQ") == b"A"
     for wrong in ("QR", "QQ==", "Q", "QQQQQ"):
         with pytest.raises(EncodingError):
             decode_base64url(wrong)
 
 
-def test_a_mistyped_key_is_named_before_what_it_leaves_missing() -> None:
+def test_parse_error_names_unknown_key_before_missing_key() -> None:
     with pytest.raises(EncodingError) as caught:
         Sample.from_edited_text(GOOD.to_bytes().replace(b'"name"', b'"nam"'))
     assert str(caught.value) == "'nam': unknown key; 'name': missing."
 
 
-def test_a_place_in_a_manifest_is_named_as_people_name_it() -> None:
+def test_draft_parse_error_gives_readable_field_location() -> None:
     """ENC-5: and a list of which every item is wrong is not called too short."""
     text = small(1_718_690_400).to_bytes().replace(b'"id":"liste-b"', b'"id":"Liste B"')
     with pytest.raises(EncodingError) as caught:
@@ -171,7 +171,7 @@ def test_a_place_in_a_manifest_is_named_as_people_name_it() -> None:
 
 
 @pytest.mark.parametrize("trouble", [KeyboardInterrupt, MemoryError])
-def test_an_interrupt_or_a_lack_of_memory_is_not_said_of_the_bytes(monkeypatch, trouble) -> None:
+def test_parsing_propagates_keyboard_interrupt_and_memory_error(monkeypatch, trouble) -> None:
     data, write = GOOD.to_bytes(), binascii.b2a_base64
 
     def troubled(value: bytes, **options: bool) -> bytes:
@@ -184,27 +184,27 @@ def test_an_interrupt_or_a_lack_of_memory_is_not_said_of_the_bytes(monkeypatch, 
         Sample.from_bytes(data)
 
 
-def test_the_constructor_raises_the_error_of_make():
+def test_document_constructor_raises_encoding_error_on_unknown_key():
     with pytest.raises(EncodingError, match="'titel': unknown key") as caught:
         Draft(titel="Board")
     assert caught.value.check == "ENC-5"
     assert Sample(count=12, digests=[b"d" * 32], id="abc-1", name="Élise «1»", open=True) == GOOD
 
 
-def test_a_file_gets_none_of_the_constructors_defaults():
+def test_parsing_does_not_apply_constructor_defaults():
     fields = json.loads(small(1_718_690_400).to_bytes())
     del fields["witnesses"]
     with pytest.raises(EncodingError, match="'witnesses': missing"):
         Draft.from_bytes(canonical_json(fields))
 
 
-def test_changing_a_frozen_object_says_what_to_do():
+def test_mutating_frozen_document_raises_error_suggesting_replace():
     with pytest.raises(ParameterError, match=r"replace\(count="):
         GOOD.count = 1
     with pytest.raises(ParameterError):
         del GOOD.count
 
 
-def test_text_instead_of_bytes_is_the_callers_mistake():
+def test_from_bytes_given_str_raises_parameter_error():
     with pytest.raises(ParameterError, match="as bytes, not as str"):
         Sample.from_bytes(GOOD.to_bytes().decode())

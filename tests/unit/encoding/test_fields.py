@@ -26,7 +26,7 @@ from evote.encoding import (
 )
 from evote.errors import EncodingError
 from evote.manifest import Mode
-from evote.office.purge import two_years_after
+from evote.office.archive.purge import two_years_after
 
 
 class Fields(Part):
@@ -58,7 +58,7 @@ class Fields(Part):
         ("time", 253_118_303_999),
     ],
 )
-def test_accepted(field: str, value: object) -> None:
+def test_valid_document_field_values_are_accepted(field: str, value: object) -> None:
     assert getattr(Fields.make(**{field: value}), field) == value
 
 
@@ -107,13 +107,13 @@ def test_accepted(field: str, value: object) -> None:
         ("time", True),
     ],
 )
-def test_refused(field: str, value: object) -> None:
+def test_invalid_document_field_values_raise_encoding_error(field: str, value: object) -> None:
     with pytest.raises(EncodingError) as caught:
         Fields.make(**{field: value})
     assert caught.value.check == "ENC-5"
 
 
-def test_people_write_hours_with_their_zone() -> None:
+def test_time_field_accepts_iso_8601_only_with_time_zone() -> None:
     assert Fields.make(time="2024-06-11T09:00:00+02:00").time == 1_718_089_200
     assert Fields.make(time="2024-06-11T07:00:00Z").time == 1_718_089_200
     for text in (
@@ -129,13 +129,13 @@ def test_people_write_hours_with_their_zone() -> None:
         assert caught.value.check == "ENC-5"
 
 
-def test_the_last_time_can_be_told_in_every_zone_and_two_years_later() -> None:
+def test_maximum_timestamp_fits_datetime_in_any_zone_and_two_years_later() -> None:
     last = Fields.make(time=253_118_303_999).time
     assert datetime.fromtimestamp(last, ZoneInfo("Pacific/Kiritimati")).year == 9991
     assert datetime.fromtimestamp(two_years_after(last), UTC).year == 9992
 
 
-def test_every_kind_of_field_ends_at_its_bound() -> None:
+def test_every_field_type_accepts_its_limit_and_rejects_values_beyond() -> None:
     for kind, last, beyond in (
         (Count, (1 << 53) - 1, 1 << 53),
         (Time, 253_118_303_999, 253_402_300_800),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ENC-6: reading in pieces accepts and refuses what reading at once does, and says where a fault is."""
+"""ENC-6: chunked parsing gives the same result as parsing at once, and locates errors."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from pathlib import Path
 
 import pytest
 
-from evote.encoding import Document, canonical_json, pieces
+from evote.encoding import Document, canonical_json, streaming
 from evote.errors import EncodingError
 from evote.manifest import Draft, Manifest
-from evote.manifest.template import small
+from evote.manifest.templates import small
 from evote.record.acts import Closing, End
 from evote.record.amendments import Amendment
 from evote.record.minutes import Minutes
-from records.costly import FILES
+from records.memory_bombs import FILES
 from support.second_verifier import SECOND
 
 EXAMPLES = Path(__file__).parents[3] / "examples"
@@ -50,13 +50,15 @@ def changed(data: bytes, source: random.Random) -> bytes:
         pytest.param(Draft.from_edited_text, DRAFT, id="draft"),
     ],
 )
-def test_pieces_of_any_size_give_the_same_object_or_refusal(monkeypatch, read, data: bytes) -> None:
+def test_chunked_parsing_matches_parsing_at_once(monkeypatch, read, data: bytes) -> None:
     source = random.Random(1)
     cases = [data, data + b"x", data[:-1], *(changed(data, source) for _ in range(60))]
     expected = [outcome(read, one) for one in cases]
-    assert expected[0].to_bytes() == pieces.write_in_pieces(expected[0]) == canonical_json(json.loads(data))
+    assert (
+        expected[0].to_bytes() == streaming.write_in_pieces(expected[0]) == canonical_json(json.loads(data))
+    )
     for commas in (0, 8):
-        monkeypatch.setattr(pieces, "_PIECE_COMMAS", commas)
+        monkeypatch.setattr(streaming, "_PIECE_COMMAS", commas)
         assert [outcome(read, one) for one in cases] == expected
 
 
@@ -73,16 +75,14 @@ def test_pieces_of_any_size_give_the_same_object_or_refusal(monkeypatch, read, d
         (b'"eligibility":', b'"eligibility"', "line {line} column"),
     ],
 )
-def test_a_fault_in_a_large_draft_is_named_with_its_place(
-    monkeypatch, old: bytes, new: bytes, said: str
-) -> None:
+def test_chunked_parse_error_names_location_in_draft(monkeypatch, old: bytes, new: bytes, said: str) -> None:
     line = DRAFT.count(b"\n", 0, DRAFT.index(old)) + 1
-    monkeypatch.setattr(pieces, "_PIECE_COMMAS", 19)
+    monkeypatch.setattr(streaming, "_PIECE_COMMAS", 19)
     with pytest.raises(EncodingError, match=said.format(line=line, next_line=line + 1)):
         Draft.from_edited_text(DRAFT.replace(old, new, 1))
 
 
-def test_the_longest_lists_and_the_smallest_objects_are_read() -> None:
+def test_documents_with_very_long_lists_parse() -> None:
     data = FILES["well-formed"]("manifest", 1 << 17)
     assert len(Manifest.from_bytes(data).contests[0].sections) == 1000
     assert re.fullmatch(SECOND.shape("evote/manifest").encode(), data)
@@ -90,7 +90,7 @@ def test_the_longest_lists_and_the_smallest_objects_are_read() -> None:
     assert End.from_bytes(end.to_bytes()) == end
 
 
-def test_every_file_of_the_example_records_has_the_second_verifiers_shape() -> None:
+def test_example_record_files_match_second_verifier_grammar() -> None:
     files = [path.read_bytes() for path in EXAMPLES.glob("record*/**/*.json")]
     assert len(files) > 50
     for data in files:

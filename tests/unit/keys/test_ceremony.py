@@ -8,11 +8,11 @@ import itertools
 
 import pytest
 
-from evote.crypto.group import verification_base
+from evote.crypto.ciphertext_group import verification_base
 from evote.crypto.integers import mpz, power, product
-from evote.crypto.sealing import TOY_COST
+from evote.crypto.password_encryption import TOY_COST
 from evote.crypto.shamir import lagrange_at_zero
-from evote.crypto.threshold import combine_shares, root_from_combination
+from evote.crypto.threshold_roots import combine_shares, root_from_combination
 from evote.crypto.transcript import hash_to_unit
 from evote.encoding import encode_base64url
 from evote.errors import (
@@ -23,11 +23,11 @@ from evote.errors import (
     VerificationError,
 )
 from evote.keys.drill import finish_drill, make_drill_shares
-from evote.keys.share_file import open_key_share, seal_key_share, verify_key_share
+from evote.keys.share_encryption import open_key_share, seal_key_share, verify_key_share
 from evote.proofs.decryption import compute_decryption_share
+from evote.protocol.drill import verify_drill
+from evote.protocol.keys import verify_key_record
 from evote.record.keys import Drill, KeyRecord, KeyShareFile
-from evote.verify.drill import verify_drill
-from evote.verify.keys import verify_key_record
 from support.simulator import PLAN, dealt
 
 LAWFUL = [
@@ -66,16 +66,16 @@ def check_quorums(parameters: str) -> None:
         assert power(root, n, n) != value
 
 
-def test_all_lawful_quorums_open_and_no_unlawful_one() -> None:
+def test_only_valid_quorums_can_decrypt_with_toy_key() -> None:
     check_quorums("toy-512")
 
 
 @pytest.mark.exhaustive  # always: the same with a toy key
-def test_all_lawful_quorums_open_and_no_unlawful_one_at_2048_bits() -> None:
+def test_only_valid_quorums_can_decrypt_with_2048_bit_key() -> None:
     check_quorums("evote-2048")
 
 
-def test_a20_indices_are_distinct_and_from_one() -> None:
+def test_a20_lagrange_coefficients_require_distinct_positive_indices() -> None:
     assert sum(lagrange_at_zero([1, 3, 4], 24).values()) == 24
     for points in ([0, 1], [1, 1], [-1, 2]):
         with pytest.raises(ParameterError) as caught:
@@ -90,7 +90,7 @@ def sealed_share(trustee: str = "moreau", code: str = "a long code") -> KeyShare
     return seal_key_share(deal.record, trustee, deal.secrets[trustee], code, TOY_COST)
 
 
-def test_a_share_file_opens_under_its_code_alone() -> None:
+def test_key_share_file_opens_only_untampered_and_with_correct_activation_code() -> None:
     keys = dealt()[0].record
     file = KeyShareFile.from_bytes(sealed_share().to_bytes())
     share = open_key_share(keys, file, " a long code ")
@@ -117,7 +117,7 @@ def test_a_share_file_opens_under_its_code_alone() -> None:
     assert caught.value.check == "KEY-9"
 
 
-def test_a_share_file_belongs_to_one_trustee_of_one_key() -> None:
+def test_key_share_file_with_altered_header_is_rejected() -> None:
     keys, file = dealt()[0].record, sealed_share()
     for change in ({"keys": b"k" * 32}, {"name": "Somebody Else"}, {"member": 2}):
         with pytest.raises(ParameterError) as caught:
@@ -129,7 +129,7 @@ def test_a_share_file_belongs_to_one_trustee_of_one_key() -> None:
     assert caught.value.check == "KEY-9"
 
 
-def test_a21_an_altered_share_is_caught_by_its_holder() -> None:
+def test_a21_altered_key_share_fails_trustee_verification() -> None:
     deal, shares, _ = dealt()
     verify_key_share(deal.record, shares["moreau"])
     for change in ({"secret": shares["moreau"].secret + 1}, {"signing_key": shares["petit"].signing_key}):
@@ -152,7 +152,7 @@ def with_commitment(keys: KeyRecord, group: int, index: int, value: mpz) -> KeyR
     return keys.replace(groups=tuple(groups))
 
 
-def test_a21_commitments_that_do_not_open_to_the_right_exponent_are_caught_by_anyone() -> None:
+def test_a21_key_record_with_invalid_commitments_fails_public_verification() -> None:
     keys = dealt()[0].record
     verify_key_record(keys, PLAN)
     n = keys.public_key.n
@@ -173,7 +173,7 @@ def test_a21_commitments_that_do_not_open_to_the_right_exponent_are_caught_by_an
     refused(keys.replace(groups=(keys.groups[0], lower)), "KEY-8")
 
 
-def test_the_drill_is_verified_and_every_lie_is_named() -> None:
+def test_drill_verification_rejects_each_tampered_field() -> None:
     deal, _, drill = dealt()
     keys = deal.record
     verify_drill(keys, Drill.from_bytes(drill.to_bytes()))
@@ -198,7 +198,7 @@ def test_the_drill_is_verified_and_every_lie_is_named() -> None:
     wrong(drill.replace(contributions=(foreign, *drill.contributions[1:])), "DRL-1")
 
 
-def test_a20_a_trustee_who_lies_in_the_drill_is_named() -> None:
+def test_a20_drill_with_wrong_key_share_raises_faulty_trustee() -> None:
     deal, shares, drill = dealt()
     liar = dataclasses.replace(shares["roux"], secret=shares["roux"].secret + 1)
     posted = list(drill.shares)
@@ -209,7 +209,7 @@ def test_a20_a_trustee_who_lies_in_the_drill_is_named() -> None:
     assert (caught.value.check, caught.value.subject) == ("DEC-3", "2.3") or caught.value.check == "DEC-4"
 
 
-def test_dealt_shares_are_those_of_the_commitments_and_hide_from_repr() -> None:
+def test_dealt_secrets_are_hidden_from_repr_and_commitments_match_public_key() -> None:
     deal = dealt()[0]
     for secret in deal.secrets.values():
         assert encode_base64url(secret.key_share) not in repr(secret)

@@ -5,22 +5,22 @@ from __future__ import annotations
 
 import pytest
 
-from evote.crypto import threads
+from evote.crypto import thread_pool
 from evote.errors import FaultyTrustee, InvalidProof, VerificationError
 from evote.keys.dealer import deal_keys
 from evote.keys.drill import finish_drill, make_drill_shares
+from evote.protocol import drill as drill_module
+from evote.protocol.drill import verify_drill
+from evote.protocol.keys import verify_key_record
 from evote.record.keys import Drill
 from evote.verify import audit
-from evote.verify import drill as drill_module
-from evote.verify.drill import verify_drill
-from evote.verify.keys import verify_key_record
 from support.simulator import PLAN, dealt, small_world
 
 
 @pytest.fixture(params=[1, 3], ids=["serial", "parallel"])
 def cores(request, monkeypatch) -> None:
-    monkeypatch.setattr(threads, "free_cores", lambda: request.param)
-    monkeypatch.setattr(threads, "_WORTH_THREADS", 0)
+    monkeypatch.setattr(thread_pool, "free_cores", lambda: request.param)
+    monkeypatch.setattr(thread_pool, "_WORTH_THREADS", 0)
 
 
 def with_swapped_roots(drill: Drill) -> Drill:
@@ -29,19 +29,19 @@ def with_swapped_roots(drill: Drill) -> Drill:
 
 @pytest.mark.usefixtures("cores")
 class TestSameVerdicts:
-    def test_dealt_key_verifies(self) -> None:
+    def test_dealt_key_verifies_with_single_thread(self) -> None:
         keys = deal_keys(PLAN).record
-        with threads.thread_limit(1):
+        with thread_pool.thread_limit(1):
             verify_key_record(keys, PLAN)
 
-    def test_honest_drill_gives_the_same_roots(self) -> None:
+    def test_drill_repeated_with_fresh_shares_gives_same_roots(self) -> None:
         deal, shares, drill = dealt()
         remade = make_drill_shares(deal.record, shares["lefevre"], drill.contributions)
         again = finish_drill(deal.record, drill.contributions, (remade, *drill.shares[1:]))
         assert again.roots == drill.roots
         verify_drill(deal.record, again)
 
-    def test_first_faulty_trustee_is_named(self) -> None:
+    def test_drill_names_first_faulty_trustee(self) -> None:
         deal, _, drill = dealt()
         posted = list(drill.shares)
         for place in (3, 5):
@@ -50,14 +50,14 @@ class TestSameVerdicts:
             finish_drill(deal.record, drill.contributions, posted)
         assert (refused.value.check, refused.value.subject) == ("DEC-3", "2.2")
 
-    def test_wrong_root_is_refused(self) -> None:
+    def test_drill_with_swapped_roots_raises_invalid_proof(self) -> None:
         deal, _, drill = dealt()
         with pytest.raises(InvalidProof) as refused:
             verify_drill(deal.record, with_swapped_roots(drill))
         assert refused.value.check == "DRL-4"
 
 
-def test_only_a_trusting_caller_skips_a_transcript_verified_before(monkeypatch) -> None:
+def test_drill_verification_cache_is_used_only_with_trusting_flag(monkeypatch) -> None:
     deal, _, drill = dealt()
     verified = []
     monkeypatch.setattr(drill_module, "_valid", set())
@@ -67,7 +67,7 @@ def test_only_a_trusting_caller_skips_a_transcript_verified_before(monkeypatch) 
         assert len(verified) == times
 
 
-def test_trusting_caller_refuses_another_transcript_or_key() -> None:
+def test_drill_verification_cache_does_not_accept_different_transcript_or_key() -> None:
     deal, _, drill = dealt()
     verify_drill(deal.record, drill)
     for _ in range(2):  # a refused transcript is not remembered
@@ -78,7 +78,7 @@ def test_trusting_caller_refuses_another_transcript_or_key() -> None:
     assert refused.value.check == "DRL-1"
 
 
-def test_every_public_audit_verifies_the_drill_again(tmp_path, monkeypatch) -> None:
+def test_record_audit_verifies_drill_every_time(tmp_path, monkeypatch) -> None:
     record, verified = small_world(tmp_path / "election", votes={}).record.path, []
     monkeypatch.setattr(audit, "verify_drill", verify_drill)  # without the tests' own cache
     monkeypatch.setattr(drill_module, "verify_drill_shares", lambda *_: verified.append(1))

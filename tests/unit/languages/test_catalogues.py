@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every text has its French, with the same values; what is compiled is what is written."""
+"""The French catalogue is complete, keeps the placeholders and matches its compiled form."""
 
 from __future__ import annotations
 
@@ -28,12 +28,12 @@ def _singular(message) -> str:
     return message if isinstance(message, str) else message[0]
 
 
-def test_texts_are_literals_and_have_their_values(texts) -> None:
+def test_translatable_messages_are_literals_with_all_placeholders_supplied(texts) -> None:
     assert texts.faults == []
     assert len(texts.places) > 1000
 
 
-def test_every_text_has_its_french(catalogues, texts, french) -> None:
+def test_every_message_has_french_translation(catalogues, texts, french) -> None:
     """LNG-4"""
     assert catalogues.missing(french, texts) == []
 
@@ -42,13 +42,13 @@ def _whole(message) -> bool:
     return all(message.string) if message.pluralizable else bool(message.string)
 
 
-def test_no_french_is_unused_or_a_guess(texts, french) -> None:
+def test_french_catalogue_has_no_unused_or_fuzzy_entries(texts, french) -> None:
     assert [one.id for one in french if one.id and one.fuzzy] == []
     assert [one.id for one in french if one.id and one.id not in texts.places] == []
     assert list(french.obsolete) == []
 
 
-def test_the_french_has_the_values_of_the_english(catalogues, french) -> None:
+def test_french_translations_keep_english_placeholders(catalogues, french) -> None:
     wrong = []
     for one in french:
         if not one.id or not _whole(one):
@@ -76,13 +76,13 @@ def _values(catalogues):
     return values
 
 
-def test_the_compiled_catalogue_is_that_of_the_text(catalogues, texts, french) -> None:
+def test_po_and_mo_catalogues_are_up_to_date(catalogues, texts, french) -> None:
     path, expected = catalogues.catalogue_file("fr"), catalogues.updated(french, texts, "fr")
     assert path.read_bytes() == catalogues.po_bytes(expected)
     assert path.with_suffix(".mo").read_bytes() == catalogues.mo_bytes(expected)
 
 
-def test_french_punctuation_has_its_spaces(french) -> None:
+def test_french_punctuation_has_non_breaking_spaces(french) -> None:
     """A line never begins with a punctuation mark: the space before it does not break."""
     wrong = []
     for one in french:
@@ -93,7 +93,7 @@ def test_french_punctuation_has_its_spaces(french) -> None:
     assert wrong == []
 
 
-def test_click_says_nothing_that_the_catalogue_lacks(catalogues, french) -> None:
+def test_french_catalogue_covers_user_facing_click_messages(catalogues, french) -> None:
     """What click may say to who uses a command of ours; programmers' mistakes stay in English."""
     said = set()
     for name in ("core", "exceptions", "formatting", "parser", "termui", "types"):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command line speaks the reader's language, whole: help, refusals, wrong usage, questions."""
+"""Localisation of the command line: help, errors, times and progress display."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ from click.testing import CliRunner
 
 from evote.cli import main
 from evote.cli.terminal.console import moment
-from evote.cli.terminal.speech import speaking
+from evote.cli.terminal.language_option import speaking
 from evote.documents.blocks import Moment
-from evote.documents.wording import Wording
+from evote.documents.formatting import Wording
 from evote.languages import own_zone
 from support.waiting import DEADLINE
 
@@ -61,7 +61,7 @@ def _english_words(text: str) -> list[str]:
 
 
 @pytest.mark.parametrize("names", list(_commands()), ids=" ".join)
-def test_help_of_every_command_is_french(names: tuple[str, ...]) -> None:
+def test_help_of_every_command_is_translated_to_french(names: tuple[str, ...]) -> None:
     """LNG-3"""
     status, text = _run(*names, "--help", "--lang", "fr")
     assert status == 0, text
@@ -70,7 +70,7 @@ def test_help_of_every_command_is_french(names: tuple[str, ...]) -> None:
     assert _english_words(text) == []
 
 
-def test_the_language_stands_before_or_after_the_command() -> None:
+def test_cli_language_follows_lang_option_in_any_position_or_locale() -> None:
     """LNG-2"""
     texts = {
         _run("--lang", "fr", "status", "/none")[1],
@@ -98,7 +98,7 @@ def test_the_language_stands_before_or_after_the_command() -> None:
         (("amend", "hours", "x", "--closes", "now", "--reason", "y"), "Écrivez la date et l’heure"),
     ],
 )
-def test_wrong_usage_is_told_in_french(arguments: tuple[str, ...], sentence: str) -> None:
+def test_cli_usage_errors_are_translated_to_french(arguments: tuple[str, ...], sentence: str) -> None:
     for line in ((*arguments, "--lang", "fr"), ("--lang", "fr", *arguments)):
         status, text = _run(*line)
         assert status == 2
@@ -124,7 +124,7 @@ REFUSED = (
 
 
 @pytest.mark.parametrize("arguments", REFUSED, ids=" ".join)
-def test_refusals_are_told_in_french(tmp_path: Path, arguments: tuple[str, ...]) -> None:
+def test_cli_error_messages_are_translated_to_french(tmp_path: Path, arguments: tuple[str, ...]) -> None:
     status, text = _run(*(one.replace("DIR", str(tmp_path)) for one in arguments), "--lang", "fr")
     assert status != 0
     assert text.startswith("evote: ") or "NON VÉRIFIÉ" in text
@@ -133,9 +133,7 @@ def test_refusals_are_told_in_french(tmp_path: Path, arguments: tuple[str, ...])
 
 
 @pytest.mark.parametrize(("seal", "expected"), [("", "no sealed election"), ("{}", "missing")])
-def test_answers_for_programs_are_the_same_in_every_language(
-    tmp_path: Path, seal: str, expected: str
-) -> None:
+def test_json_output_is_identical_in_every_language(tmp_path: Path, seal: str, expected: str) -> None:
     """LNG-6"""
     if seal:
         (tmp_path / "seal.json").write_text(seal)
@@ -151,7 +149,7 @@ def test_answers_for_programs_are_the_same_in_every_language(
     ("language", "written"),
     [("en", "18 June 2024 17:00 UTC"), ("fr", "18 juin 2024 à 17 h 00 UTC")],
 )
-def test_hours_are_written_as_the_language_writes_them(monkeypatch, language: str, written: str) -> None:
+def test_cli_formats_times_in_selected_language(monkeypatch, language: str, written: str) -> None:
     """LNG-5"""
     monkeypatch.setenv("EVOTE_ZONE", "UTC")
     with speaking(["--lang", language]):
@@ -163,7 +161,7 @@ def test_hours_are_written_as_the_language_writes_them(monkeypatch, language: st
     assert first.startswith("1er juin" if language == "fr" else "1 June")
 
 
-def test_the_terminal_tells_the_hours_of_the_minutes_on_a_machine_in_any_zone(monkeypatch) -> None:
+def test_cli_and_minutes_show_same_time_regardless_of_machine_zone(monkeypatch) -> None:
     """DOC-2"""
     closes = int(datetime.fromisoformat("2024-06-18T15:00+00:00").timestamp())
     try:
@@ -177,7 +175,7 @@ def test_the_terminal_tells_the_hours_of_the_minutes_on_a_machine_in_any_zone(mo
         time.tzset()
 
 
-def test_the_process_keeps_its_own_language() -> None:
+def test_cli_command_leaves_process_gettext_settings_unchanged() -> None:
     """Only inside a command do gettext's global texts come from our catalogue."""
     before = (gettext.textdomain(), os.environ.get("LANGUAGE"))
     assert _run("--help", "--lang", "fr")[0] == 0
@@ -185,14 +183,16 @@ def test_the_process_keeps_its_own_language() -> None:
 
 
 @pytest.mark.smoke
-def test_importing_the_commands_leaves_the_text_domain_alone() -> None:
+def test_importing_cli_leaves_gettext_domain_unchanged() -> None:
     script = "import gettext, evote.cli; print(gettext.textdomain())"
     run = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True)
     assert run.stdout.strip() == "messages"
 
 
 @pytest.mark.parametrize("environment", [{"NO_COLOR": "1"}, {"TERM": "dumb"}, {"TERM": "xterm-256color"}])
-def test_nothing_is_told_by_colour_or_movement_alone(tmp_path: Path, environment: dict[str, str]) -> None:
+def test_failed_verification_is_reported_in_words_without_escape_codes(
+    tmp_path: Path, environment: dict[str, str]
+) -> None:
     """LNG-7"""
     (tmp_path / "seal.json").write_text("{}")
     status, text = _run("verify", str(tmp_path), "--lang", "fr", **environment)
@@ -211,7 +211,9 @@ def test_nothing_is_told_by_colour_or_movement_alone(tmp_path: Path, environment
         ({"TERM": "xterm-256color"}, True, True),
     ],
 )
-def test_progress_on_a_terminal_obeys_it(environment: dict[str, str], moves: bool, coloured: bool) -> None:
+def test_progress_display_respects_no_color_and_dumb_terminal(
+    environment: dict[str, str], moves: bool, coloured: bool
+) -> None:
     """LNG-7: a dumb terminal is told in plain lines what goes on; colours are left out where they are not wanted."""
     script = (
         "from evote.cli.terminal.console import progress_bar, waiting\n"

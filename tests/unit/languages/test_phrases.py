@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Texts are templates and values until somebody reads them."""
+"""Phrases hold a template and values, and are translated only when rendered."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ class Example(NullTranslations):
         )
 
 
-def test_a_text_in_english_and_in_another_language() -> None:
+def test_nested_phrase_renders_in_english_and_translation() -> None:
     """LNG-1"""
     ballots = Phrase("{number} ballot", "{number} ballots", 0)
     text = Phrase("The list {list} is wrong: {reason}.", list="a", reason=ballots)
@@ -47,36 +47,36 @@ def test_a_text_in_english_and_in_another_language() -> None:
     assert text.render(Example()) == "Liste a fausse : 0 bulletin."
 
 
-def test_an_empty_text_is_empty_in_every_language() -> None:
+def test_empty_phrase_translates_to_empty_string() -> None:
     """In a catalogue its header stands under it."""
     assert say_in("fr", Phrase("{empty}", empty=Joined("", ["", Phrase("")]))) == ""
 
 
-def test_numbers_are_written_as_a_language_writes_them() -> None:
+def test_phrase_formats_numbers_per_language() -> None:
     """LNG-5"""
     text = Phrase("{seats} seats of {voters:,} voters", seats=1.5, voters=94379)
     assert str(text) == "1.5 seats of 94,379 voters"
     assert text.render(Example()) == "1,5 sièges pour 94 379 électeurs"
 
 
-def test_a_number_is_one_where_a_template_quotes_its_value() -> None:
+def test_phrase_repr_placeholder_quotes_strings_but_not_numbers() -> None:
     """LNG-5"""
     text = Phrase("{rank!r} and {name!r}", rank=2, name="a")
     assert str(text) == text.render(Example()) == "2 and 'a'"
 
 
-def test_an_error_within_a_text_is_told_in_the_readers_language() -> None:
+def test_error_nested_in_phrase_is_translated() -> None:
     inner = ParameterError("The list {list} is wrong: {reason}.", list="b", reason=Joined(" and ", "cd"))
     outer = StateError("{error} Stop.", error=inner, check="LNG-1")
     assert str(outer) == "The list b is wrong: c and d. Stop."
     assert outer.phrase.render(Example()) == "Liste b fausse : c et d. Stop."
 
 
-def test_a_literal_without_values_may_hold_braces() -> None:
+def test_phrase_without_values_keeps_literal_braces() -> None:
     assert str(Phrase("write {contest}")) == "write {contest}"
 
 
-def test_nothing_is_false() -> None:
+def test_empty_phrase_is_falsy() -> None:
     assert not Phrase("")
     assert not Joined(", ", ())
     assert Joined(", ", ("a",))
@@ -85,7 +85,7 @@ def test_nothing_is_false() -> None:
 @pytest.mark.parametrize(
     "kind", [one for one in EvoteError.__subclasses__() if one.__module__ == errors.__name__]
 )
-def test_errors_cross_processes_with_all_they_hold(kind: type[EvoteError]) -> None:
+def test_errors_survive_pickling_with_all_attributes(kind: type[EvoteError]) -> None:
     with tempfile.TemporaryFile() as file:  # what no process can send
         gone = HTTPError("http://x", 404, "gone", Message(), file)
         inner = VerificationError("The list {list} is wrong: {reason}.", list="a", reason=gone)
@@ -111,12 +111,12 @@ def test_errors_cross_processes_with_all_they_hold(kind: type[EvoteError]) -> No
         ({"LANG": "fr_FR.UTF-8", "LC_MESSAGES": "en_GB"}, "en"),
     ],
 )
-def test_the_locale_decides(environment: dict[str, str], language: str) -> None:
+def test_locale_variables_select_language(environment: dict[str, str], language: str) -> None:
     """LNG-2"""
     assert language_of_locale(environment) == language
 
 
-def test_reasons_of_the_system_are_those_of_the_system_in_english() -> None:
+def test_english_os_error_reasons_match_strerror() -> None:
     import errno
     import os
 
@@ -125,12 +125,12 @@ def test_reasons_of_the_system_are_those_of_the_system_in_english() -> None:
     assert reason_of(OSError(errno.ETIMEDOUT, "too late")) == "too late"
 
 
-def test_french_is_there() -> None:
+def test_french_catalogue_loads_and_translates_errors() -> None:
     assert translations("fr").gettext("Permission denied") == "Permission refusée"
     assert say_in("fr", StateError("The vote is not closed.")) == "Le vote n’est pas clos."
     assert say_in("en", StateError("The vote is not closed.")) == "The vote is not closed."
 
 
-def test_french_elides_before_a_name_that_begins_with_a_vowel() -> None:
+def test_french_elides_de_before_name_starting_with_vowel() -> None:
     said = [say_in("fr", Phrase("Commitment of {name}:", name=one)) for one in ("Élise", "Paul")]
     assert said == ["Engagement d’Élise\u00a0:", "Engagement de Paul\u00a0:"]

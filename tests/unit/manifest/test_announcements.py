@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""LOT-7: what is read aloud for the drawings of several contests, byte for byte."""
+"""LOT-7: the digest that is announced for the drawings of lots of several contests."""
 
 from __future__ import annotations
 
 import hashlib
 
-from evote.manifest.drawing import announcements_digest
+from evote.manifest.lots import announcements_digest
 
 
-def test_one_announcement_is_read_aloud_as_it_is_and_several_as_one_digest() -> None:
+def test_drawing_announcements_are_hashed_together_only_when_several() -> None:
     first, second = b"1" * 32, b"2" * 32
     assert announcements_digest([first]) == first
     domain = b"evote/v1/drawing-announcements"

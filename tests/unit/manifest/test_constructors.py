@@ -9,7 +9,7 @@ import pytest
 
 from evote import Choice, Draft, KeyPolicy, ParameterError
 from evote.manifest import Question, QuestionContest, Timetable, verify_election
-from evote.manifest.completion import complete_draft
+from evote.manifest.draft_completion import complete_draft
 from evote.manifest.motions import motion_answers
 
 
@@ -25,7 +25,7 @@ def draft_of(*questions: Question) -> Draft:
     return complete_draft(draft)
 
 
-def test_a_meeting_is_made_from_names_alone() -> None:
+def test_question_constructors_build_answerable_contest_from_names() -> None:
     (meeting,) = draft_of(
         Question.of_motion("New statutes"),
         Question.of_candidates("Board", ["First", "Second", "Third"], seats=2),
@@ -43,7 +43,7 @@ def test_a_meeting_is_made_from_names_alone() -> None:
     assert meeting.questions[3].result.grades
 
 
-def test_a_motion_takes_its_majority_base_quorum_and_abstention() -> None:
+def test_motion_constructor_sets_majority_base_quorum_and_abstention() -> None:
     motion = Question.of_motion(
         "Statuts",
         ["Pour", "Contre", "Abstention"],
@@ -64,19 +64,19 @@ def test_a_motion_takes_its_majority_base_quorum_and_abstention() -> None:
     )
 
 
-def test_names_without_latin_letters_are_numbered() -> None:
+def test_non_latin_question_and_option_names_get_fallback_ids() -> None:
     question = Question.of_grades("屋根", ["良", "可"])
     assert (question.id, question.ids) == ("question", ("option-1", "option-2"))
 
 
-def test_a_float_and_a_single_text_are_refused() -> None:
+def test_question_constructors_reject_float_majority_and_bare_string() -> None:
     with pytest.raises(ParameterError, match="as Fraction"):
         Question.of_motion("New statutes", majority=2 / 3)
     with pytest.raises(ParameterError, match="list of names"):
         Question.of_candidates("Board", "First", seats=1)
 
 
-def test_long_titles_give_ids_that_fit_together() -> None:
+def test_long_titles_are_truncated_to_valid_ids() -> None:
     motion = Question.of_motion(
         "Do you approve the accounts of the financial year, as the treasurer presented them?"
     )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A drawing of lots is accepted as it was made; each change of it is refused by the rule it breaks."""
+"""Drawing of lots: honest drawings verify, and tampered ones fail the expected rule."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 from evote.crypto.shuffle import derived_order
 from evote.errors import EncodingError, VerificationError
 from evote.manifest import Drawing, DrawingSubject, drawn_by_hand, verify_drawing
-from evote.manifest.drawing import Attempt, DrawingSecret, Participant, tidy_name
+from evote.manifest.lots import Attempt, DrawingSecret, Participant, tidy_name
 from support.forgery import refused
 
 SUBJECT = DrawingSubject.make(
@@ -54,7 +54,7 @@ def drawing(*void: Attempt, **changes: object) -> Drawing:
     return made.replace(**changes)
 
 
-def test_the_example_of_the_specification() -> None:
+def test_drawing_of_lots_matches_specification_example() -> None:
     last = attempt(1)
     assert SUBJECT.context(1).hex() == "97f3e5375a24ea436b4fc334c7724a9b12c2cd5b11e1eca933bcff41f09ccb55"
     assert [one.commitment.hex() for one in last.participants] == [
@@ -77,7 +77,7 @@ def test_the_example_of_the_specification() -> None:
         drawn_by_hand(SUBJECT, ("b", "c", "a"), ("Anne", "Paul"), "", (attempt(1, silent=("Ada",)),)),
     ],
 )
-def test_a_drawing_as_it_was_made_is_accepted(made: Drawing) -> None:
+def test_honest_drawing_of_lots_verifies(made: Drawing) -> None:
     verify_drawing(made, SUBJECT)
     assert Drawing.from_bytes(made.to_bytes()) == made
 
@@ -130,7 +130,7 @@ CHANGES: dict[str, tuple[Callable[[], Drawing], str]] = {
 
 
 @pytest.mark.parametrize("name", CHANGES)
-def test_a_changed_drawing_is_refused(name: str) -> None:
+def test_tampered_drawing_of_lots_is_rejected(name: str) -> None:
     verify_drawing(GOOD, SUBJECT)
     verify_drawing(HAND, SUBJECT)
     make, check = CHANGES[name]
@@ -138,7 +138,7 @@ def test_a_changed_drawing_is_refused(name: str) -> None:
         verify_drawing(make(), SUBJECT)
 
 
-def test_items_that_do_not_ascend_are_refused() -> None:
+def test_drawing_of_lots_with_unsorted_items_is_rejected() -> None:
     """Else whoever writes the subject could choose among all permutations of the items."""
     other = SUBJECT.replace(items=("b", "a", "c"))
     with refused(VerificationError, "LOT-1", "one"):
@@ -146,14 +146,14 @@ def test_items_that_do_not_ascend_are_refused() -> None:
 
 
 @pytest.mark.parametrize("count", [0, 1, 51])
-def test_one_alone_cannot_draw(count: int) -> None:
+def test_drawing_of_lots_rejects_too_few_or_too_many_participants(count: int) -> None:
     one = GOOD.attempts[0].participants[0]
     with pytest.raises(EncodingError) as caught:
         Attempt.make(participants=tuple(one.replace(name=f"P{n:02}") for n in range(count)))
     assert caught.value.check == "ENC-5"
 
 
-def test_anothers_commitment_cannot_be_copied() -> None:
+def test_drawing_of_lots_with_copied_commitment_is_rejected() -> None:
     ada = SECRETS["Ada"]
     copied = Participant.make(name="Bea", commitment=SUBJECT.commitment(1, "Ada", ada), revealed=(ada,))
     attempts = (Attempt.make(participants=(GOOD.attempts[0].participants[0], copied)),)
@@ -162,7 +162,7 @@ def test_anothers_commitment_cannot_be_copied() -> None:
 
 
 @pytest.mark.parametrize("name", ["Ada", "Bea"])
-def test_every_secret_moves_the_order(name: str) -> None:
+def test_each_participant_secret_can_produce_every_drawn_order(name: str) -> None:
     """With the others fixed, one participant's secret alone makes every order come."""
     found = set()
     for number in range(100):
@@ -171,7 +171,7 @@ def test_every_secret_moves_the_order(name: str) -> None:
     assert len(found) == 6
 
 
-def test_every_order_is_equally_likely() -> None:
+def test_drawn_orders_are_uniformly_distributed() -> None:
     """Chi-squared over the 24 orders of four: 23 degrees of freedom, below 60 but once in 30,000."""
     seeds = [number.to_bytes(4, "big") for number in range(12_000)]
     found = Counter(derived_order(seed, 4) for seed in seeds)
@@ -180,9 +180,9 @@ def test_every_order_is_equally_likely() -> None:
 
 
 @given(st.binary(max_size=40), st.integers(0, 60))
-def test_an_order_names_every_place_once(seed: bytes, count: int) -> None:
+def test_drawn_order_is_a_permutation(seed: bytes, count: int) -> None:
     assert sorted(derived_order(seed, count)) == list(range(count))
 
 
-def test_the_order_does_not_hang_on_how_words_were_typed() -> None:
+def test_tidy_name_normalises_participant_name() -> None:
     assert tidy_name("  Ele\u0301a   Roux ") == "El\u00e9a Roux"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""MAN-14 and MAN-15: lists stand in the drawn order; common lists have a key that can be divided by."""
+"""MAN-14 and MAN-15: drawn order of candidate lists, and vote splits of joint lists."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 from evote.errors import EncodingError, ParameterError, VerificationError
 from evote.manifest import Contest, Manifest, Partner, drawn_by_hand, verify_election, verify_manifest
 from evote.manifest.lists import MAX_PARTS
-from evote.manifest.rules import undrawn, verify_drawn
+from evote.manifest.validation import undrawn, verify_drawn
 from support.forgery import refused
 from support.simulator import ORIGIN, contest, draft, sealed_manifest
 
@@ -30,14 +30,14 @@ def check(one: Contest) -> None:
     verify_election(draft((one,)))
 
 
-def test_lists_in_the_drawn_order() -> None:
+def test_candidate_lists_out_of_drawn_order_are_rejected() -> None:
     check(ordered(drawn("cab"), "cab"))
     for order in ("abc", "bac", "cba"):
         with refused(ParameterError, "MAN-14", "one"):
             check(ordered(drawn("cab"), order))
 
 
-def test_lists_that_came_or_went_after_the_drawing() -> None:
+def test_candidate_list_added_or_removed_after_drawing_is_rejected() -> None:
     one = ordered(drawn("cab"), "cab")
     with refused(ParameterError, "MAN-14", "one"):
         check(one.replace(lists=one.lists[:2]))
@@ -50,7 +50,7 @@ def test_lists_that_came_or_went_after_the_drawing() -> None:
 @pytest.mark.parametrize(
     "changes", [{"contest": "two"}, {"origin": "other"}, {"purpose": "tie", "election": b"e" * 32}]
 )
-def test_a_drawing_of_something_else(changes: dict[str, object]) -> None:
+def test_list_order_drawing_for_other_subject_is_rejected(changes: dict[str, object]) -> None:
     with refused(VerificationError, "LOT-1", "one"):
         check(ordered(drawn("cab", **changes), "cab"))
 
@@ -60,7 +60,7 @@ def real(*contests: Contest) -> Manifest:
     return sealed_manifest(plan, {unit.id: (3, 3) for unit in plan.counting.units}).replace(mode="REAL")
 
 
-def test_a_real_election_has_its_lists_drawn() -> None:
+def test_real_election_requires_drawn_list_order() -> None:
     alone = contest("two", lists=1)
     verify_drawn(real(ordered(drawn("cab"), "cab"), alone))
     assert list(undrawn(real(ONE, alone))) == ["one"]
@@ -78,7 +78,7 @@ def common(*unions: tuple[str, int], one: Contest = ONE) -> Contest:
     return one.replace(lists=(one.lists[0].replace(unions=partners), *one.lists[1:]))
 
 
-def test_a_common_list_has_two_unions_or_more() -> None:
+def test_joint_list_requires_two_distinct_unions() -> None:
     check(common(("X", 3), ("Y", 2), ("Z", 1)))
     check(common())
     with refused(ParameterError, "MAN-15", "one"):
@@ -88,13 +88,13 @@ def test_a_common_list_has_two_unions_or_more() -> None:
 
 
 @pytest.mark.parametrize("parts", [0, -1, MAX_PARTS + 1])
-def test_parts_out_of_range(parts: int) -> None:
+def test_joint_list_union_parts_out_of_range_are_rejected(parts: int) -> None:
     with pytest.raises(EncodingError) as caught:
         common(("X", parts), ("Y", 1))
     assert caught.value.check == "ENC-5"
 
 
-def test_votes_of_unions_stay_exact() -> None:
+def test_joint_list_splits_that_overflow_exact_fractions_are_rejected() -> None:
     """The least common multiple of all keys, times the votes, must be a number that the record can hold."""
     one = contest("one", lists=4)
     primes = (999_959, 999_961, 999_979)
@@ -110,7 +110,7 @@ def test_votes_of_unions_stay_exact() -> None:
         verify_manifest(sealed_manifest(draft((two,)), {"one-all": (10_000, 10_000)}))
 
 
-def test_a_sealed_manifest_in_an_order_that_nobody_drew_is_refused() -> None:
+def test_real_manifest_with_undrawn_list_order_is_rejected() -> None:
     def sealed(one: Contest) -> Manifest:
         return sealed_manifest(draft((one,), mode="REAL", parameters="evote-2048"), {"one-all": (5, 5)})
 

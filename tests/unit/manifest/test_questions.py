@@ -24,7 +24,7 @@ from evote.manifest import (
     verify_election,
     verify_manifest,
 )
-from evote.manifest.kinds import KINDS as TEMPLATES
+from evote.manifest.question_templates import KINDS as TEMPLATES
 from evote.manifest.questions import Answer
 from evote.record.ballot import Ballot
 from support import simulator
@@ -68,7 +68,7 @@ TOO_MUCH = Threshold(numerator=3, denominator=2)
         ("MAN-1", [COUNCIL.replace(options=[COUNCIL.options[0].replace(id="blank")])]),
     ],
 )
-def test_a_draft_is_refused(check: str, questions) -> None:
+def test_draft_with_invalid_questions_is_rejected(check: str, questions) -> None:
     with refused(ParameterError, check):
         verify_election(draft([contest(*questions)]))
 
@@ -83,11 +83,11 @@ def test_a_draft_is_refused(check: str, questions) -> None:
     ],
     ids=["200 ciphertexts", "750 forms", "8 sums", "254 places"],
 )
-def test_a_draft_at_a_limit_is_taken(questions) -> None:
+def test_draft_with_questions_at_size_limits_is_accepted(questions) -> None:
     verify_election(draft([contest(*questions)]))
 
 
-def test_the_largest_ballot_is_below_the_limit_of_bytes() -> None:
+def test_largest_allowed_ballot_fits_byte_limit() -> None:
     def of(names: int) -> Draft:
         return draft([contest(question([0] * names, most=names))], parameters="evote-3072")
 
@@ -101,14 +101,14 @@ def test_the_largest_ballot_is_below_the_limit_of_bytes() -> None:
     assert Ballot.from_bytes(ballot.to_bytes()) == ballot
 
 
-def test_the_roll_decides_whether_a_ballot_fits() -> None:
+def test_manifest_is_rejected_when_roll_size_overflows_ballot_capacity() -> None:
     plan = draft([contest(question([2] * 30, strike=True))])
     verify_manifest(sealed_manifest(plan, {"one-all": Counter({1: 255})}))
     with refused(ParameterError, "QST-4"):
         verify_manifest(sealed_manifest(plan, {"one-all": Counter({1: 256})}))
 
 
-def test_strike_outs_need_one_unit_and_equal_votes() -> None:
+def test_strike_outs_require_single_unit_and_equal_weights() -> None:
     sections = [Section.make(id=one, name=one) for one in "xy"]
     with refused(ParameterError, "QST-5"):
         verify_election(draft([contest(COUNCIL).replace(sections=sections)]))
@@ -116,12 +116,12 @@ def test_strike_outs_need_one_unit_and_equal_votes() -> None:
         verify_manifest(sealed_manifest(draft([contest(COUNCIL)]), {"one-all": Counter({1: 20, 2: 20})}))
 
 
-def test_version_1_has_no_questions() -> None:
+def test_version_1_manifest_rejects_questions() -> None:
     with refused(EncodingError, "ENC-5"):
         sealed_manifest(draft([contest(COUNCIL)]), {"one-all": (5, 5)})
 
 
-def test_a_real_election_draws_the_order_of_lists_and_of_nothing_else() -> None:
+def test_real_election_requires_drawn_order_only_for_list_questions() -> None:
     def sealed(*questions):
         plan = draft(
             [contest(*questions).replace(accept_small=False)],
@@ -140,7 +140,7 @@ def test_a_real_election_draws_the_order_of_lists_and_of_nothing_else() -> None:
 
 
 @pytest.mark.parametrize("name", TEMPLATES)
-def test_a_template_is_valid_and_reads_back(name: str) -> None:
+def test_every_draft_template_is_valid_and_round_trips(name: str) -> None:
     made = TEMPLATES[name](simulator.OPENS)
     verify_election(made)
     assert Draft.from_edited_text(made.to_bytes()) == made
@@ -161,7 +161,7 @@ def test_a_template_is_valid_and_reads_back(name: str) -> None:
         (lambda one: one.update(ballot=["list"]), "contest 1: 'ballot' must be one of list, questions."),
     ],
 )
-def test_a_slip_in_an_edited_draft_is_named_once(edit, told: str) -> None:
+def test_error_in_edited_question_is_reported_with_location(edit, told: str) -> None:
     fields = json.loads(draft([contest(COUNCIL)]).to_bytes())
     edit(fields["contests"][0])
     with pytest.raises(EncodingError) as caught:
@@ -192,7 +192,9 @@ def test_a_slip_in_an_edited_draft_is_named_once(edit, told: str) -> None:
         ),
     ],
 )
-def test_a_choice_is_the_same_typed_or_built(kind: str, text: str, choice: Choice, answers) -> None:
+def test_choice_parsed_from_text_equals_choice_built_in_code(
+    kind: str, text: str, choice: Choice, answers
+) -> None:
     asked = KINDS[kind]
     assert list(choice.answers_to(asked)) == list(Choice.from_text(text, asked).answers_to(asked)) == answers
     assert "o1" not in repr(choice) + repr(answers)
@@ -212,21 +214,21 @@ def test_a_choice_is_the_same_typed_or_built(kind: str, text: str, choice: Choic
         ),
     ],
 )
-def test_an_unlawful_choice_is_refused_and_not_repeated(kind: str, text: str) -> None:
+def test_invalid_choice_is_rejected_without_echoing_input(kind: str, text: str) -> None:
     with pytest.raises(ParameterError) as caught:
         Choice.from_text(text, KINDS[kind]).answers_to(KINDS[kind])
     assert caught.value.check == "QST-8"
     assert "secret" not in str(caught.value)
 
 
-def test_no_name_is_struck_in_a_contest_of_lists_and_no_blank_cast_where_there_is_none() -> None:
+def test_strike_out_or_blank_vote_is_rejected_where_not_offered() -> None:
     with refused(ParameterError, "QST-8"):
         Choice.list("a", struck=[1]).answers_to(simulator.contest("one"))
     with refused(ParameterError, "QST-8"):
         Choice.blank().answers_to(contest(question([0, 0], blank=False)))
 
 
-def test_the_name_of_a_question_fits_a_tar_archive() -> None:
+def test_question_id_too_long_for_tar_path_is_rejected() -> None:
     verify_election(draft([contest(question([0, 0], "q" * 44), id="c" * 50)]))
     tarfile.TarInfo(f"record/lots/{'n' * 95}.json").tobuf(tarfile.USTAR_FORMAT)
     with refused(ParameterError, "QST-1"):
@@ -234,13 +236,13 @@ def test_the_name_of_a_question_fits_a_tar_archive() -> None:
 
 
 @pytest.mark.parametrize("page", ["how-to/ballots.md", "fr/bulletins.md"])
-def test_the_motion_of_the_guide_can_be_pasted(page: str) -> None:
+def test_motion_example_in_ballot_guide_is_valid(page: str) -> None:
     text = (Path(__file__).parents[3] / "docs" / page).read_text(encoding="utf-8")
     pasted = Question.from_edited_text(text.partition("```json")[2].partition("```")[0].encode())
     verify_election(draft([contest(pasted)]))
 
 
-def test_a_question_is_replaced_by_its_id() -> None:
+def test_with_question_replaces_question_of_same_id() -> None:
     first, second, third = KINDS["referendum"].questions
     changed = second.replace(title="Another title")
     assert KINDS["referendum"].with_question(changed).questions == (first, changed, third)

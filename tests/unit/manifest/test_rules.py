@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""MAN: every rule refuses with its reason; templates keep them all (A16, A29)."""
+"""MAN: each manifest rule rejects invalid drafts, and the templates pass them all (A16, A29)."""
 
 from __future__ import annotations
 
 import pytest
 
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner
-from evote.crypto.notes import NoteKey
+from evote.crypto.signed_notes import NoteKey
 from evote.errors import EncodingError, EvoteError, ParameterError
 from evote.manifest import (
     CountingPlan,
@@ -20,8 +20,8 @@ from evote.manifest import (
     verify_election,
     verify_manifest,
 )
-from evote.manifest.policy_rules import waived_rules
-from evote.manifest.template import bureau_policy, cspm_2024, demonstration
+from evote.manifest.key_policy_validation import waived_rules
+from evote.manifest.templates import bureau_policy, cspm_2024, demonstration
 from support.simulator import CLOSES, OPENS, ORIGIN, contest, draft, sealed_manifest
 
 CONTESTS = (contest("one"), contest("two", sections=("x", "y", "z")))
@@ -35,7 +35,7 @@ def refused(check: str, **changes: object) -> str:
     return str(caught.value)
 
 
-def test_templates_keep_every_rule() -> None:
+def test_election_templates_pass_manifest_validation() -> None:
     plan = cspm_2024(OPENS)
     verify_election(plan)
     assert Draft.from_bytes(plan.to_bytes()) == plan
@@ -49,7 +49,7 @@ def test_templates_keep_every_rule() -> None:
         verify_election(demonstration(OPENS, "evote-3072", lists))
 
 
-def test_ids_stand_once() -> None:
+def test_manifest_with_duplicate_or_reserved_ids_is_rejected() -> None:
     one = CONTESTS[0]
     refused("MAN-1", contests=(one, one))
     refused("MAN-1", contests=(one.replace(lists=(one.lists[0], one.lists[0])),))
@@ -67,7 +67,7 @@ def test_ids_stand_once() -> None:
     refused("MAN-1", contests=(one.replace(lists=other),))
 
 
-def test_hours_are_in_order() -> None:
+def test_out_of_order_timetable_or_publication_times_are_rejected() -> None:
     for hours in (
         (OPENS, OPENS, CLOSES),
         (CLOSES, CLOSES, CLOSES),
@@ -90,7 +90,7 @@ def with_units(**changes: object) -> CountingPlan:
     return plan.replace(units=units)
 
 
-def test_a16_units_are_disjoint_and_cover_every_section() -> None:
+def test_a16_counting_units_must_partition_sections() -> None:
     overlapping = {
         "two-x": {"sections": ("x", "y")},
         "two-y": {"sections": ("y", "z")},
@@ -107,13 +107,13 @@ def test_a16_units_are_disjoint_and_cover_every_section() -> None:
         refused("MAN-4", counting=with_units(**{"one-all": {"id": name}}))
 
 
-def test_a16_merge_targets_lie_in_the_contest() -> None:
+def test_a16_merge_target_must_be_other_unit_of_same_contest() -> None:
     refused("MAN-5", counting=with_units(**{"two-y": {"merge_into": "one-all"}}))
     refused("MAN-5", counting=with_units(**{"two-y": {"merge_into": "two-y"}}))
     refused("MAN-5", counting=with_units(**{"two-y": {"merge_into": ""}}))
 
 
-def test_the_policy_keeps_its_shape() -> None:
+def test_key_policy_with_invalid_indices_roles_or_thresholds_is_rejected() -> None:
     policy = bureau_policy()
     bureau, delegates = policy.groups
     president, secretary = bureau.members
@@ -172,7 +172,7 @@ def test_the_policy_keeps_its_shape() -> None:
 
 
 @pytest.mark.parametrize("spelling", ["Anne LEFÈVRE", "LEFEVRE, Anne", "  anne   lefe\u0300vre"])
-def test_a_person_is_known_under_several_spellings(spelling: str) -> None:
+def test_president_as_secretary_under_other_spelling_is_rejected(spelling: str) -> None:
     policy = bureau_policy()
     bureau, delegates = policy.groups
     president, secretary = bureau.members
@@ -186,7 +186,7 @@ def test_a_person_is_known_under_several_spellings(spelling: str) -> None:
     assert (president.name, secretary.role) == ("Anne Lefèvre", "secretary")
 
 
-def test_one_secretary_who_is_not_the_president_is_enough() -> None:
+def test_key_policy_requires_one_secretary_other_than_president() -> None:
     policy = bureau_policy().replace(shape_rules=("secretary-holds",))
     bureau, delegates = policy.groups
     president, secretary = bureau.members
@@ -197,7 +197,7 @@ def test_one_secretary_who_is_not_the_president_is_enough() -> None:
     refused("MAN-8", policy=policy.replace(groups=(alone, delegates)))
 
 
-def test_nobody_counts_twice_in_a_quorum_of_several() -> None:
+def test_key_policy_rejects_same_person_twice_in_quorum() -> None:
     policy = bureau_policy()
     bureau, delegates = policy.groups
     first, second, *others = delegates.members
@@ -217,13 +217,13 @@ def test_nobody_counts_twice_in_a_quorum_of_several() -> None:
     )
 
 
-def test_the_last_tie_rule_decides() -> None:
+def test_tie_rules_without_decisive_last_rule_are_rejected() -> None:
     for rule in (("most-votes",), ("lot", "oldest-candidate")):  # by the second no seats could be allocated
         refused("MAN-10", contests=(CONTESTS[0].replace(tie_rule=rule),))
     verify_election(draft((CONTESTS[0].replace(tie_rule=("most-votes", "lot")),)))
 
 
-def test_toy_keys_are_for_tests() -> None:
+def test_toy_keys_are_rejected_in_real_election() -> None:
     refused("MAN-11", mode="REAL")
     with pytest.raises(ParameterError) as caught:
         verify_election(draft(CONTESTS, parameters="evote-1024"))
@@ -233,7 +233,9 @@ def test_toy_keys_are_for_tests() -> None:
 @pytest.mark.parametrize(
     ("weight", "options", "fits"), [(2**63 - 1, 4, True), (2**63, 4, False), (1, 254, True), (2, 254, False)]
 )
-def test_a29_capacity_is_half_of_the_modulus(weight: int, options: int, fits: bool) -> None:
+def test_a29_vote_counters_exceeding_half_of_modulus_bits_are_rejected(
+    weight: int, options: int, fits: bool
+) -> None:
     """PAR-4"""
     plan = draft((contest("big", lists=1),))
     wide = plan.contests[0].replace(
@@ -256,7 +258,7 @@ def witnesses(*names: str, url: str = "") -> tuple[Witness, ...]:
 @pytest.mark.parametrize(
     ("count", "quorums"), [(0, [0]), (1, [1]), (2, [2]), (3, [2, 3]), (4, [3, 4]), (50, range(26, 51))]
 )
-def test_a_quorum_of_witnesses_is_more_than_half(count: int, quorums) -> None:
+def test_witness_quorum_must_be_strict_majority(count: int, quorums) -> None:
     named = witnesses(*(f"w{n}" for n in range(count)))
     for quorum in range(min(count + 2, 51)):
         if quorum in quorums:
@@ -265,7 +267,7 @@ def test_a_quorum_of_witnesses_is_more_than_half(count: int, quorums) -> None:
             refused("MAN-13", witnesses=named, witness_quorum=quorum)
 
 
-def test_witnesses_differ_and_none_is_the_log() -> None:
+def test_duplicate_malformed_or_log_named_witness_is_rejected() -> None:
     good = witnesses("w1", "w2")
     verify_election(draft(CONTESTS, witnesses=good, witness_quorum=2))
     same_key = WitnessKey("w3", good[0].witness_key.public).to_text()
@@ -291,7 +293,7 @@ def test_witnesses_differ_and_none_is_the_log() -> None:
      ("https://w.example:70000", False), ("https://[::1", False), ("HTTPS://w.example", False),
      ("https://w.example\\@x", False), ("https://w.example:0", False), ("https://w{example", False)],
 )  # fmt: skip
-def test_where_a_witness_is_asked(url: str, fits: bool) -> None:
+def test_witness_url_must_be_empty_or_valid_http_url(url: str, fits: bool) -> None:
     named = witnesses("w1", url=url)
     if fits:
         verify_election(draft(CONTESTS, witnesses=named, witness_quorum=1))
@@ -299,7 +301,7 @@ def test_where_a_witness_is_asked(url: str, fits: bool) -> None:
         refused("MAN-13", witnesses=named, witness_quorum=1)
 
 
-def test_a_sealed_manifest_names_every_unit_once() -> None:
+def test_manifest_roll_must_list_each_unit_once_with_valid_weight() -> None:
     plan = draft(CONTESTS)
     weights = {unit.id: (2, 3) for unit in plan.counting.units}
     manifest = sealed_manifest(plan, weights)
@@ -321,7 +323,7 @@ def test_a_sealed_manifest_names_every_unit_once() -> None:
 @pytest.mark.parametrize(
     "change", [{"mode": "real"}, {"origin": "two words"}, {"witnesses": ("w",)}, {"colour": 1}]
 )
-def test_fields_are_strict(change) -> None:
+def test_draft_rejects_malformed_or_unknown_fields(change) -> None:
     with pytest.raises(EncodingError) as caught:
         draft(CONTESTS, **change)
     assert caught.value.check == "ENC-5"

@@ -8,6 +8,7 @@ from collections import Counter
 
 import pytest
 
+from evote.board.draft_file import read_draft, write_draft
 from evote.encoding.document import canonical_json
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import (
@@ -20,8 +21,7 @@ from evote.manifest import (
     verify_election,
     verify_manifest,
 )
-from evote.manifest.completion import complete_draft, format_version
-from evote.manifest.draft import read_draft, write_draft
+from evote.manifest.draft_completion import complete_draft, format_version
 from evote.manifest.questions import HALF
 from support.forgery import refused
 from support.questions import contest, named, question
@@ -54,7 +54,7 @@ NEW_FIELDS = {
 
 
 @pytest.mark.parametrize("contests", NEW_FIELDS.values(), ids=NEW_FIELDS)
-def test_something_new_is_sealed_in_version_3_and_refused_in_version_2(contests) -> None:
+def test_new_manifest_fields_require_version_3(contests) -> None:
     manifest = sealed(*contests)
     verify_manifest(manifest)
     assert (manifest.version, Manifest.from_bytes(manifest.to_bytes())) == (3, manifest)
@@ -62,14 +62,14 @@ def test_something_new_is_sealed_in_version_3_and_refused_in_version_2(contests)
         Manifest.from_bytes(canonical_json(json.loads(manifest.to_bytes()) | {"version": 2}))
 
 
-def test_a_majority_below_one_half_needs_version_3() -> None:
+def test_majority_below_half_requires_manifest_version_3() -> None:
     manifest = sealed(contest(MOTION.replace(result=AnswerRule.make(majority=THIRD))))
     verify_manifest(manifest)
     with refused(ParameterError, "QST-7"):
         verify_manifest(manifest.replace(version=2))
 
 
-def test_an_election_without_anything_new_keeps_version_2_and_its_bytes() -> None:
+def test_manifest_without_new_fields_stays_version_2() -> None:
     plan = draft([contest(MOTION), lists("Titulaires", "First"), lists("Suppléants", "Second")])
     assert (complete_draft(plan), format_version(plan)) == (plan, 2)
     written = sealed(*plan.contests).to_bytes()
@@ -81,21 +81,21 @@ def test_an_election_without_anything_new_keeps_version_2_and_its_bytes() -> Non
 
 
 @pytest.mark.parametrize(("value", "check"), [(None, "ENC-1"), ([], "ENC-5")])
-def test_an_unused_field_has_one_encoding(value, check) -> None:
+def test_unused_manifest_field_encoded_as_null_or_empty_is_rejected(value, check) -> None:
     fields = json.loads(sealed(*NEW_FIELDS["voters"]).to_bytes())
     fields["contests"][0]["questions"][0]["details"] = value
     with refused(EncodingError, check):
         Manifest.from_bytes(canonical_json(fields))
 
 
-def test_a_draft_file_holds_only_the_new_fields_that_are_used(tmp_path) -> None:
+def test_draft_file_omits_unused_optional_fields(tmp_path) -> None:
     plan = draft(NEW_FIELDS["details"])
     write_draft(tmp_path, plan)
     assert read_draft(tmp_path) == plan
     assert "null" not in (tmp_path / "manifest.json").read_text()
 
 
-def test_an_attached_text_is_sealed_like_a_profession_de_foi() -> None:
+def test_motion_attachment_is_listed_and_conflicting_digest_is_rejected() -> None:
     assert draft(NEW_FIELDS["attachment"]).attachments == (TEXT,)
     other = MOTION.replace(id="other", attachment=TEXT.replace(digest=b"x" * 32))
     with refused(ParameterError, "MAN-1"):
@@ -129,12 +129,12 @@ def test_an_attached_text_is_sealed_like_a_profession_de_foi() -> None:
         ("QST-10", [contest(named("Abstention", abstentions=["o1"]))]),
     ],
 )
-def test_a_draft_is_refused(check, contests) -> None:
+def test_draft_with_invalid_version_3_fields_is_rejected(check, contests) -> None:
     with refused(ParameterError, check):
         verify_election(draft(contests))
 
 
-def test_a_name_that_could_be_one_person_or_two_is_not_sealed() -> None:
+def test_ambiguous_candidate_name_across_paired_contests_is_rejected() -> None:
     with refused(ParameterError, "MAN-18"):
         complete_draft(draft([lists("Titulaires", "Prénom Nom"), lists("Suppléants", "NOM Prenom")]))
 
@@ -148,7 +148,7 @@ def test_a_name_that_could_be_one_person_or_two_is_not_sealed() -> None:
         (HALF.replace(numerator=0), "valid", 0),
     ],
 )
-def test_empty_ballots_become_blank_only_where_they_would_raise_a_majority(majority, of, least) -> None:
+def test_empty_ballots_become_blank_only_if_they_would_raise_majority(majority, of, least) -> None:
     asked = question([1, 1], least=0, most=2, result=MostVotesRule.make(seats=2, majority=majority, of=of))
     (found,) = complete_draft(draft([contest(asked)])).questions.values()
     assert (found.least, found.blank) == (least, bool(least))
@@ -180,7 +180,7 @@ def test_empty_ballots_become_blank_only_where_they_would_raise_a_majority(major
         ([("CSPM", "PH"), ("CSN", "PH")], {}),
     ],
 )
-def test_pairs_are_recognised_by_title_within_a_college(contests, pairs) -> None:
+def test_full_and_substitute_contests_are_paired_by_title_within_college(contests, pairs) -> None:
     assert (
         draft([lists(title, "Same", college=college, body="CSE") for title, college in contests]).pairs
         == pairs

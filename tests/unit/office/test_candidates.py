@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""MAN-16: who is taken off a ballot, lists that are too long, invented candidates, empty contests, attached texts."""
+"""MAN-16: candidate removal, overlong lists, template placeholders, empty contests and attachments."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ from random import Random
 import pytest
 
 from evote import Office
+from evote.demo.scripted_bureau import plan_answers
 from evote.errors import ParameterError
-from evote.manifest.kinds import KINDS, association, board, referendum, works_council
+from evote.manifest.question_templates import KINDS, association, board, referendum, works_council
 from evote.manifest.questions import NOTHING
-from evote.manifest.template import small
+from evote.manifest.templates import small
 from evote.notices import gathered
-from evote.office import list_import, lists
-from evote.office.rehearsal import create_from_rehearsal
-from evote.trial.bureau import plan_answers
+from evote.office.setup import candidate_lists, list_import
+from evote.office.setup.from_rehearsal import create_from_rehearsal
 from support.forgery import refused
 
 OPENS = 1_900_000_000
@@ -48,7 +48,7 @@ def ranks(office: Office) -> dict[str, int]:
     return {each.name: each.age_rank for one in options for each in one.candidates}
 
 
-def test_unattended_import_names_those_it_removes(tmp_path: Path) -> None:
+def test_unattended_list_import_reports_removed_candidates(tmp_path: Path) -> None:
     office = council(tmp_path)
     with gathered() as told:
         found = office.import_lists(NEWCOMER + "titulaires,Libre,CYD,1970-01-01\n")
@@ -56,7 +56,7 @@ def test_unattended_import_names_those_it_removes(tmp_path: Path) -> None:
     assert (found.removed, found.kept) == ({"titulaires.listes": ("Ada", "Bea")}, {})
 
 
-def test_import_asks_before_removing_and_obeys(tmp_path: Path) -> None:
+def test_list_import_removes_candidates_only_after_confirmation(tmp_path: Path) -> None:
     office, asked = council(tmp_path), []
     before = office.draft
     with refused(ParameterError, "MAN-16"):
@@ -67,12 +67,12 @@ def test_import_asks_before_removing_and_obeys(tmp_path: Path) -> None:
     assert ranks(office) == {"Dan": 1}
 
 
-def test_replacing_a_templates_candidates_asks_nothing(tmp_path: Path) -> None:
+def test_list_import_replaces_template_candidates_without_confirmation(tmp_path: Path) -> None:
     office = Office.create(tmp_path / "e", works_council(OPENS))
     assert list_import.import_lists(office.folder, FIRST.encode(), removing=pytest.fail).removed == {}
 
 
-def test_second_round_import_keeps_the_maintained_lists(tmp_path: Path) -> None:
+def test_second_round_list_import_keeps_first_round_lists(tmp_path: Path) -> None:
     office = council(tmp_path, second=True)
     with gathered() as told:
         found = office.import_lists(NEWCOMER)
@@ -85,7 +85,7 @@ def test_second_round_import_keeps_the_maintained_lists(tmp_path: Path) -> None:
     assert withdrawn.removed == {"titulaires.listes": ("Dan",)}
 
 
-def test_newcomer_joins_a_maintained_list(tmp_path: Path) -> None:
+def test_second_round_import_adds_new_candidate_to_existing_list(tmp_path: Path) -> None:
     office = council(tmp_path, second=True)
     before = office.draft.contest("titulaires").questions[0].options[1]
     found = office.import_lists(HEAD + "titulaires,sud,Eve,1\n", removing=pytest.fail)
@@ -99,13 +99,13 @@ def test_newcomer_joins_a_maintained_list(tmp_path: Path) -> None:
     assert office.import_lists(HEAD + "titulaires,Sud,Eve,1\n").removed == {"titulaires.listes": ("Cyd",)}
 
 
-def test_an_origin_that_ends_in_2_makes_no_second_round(tmp_path: Path) -> None:
+def test_origin_ending_in_2_is_not_treated_as_second_round(tmp_path: Path) -> None:
     office = Office.create(tmp_path / "e", small(OPENS).replace(origin="vote.example.org/college/2"))
     assert office.import_lists(HEAD + "comite,Nord,Ada,1\n", removing=pytest.fail).kept == {}
     assert office.import_lists(HEAD + "comite,Sud,Bea,1\n").removed == {"comite": ("Ada",)}
 
 
-def test_adding_a_list_keeps_none_of_the_templates(tmp_path: Path) -> None:
+def test_additive_list_import_drops_template_lists(tmp_path: Path) -> None:
     """They would get other age ranks, and so pass for real candidates."""
     office = Office.create(tmp_path / "e", small(OPENS))
     office.import_lists(HEAD + "comite,Nord,Ada,1\n", add=True)
@@ -113,20 +113,20 @@ def test_adding_a_list_keeps_none_of_the_templates(tmp_path: Path) -> None:
     assert [one.name for one in office.draft.options] == ["Nord", "Sud"]
 
 
-def test_known_candidates_keep_their_age_rank_when_their_list_grows(tmp_path: Path) -> None:
+def test_existing_candidates_keep_age_order_when_list_grows(tmp_path: Path) -> None:
     office = council(tmp_path, second=True)
     office.import_lists(HEAD + "titulaires,Sud,Cyd,1970-01-01\ntitulaires,Sud,Eve,1969-01-01\n")
     assert ranks(office) == {"Ada": 1, "Eve": 2, "Cyd": 3, "Bea": 4}
 
 
-def test_marks_follow_the_number_of_candidates(tmp_path: Path) -> None:
+def test_maximum_selections_follow_number_of_imported_candidates(tmp_path: Path) -> None:
     office = Office.create(tmp_path / "e", board(OPENS))
     for number, most in ((1, 1), (5, 3)):
         office.import_lists(HEAD + "".join(f"conseil,,P{age},{age}\n" for age in range(1, number + 1)))
         assert office.draft.question("conseil")[1].most == most
 
 
-def test_works_council_list_longer_than_its_seats_is_refused(tmp_path: Path) -> None:
+def test_works_council_list_with_more_candidates_than_seats_is_rejected(tmp_path: Path) -> None:
     office = council(tmp_path)
     five = "".join(f"titulaires,Nord,P{age},{age}\n" for age in range(1, 6))
     with pytest.raises(ParameterError, match=r"line 2.*Nord .* 5 names for 4 seats"):
@@ -137,7 +137,9 @@ def test_works_council_list_longer_than_its_seats_is_refused(tmp_path: Path) -> 
 
 
 @pytest.mark.parametrize("origin", ["vote.example.org/cse", "vote.example.org/college/2"])
-def test_checklist_and_sealing_refuse_a_list_that_is_too_long(tmp_path: Path, origin: str) -> None:
+def test_checklist_and_sealing_reject_list_with_more_candidates_than_seats(
+    tmp_path: Path, origin: str
+) -> None:
     draft = works_council(OPENS).replace(origin=origin)
     name, question = draft.question("suppleants")
     office = Office.create(
@@ -150,7 +152,7 @@ def test_checklist_and_sealing_refuse_a_list_that_is_too_long(tmp_path: Path, or
 
 
 @pytest.mark.parametrize("template", [small, works_council, board, KINDS["order"], association])
-def test_invented_candidates_are_refused_in_a_real_election(tmp_path: Path, template) -> None:
+def test_template_placeholder_candidates_are_rejected_in_real_election(tmp_path: Path, template) -> None:
     office = Office.create(tmp_path / "e", template(OPENS))
     assert office.check_list()[0].right
     office.revise(office.draft.replace(mode="REAL"))
@@ -161,7 +163,7 @@ def test_invented_candidates_are_refused_in_a_real_election(tmp_path: Path, temp
         office.seal()
 
 
-def test_real_candidate_may_have_an_invented_name(tmp_path: Path) -> None:
+def test_real_candidate_may_share_name_with_template_placeholder(tmp_path: Path) -> None:
     office = Office.create(tmp_path / "e", small(OPENS).replace(mode="REAL"))
     name = office.draft.options[0].candidates[0].name
     office.import_lists(HEAD + f"comite,a,Ada,1\ncomite,a,{name},2\n")
@@ -169,7 +171,9 @@ def test_real_candidate_may_have_an_invented_name(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("template", "contest"), [(small, "comite"), (board, "conseil")])
-def test_contest_without_candidates_is_declared_and_undone(tmp_path: Path, template, contest: str) -> None:
+def test_no_candidates_declaration_empties_contest_until_next_import(
+    tmp_path: Path, template, contest: str
+) -> None:
     office = Office.create(tmp_path / "e", template(OPENS))
     table = HEAD + f"{contest},a,Ada,1\n"
     office.import_lists(table)
@@ -182,25 +186,25 @@ def test_contest_without_candidates_is_declared_and_undone(tmp_path: Path, templ
     assert office.draft.contest(contest).has_candidates
 
 
-def test_motions_cannot_be_without_candidates(tmp_path: Path) -> None:
+def test_declaring_no_candidates_for_referendum_is_rejected(tmp_path: Path) -> None:
     with refused(ParameterError, "MAN-16"):
         Office.create(tmp_path / "e", referendum(OPENS)).declare_no_candidates("referendum")
 
 
-def test_checklist_refuses_one_name_in_two_spellings(tmp_path: Path) -> None:
+def test_checklist_rejects_candidate_name_in_two_spellings(tmp_path: Path) -> None:
     office = council(tmp_path)
     office.import_lists(HEAD + "suppleants,a,ADA,1\n")
     assert office.check_list()[0].failure.check == "MAN-18"
 
 
-def test_names_that_differ_in_a_vowel_sign_are_two_people(tmp_path: Path) -> None:
+def test_names_differing_in_vowel_sign_are_distinct_candidates(tmp_path: Path) -> None:
     office = Office.create(tmp_path / "e", works_council(OPENS))
     office.import_lists(HEAD + "titulaires,a,கமல்,1\nsuppleants,a,கமலா,1\n")
     assert office.check_list()[0].right
     assert office.import_lists(HEAD + "titulaires,a,கமலா,1\n").removed == {"titulaires.listes": ("கமல்",)}
 
 
-def test_text_of_a_motion_is_bound_by_its_digest(tmp_path: Path) -> None:
+def test_motion_attachment_is_bound_to_manifest_by_digest(tmp_path: Path) -> None:
     office, file = Office.create(tmp_path / "e", referendum(OPENS)), tmp_path / "Accord.PDF"
     file.write_bytes(b"%PDF agreement")
     office.attach_text("referendum.horaires", file)
@@ -213,18 +217,18 @@ def test_text_of_a_motion_is_bound_by_its_digest(tmp_path: Path) -> None:
     assert office.check_list()[0].failure.check == "REC-4"
     assert Office(tmp_path / "real").check_list()[0].right
     with refused(ParameterError, "MAN-1"):
-        lists.attach_text(Office.create(tmp_path / "lists", small(OPENS)).folder, "comite", file)
+        candidate_lists.attach_text(Office.create(tmp_path / "lists", small(OPENS)).folder, "comite", file)
 
 
-def test_templates_count_blank_ballots_apart() -> None:
+def test_all_templates_require_selection_and_offer_explicit_blank() -> None:
     assert all(one.least and one.blank for kind in KINDS.values() for one in kind(OPENS).questions.values())
 
 
-def test_works_council_template_pairs_its_contests() -> None:
+def test_works_council_template_links_substitutes_to_full_members() -> None:
     assert [one.substitutes_of for one in works_council(OPENS).contests] == [None, "titulaires"]
 
 
-def test_checklist_gives_a_short_vote_in_minutes(tmp_path: Path) -> None:
+def test_checklist_shows_short_voting_period_in_minutes(tmp_path: Path) -> None:
     draft = small(OPENS)
     short = draft.replace(timetable=draft.timetable.replace(closes=OPENS + 1800, grace_ends=OPENS + 1800))
     assert str(Office.create(tmp_path / "e", short).check_list()[3].found).endswith("30 minutes of voting")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The check list of the sealing: all items at once, each with its own finding; and the folder after a rehearsal."""
+"""The checklist before sealing, and creating a real election from a rehearsal."""
 
 from __future__ import annotations
 
@@ -10,15 +10,15 @@ from pathlib import Path
 
 import pytest
 
+from evote.board.draft_file import read_draft, write_draft
 from evote.errors import StateError, VerificationError
-from evote.keys.ceremony import read_keys
 from evote.manifest import Contest
-from evote.manifest.draft import read_draft, write_draft
-from evote.office import setup
-from evote.office.checklist import check_set_up
-from evote.office.rehearsal import create_from_rehearsal
-from evote.office.sealing import seal_election
-from evote.verify.keys import verify_key_record
+from evote.office.ceremony.dealing import read_keys
+from evote.office.setup import folder as setup
+from evote.office.setup.checklist import check_set_up
+from evote.office.setup.from_rehearsal import create_from_rehearsal
+from evote.office.setup.sealing import seal_election
+from evote.protocol.keys import verify_key_record
 from support.honest_server import set_up
 from support.small_election import World, make_draft
 
@@ -30,7 +30,9 @@ def wrong(directory: Path) -> dict[str, str]:
     }
 
 
-def test_everything_is_right_and_nothing_is_changed(world_of: Callable[[Path], World], drafted: Path) -> None:
+def test_checklist_passes_valid_setup_and_modifies_no_json_file(
+    world_of: Callable[[Path], World], drafted: Path
+) -> None:
     world = world_of(drafted)
     before = {path: path.read_bytes() for path in world.directory.rglob("*.json")}
     items = check_set_up(world.directory)
@@ -43,7 +45,7 @@ def test_everything_is_right_and_nothing_is_changed(world_of: Callable[[Path], W
     seal_election(world.directory)
 
 
-def test_every_contest_that_accepts_a_small_result_is_named(
+def test_checklist_names_contests_opened_below_minimum_ballots(
     world_of: Callable[[Path], World], drafted: Path
 ) -> None:
     """BOX-17"""
@@ -65,7 +67,7 @@ def test_every_contest_that_accepts_a_small_result_is_named(
     assert never.startswith("3 units, results of at least 10 ballots.")
 
 
-def test_what_few_voters_lead_to_is_told_before_the_sealing(tmp_path: Path) -> None:
+def test_checklist_warns_of_withheld_or_revealing_results_with_few_voters(tmp_path: Path) -> None:
     """WGT: there is no result, or one that tells how they voted. Units that are merged can have other weights."""
     voters = [f"{one},V,two:{'xy'[one % 2]}:{1 + one % 2}" for one in range(60)]
     folder = set_up(tmp_path / "election", roll="\n".join(("voter_id,name,contests", *voters, "ada,Ada,one")))
@@ -82,14 +84,16 @@ def test_what_few_voters_lead_to_is_told_before_the_sealing(tmp_path: Path) -> N
     assert said[1].endswith("FEW VOTERS, so the result may reveal how they voted: one-all (1 voter)")
 
 
-def test_all_that_is_wrong_is_reported_at_once(world_of: Callable[[Path], World], drafted: Path) -> None:
+def test_checklist_reports_all_failures_at_once(world_of: Callable[[Path], World], drafted: Path) -> None:
     world = world_of(drafted)
     (world.directory / "private" / "register.db").unlink()
     (world.directory / "ceremony" / "drill.json").unlink()
     assert wrong(world.directory) == {"Electoral roll": "BOX-1", "Drill": "ACT-1"}
 
 
-def test_a_draft_that_breaks_a_rule_is_one_item(world_of: Callable[[Path], World], drafted: Path) -> None:
+def test_checklist_reports_invalid_manifest_as_single_failure(
+    world_of: Callable[[Path], World], drafted: Path
+) -> None:
     world = world_of(drafted)
     path = world.directory / "manifest.json"
     fields = json.loads(path.read_text())
@@ -98,7 +102,7 @@ def test_a_draft_that_breaks_a_rule_is_one_item(world_of: Callable[[Path], World
     assert set(wrong(world.directory)) == {"Manifest"}
 
 
-def test_the_key_of_a_rehearsal_is_refused_in_a_real_election(drafted: Path) -> None:
+def test_rehearsal_key_is_rejected_in_real_election(drafted: Path) -> None:
     keys, draft = read_keys(drafted), read_draft(drafted)
     verify_key_record(keys, draft)
     with pytest.raises(VerificationError) as refused:
@@ -106,7 +110,7 @@ def test_the_key_of_a_rehearsal_is_refused_in_a_real_election(drafted: Path) -> 
     assert refused.value.check == "KEY-14"
 
 
-def test_a_real_folder_takes_the_manifest_of_a_rehearsal_and_nothing_else(
+def test_real_election_from_rehearsal_copies_manifest_but_no_keys_or_roll(
     tmp_path: Path, drafted: Path
 ) -> None:
     rehearsal, real = tmp_path / "rehearsal", tmp_path / "real"
@@ -122,7 +126,7 @@ def test_a_real_folder_takes_the_manifest_of_a_rehearsal_and_nothing_else(
         assert (real / "private" / name).read_bytes() != (rehearsal / "private" / name).read_bytes()
 
 
-def test_a_real_election_is_no_rehearsal(tmp_path: Path, drafted: Path) -> None:
+def test_create_from_rehearsal_rejects_real_election_as_source(tmp_path: Path, drafted: Path) -> None:
     real = tmp_path / "real"
     shutil.copytree(drafted, real)
     write_draft(real, make_draft().replace(mode="REAL", parameters="evote-3072"))

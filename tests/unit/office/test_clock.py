@@ -59,7 +59,7 @@ def dated(folder: Path) -> Iterator[tuple[str, int]]:
 
 
 @pytest.mark.parametrize("start", [YEAR_2001, pytest.param(YEAR_2090, marks=pytest.mark.e2e)])
-def test_signed_election_is_dated_by_the_given_clock(tmp_path, start) -> None:
+def test_whole_election_takes_all_timestamps_from_injected_clock(tmp_path, start) -> None:
     clock = ManualClock(start)
     office = create_office(tmp_path / "election", clock)
     office.import_roll({"voter_id": number, "name": "Voter"} for number in range(10))
@@ -118,7 +118,7 @@ def test_signed_election_is_dated_by_the_given_clock(tmp_path, start) -> None:
     }  # fmt: skip
 
 
-def test_dates_of_birth_are_judged_by_the_given_clock(tmp_path) -> None:
+def test_birth_dates_are_validated_against_injected_clock(tmp_path) -> None:
     lists = "contest,list,candidate,born\ncouncil,X,One,2060-05-31\ncouncil,Y,Two,2010-05-31\n"
     with pytest.raises(ParameterError, match="2010-05-31"):
         create_office(tmp_path / "early", ManualClock(YEAR_2001)).import_lists(lists)

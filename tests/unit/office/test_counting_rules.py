@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""MAN-18, SEA-11, SEA-16, SEA-19: whole elections from drafts that do not spell out the rules that they imply."""
+"""MAN-18, SEA-11, SEA-16, SEA-19: implicit counting rules, tested on whole elections."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ from evote.manifest import (
     Threshold,
     Timetable,
 )
-from evote.manifest.candidates import without_candidates
-from evote.office.purge import read_purge, unknown_files
+from evote.manifest.candidate_checks import without_candidates
+from evote.office.archive.purge import read_purge, unknown_files
 from evote.verify import audit_record
 from support.second_verifier import SECOND
 
@@ -79,7 +79,7 @@ def counted(office):
     return {contest: one.questions[0] for contest, one in seats.items()}
 
 
-def test_empty_ballots_do_not_raise_a_majority(tmp_path) -> None:
+def test_empty_ballots_do_not_count_toward_majority_base(tmp_path) -> None:
     rule = MostVotesRule.make(seats=2, majority=Threshold(numerator=1, denominator=2))
     contest = asking(["First", "Second"], rule, least=0, most=2)
     office = decrypted(tmp_path, [contest], marking([0], [0, 1], [0], [], [], []))
@@ -88,7 +88,7 @@ def test_empty_ballots_do_not_raise_a_majority(tmp_path) -> None:
     assert office.election.manifest.version == 2
 
 
-def test_abstention_never_wins_and_is_no_valid_vote(tmp_path) -> None:
+def test_abstention_never_wins_and_is_not_counted_as_valid_vote(tmp_path) -> None:
     contest = asking(["Oui", "Non", "Abstention", "Ne prend pas part au vote"], AnswerRule.make())
     result = counted(decrypted(tmp_path, [contest], marking([0], [0], [1], [2], [2], [2], [2], [3])))[
         "meeting"
@@ -96,13 +96,13 @@ def test_abstention_never_wins_and_is_no_valid_vote(tmp_path) -> None:
     assert (result.votes, result.votes_cast, result.winners) == ((2, 1, 4, 1), 3, ("o0",))
 
 
-def test_a_majority_can_be_of_all_who_voted(tmp_path) -> None:
+def test_majority_of_all_voters_includes_blank_ballots_in_base(tmp_path) -> None:
     contest = asking(["Oui", "Non"], AnswerRule.make(majority=TWO_THIRDS, of="voters"))
     result = counted(decrypted(tmp_path, [contest], marking([0], [0], [1], [])))["meeting"]
     assert (result.blank, result.votes, result.winners) == (1, (2, 1), ())
 
 
-def test_separate_lists_of_one_affiliation_are_not_added_up(tmp_path) -> None:
+def test_separate_lists_with_same_affiliation_are_not_summed(tmp_path) -> None:
     contest = Contest.of_lists("Council", {"North": ["One"], "South": ["Two"]}, seats=1)
     contest = contest.replace(lists=[one.replace(affiliation="Union") for one in contest.lists])
     choices = [Choice.list(one) for one in ("north", "north", "south")]
@@ -110,7 +110,7 @@ def test_separate_lists_of_one_affiliation_are_not_added_up(tmp_path) -> None:
     assert [(one.union, one.numerator) for one in result.unions] == [("North", 2), ("South", 1)]
 
 
-def test_a_full_member_takes_no_substitutes_seat(tmp_path) -> None:
+def test_elected_full_member_gets_no_substitute_seat(tmp_path) -> None:
     contests = [
         Contest.of_lists("Suppléants", {"A": ["Both", "Next"], "B": ["Only"]}, seats=2),
         Contest.of_lists("Titulaires", {"A": ["Both"], "B": ["Only"]}, seats=2),
@@ -122,7 +122,7 @@ def test_a_full_member_takes_no_substitutes_seat(tmp_path) -> None:
     assert results["suppleants"].vacant == 1
 
 
-def test_substitutes_wait_for_the_drawing_among_full_members(tmp_path) -> None:
+def test_substitute_seats_wait_for_tie_break_among_full_members(tmp_path) -> None:
     contests = [
         Contest.of_lists("Titulaires", {"A": ["Both"], "B": ["Other"]}, seats=1),
         Contest.of_lists("Suppléants", {"A": ["Both", "Next"], "B": ["Last"]}, seats=1),
@@ -138,7 +138,7 @@ def test_substitutes_wait_for_the_drawing_among_full_members(tmp_path) -> None:
     assert [one.elected for one in counted(office)["suppleants"].lists] == [("Next",), ()]
 
 
-def test_ties_are_told_in_the_order_of_the_contests(tmp_path) -> None:
+def test_audit_reports_tie_breaks_in_contest_order(tmp_path) -> None:
     """LOT-8: the digest that was read aloud for several drawings depends on their order."""
     contests = [
         Contest.of_lists("Titulaires", {"A": ["Both"]}, seats=1),
@@ -156,7 +156,7 @@ def test_ties_are_told_in_the_order_of_the_contests(tmp_path) -> None:
     assert [contest for one in told for contest in tied if contest in one] == list(tied)
 
 
-def test_a_renamed_second_round_keeps_its_lists_and_leaves_no_stray_file(tmp_path) -> None:
+def test_renamed_second_round_keeps_lists_and_leaves_no_stray_file(tmp_path) -> None:
     first = decrypted(tmp_path, [Contest.of_lists("Council", {"A": ["One"]}, seats=2)], {})
     first.count()
     second = first.second_round(tmp_path / "second" / "election")
@@ -166,9 +166,7 @@ def test_a_renamed_second_round_keeps_its_lists_and_leaves_no_stray_file(tmp_pat
     assert unknown_files(second.folder, read_purge(second.folder)) == []
 
 
-def test_the_second_verifier_states_no_figures_where_nothing_was_counted(
-    tmp_path, monkeypatch, capsys
-) -> None:
+def test_second_verifier_notes_withheld_and_candidateless_contests(tmp_path, monkeypatch, capsys) -> None:
     few, empty = (Contest.of_lists(title, {"A": ["One"]}, seats=1) for title in ("Few", "Empty"))
     office = decrypted(
         tmp_path, [few, without_candidates(empty)], {"few": [Choice.list("a")]}, accept_small=False

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A voter's device makes the election from the files that it fetched."""
+"""`PublicElection.from_bytes` builds and verifies an election from the files that a device fetched."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ def fetched(world: World) -> list[bytes]:
     return [(world.record / name).read_bytes() for name in ("seal.json", "manifest.json", "keys.json")]
 
 
-def test_it_encrypts_a_ballot_that_the_box_takes(world: World) -> None:
+def test_election_loaded_from_bytes_encrypts_acceptable_ballot(world: World) -> None:
     box = world.enter()
     election = PublicElection.from_bytes(*fetched(world), election=box.public.id.hex())
     ballot = encrypt_ballot(election, box.slot("bea", "board"), Choice.blank())
     ballot.check_receipt(box.cast("bea", ballot.to_bytes()))
 
 
-def test_amendments_are_verified_and_in_force(world: World) -> None:
+def test_election_from_bytes_verifies_and_applies_amendments(world: World) -> None:
     office = Office(world.directory, clock=world.clock)
     office.suspend("board", reason="A mistake")
     amendment = office.amend()
@@ -30,7 +30,7 @@ def test_amendments_are_verified_and_in_force(world: World) -> None:
     assert caught.value.check == "ACT-7"
 
 
-def test_other_files_and_another_election_are_refused(world: World) -> None:
+def test_election_from_bytes_rejects_wrong_files_or_election_id(world: World) -> None:
     seal, manifest, keys = fetched(world)
     with pytest.raises(EncodingError):
         PublicElection.from_bytes(manifest, seal, keys)

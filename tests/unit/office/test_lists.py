@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lists from a spreadsheet: what is read, every bad line named, nothing imported if one is bad; professions de foi."""
+"""Importing candidate lists from a spreadsheet, and attaching list statements."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from pathlib import Path
 
 import pytest
 
+from evote.board.draft_file import read_draft, write_draft
 from evote.errors import EvoteError, ParameterError, StateError, StorageError
 from evote.manifest import Contest, Partner, drawn_by_hand
-from evote.manifest.draft import read_draft, write_draft
-from evote.office import setup
-from evote.office.list_import import import_lists
-from evote.office.lists import bind_profession, put_in_drawn_order
+from evote.office.setup import folder as setup
+from evote.office.setup.candidate_lists import bind_profession, put_in_drawn_order
+from evote.office.setup.list_import import import_lists
 from support.forgery import refused
 from support.honest_server import open_office, two_contests
 
@@ -42,7 +42,7 @@ def imported(folder: Path, text: str) -> Contest:
     return read_draft(folder).contest("one")
 
 
-def test_lists_are_read(folder: Path) -> None:
+def test_list_import_reads_lists_unions_and_age_ranks(folder: Path) -> None:
     one = imported(folder, GOOD)
     north, south = one.lists
     assert (north.id, north.name, north.affiliation) == ("north", "North together", "Unions A and B")
@@ -56,30 +56,30 @@ def test_lists_are_read(folder: Path) -> None:
     ]
 
 
-def test_no_date_of_birth_is_kept(folder: Path) -> None:
+def test_list_import_stores_no_birth_date(folder: Path) -> None:
     imported(folder, GOOD)
     text = (folder / "manifest.json").read_text()
     assert not any(year in text for year in ("1964", "1971", "1959", "1980"))
 
 
-def test_other_contests_stay_as_they_were(folder: Path) -> None:
+def test_list_import_leaves_other_contests_unchanged(folder: Path) -> None:
     before = read_draft(folder)
     imported(folder, GOOD)
     assert read_draft(folder).contest("two") == before.contest("two")
 
 
 @pytest.mark.parametrize("data", [b"\xef\xbb\xbf" + GOOD.encode(), GOOD.replace("\n", "\r\n").encode()])
-def test_marks_of_other_programs_are_tolerated(folder: Path, data: bytes) -> None:
+def test_list_import_accepts_bom_and_crlf(folder: Path, data: bytes) -> None:
     import_lists(folder, data)
     assert [one.id for one in read_draft(folder).contest("one").lists] == ["north", "south"]
 
 
-def test_spaces_around_cells_are_dropped(folder: Path) -> None:
+def test_list_import_strips_spaces_around_cells(folder: Path) -> None:
     spaced = GOOD.replace(",", " ,  ")
     assert imported(folder, spaced) == imported(folder, GOOD)
 
 
-def test_unions_without_numbers_share_equally(folder: Path) -> None:
+def test_list_import_gives_unions_without_number_equal_parts(folder: Path) -> None:
     one = imported(folder, GOOD.replace("Union A:3;Union B:2", "Union A; Union B ;CGT: santé:1"))
     assert [(union.name, union.parts) for union in one.lists[0].unions] == [
         ("Union A", 1),
@@ -88,7 +88,7 @@ def test_unions_without_numbers_share_equally(folder: Path) -> None:
     ]
 
 
-def test_age_ranks_instead_of_dates(folder: Path) -> None:
+def test_list_import_accepts_age_ranks_instead_of_birth_dates(folder: Path) -> None:
     text = GOOD
     for rank, born in enumerate(("1964-05-31", "12/01/1971", "1959-11-02", "1980-02-29"), 1):
         text = text.replace(born, str(rank))
@@ -103,7 +103,7 @@ def by_lot(folder: Path) -> None:
     write_draft(folder, draft.replace(contests=(one, draft.contest("two"))))
 
 
-def test_where_ages_do_not_matter_they_may_be_left_out_or_equal(folder: Path) -> None:
+def test_list_import_allows_missing_or_equal_ages_when_ties_go_by_lot(folder: Path) -> None:
     by_lot(folder)
     for born in ("", "1964-05-31"):
         text = GOOD
@@ -147,7 +147,7 @@ BAD = {
 
 
 @pytest.mark.parametrize("name", BAD)
-def test_a_bad_line_is_named_and_nothing_is_imported(folder: Path, name: str) -> None:
+def test_list_import_reports_bad_line_and_imports_nothing(folder: Path, name: str) -> None:
     good, bad, where, why = BAD[name]
     assert good in GOOD
     before = (folder / "manifest.json").read_bytes()
@@ -161,7 +161,7 @@ def test_a_bad_line_is_named_and_nothing_is_imported(folder: Path, name: str) ->
     imported(folder, GOOD)
 
 
-def test_bad_lines_are_named_where_no_list_is_right(folder: Path) -> None:
+def test_list_import_reports_bad_lines_even_when_no_list_is_valid(folder: Path) -> None:
     """MAN-16"""
     text = GOOD.replace("Union A:3;Union B:2", "Union A:x;Union B:2").replace("Union C", "Union C", 1)
     text = text.replace("one,south,South,Union C,,", "one,south,South,Union C,Union D:0;Union C:1,")
@@ -171,7 +171,7 @@ def test_bad_lines_are_named_where_no_list_is_right(folder: Path) -> None:
     assert all(words in str(caught.value) for words in ("line 2", "Union A:x", "line 4", "Union D:0"))
 
 
-def test_every_bad_line_is_named_at_once(folder: Path) -> None:
+def test_list_import_reports_several_bad_lines_at_once(folder: Path) -> None:
     text = GOOD.replace("Union C,,Cyd", "Union C,,").replace("1980-02-29", "never")
     text = text.replace("one,north,,,,", "three,north,,,,")
     with pytest.raises(ParameterError) as caught:
@@ -189,7 +189,7 @@ WHOLE = {
 
 
 @pytest.mark.parametrize("name", WHOLE)
-def test_a_file_that_is_no_table_of_lists_is_refused(folder: Path, name: str) -> None:
+def test_list_import_rejects_file_that_is_not_list_table(folder: Path, name: str) -> None:
     data, why = WHOLE[name]
     with pytest.raises(ParameterError, match=why) as caught:
         import_lists(folder, data)
@@ -197,7 +197,7 @@ def test_a_file_that_is_no_table_of_lists_is_refused(folder: Path, name: str) ->
 
 
 @pytest.mark.parametrize("separator", [";", "\t"])
-def test_what_a_spreadsheet_writes_for_commas_is_read_the_same(folder: Path, separator: str) -> None:
+def test_list_import_accepts_semicolon_and_tab_separators(folder: Path, separator: str) -> None:
     import_lists(folder, GOOD.encode())
     plain = (folder / "manifest.json").read_bytes()
     written = io.StringIO(newline="")
@@ -206,7 +206,7 @@ def test_what_a_spreadsheet_writes_for_commas_is_read_the_same(folder: Path, sep
     assert (folder / "manifest.json").read_bytes() == plain
 
 
-def test_the_drawn_order_stays_with_the_same_lists_and_goes_with_others(folder: Path) -> None:
+def test_list_import_keeps_drawn_order_unless_set_of_lists_changes(folder: Path) -> None:
     one = imported(folder, GOOD)
     drawing = drawn_by_hand(one.list_drawing(read_draft(folder).origin), ("south", "north"), ("Ada",), "")
     put_in_drawn_order(folder, drawing)
@@ -221,7 +221,7 @@ def test_the_drawn_order_stays_with_the_same_lists_and_goes_with_others(folder: 
     assert read_draft(folder).contest("one").drawing == ()
 
 
-def test_after_the_opening_no_lists_are_imported(tmp_path: Path) -> None:
+def test_list_import_and_statements_are_rejected_after_vote_opens(tmp_path: Path) -> None:
     folder = open_office(tmp_path / "open")
     statement = tmp_path / "statement.pdf"
     statement.write_bytes(b"%PDF")
@@ -234,7 +234,7 @@ def test_after_the_opening_no_lists_are_imported(tmp_path: Path) -> None:
 # Professions de foi
 
 
-def test_a_profession_is_copied_and_bound_by_its_digest(folder: Path, tmp_path: Path) -> None:
+def test_list_statement_is_copied_and_bound_by_digest(folder: Path, tmp_path: Path) -> None:
     statement = tmp_path / "Notre Programme.PDF"
     statement.write_bytes(b"%PDF our programme")
     made = bind_profession(folder, "one", "b", statement)
@@ -249,7 +249,7 @@ def test_a_profession_is_copied_and_bound_by_its_digest(folder: Path, tmp_path: 
     assert read_draft(folder).contest("one").lists[1].professions == (again,)
 
 
-def test_a_list_keeps_its_profession_through_an_import(folder: Path, tmp_path: Path) -> None:
+def test_list_reimport_keeps_attached_statement(folder: Path, tmp_path: Path) -> None:
     imported(folder, GOOD)
     statement = tmp_path / "statement"
     statement.write_bytes(b"words")
@@ -265,7 +265,7 @@ def test_a_list_keeps_its_profession_through_an_import(folder: Path, tmp_path: P
         ("one", "blank", ParameterError, "MAN-1"),
     ],
 )
-def test_a_profession_of_nobody_is_refused(
+def test_attaching_statement_rejects_unknown_list_or_missing_file(
     folder: Path, tmp_path: Path, contest: str, entry: str, kind: type[EvoteError], check: str
 ) -> None:
     statement = tmp_path / "statement.txt"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`Office` and `Trustee` as a program uses them: the draft, the exchange by stick, amendments, duties and minutes."""
+"""The `Office` and `Trustee` API: draft, exchange by USB drive, amendments, duties and minutes."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def turn(agenda: Agenda) -> tuple[str, str]:
     return agenda.step, agenda.who
 
 
-def test_a_draft_is_revised_until_the_vote_opens(office: Office, world: World) -> None:
+def test_draft_can_be_revised_only_before_vote_opens(office: Office, world: World) -> None:
     office.revise(draft_of(office).replace(title="Works council"))
     assert draft_of(office).title == "Works council"
     opened = Office(world.directory)
@@ -50,14 +50,14 @@ def test_a_draft_is_revised_until_the_vote_opens(office: Office, world: World) -
     assert draft_of(opened) == before
 
 
-def test_a_statement_is_bound_to_its_list_by_its_digest(office: Office, tmp_path: Path) -> None:
+def test_added_statement_is_bound_to_list_by_digest(office: Office, tmp_path: Path) -> None:
     (file := tmp_path / "statement.txt").write_bytes(b"Vote for us.")
     added = office.add_profession("council", "y", file)
     assert added.digest == hashlib.sha256(b"Vote for us.").digest()
     assert [one.professions for one in draft_of(office).contests[0].lists] == [(), (added,)]
 
 
-def test_the_roll_goes_to_the_stores_that_were_chosen(tmp_path: Path) -> None:
+def test_roll_is_imported_into_configured_database(tmp_path: Path) -> None:
     office = create_office(tmp_path / "election", ManualClock(YEAR_2001))
     office.use_stores(f"sqlite:///{tmp_path}/r.db", f"sqlite:///{tmp_path}/b.db")
     office.import_roll({"voter_id": number, "name": "Ada Lovelace"} for number in range(10))
@@ -65,7 +65,7 @@ def test_the_roll_goes_to_the_stores_that_were_chosen(tmp_path: Path) -> None:
     assert not (office.folder / "private" / "register.db").exists()
 
 
-def test_a_finished_drawing_orders_the_lists(office: Office) -> None:
+def test_finished_drawing_of_lots_sets_list_order(office: Office) -> None:
     table = office.drawing("council")
     for name in ("Ada", "Bea"):
         table.commit(name, f"words of {name}")
@@ -79,7 +79,9 @@ def test_a_finished_drawing_orders_the_lists(office: Office) -> None:
     assert (council.drawing, tuple(one.id for one in council.lists)) == ((drawing,), drawing.order)
 
 
-def test_trustees_do_their_duties_on_a_stick_and_in_the_office(office: Office, tmp_path: Path) -> None:
+def test_trustee_duties_on_usb_drive_and_in_office_advance_agenda_to_opening(
+    office: Office, tmp_path: Path
+) -> None:
     clock, stick = office.clock, tmp_path / "stick"
     office.draw_by_hand("council", ["x", "y"], witnesses=["Holder a"])
     files = office.deal_keys(CODES, tmp_path / "shares")
@@ -114,7 +116,7 @@ def test_trustees_do_their_duties_on_a_stick_and_in_the_office(office: Office, t
     assert turn(office.agenda()) == ("open_vote", "office")
 
 
-def test_amendments_hold_once_they_are_applied(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_office_amendments_take_effect_once_applied(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     """BOX-14"""
     office = Office.open(world.directory, clock=Clock(OPENS + 60))
     other = software().replace(release="next")
@@ -135,7 +137,7 @@ def test_amendments_hold_once_they_are_applied(world: World, monkeypatch: pytest
     assert applied().software == other
 
 
-def test_minutes_say_whether_the_record_verifies(tmp_path: Path) -> None:
+def test_minutes_of_tampered_record_are_marked_not_verified(tmp_path: Path) -> None:
     world = small_world(tmp_path / "w", votes={"one-all": "aab"}, contests=(contest("one"),))
     world.close()
     world.tally()

@@ -11,9 +11,9 @@ from hypothesis import strategies as st
 
 from evote.box.stores.roll import Roll
 from evote.errors import ParameterError
-from evote.office.roll_import import parse_roll
+from evote.office.setup.roll_import import parse_roll
 from evote.record.ballot import Slot
-from evote.tables import FIRST_NAME, faults
+from evote.tables import FIRST_NAME, row_errors
 from evote.tables.header import Header
 from support.small_election import ROLL, make_draft
 
@@ -21,7 +21,7 @@ DRAFT = make_draft()
 HEAD = "voter_id,name,contests\n"
 
 
-def test_sections_and_weights_are_read() -> None:
+def test_roll_import_reads_sections_and_weights() -> None:
     roll = parse_roll(ROLL.encode(), DRAFT)
     slots = {voter.id: voter.slots for voter in roll.entries}
     assert (roll.voters, roll.entitlements) == (5, 7)
@@ -29,7 +29,7 @@ def test_sections_and_weights_are_read() -> None:
 
 
 @pytest.mark.parametrize("data", [b"\xef\xbb\xbf" + ROLL.encode(), ROLL.replace("\n", "\r\n").encode()])
-def test_marks_of_other_programs_are_tolerated(data: bytes) -> None:
+def test_roll_import_accepts_bom_and_crlf(data: bytes) -> None:
     assert parse_roll(data, DRAFT) == parse_roll(ROLL.encode(), DRAFT)
 
 
@@ -59,7 +59,7 @@ def test_marks_of_other_programs_are_tolerated(data: bytes) -> None:
         "bea,Ada,board",
     ],
 )
-def test_a_bad_line_is_named_and_nothing_is_imported(line: str) -> None:
+def test_roll_import_rejects_bad_line_with_line_number(line: str) -> None:
     text = f"{HEAD}bea,Bea,board\n{line}\n"
     with pytest.raises(ParameterError, match=r"line [34]") as caught:
         parse_roll(text.encode(), DRAFT)
@@ -88,7 +88,7 @@ STUMBLES = {
 
 
 @pytest.mark.parametrize("name", STUMBLES)
-def test_a_refusal_says_what_the_spreadsheet_did(name: str) -> None:
+def test_roll_import_error_explains_common_spreadsheet_mistakes(name: str) -> None:
     data, said = STUMBLES[name]
     with pytest.raises(ParameterError, match=said) as caught:
         parse_roll(data, DRAFT)
@@ -97,7 +97,7 @@ def test_a_refusal_says_what_the_spreadsheet_did(name: str) -> None:
 
 @pytest.mark.parametrize("mark", ["", "\ufeff"])
 @pytest.mark.parametrize("separator", [";", "\t"])
-def test_what_a_spreadsheet_writes_for_commas_is_read_the_same(separator: str, mark: str) -> None:
+def test_roll_import_accepts_semicolon_and_tab_separators(separator: str, mark: str) -> None:
     plain = f'{HEAD}ada,"Lovelace, Ada","council:north:2;board"\r\nbea,Bea,board\r\n'
     rows = csv.reader(io.StringIO(plain, newline=""))
     written = io.StringIO(newline="")
@@ -105,29 +105,31 @@ def test_what_a_spreadsheet_writes_for_commas_is_read_the_same(separator: str, m
     assert parse_roll((mark + written.getvalue()).encode(), DRAFT) == parse_roll(plain.encode(), DRAFT)
 
 
-def test_spaces_around_cells_and_items_are_dropped() -> None:
+def test_roll_import_strips_spaces_around_cells_and_items() -> None:
     spaced = " voter_id , name,contests \n ada , Ada , council : north : 2 ; board \n"
     plain = f"{HEAD}ada,Ada,council:north:2;board\n"
     assert parse_roll(spaced.encode(), DRAFT) == parse_roll(plain.encode(), DRAFT)
 
 
-def test_every_bad_line_is_counted_and_ten_are_named() -> None:
+def test_roll_import_lists_ten_bad_lines_and_counts_remainder() -> None:
     text = HEAD + "".join(f"v{i},V,senate\n" for i in range(12))
     with pytest.raises(ParameterError, match=r"line 11: .* and 2 more bad lines") as caught:
         parse_roll(text.encode(), DRAFT)
     assert "line 12" not in str(caught.value)
 
 
-def test_a_file_of_bad_lines_is_refused_before_it_is_read_to_the_end(monkeypatch: pytest.MonkeyPatch) -> None:
-    guesses, guess = [], faults.get_close_matches
-    monkeypatch.setattr(faults, "get_close_matches", lambda *given: guesses.append(given) or guess(*given))
+def test_roll_import_stops_after_1000_bad_lines(monkeypatch: pytest.MonkeyPatch) -> None:
+    guesses, guess = [], row_errors.get_close_matches
+    monkeypatch.setattr(
+        row_errors, "get_close_matches", lambda *given: guesses.append(given) or guess(*given)
+    )
     text = HEAD + "".join(f"v{i},V,senate{i}\n" for i in range(100_000))
     with pytest.raises(ParameterError, match=r"line 11: .* and so on, in 1000 lines or more"):
         parse_roll(text.encode(), DRAFT)
     assert len(guesses) == 10
 
 
-def test_a_file_of_bad_lines_fills_no_memory() -> None:
+def test_roll_import_of_many_bad_lines_uses_bounded_memory() -> None:
     data = HEAD.encode() + b"x\n" * 20_000
     tracemalloc.start()
     try:
@@ -139,21 +141,21 @@ def test_a_file_of_bad_lines_fills_no_memory() -> None:
 
 
 @pytest.mark.parametrize("data", [b"", b"a,b\n", HEAD.encode(), HEAD.encode() + b"\xff,A,board\n", b"\x00"])
-def test_a_file_that_is_no_roll_is_refused(data: bytes) -> None:
+def test_roll_import_rejects_empty_or_non_roll_file(data: bytes) -> None:
     with pytest.raises(ParameterError) as caught:
         parse_roll(data, DRAFT)
     assert caught.value.check == "BOX-1"
 
 
 @given(st.binary(max_size=200))
-def test_hostile_bytes_give_only_the_one_error(data: bytes) -> None:
+def test_roll_import_of_random_bytes_raises_only_parameter_error(data: bytes) -> None:
     for text in (data, HEAD.encode() + data):
         with pytest.raises(ParameterError) as caught:
             parse_roll(text, DRAFT)
         assert caught.value.check == "BOX-1"
 
 
-def test_commitments_follow_the_plan_and_not_the_order_of_the_file() -> None:
+def test_roll_commitments_depend_on_salt_and_content_but_not_line_order() -> None:
     roll = parse_roll(ROLL.encode(), DRAFT)
     made = roll.commitments(DRAFT, bytes(32))
     assert [(one.unit, one.voters, one.weight) for one in made] == [
@@ -168,7 +170,7 @@ def test_commitments_follow_the_plan_and_not_the_order_of_the_file() -> None:
 
 
 @pytest.mark.parametrize("heading", ["first_name", "Prénom", "PRENOMS"])
-def test_first_names_are_found_under_their_usual_headings(heading: str) -> None:
+def test_first_name_column_is_recognized_under_common_headings(heading: str) -> None:
     header = Header(1, ["name", heading], [FIRST_NAME])
     assert (header.places, header.unread) == ({"first_name": 1}, ["name"])
     assert Header(1, ["name"], [FIRST_NAME]).missing == []

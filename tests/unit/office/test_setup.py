@@ -9,16 +9,16 @@ from pathlib import Path
 
 import pytest
 
+from evote.board.draft_file import read_draft, write_draft
 from evote.box import Phase
 from evote.box.service_keys import create_service_keys, load_service_keys
-from evote.box.stores.ports import PublishedBallot
-from evote.crypto.notes import NoteKey
+from evote.box.stores.interfaces import PublishedBallot
+from evote.crypto.signed_notes import NoteKey
 from evote.errors import EncodingError, EvoteError, ParameterError, StateError, VerificationError
-from evote.keys.ceremony import ceremony_folder
 from evote.manifest import Draft, Manifest, Profession
-from evote.manifest.draft import read_draft, write_draft
-from evote.office import resealing, setup
-from evote.office.sealing import seal_election
+from evote.office.ceremony.dealing import ceremony_folder
+from evote.office.setup import folder, resealing
+from evote.office.setup.sealing import seal_election
 from evote.software import software_digest
 from evote.verify import audit_record
 from support.shortcuts import read_sources
@@ -31,14 +31,14 @@ def _seal_refused(world: World, error: type[EvoteError], check: str, reason: str
     assert caught.value.check == check
 
 
-def test_a_draft_is_written_for_people_and_read_back(tmp_path: Path) -> None:
+def test_draft_round_trips_as_json_with_readable_dates(tmp_path: Path) -> None:
     write_draft(tmp_path, make_draft())
     fields = json.loads((tmp_path / "manifest.json").read_text())
     assert fields["timetable"]["opens"].startswith("2027-01-15T")
     assert read_draft(tmp_path) == make_draft()
 
 
-def test_a_draft_with_an_unknown_key_is_refused(tmp_path: Path) -> None:
+def test_draft_with_unknown_json_key_is_rejected(tmp_path: Path) -> None:
     write_draft(tmp_path, make_draft())
     fields = json.loads((tmp_path / "manifest.json").read_text())
     (tmp_path / "manifest.json").write_text(json.dumps({**fields, "colour": "blue"}))
@@ -47,13 +47,16 @@ def test_a_draft_with_an_unknown_key_is_refused(tmp_path: Path) -> None:
     assert caught.value.check == "ENC-5"
 
 
-def test_a_draft_that_is_too_long_to_be_sealed_is_refused_at_once(tmp_path: Path) -> None:
+def test_draft_too_large_to_seal_is_rejected_on_write_and_read(tmp_path: Path) -> None:
     draft = make_draft()
     one = draft.contests[0].lists[0]
     full = one.replace(candidates=tuple(one.candidates[0].replace(name=f"{i:090}") for i in range(1000)))
     large = draft.replace(contests=(draft.contests[0].replace(lists=(full,) * 50), *draft.contests[1:]))
     assert Manifest.max_bytes < len(large.to_bytes()) < Draft.max_bytes
-    for call in (lambda: write_draft(tmp_path, large), lambda: setup.create_election_folder(tmp_path, large)):
+    for call in (
+        lambda: write_draft(tmp_path, large),
+        lambda: folder.create_election_folder(tmp_path, large),
+    ):
         with pytest.raises(EncodingError) as caught:
             call()
         assert caught.value.check == "ENC-6"
@@ -63,8 +66,8 @@ def test_a_draft_that_is_too_long_to_be_sealed_is_refused_at_once(tmp_path: Path
     assert caught.value.check == "ENC-6"
 
 
-def test_an_election_folder_is_made_once(tmp_path: Path) -> None:
-    setup.create_election_folder(tmp_path, make_draft())
+def test_election_folder_is_created_with_service_keys_only_once(tmp_path: Path) -> None:
+    folder.create_election_folder(tmp_path, make_draft())
     keys = load_service_keys(tmp_path / "private", "vote.example/box")
     assert [key.name for key in (keys.log, keys.reference, keys.register)] == [
         "vote.example/box",
@@ -73,11 +76,11 @@ def test_an_election_folder_is_made_once(tmp_path: Path) -> None:
     ]
     assert (tmp_path / "private" / "log.key").stat().st_mode & 0o777 == 0o600
     with pytest.raises(StateError) as caught:
-        setup.create_election_folder(tmp_path, make_draft())
+        folder.create_election_folder(tmp_path, make_draft())
     assert caught.value.check == "BOX-12"
 
 
-def test_keys_take_the_name_of_an_origin_that_was_edited(tmp_path: Path) -> None:
+def test_service_keys_are_renamed_when_origin_changes(tmp_path: Path) -> None:
     before = create_service_keys(tmp_path, "vote.example/a")
     after = create_service_keys(tmp_path, "vote.example/b")
     assert after.log.note_key == NoteKey("vote.example/b", before.log.key.public)
@@ -86,13 +89,13 @@ def test_keys_take_the_name_of_an_origin_that_was_edited(tmp_path: Path) -> None
     assert caught.value.check == "BOX-5"
 
 
-def test_what_is_no_election_folder_is_refused(tmp_path: Path) -> None:
+def test_roll_import_into_non_election_folder_raises_state_error(tmp_path: Path) -> None:
     with pytest.raises(StateError) as caught:
-        setup.import_roll(tmp_path, ROLL.encode())
+        folder.import_roll(tmp_path, ROLL.encode())
     assert caught.value.check == "BOX-12"
 
 
-def test_the_software_digest_changes_with_a_source_and_with_nothing_else(
+def test_software_digest_changes_only_with_source_files(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     installed = software_digest()
@@ -108,7 +111,7 @@ def test_the_software_digest_changes_with_a_source_and_with_nothing_else(
     assert set(digests[2:]) == {digests[2]}
 
 
-def test_sealing_makes_a_record_that_verifies_and_can_be_repeated(
+def test_sealing_creates_verifiable_record_and_is_idempotent(
     world_of: Callable[[Path], World], drafted: Path
 ) -> None:
     world = world_of(drafted)
@@ -122,19 +125,23 @@ def test_sealing_makes_a_record_that_verifies_and_can_be_repeated(
 
 
 @pytest.mark.parametrize("missing", ["keys.json", "drill.json"])
-def test_sealing_needs_the_ceremony(world_of: Callable[[Path], World], drafted: Path, missing: str) -> None:
+def test_sealing_without_key_ceremony_or_drill_is_rejected(
+    world_of: Callable[[Path], World], drafted: Path, missing: str
+) -> None:
     world = world_of(drafted)
     (ceremony_folder(world.directory) / missing).unlink()
     _seal_refused(world, StateError, "ACT-1")
 
 
-def test_sealing_needs_a_roll(world_of: Callable[[Path], World], drafted: Path) -> None:
+def test_sealing_without_roll_is_rejected(world_of: Callable[[Path], World], drafted: Path) -> None:
     world = world_of(drafted)
     (world.directory / "private" / "register.db").unlink()
     _seal_refused(world, StateError, "BOX-1")
 
 
-def test_sealing_needs_the_policys_keys(world_of: Callable[[Path], World], drafted: Path) -> None:
+def test_sealing_rejects_keys_that_do_not_match_key_policy(
+    world_of: Callable[[Path], World], drafted: Path
+) -> None:
     world = world_of(drafted)
     policy = make_draft().policy
     group = policy.groups[0]
@@ -145,21 +152,23 @@ def test_sealing_needs_the_policys_keys(world_of: Callable[[Path], World], draft
     _seal_refused(world, VerificationError, "KEY-8")
 
 
-def test_sealing_refuses_toy_keys_for_a_real_election(
-    world_of: Callable[[Path], World], drafted: Path
-) -> None:
+def test_sealing_rejects_toy_keys_in_real_election(world_of: Callable[[Path], World], drafted: Path) -> None:
     world = world_of(drafted)
     write_draft(world.directory, make_draft().replace(mode="REAL"))
     _seal_refused(world, ParameterError, "MAN-11")
 
 
-def test_sealing_needs_an_empty_box(world_of: Callable[[Path], World], drafted: Path) -> None:
+def test_sealing_with_non_empty_ballot_box_is_rejected(
+    world_of: Callable[[Path], World], drafted: Path
+) -> None:
     world = world_of(drafted)
     world.premises().urn.store.add([PublishedBallot(b"d" * 32, b"s" * 32, 1, b"ballot")])
     _seal_refused(world, StateError, "ACT-1")
 
 
-def test_professions_are_sealed_by_their_digest(world_of: Callable[[Path], World], drafted: Path) -> None:
+def test_sealing_checks_list_statement_digests_and_publishes_files(
+    world_of: Callable[[Path], World], drafted: Path
+) -> None:
     world, draft = world_of(drafted), make_draft()
     contest = draft.contests[0]
     text = b"%PDF profession"
@@ -174,12 +183,12 @@ def test_professions_are_sealed_by_their_digest(world_of: Callable[[Path], World
     assert audit_record(world.record, until="sealed").verified
 
 
-def test_sealing_again_needs_a_reason_and_begins_a_new_log(
+def test_resealing_requires_reason_and_starts_new_log(
     world_of: Callable[[Path], World], sealed: Path
 ) -> None:
     world = world_of(sealed)
     old = world.enter().public
-    setup.import_roll(world.directory, ROLL.replace("Eve", "Eva").encode())
+    folder.import_roll(world.directory, ROLL.replace("Eve", "Eva").encode())
     _seal_refused(world, StateError, "ACT-1")
     new = seal_election(world.directory, reason="A name was misspelt.")
     assert (new.seal.supersedes, new.seal.reason) == ((old.id,), "A name was misspelt.")
@@ -191,18 +200,16 @@ def test_sealing_again_needs_a_reason_and_begins_a_new_log(
     box.open_vote()
     _seal_refused(world, StateError, "ACT-1", reason="Too late.")
     with pytest.raises(StateError) as caught:
-        setup.import_roll(world.directory, ROLL.encode())
+        folder.import_roll(world.directory, ROLL.encode())
     assert caught.value.check == "ACT-1"
 
 
 @pytest.mark.parametrize("steps", range(5))
-def test_sealing_again_goes_on_after_a_crash(
-    world_of: Callable[[Path], World], sealed: Path, steps: int
-) -> None:
+def test_resealing_resumes_after_crash(world_of: Callable[[Path], World], sealed: Path, steps: int) -> None:
     world = world_of(sealed)
     private = world.directory / "private"
     old = world.enter().public
-    setup.import_roll(world.directory, ROLL.encode())
+    folder.import_roll(world.directory, ROLL.encode())
     marker = resealing.Resealing.make(election=old.id, reason="Again.")
     (private / "resealing.json").write_bytes(marker.to_bytes())
     if steps == 1:
@@ -223,7 +230,7 @@ def test_sealing_again_goes_on_after_a_crash(
     assert seal_election(world.directory).id == new.id
 
 
-def test_an_interrupted_first_seal_is_made_again(world_of: Callable[[Path], World], sealed: Path) -> None:
+def test_interrupted_first_sealing_succeeds_on_retry(world_of: Callable[[Path], World], sealed: Path) -> None:
     world = world_of(sealed)
     (world.directory / "private" / "log.json").unlink()
     shutil.rmtree(world.record / "tile")
@@ -233,7 +240,7 @@ def test_an_interrupted_first_seal_is_made_again(world_of: Callable[[Path], Worl
     assert audit_record(world.record, until="sealed").verified
 
 
-def test_the_plan_may_change_after_the_roll(world_of: Callable[[Path], World], drafted: Path) -> None:
+def test_counting_plan_can_change_after_roll_import(world_of: Callable[[Path], World], drafted: Path) -> None:
     world, draft = world_of(drafted), make_draft()
     one = draft.counting.units[0].replace(id="council", sections=("north", "south"))
     write_draft(

@@ -14,7 +14,7 @@ from evote.software import software
 from support.small_election import World
 
 
-def test_an_amendment_waits_for_the_bureau(world: World) -> None:
+def test_amendment_in_signed_rehearsal_requires_bureau_signatures(world: World) -> None:
     office = Office(world.directory, signed=True, clock=world.clock)
     office.suspend("board", reason="A mistake")
     with pytest.raises(StateError) as caught:
@@ -26,7 +26,7 @@ def test_an_amendment_waits_for_the_bureau(world: World) -> None:
     assert office.amend().signatures
 
 
-def test_other_software_before_the_opening_is_pointed_to_the_amendment(
+def test_opening_with_changed_software_suggests_amend_command(
     sealed: Path, world_of: Callable[[Path], World], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(consistency, "software", lambda: software().replace(digest=bytes(32)))

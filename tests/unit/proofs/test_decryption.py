@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""DEC: shares of the bureau's toy key; another value, trustee or contest is refused (A7, A20, A27, A46)."""
+"""DEC: decryption proofs fail for another value, trustee or contest (A7, A20, A27, A46)."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def refused(statement, proof, check: str) -> None:
     assert set(find_invalid_decryptions([honest, (statement, proof), honest])) == {1}
 
 
-def test_every_trustee_proves_and_verifies() -> None:
+def test_decryption_proof_of_every_trustee_verifies() -> None:
     items = [item(trustee, seed) for trustee in dealt()[1] for seed in (1, 2)]
     for one in items:
         verify_decryption(*one)
@@ -65,12 +65,12 @@ def test_every_trustee_proves_and_verifies() -> None:
     [{"election": b"f" * 32}, {"size": 8}, {"root": b"s" * 32}, {"unit": "unit2"}],
     ids=["election", "size", "root", "unit"],
 )
-def test_a07_a_share_of_another_election_closing_or_unit_is_refused(changes) -> None:
+def test_a07_decryption_share_for_other_election_closing_or_unit_is_rejected(changes) -> None:
     statement, proof = item()
     refused(dataclasses.replace(statement, context=context(**changes)), proof, "DEC-3")
 
 
-def test_a07_a_share_of_another_sum_or_trustee_is_refused() -> None:
+def test_a07_decryption_share_for_other_sum_or_trustee_is_rejected() -> None:
     statement, proof = item()
     refused(dataclasses.replace(statement, context=context(seed=2)), proof, "DEC-3")
     other = item("petit")[0]
@@ -80,7 +80,7 @@ def test_a07_a_share_of_another_sum_or_trustee_is_refused() -> None:
     refused(dataclasses.replace(statement, context=drill), proof, "DEC-3")
 
 
-def test_a07_a_proof_with_another_key_share_is_refused_by_the_second_equation() -> None:
+def test_a07_decryption_proof_made_with_wrong_key_share_is_rejected() -> None:
     """Right for the value with a foreign secret: only the verification key tells."""
     statement, _ = item("moreau")
     foreign = dealt()[1]["petit"].secret
@@ -89,7 +89,7 @@ def test_a07_a_proof_with_another_key_share_is_refused_by_the_second_equation() 
     refused(claimed, prove_decryption(claimed, foreign, random_bits), "DEC-4")
 
 
-def test_a05_every_item_is_in_the_challenge(monkeypatch) -> None:
+def test_a05_decryption_challenge_hashes_every_transcript_item(monkeypatch) -> None:
     statement, proof = item()
     honest = decryption.challenge
     for dropped in range(5 + 2 + 4):
@@ -105,7 +105,7 @@ def test_a05_every_item_is_in_the_challenge(monkeypatch) -> None:
         assert caught.value.check == "DEC-3"
 
 
-def test_ranges_units_and_signs() -> None:
+def test_decryption_proof_with_out_of_range_or_altered_values_is_rejected() -> None:
     statement, proof = item()
     n = statement.key.n
     for name in ("value_commitment", "key_commitment"):
@@ -119,7 +119,7 @@ def test_ranges_units_and_signs() -> None:
     refused(statement, dataclasses.replace(proof, response=proof.response + 1), "DEC-3")
 
 
-def test_a27_only_the_smaller_of_the_two_signs_is_a_share() -> None:
+def test_a27_negated_decryption_share_is_rejected() -> None:
     statement, _ = item()
     assert 2 * statement.share < statement.key.n
     negative = dataclasses.replace(statement, share=statement.key.n - statement.share)
@@ -127,7 +127,7 @@ def test_a27_only_the_smaller_of_the_two_signs_is_a_share() -> None:
     refused(negative, prove_decryption(negative, secret, random_bits), "DEC-2")
 
 
-def test_a46_the_mask_hides_the_key_share() -> None:
+def test_a46_decryption_proof_mask_hides_key_share() -> None:
     """z / e would be s if the mask were short; with the specified width it says nothing, and z fills its range."""
     statement, _ = item()
     secret = dealt()[1]["moreau"].secret
@@ -144,7 +144,7 @@ def test_a46_the_mask_hides_the_key_share() -> None:
     assert all(5 <= count <= 50 for count in counts)  # 25 expected of each
 
 
-def test_a46_a_short_mask_would_have_leaked_it() -> None:
+def test_a46_short_decryption_proof_mask_leaks_key_share() -> None:
     statement, _ = item()
     secret = dealt()[1]["moreau"].secret
     proof = prove_decryption(statement, secret, lambda _: random_bits(250))

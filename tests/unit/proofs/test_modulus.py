@@ -10,13 +10,13 @@ from functools import lru_cache
 import gmpy2
 import pytest
 
-from evote.crypto.group import PublicKey
+from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.integers import is_prime, jacobi, mpz
 from evote.errors import InvalidProof
 from evote.params import MOD_ROOTS, MOD_SQUARES
 from evote.proofs import modulus
 from evote.proofs.modulus import ModulusCertificate, prove_modulus, verify_modulus
-from support.toys import TOY, factored_key
+from support.toy_keys import TOY, factored_key
 
 SOURCE = random.Random(22)  # moduli of tests are no secrets
 
@@ -41,7 +41,7 @@ def certified() -> tuple[PublicKey, ModulusCertificate]:
     return key, prove_modulus(key, p, q)
 
 
-def test_a_good_modulus_is_certified() -> None:
+def test_valid_modulus_certificate_verifies() -> None:
     verify_modulus(*certified())
 
 
@@ -81,7 +81,7 @@ def _same_primes_in_any_order() -> None:
 
 
 @pytest.mark.parametrize("name", BAD_MODULI)
-def test_a22_a23_a_modulus_of_another_shape_is_refused(name: str) -> None:
+def test_a22_a23_malformed_modulus_is_rejected(name: str) -> None:
     make, check = BAD_MODULI[name]
     key = make()
     refused(key, attempt(key), check)
@@ -148,7 +148,7 @@ def combine(residues: list[mpz], primes: tuple[mpz, ...]) -> mpz:
     return total % n
 
 
-def test_a23_a_common_factor_of_n_and_phi_is_refused() -> None:
+def test_a23_modulus_sharing_factor_with_phi_is_rejected() -> None:
     """q = 2kp + 1: taking n-th powers is no permutation."""
     while True:
         p = prime(250)
@@ -162,7 +162,7 @@ def test_a23_a_common_factor_of_n_and_phi_is_refused() -> None:
     refused(key, best_certificate(key, p, q), "MOD-7")
 
 
-def test_a23_three_prime_factors_are_refused() -> None:
+def test_a23_modulus_with_three_prime_factors_is_rejected() -> None:
     while True:
         factors = (prime(171), prime(171), prime(170))
         if (key := exact(*factors)).n.bit_length() == 512:
@@ -170,7 +170,7 @@ def test_a23_three_prime_factors_are_refused() -> None:
     refused(key, best_certificate(key, *factors), "MOD-8")
 
 
-def test_a23_a_factor_that_is_1_modulo_4_is_refused() -> None:
+def test_a23_modulus_with_factor_1_mod_4_is_rejected() -> None:
     while True:
         factors = (prime(256, 1), prime(256, 3))
         if (key := exact(*factors)).n.bit_length() == 512:
@@ -178,13 +178,13 @@ def test_a23_a_factor_that_is_1_modulo_4_is_refused() -> None:
     refused(key, best_certificate(key, *factors), "MOD-8")
 
 
-def test_a23_the_honest_method_works_where_the_modulus_is_good() -> None:
+def test_a23_best_effort_certificate_verifies_for_valid_modulus() -> None:
     factors = (prime(256), prime(256))
     key = exact(*factors)
     verify_modulus(key, best_certificate(key, *factors))
 
 
-def test_a23_p_squared_q_is_refused() -> None:
+def test_a23_modulus_with_square_factor_is_rejected() -> None:
     while True:
         p, q = prime(170), prime(172)
         if (key := exact(p, p, q)).n.bit_length() == 512:
@@ -197,7 +197,7 @@ def test_a23_p_squared_q_is_refused() -> None:
 
 
 @pytest.mark.parametrize("field", ["roots", "square_roots"])
-def test_a24_incomplete_certificates_are_refused(field: str) -> None:
+def test_a24_incomplete_or_altered_modulus_certificate_is_rejected(field: str) -> None:
     key, certificate = certified()
     values = getattr(certificate, field)
     for changed in ((), values[:-1], (*values, values[0])):
@@ -210,7 +210,7 @@ def test_a24_incomplete_certificates_are_refused(field: str) -> None:
     refused(key, dataclasses.replace(certificate, **{field: (values[0] ^ 1, *values[1:])}), check)
 
 
-def test_a24_all_derived_challenges_differ() -> None:
+def test_a24_modulus_certificate_challenges_are_distinct() -> None:
     key = factored_key()[0]
     derived = [*modulus.root_challenges(key), *modulus.square_challenges(key)]
     assert len(set(derived)) == MOD_ROOTS + MOD_SQUARES == 136

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""OPN: the opening is the proof of the count; capacity, overflow and a crooked modulus (A27, A29, A41)."""
+"""OPN: proof of the tally's opening; capacity, overflow and a malicious modulus (A27, A29, A41)."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.fixed_base import plain_power
-from evote.crypto.group import PublicKey
 from evote.crypto.integers import is_prime, mpz, power, random_below, random_bits
 from evote.crypto.paillier import decrypt_integer
 from evote.errors import InvalidProof
 from evote.proofs.opening import OpeningStatement, decode_counts, open_with_root, verify_opening
 from evote.proofs.selection import SelectionProof, encrypt_option, selection_challenge, verify_selection
-from support.toys import BITS, OPTIONS, TOY, factored_key, statement_of
+from support.toy_keys import BITS, OPTIONS, TOY, factored_key, statement_of
 
 
 def opened(counts: list[int], bits: int = BITS) -> tuple[OpeningStatement, mpz, mpz]:
@@ -38,7 +38,7 @@ def refused(statement: OpeningStatement, value: mpz, root: mpz, check: str) -> N
 
 
 @given(st.lists(st.integers(0, 200), min_size=2, max_size=5))
-def test_the_counts_are_those_that_went_in(counts: list[int]) -> None:
+def test_tally_opening_returns_encrypted_counts(counts: list[int]) -> None:
     statement, value, root = opened(counts)
     assert open_with_root(statement, root) == value
     assert verify_opening(statement, value, root) == tuple(counts)
@@ -46,7 +46,7 @@ def test_the_counts_are_those_that_went_in(counts: list[int]) -> None:
     assert decrypt_integer(key, p, q, statement.ciphertext) == value
 
 
-def test_anything_else_is_refused() -> None:
+def test_tally_opening_with_wrong_value_root_or_weight_is_rejected() -> None:
     statement, value, root = opened([3, 0, 2, 1])
     key = statement.key
     refused(statement, value, mpz(0), "OPN-1")
@@ -65,12 +65,12 @@ def test_anything_else_is_refused() -> None:
     assert caught.value.check == "OPN-2"
 
 
-def test_an_empty_sum_opens_to_zero() -> None:
+def test_empty_encrypted_sum_opens_to_zero_counts() -> None:
     statement = OpeningStatement(factored_key()[0], mpz(1), OPTIONS, BITS, 0)
     assert verify_opening(statement, mpz(0), mpz(1)) == (0,) * OPTIONS
 
 
-def test_a29_the_greatest_weight_that_fits_is_counted_and_one_more_is_not() -> None:
+def test_a29_tally_opening_accepts_maximum_count_and_rejects_overflow() -> None:
     full = (1 << BITS) - 1
     statement, value, root = opened([0, full, 0])
     assert verify_opening(statement, value, root) == (0, full, 0)
@@ -90,7 +90,7 @@ def crooked_key() -> tuple[PublicKey, mpz, mpz]:
             return PublicKey(TOY, p * q), p, q
 
 
-def test_a41_a_ballot_forged_modulo_a_small_factor_cannot_change_the_count() -> None:
+def test_a41_tally_opening_rejects_ballot_forged_modulo_small_factor() -> None:
     """Such a ballot passes SEL, its plaintext is no vote, and the opening leaves the range."""
     key, p, q = crooked_key()
     powers = plain_power(key)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""SEL: completeness, every range and unit, every transcript item, batch and one by one."""
+"""SEL: selection proofs; completeness, range checks, transcript binding and batch verification."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from evote.proofs.selection import (
     verify_selection,
     verify_selections,
 )
-from support.toys import BITS, OPTIONS, TOY, factored_key, prove, restated, statement_of, with_move
+from support.toy_keys import BITS, OPTIONS, TOY, factored_key, prove, restated, statement_of, with_move
 
 
 def refused(statement, proof, check: str) -> None:
@@ -35,14 +35,14 @@ def refused(statement, proof, check: str) -> None:
 
 
 @given(st.integers(0, OPTIONS - 1), st.integers(1, 2**40))
-def test_every_option_proves_and_verifies(option: int, weight: int) -> None:
+def test_selection_proof_verifies_for_every_option(option: int, weight: int) -> None:
     item = prove(factored_key()[0], option, weight=weight)
     verify_selection(*item)
     verify_selections([item])
     assert find_invalid_selections([item, item]) == {}
 
 
-def test_a_false_statement_is_not_proved() -> None:
+def test_selection_proof_with_wrong_witness_is_rejected() -> None:
     key = factored_key()[0]
     statement, _ = prove(key, 1)
     refused(
@@ -56,7 +56,7 @@ def test_a_false_statement_is_not_proved() -> None:
 
 
 @pytest.mark.parametrize("field", ["commitments", "challenges", "responses"])
-def test_one_move_too_few_or_too_many_is_refused(field: str) -> None:
+def test_selection_proof_with_missing_or_extra_element_is_rejected(field: str) -> None:
     statement, proof = prove(factored_key()[0], 0)
     moves = getattr(proof, field)
     refused(statement, dataclasses.replace(proof, **{field: moves[:-1]}), "SEL-1")
@@ -76,7 +76,7 @@ def bad_numbers() -> list[tuple[str, mpz]]:
 
 
 @pytest.mark.parametrize(("name", "value"), bad_numbers())
-def test_a25_a_ciphertext_that_is_no_unit_is_refused(name: str, value: mpz) -> None:
+def test_a25_selection_proof_with_non_invertible_ciphertext_is_rejected(name: str, value: mpz) -> None:
     key = factored_key()[0]
     statement, proof = prove(key, 0)
     verify_selection(statement, proof)
@@ -85,13 +85,15 @@ def test_a25_a_ciphertext_that_is_no_unit_is_refused(name: str, value: mpz) -> N
 
 @pytest.mark.parametrize(("name", "value"), bad_numbers())
 @pytest.mark.parametrize("index", range(OPTIONS))
-def test_a25_a_commitment_that_is_no_unit_is_refused(name: str, value: mpz, index: int) -> None:
+def test_a25_selection_proof_with_non_invertible_commitment_is_rejected(
+    name: str, value: mpz, index: int
+) -> None:
     statement, proof = prove(factored_key()[0], 0)
     refused(statement, with_move(proof, "commitments", index, value), "SEL-2")
 
 
 @pytest.mark.parametrize("index", range(OPTIONS))
-def test_a26_a_value_outside_its_range_is_refused(index: int) -> None:
+def test_a26_selection_proof_with_out_of_range_value_is_rejected(index: int) -> None:
     key = factored_key()[0]
     statement, proof = prove(key, 0)
     e, z, a = proof.challenges[index], proof.responses[index], proof.commitments[index]
@@ -103,14 +105,14 @@ def test_a26_a_value_outside_its_range_is_refused(index: int) -> None:
 
 
 @pytest.mark.parametrize("index", range(OPTIONS))
-def test_every_move_counts(index: int) -> None:
+def test_selection_proof_with_any_altered_element_is_rejected(index: int) -> None:
     statement, proof = prove(factored_key()[0], 2)
     refused(statement, with_move(proof, "challenges", index, proof.challenges[index] ^ 1), "SEL-3")
     refused(statement, with_move(proof, "responses", index, proof.responses[index] ^ 1), "SEL-4")
     refused(statement, with_move(proof, "commitments", index, proof.commitments[index] ^ 1), "SEL-3")
 
 
-def test_a04_permuted_parts_of_a_proof_are_refused() -> None:
+def test_a04_selection_proof_with_permuted_elements_is_rejected() -> None:
     statement, proof = prove(factored_key()[0], 0)
     swap = lambda moves: (moves[1], moves[0], *moves[2:])  # noqa: E731
     refused(statement, dataclasses.replace(proof, commitments=swap(proof.commitments)), "SEL-3")
@@ -128,14 +130,14 @@ CHANGES = {
 
 
 @pytest.mark.parametrize("field", sorted(CHANGES))
-def test_a05_each_item_of_the_statement_is_in_the_challenge(field: str) -> None:
+def test_a05_selection_challenge_binds_every_statement_field(field: str) -> None:
     key = factored_key()[0]
     statement, proof = prove(key, 0)
     verify_selection(statement, proof)
     refused(restated(statement, **{field: CHANGES[field]}), proof, "SEL-3")
 
 
-def test_a05_number_of_options_and_ciphertext_are_in_the_challenge() -> None:
+def test_a05_selection_challenge_binds_option_count_and_ciphertext() -> None:
     key = factored_key()[0]
     statement, proof = prove(key, 0)
     more = SelectionProof(
@@ -146,7 +148,7 @@ def test_a05_number_of_options_and_ciphertext_are_in_the_challenge() -> None:
     refused(restated(statement, ciphertext=other), proof, "SEL-3")
 
 
-def test_a05_dropping_any_item_of_the_transcript_is_noticed(monkeypatch) -> None:
+def test_a05_selection_challenge_hashes_every_transcript_item(monkeypatch) -> None:
     """A verifier that hashes one item less refuses honest proofs: each item is really hashed."""
     statement, proof = prove(factored_key()[0], 0)
     honest = selection.challenge
@@ -173,7 +175,7 @@ def test_a05_dropping_any_item_of_the_transcript_is_noticed(monkeypatch) -> None
         assert caught.value.check == "SEL-3"
 
 
-def test_a05_a_forgery_for_a_hash_of_the_commitments_alone_fails(monkeypatch) -> None:
+def test_a05_weak_fiat_shamir_forgery_is_rejected(monkeypatch) -> None:
     """With the ciphertext outside the hash it can be chosen after the challenge: a proof for a random plaintext."""
     key = factored_key()[0]
     powers = base_table(key)
@@ -195,7 +197,7 @@ def test_a05_a_forgery_for_a_hash_of_the_commitments_alone_fails(monkeypatch) ->
     refused(statement, forged, "SEL-3")
 
 
-def test_a06_a_proof_made_under_another_key_is_refused() -> None:
+def test_a06_selection_proof_under_other_key_is_rejected() -> None:
     statement, proof = prove(factored_key()[0], 0)
     other = factored_key(1)[0]
     with pytest.raises(InvalidProof) as caught:
@@ -218,7 +220,7 @@ def forbidden_plaintexts() -> list[tuple[str, mpz]]:
 
 
 @pytest.mark.parametrize(("name", "plaintext"), forbidden_plaintexts())
-def test_a28_no_proof_verifies_for_a_forbidden_vote(name: str, plaintext: mpz) -> None:
+def test_a28_selection_proof_for_invalid_vote_is_rejected(name: str, plaintext: mpz) -> None:
     key = factored_key()[0]
     powers = base_table(key)
     nonce = random_bits(TOY.nonce_bits)
@@ -227,7 +229,7 @@ def test_a28_no_proof_verifies_for_a_forbidden_vote(name: str, plaintext: mpz) -
     refused(statement, forged, "SEL-4")
 
 
-def test_a44_partial_challenges_outside_their_range_are_refused() -> None:
+def test_a44_selection_proof_forged_with_oversized_challenge_is_rejected() -> None:
     """e_i = n k makes every equation true for any plaintext; only the range refuses it."""
     key = factored_key()[0]
     powers = base_table(key)
@@ -245,7 +247,7 @@ def test_a44_partial_challenges_outside_their_range_are_refused() -> None:
     refused(statement, forged, "SEL-2")
 
 
-def test_a33_a_retry_uses_fresh_values() -> None:
+def test_a33_selection_prover_retry_uses_fresh_randomness() -> None:
     """When the true branch's response would be too long, everything is drawn again."""
     key = factored_key()[0]
     powers = base_table(key)
@@ -292,7 +294,7 @@ def mutate(item, source: random.Random):
 
 
 @pytest.mark.parametrize("count", [200, pytest.param(1000, marks=pytest.mark.exhaustive)])
-def test_a30_batch_and_one_by_one_agree_on_a_thousand_ballots(count: int) -> None:
+def test_a30_batch_and_individual_proof_verification_agree(count: int) -> None:
     source = random.Random(30)
     honest = [prove(factored_key()[0], option % OPTIONS) for option in range(20)]
     items = [mutate(source.choice(honest), source) for _ in range(count)]
@@ -311,7 +313,7 @@ def test_a30_batch_and_one_by_one_agree_on_a_thousand_ballots(count: int) -> Non
         assert set(found) == {index - start for index in expected if start <= index < start + 100}
 
 
-def test_a30_paired_factors_of_minus_one_do_not_cancel() -> None:
+def test_a30_batch_verification_finds_both_proofs_with_altered_responses() -> None:
     """-1 is an n-th power: a ballot with -a_i proves the same; its square is what both verifiers compare."""
     key = factored_key()[0]
     for _ in range(20):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Acts and tally documents: what their signatures cover, and the shapes that are refused."""
+"""Acts and tally documents: signature coverage and field validation."""
 
 from __future__ import annotations
 
@@ -61,12 +61,12 @@ RESULT = Result.make(election=b"e" * 32, contest="c", unit="u", value=b"1", nonc
     [SEAL, OPENING, CLOSING, MINUTES, SIGNATURE, SHARE, SUM, RESULT],
     ids=lambda one: type(one).__name__,
 )
-def test_documents_are_read_back(document) -> None:
+def test_acts_and_tally_documents_round_trip(document) -> None:
     assert type(document).from_bytes(document.to_bytes()) == document
 
 
 @pytest.mark.parametrize("act", [OPENING, CLOSING], ids=["open", "close"])
-def test_a_registers_signature_covers_all_but_the_signatures(act) -> None:
+def test_register_signature_covers_all_act_fields_except_signatures(act) -> None:
     signed = act.register_bytes()
     assert signed == framed_digest("evote/v1/register-act", [act.to_bytes()])
     by_trustee = TrusteeSignature.make(trustee="t", signature=b"s" * 64)
@@ -85,7 +85,7 @@ def test_a_registers_signature_covers_all_but_the_signatures(act) -> None:
 
 
 @pytest.mark.parametrize("act", [SEAL, OPENING, CLOSING, MINUTES], ids=lambda one: type(one).__name__)
-def test_what_trustees_sign_covers_all_but_their_signatures(act) -> None:
+def test_act_digest_signed_by_trustees_excludes_only_their_signatures(act) -> None:
     signed = act.signed_bytes()
     assert signed == framed_digest("evote/v1/act", [act.to_bytes()])
     by_trustee = TrusteeSignature.make(trustee="t", signature=b"s" * 64)
@@ -94,7 +94,7 @@ def test_what_trustees_sign_covers_all_but_their_signatures(act) -> None:
         assert act.replace(register_signature=b"s" * 64).signed_bytes() != signed
 
 
-def test_signatures_stand_in_order_each_once() -> None:
+def test_act_signatures_are_sorted_and_unique_per_trustee() -> None:
     a, b, other = (
         TrusteeSignature.make(trustee=name, signature=byte * 64)
         for name, byte in (("a", b"1"), ("b", b"2"), ("b", b"3"))
@@ -103,7 +103,7 @@ def test_signatures_stand_in_order_each_once() -> None:
     assert MINUTES.with_signatures(b).with_signatures(other, a).signatures == (a, b)  # the first one stays
 
 
-def test_a_trustees_signature_covers_all_but_itself() -> None:
+def test_decryption_share_signature_covers_all_other_fields() -> None:
     signed = SHARE.signed_bytes()
     assert signed == framed_digest("evote/v1/share", [SHARE.to_bytes()])
     assert SHARE.replace(signature=b"s" * 64).signed_bytes() == signed
@@ -119,7 +119,7 @@ def test_a_trustees_signature_covers_all_but_itself() -> None:
         assert SHARE.replace(**change).signed_bytes() != signed
 
 
-def test_one_signature_is_never_that_of_another_kind_of_act() -> None:
+def test_signed_digests_differ_between_act_types() -> None:
     acts = (SEAL, OPENING, CLOSING, MINUTES)
     assert (
         len({act.signed_bytes() for act in (*acts, SHARE)} | {act.register_bytes() for act in acts[1:3]}) == 7
@@ -158,13 +158,13 @@ def test_one_signature_is_never_that_of_another_kind_of_act() -> None:
     ],
     ids=lambda one: "" if not isinstance(one, dict) else next(iter(one)),
 )
-def test_shapes(document, change: dict[str, object]) -> None:
+def test_acts_and_tally_documents_reject_invalid_field_values(document, change: dict[str, object]) -> None:
     with refused(EncodingError, "ENC-5"):
         document.replace(**change)
 
 
 @pytest.mark.parametrize("path", ["", "/etc/passwd", ".hidden", "a b", "a\n", "é", "x" * 201])
-def test_paths_of_the_end_are_plain(path: str) -> None:
+def test_final_file_list_rejects_unsafe_paths(path: str) -> None:
     names = ("professions/une_liste-2.pdf", "shares/one-all/moreau.json")
     end = End.make(
         election=b"e" * 32, files=tuple(FileDigest.make(path=name, digest=b"d" * 32) for name in names)

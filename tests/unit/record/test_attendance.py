@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lines of the attendance list, what is committed to of them, and the list as a file."""
+"""Attendance lists: roll entries, attendance marks, proofs and the file format."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ from evote.crypto.merkle import EMPTY_ROOT
 from evote.errors import EncodingError, NotEligible, VerificationError
 from evote.record.attendance import AttendanceLine, AttendanceProof, attendance_mark, roll_entry, unit_trees
 from evote.record.attendance_list import read_attendance_list, write_attendance_list
-from support.electorate import SALT, crowd, held, line, plan
+from support.sealed_roll import SALT, crowd, held, line, plan
 from support.simulator import OPENS
 
 ADA = AttendanceLine("ada", "Ada", "council", "north", 2, 1718090040, voter_salt(bytes(32), "council", "ada"))
 
 
-def test_vectors_of_the_specification() -> None:
+def test_roll_entry_and_attendance_mark_match_specification_vectors() -> None:
     assert ADA.salt.hex() == "5032470d66ef4e05b055e882924961dc7f5d45759bd5b55a02bd0acdceb4dbea"
     election, unit = b"\x11" * 32, "council-north"
     entry = roll_entry(unit, "ada", "north", 2, ADA.salt)
@@ -35,13 +35,13 @@ def test_vectors_of_the_specification() -> None:
     assert absent.hex() == "c3660d428545df0d0e77c9670cf1e9af7a87ff1def32296aa1f3711b64af194a"
 
 
-def test_every_voter_has_a_salt_of_their_own_in_every_contest() -> None:
+def test_voter_salt_is_unique_per_voter_and_contest() -> None:
     salts = {voter_salt(SALT, contest, voter) for contest in ("a", "ab") for voter in ("bc", "c", "x")}
     assert len(salts) == 6
     assert voter_salt(bytes(32), "a", "c") not in salts
 
 
-def test_an_entry_depends_on_voter_section_weight_salt_and_a_mark_on_voter_salt_voted() -> None:
+def test_roll_entry_and_attendance_mark_bind_only_specified_fields() -> None:
     changes = {
         "voter": "bea", "name": "Bea", "contest": "board", "section": "south", "weight": 3, "salt": SALT, "minute": 0,
     }  # fmt: skip
@@ -55,7 +55,7 @@ def test_an_entry_depends_on_voter_section_weight_salt_and_a_mark_on_voter_salt_
     assert ADA.mark(SALT, "u") not in (ADA.mark(SALT, "v"), ADA.mark(bytes(32), "u"))
 
 
-def test_places_do_not_depend_on_the_order_of_the_lines() -> None:
+def test_roll_tree_is_independent_of_line_order() -> None:
     lines = crowd(9, {2, 3})
     first, second = unit_trees(plan(), lines), unit_trees(plan(), lines[::-1])
     assert first["one-all"].lines == second["one-all"].lines
@@ -64,20 +64,20 @@ def test_places_do_not_depend_on_the_order_of_the_lines() -> None:
     assert first["two-z"].roll_root == EMPTY_ROOT
 
 
-def test_a_line_without_a_unit_is_refused() -> None:
+def test_roll_line_without_counting_unit_is_rejected() -> None:
     for stranger in (line("zoe", "three"), line("zoe", "two", "all")):
         with pytest.raises(VerificationError) as caught:
             unit_trees(plan(), [*crowd(2), stranger])
         assert caught.value.check == "ATT-8"
 
 
-def test_nobody_has_a_proof_who_is_not_on_the_roll() -> None:
+def test_attendance_proof_for_voter_not_on_roll_raises_not_eligible() -> None:
     with pytest.raises(NotEligible) as caught:
         unit_trees(plan(), crowd(2))["one-all"].prove(SALT, "zoe")
     assert caught.value.check == "BOX-7"
 
 
-def test_a_proof_is_read_back_and_hides_its_salt() -> None:
+def test_attendance_proof_round_trips_and_repr_hides_salt() -> None:
     election, _, trees = held(crowd(5, {1}))
     proof = trees["one-all"].prove(election.id, "v1")
     assert AttendanceProof.from_bytes(proof.to_bytes()) == proof
@@ -107,7 +107,7 @@ def test_a_proof_is_read_back_and_hides_its_salt() -> None:
     ],
     ids=lambda change: next(iter(change)),
 )
-def test_a_proof_of_another_shape_is_refused(change: dict[str, object]) -> None:
+def test_malformed_attendance_proof_is_rejected(change: dict[str, object]) -> None:
     election, _, trees = held(crowd(5, {1}))
     proof = trees["one-all"].prove(election.id, "v1")
     with pytest.raises(EncodingError) as caught:
@@ -131,7 +131,7 @@ LINES = st.lists(
 
 
 @given(LINES)
-def test_a_list_is_read_back(lines: list[AttendanceLine]) -> None:
+def test_attendance_list_round_trips_even_with_bom_and_crlf(lines: list[AttendanceLine]) -> None:
     data = write_attendance_list(lines)
     assert read_attendance_list(data) == tuple(lines)
     assert read_attendance_list(b"\xef\xbb\xbf" + data.replace(b"\n", b"\r\n")) == tuple(lines)
@@ -163,7 +163,7 @@ GOOD = next(csv.reader(io.StringIO(write_attendance_list([ADA]).decode().splitli
         (6, "é" * 43),
     ],
 )
-def test_a_bad_line_of_a_list_is_named(column: int, text: str) -> None:
+def test_attendance_list_parse_error_names_bad_line(column: int, text: str) -> None:
     head, good = write_attendance_list([ADA]).decode().splitlines()
     row = [*GOOD]
     row[column] = text
@@ -175,7 +175,7 @@ def test_a_bad_line_of_a_list_is_named(column: int, text: str) -> None:
 
 
 @given(st.binary(max_size=120))
-def test_hostile_bytes_give_only_the_one_error(data: bytes) -> None:
+def test_garbage_attendance_list_raises_only_encoding_error(data: bytes) -> None:
     for text in (data, write_attendance_list([]) + b"x" + data):
         with pytest.raises(EncodingError) as caught:
             read_attendance_list(text)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The note that a voter gets once they have voted: what it says, and what is taken for one."""
+"""Signing and parsing of the attendance note that a voter receives after voting."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from evote.crypto.notes import sign_note
+from evote.crypto.signed_notes import sign_note
 from evote.errors import InvalidSignature, VerificationError
 from evote.record.attendance_note import AttendanceNote
 from support.forgery import refused
@@ -21,7 +21,7 @@ def world(tmp_path: Path) -> World:
     return small_world(tmp_path / "here", votes={})
 
 
-def test_a_note_says_who_voted_in_what_and_when(world: World, tmp_path: Path) -> None:
+def test_attendance_note_verifies_only_for_its_own_election(world: World, tmp_path: Path) -> None:
     note = NOTE.sign(world.election, world.register_signer)
     assert AttendanceNote.from_note(note, world.election) == NOTE
     other = small_world(tmp_path / "there", votes={})
@@ -43,7 +43,7 @@ def test_a_note_says_who_voted_in_what_and_when(world: World, tmp_path: Path) ->
         lambda text: text.replace("\nada\n", "\n\x9b2Jada\n"),
     ],
 )
-def test_other_texts_of_the_register_are_no_notes(world: World, change) -> None:
+def test_signed_but_malformed_attendance_note_is_rejected(world: World, change) -> None:
     text = change(NOTE.to_text(world.election))
     assert text != NOTE.to_text(world.election)
     with refused(VerificationError, "ATT-12"):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ballots as bytes, and what an election takes as one of its ballots (BAL-1 to BAL-3)."""
+"""Ballot serialisation, and validation against the election (BAL-1 to BAL-3)."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def ballot(world) -> Ballot:
     return Ballot.from_bytes(world.encrypt("two-x", "b"))
 
 
-def test_bytes_numbers_and_back(world, ballot) -> None:
+def test_ballot_round_trips_between_bytes_and_numbers(world, ballot) -> None:
     parts, ciphertext, proof = opened(world.election, ballot.to_bytes())
     assert parts == ballot
     assert written(world.election, parts, ciphertext, proof) == ballot.to_bytes()
@@ -38,7 +38,7 @@ def test_bytes_numbers_and_back(world, ballot) -> None:
     assert sizes == {"a": {128}, "e": {32}, "z": {80}}
 
 
-def test_a_ballot_of_the_most_options_is_read_and_one_of_more_is_not(ballot) -> None:
+def test_ballot_parses_only_up_to_maximum_option_count(ballot) -> None:
     def of(options: int) -> bytes:
         moves = ["AA"] * options
         return canonical_json(
@@ -54,13 +54,13 @@ def test_a_ballot_of_the_most_options_is_read_and_one_of_more_is_not(ballot) -> 
     assert caught.value.check == "ENC-5"
 
 
-def test_the_writer_of_ballots_gives_canonical_json(ballot) -> None:
+def test_ballot_serialises_to_canonical_json(ballot) -> None:
     assert list(Ballot.model_fields) == sorted(Ballot.model_fields)
     assert list(BallotProof.model_fields) == sorted(BallotProof.model_fields)
     assert ballot.to_bytes() == canonical_json(ballot.model_dump(mode="json", exclude_none=True))
 
 
-def test_the_statement_is_rebuilt_from_the_election(world, ballot) -> None:
+def test_ballot_proof_statement_is_rebuilt_from_election(world, ballot) -> None:
     statement, proof = world.election.selection_item(ballot)
     verify_selection(statement, proof)
     assert (statement.election, statement.contest, statement.unit) == (world.election.id, "two", "two-x")
@@ -81,7 +81,9 @@ def test_the_statement_is_rebuilt_from_the_election(world, ballot) -> None:
     ],
     ids=str,
 )
-def test_a_ballot_of_nowhere_is_refused(world, ballot, change: dict[str, object], check: str) -> None:
+def test_ballot_with_wrong_election_contest_unit_or_weight_is_rejected(
+    world, ballot, change: dict[str, object], check: str
+) -> None:
     heaviest = ballot.replace(unit="two-y", weight=4)  # the other voter there has 1 or more
     world.election.selection_item(heaviest)
     with refused(VerificationError, check):
@@ -91,21 +93,21 @@ def test_a_ballot_of_nowhere_is_refused(world, ballot, change: dict[str, object]
 @pytest.mark.parametrize(
     "change", [{"weight": 0}, {"weight": -1}, {"weight": 1 << 53}, {"weight": True}, {"election": b""}]
 )
-def test_shapes(ballot, change: dict[str, object]) -> None:
+def test_ballot_rejects_invalid_field_values(ballot, change: dict[str, object]) -> None:
     with refused(EncodingError, "ENC-5"):
         ballot.replace(**change)
 
 
 @pytest.mark.parametrize("count", [0, 1, 257])
 @pytest.mark.parametrize("field", ["a", "e", "z"])
-def test_the_number_of_moves_is_bounded(ballot, field: str, count: int) -> None:
+def test_ballot_proof_with_too_few_or_too_many_elements_is_rejected(ballot, field: str, count: int) -> None:
     moves = {name: getattr(ballot.proof, name) for name in ("a", "e", "z")}
     assert BallotProof.make(**moves) == ballot.proof
     with refused(EncodingError, "ENC-5"):
         ballot.replace(proof=BallotProof.make(**{**moves, field: moves[field][:1] * count}))
 
 
-def test_seal_manifest_and_keys_belong_together(world) -> None:
+def test_election_with_mismatched_seal_manifest_or_keys_is_rejected(world) -> None:
     election = world.election
     assert election.id == election.seal.digest()
     other = election.manifest.replace(title="Another")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the software writes into the log of operations is read in any language; what others write stays."""
+"""Event details written by the software are translated; other text is shown verbatim."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 from evote.box.alerts import AlertKind
 from evote.languages import say_in
 from evote.phrases import Phrase
-from evote.record.event_details import read_detail
+from evote.record.event_translation import read_detail
 
 DETAILS = {
     "1 voters, 1 ballots to cast.": "1 électeur, 1 bulletin à déposer.",
@@ -27,16 +27,16 @@ DETAILS = {
 
 
 @pytest.mark.parametrize("detail", DETAILS)
-def test_details_are_read_in_french(detail: str) -> None:
+def test_event_details_are_translated_to_french(detail: str) -> None:
     """EVT-2"""
     assert say_in("fr", Phrase("{detail}", detail=read_detail(detail, str))) == DETAILS[detail]
 
 
 @pytest.mark.parametrize("kind", AlertKind)
-def test_every_alert_has_its_words(kind: AlertKind) -> None:
+def test_every_alert_kind_has_translatable_message(kind: AlertKind) -> None:
     assert isinstance(read_detail(kind.value, str), Phrase)
 
 
-def test_a_date_that_does_not_exist_is_shown_as_it_is() -> None:
+def test_event_detail_with_invalid_date_is_shown_verbatim() -> None:
     detail = "3 ballots, due 2024-13-01T00:00:00Z."
     assert read_detail(detail, str) == detail

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An event's shape, and what it must follow (EVT-1)."""
+"""Event fields and the event hash chain (EVT-1)."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ FIRST = Event.make(
 SECOND = FIRST.replace(number=2, previous=FIRST.digest(), operation="opened")
 
 
-def test_events_follow_each_other() -> None:
+def test_consecutive_events_extend_hash_chain() -> None:
     assert Event.from_bytes(FIRST.to_bytes()) == FIRST
     end = ChainEnd().after(FIRST).after(SECOND)
     assert end == ChainEnd(2, SECOND.digest(), 120)
 
 
 @pytest.mark.parametrize("change", [{"number": 3}, {"previous": bytes(32)}, {"time": 60}])
-def test_an_event_that_does_not_follow_is_refused(change) -> None:
+def test_event_with_wrong_number_previous_hash_or_time_is_rejected(change) -> None:
     end = ChainEnd().after(FIRST)
     end.after(SECOND)
     with refused(VerificationError, "EVT-1", layout.event_path(2)):
@@ -46,12 +46,12 @@ def test_an_event_that_does_not_follow_is_refused(change) -> None:
     ],
     ids=str,
 )
-def test_shapes(change) -> None:
+def test_event_rejects_invalid_field_values(change) -> None:
     with refused(EncodingError, "ENC-5"):
         Event.make(**{**FIRST.model_dump(), **change})
 
 
-def test_the_longest_event_can_be_read() -> None:
+def test_event_of_maximum_size_round_trips() -> None:
     widest = FIRST.replace(actor="\U0001f5f3" * 1000, reason="\U0001f5f3" * 1000, detail="\U0001f5f3" * 1000)
     assert Event.from_bytes(widest.to_bytes()) == widest
 
@@ -72,5 +72,5 @@ def test_the_longest_event_can_be_read() -> None:
         ("events/1.json\n", False),
     ],
 )
-def test_names_of_numbered_files(name, known) -> None:
+def test_only_valid_numbered_event_and_amendment_paths_are_recognised(name, known) -> None:
     assert layout.is_numbered_path(name) == known

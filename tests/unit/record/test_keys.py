@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The key record as bytes and numbers; positions; documents of the drill."""
+"""Key record and drill documents: serialisation, validation and trustee positions."""
 
 from __future__ import annotations
 
@@ -7,13 +7,13 @@ import dataclasses
 
 import pytest
 
-from evote.crypto.group import delta, verification_base
+from evote.crypto.ciphertext_group import delta, verification_base
 from evote.crypto.integers import mpz, power
 from evote.errors import EncodingError, ParameterError
 from evote.proofs.decryption import verify_decryption
+from evote.protocol.drill import drill_contexts, drill_items, drill_seed, required_quorums
 from evote.record.key_share import KeyShare, prove_share
 from evote.record.keys import Drill, DrillContribution, DrillShares, KeyRecord, KeyShareSecret, ProvenShare
-from evote.verify.drill import drill_contexts, drill_items, drill_seed, required_quorums
 from support.forgery import refused
 from support.simulator import dealt
 
@@ -21,7 +21,7 @@ DEAL, SHARES, DRILL = dealt()
 KEYS = DEAL.record
 
 
-def test_records_are_read_back_as_they_were() -> None:
+def test_key_and_drill_documents_round_trip() -> None:
     assert KeyRecord.from_bytes(KEYS.to_bytes()) == KEYS
     assert Drill.from_bytes(DRILL.to_bytes()) == DRILL
     for secret in DEAL.secrets.values():
@@ -32,7 +32,7 @@ def test_records_are_read_back_as_they_were() -> None:
         assert DrillContribution.from_bytes(one.to_bytes()) == one
 
 
-def test_the_public_key_is_read_or_refused() -> None:
+def test_key_record_rejects_invalid_modulus_or_parameter_set() -> None:
     assert KEYS.public_key.n == int.from_bytes(KEYS.modulus, "big")
     even = KEYS.modulus[:-1] + b"\0"
     short = b"\0" + KEYS.modulus[1:]
@@ -45,7 +45,7 @@ def test_the_public_key_is_read_or_refused() -> None:
         _ = KEYS.replace(parameters="evote-2048").public_key
 
 
-def test_verification_keys_are_those_of_the_shares() -> None:
+def test_verification_keys_match_key_shares() -> None:
     key = KEYS.public_key
     v = verification_base(key, KEYS.clearing)
     assert KEYS.clearing == delta(4) == 24
@@ -58,7 +58,7 @@ def test_verification_keys_are_those_of_the_shares() -> None:
 
 
 @pytest.mark.parametrize("name", ["", "nobody", "Moreau", "bureau"])
-def test_a_stranger_is_refused(name: str) -> None:
+def test_unknown_trustee_lookup_raises_parameter_error(name: str) -> None:
     assert KEYS.trustee("moreau")[0].group == 2
     with refused(ParameterError, "KEY-8"):
         KEYS.trustee(name)
@@ -77,20 +77,20 @@ def test_a_stranger_is_refused(name: str) -> None:
     ],
     ids=lambda change: next(iter(change)),
 )
-def test_shapes_of_the_key_record(change: dict[str, object]) -> None:
+def test_key_record_rejects_invalid_field_values(change: dict[str, object]) -> None:
     with refused(EncodingError, "ENC-5"):
         KEYS.replace(**change)
 
 
 @pytest.mark.parametrize("field", ["group", "member"])
 @pytest.mark.parametrize("index", [0, -1, 21])
-def test_positions_are_bounded_in_every_document(field: str, index: int) -> None:
+def test_drill_documents_reject_out_of_range_trustee_index(field: str, index: int) -> None:
     for document in (DRILL.contributions[0], DRILL.shares[0]):
         with refused(EncodingError, "ENC-5"):
             document.replace(**{field: index})
 
 
-def test_a_drill_has_as_many_values_as_the_specification_says() -> None:
+def test_drill_with_wrong_number_of_values_is_rejected() -> None:
     shares = DRILL.shares[0]
     for values in (shares.values[:-1], (*shares.values, shares.values[0]), ()):
         with refused(EncodingError, "ENC-5"):
@@ -100,7 +100,7 @@ def test_a_drill_has_as_many_values_as_the_specification_says() -> None:
             DRILL.replace(roots=roots)
 
 
-def test_proven_shares_are_bytes_and_numbers() -> None:
+def test_drill_decryption_shares_round_trip_and_verify() -> None:
     seed = drill_seed(KEYS, DRILL.contributions)
     contexts = drill_contexts(KEYS, seed)
     assert len({context.value for context in contexts}) == 48
@@ -114,7 +114,7 @@ def test_proven_shares_are_bytes_and_numbers() -> None:
             verify_decryption(*item)
 
 
-def test_the_required_quorums_are_the_lowest_indices_and_their_neighbours() -> None:
+def test_required_drill_quorums_are_distinct_and_cover_every_trustee() -> None:
     quorums = list(required_quorums(KEYS))
     assert quorums[0] == {1: (1,), 2: (1, 2)}
     assert len(quorums) == 1 + 1 + 2 * 2
@@ -125,7 +125,7 @@ def test_the_required_quorums_are_the_lowest_indices_and_their_neighbours() -> N
         assert [len(quorum[g]) for g in (1, 2)] == [group.threshold for group in KEYS.groups]
 
 
-def test_nothing_secret_is_shown() -> None:
+def test_key_share_repr_hides_secrets() -> None:
     share: KeyShare = SHARES["roux"]
     for shown in (repr(share), str(share), repr(DEAL), repr(DEAL.secrets["roux"])):
         assert str(share.secret) not in shown

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who is still needed and who can act for whom, in words."""
+"""Messages that name the trustees still needed for a quorum, and their replacements."""
 
 from __future__ import annotations
 
 from evote.manifest import KeyPolicy, Member
-from evote.manifest.template import bureau_policy
+from evote.manifest.templates import bureau_policy
 from evote.record.keys import KeyRecord
 from evote.record.quorum import describe_need, describe_replacements
 from support.simulator import dealt
@@ -23,7 +23,7 @@ def keys() -> KeyRecord:
     return dealt("toy-512", with_substitute())[0].record
 
 
-def test_the_need_is_said_with_the_names_of_who_is_left() -> None:
+def test_quorum_message_names_remaining_trustees() -> None:
     assert str(describe_need(keys(), [])) == (
         "1 more of the president and the secretary: Anne Lefèvre, Paul Garnier; "
         "2 more of the delegates: Philippe Moreau (or Jean Noël), Claire Petit, Samir Roux, Lucie Fontaine"
@@ -34,7 +34,7 @@ def test_the_need_is_said_with_the_names_of_who_is_left() -> None:
     )
 
 
-def test_a_delegate_and_the_substitute_count_once() -> None:
+def test_delegate_and_substitute_count_once_towards_quorum() -> None:
     assert describe_need(keys(), ["garnier", "moreau", "noel"])
     assert str(describe_need(keys(), ["garnier", "noel"])) == (
         "1 more of the delegates: Claire Petit, Samir Roux, Lucie Fontaine"
@@ -42,14 +42,14 @@ def test_a_delegate_and_the_substitute_count_once() -> None:
     assert not describe_need(keys(), ["garnier", "noel", "roux"])
 
 
-def test_who_cannot_come_is_not_proposed() -> None:
+def test_quorum_message_omits_unavailable_trustees() -> None:
     said = str(describe_need(keys(), ["garnier", "roux"], ["moreau", "petit", "fontaine"]))
     assert said == "1 more of the delegates: Jean Noël"
     said = str(describe_need(keys(), ["garnier", "roux"], ["moreau", "noel", "petit", "fontaine"]))
     assert said == "1 more of the delegates: nobody is left"
 
 
-def test_replacements_name_the_substitute_first() -> None:
+def test_trustee_replacement_message_names_substitute_first() -> None:
     assert str(describe_replacements(keys(), "moreau", ["garnier", "roux"])) == (
         "Can act instead: Jean Noël, Claire Petit, Lucie Fontaine."
     )

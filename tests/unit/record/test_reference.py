@@ -28,7 +28,7 @@ def world(tmp_path_factory):
     return small_world(tmp_path_factory.mktemp("reference") / "world", votes={"one-all": ["a"]})
 
 
-def test_a_reference_is_read_back_and_verified(world) -> None:
+def test_signed_ballot_reference_round_trips_and_verifies(world) -> None:
     reference = sign_reference(world.election, world.reference_signer, "two", LEAF, 1_700_000_000)
     text = str(reference)
     assert len(reference.to_bytes()) == 119
@@ -40,7 +40,7 @@ def test_a_reference_is_read_back_and_verified(world) -> None:
     assert again == reference
 
 
-def test_a18_pasted_lines_and_scanned_codes_read_the_same(world) -> None:
+def test_a18_ballot_reference_parses_from_wrapped_text_or_qr_url(world) -> None:
     reference = sign_reference(world.election, world.reference_signer, "one", LEAF, 1)
     text = str(reference)
     assert Reference.parse(f" {text[:40]}\n{text[40:90]}\r\n\t{text[90:]} ") == reference
@@ -68,7 +68,7 @@ def test_a18_pasted_lines_and_scanned_codes_read_the_same(world) -> None:
         "Élection\nCSPM – collège 2\nCode\nDJJK-XMZX-XEQE\nRéférence du bulletin\n{}\nhttps://vote.example.org/proof/\n",
     ],
 )
-def test_a_reference_is_found_in_whatever_was_pasted(world, pasted: str) -> None:
+def test_ballot_reference_is_extracted_from_surrounding_pasted_text(world, pasted: str) -> None:
     reference = sign_reference(world.election, world.reference_signer, "one", LEAF, 1_700_000_000)
     text = pasted.format(reference)
     assert Reference.parse(text) == reference
@@ -76,7 +76,7 @@ def test_a_reference_is_found_in_whatever_was_pasted(world, pasted: str) -> None
     assert Reference.parse(f"> {lines}") == reference
 
 
-def test_a_reference_that_was_cut_is_told_from_a_wrong_one(world) -> None:
+def test_truncated_ballot_reference_is_distinguished_from_invalid_one(world) -> None:
     text = str(sign_reference(world.election, world.reference_signer, "one", LEAF, 1_700_000_000))
     for cut in (text[:-1], f"Reference: {text[:100]}", f"http://localhost:8000/r#{text[:40]}"):
         assert is_incomplete(cut)
@@ -96,7 +96,7 @@ def test_a_reference_that_was_cut_is_told_from_a_wrong_one(world) -> None:
         ("signature", b"s" * 64, "REF-3"),
     ],
 )
-def test_a11_every_field_is_signed(world, field, value, check) -> None:
+def test_a11_ballot_reference_with_any_altered_field_is_rejected(world, field, value, check) -> None:
     reference = sign_reference(world.election, world.reference_signer, "two", LEAF, 1)
     with pytest.raises(VerificationError) as caught:
         verify_reference(world.election, dataclasses.replace(reference, **{field: value}))
@@ -105,7 +105,7 @@ def test_a11_every_field_is_signed(world, field, value, check) -> None:
 
 
 @given(st.binary(min_size=32, max_size=32))
-def test_codes_are_read_as_people_write_them(leaf: bytes) -> None:
+def test_tracking_code_parsing_tolerates_case_spacing_and_lookalikes(leaf: bytes) -> None:
     code = short_code(b"e" * 32, leaf)
     assert len(code) == 14
     assert parse_code(code) == code
@@ -115,7 +115,7 @@ def test_codes_are_read_as_people_write_them(leaf: bytes) -> None:
     assert parse_code(" ".join(code)) == code
 
 
-def test_every_wrong_symbol_and_every_exchange_is_noticed() -> None:
+def test_tracking_code_checksum_detects_every_substitution_and_swap() -> None:
     alphabet = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
     symbols = list(short_code(b"e" * 32, LEAF).replace("-", ""))
 

@@ -12,7 +12,7 @@ import pytest
 from jsonschema import Draft202012Validator, ValidationError
 from scripts.make.schemas import main as make_schemas
 
-from evote.record.changes import HoursChange
+from evote.record.amendment_changes import HoursChange
 from records.honest import questions
 from support.simulator import CLOSES, World, small_world
 
@@ -57,19 +57,19 @@ def world(tmp_path_factory) -> World:
     return held
 
 
-def test_the_schemas_do_not_change_when_they_are_made_again() -> None:
+def test_published_json_schemas_are_up_to_date() -> None:
     assert make_schemas("--check") == 0
 
 
 @pytest.mark.parametrize("name", sorted(SCHEMAS))
-def test_a_schema_is_one_and_says_what_it_is_about(name: str) -> None:
+def test_json_schemas_are_valid_with_title_and_description(name: str) -> None:
     schema = SCHEMAS[name]
     Draft202012Validator.check_schema(schema)
     assert schema["title"]
     assert schema["description"]
 
 
-def test_every_file_of_a_record_is_valid(world) -> None:
+def test_every_record_file_matches_its_json_schema(world) -> None:
     files = sorted(world.record.path.rglob("*.json"))
     found = {validate(json.loads(path.read_bytes())) for path in files}
     found |= {validate(json.loads(ballot)) for ballot in world.ballots}
@@ -79,14 +79,14 @@ def test_every_file_of_a_record_is_valid(world) -> None:
     }  # fmt: skip
 
 
-def test_every_file_of_an_election_of_questions_is_valid(tmp_path) -> None:
+def test_record_files_of_question_contests_match_json_schemas(tmp_path) -> None:
     held = questions(tmp_path / "w")
     held.finish()
     files = [*held.ballots, *(path.read_bytes() for path in held.record.path.rglob("*.json"))]
     assert {validate(json.loads(data)) for data in files} >= {"ballot", "drawing", "seats-2", "minutes-2"}
 
 
-def test_every_document_of_the_test_vectors_is_valid() -> None:
+def test_accepted_vector_documents_match_json_schemas() -> None:
     cases = [case for path in VECTORS.glob("*.json") for case in json.loads(path.read_bytes())["accepted"]]
     found = {validate(document) for document in documents(cases)}
     assert found >= {
@@ -111,7 +111,7 @@ def test_every_document_of_the_test_vectors_is_valid() -> None:
         {"version": 2},
     ],
 )
-def test_what_is_no_ballot_is_not_valid(world, change: dict[str, object]) -> None:
+def test_ballot_json_schema_rejects_malformed_ballots(world, change: dict[str, object]) -> None:
     ballot = json.loads(world.ballots[0])
     with pytest.raises(ValidationError):
         validate({**ballot, **change})
@@ -120,6 +120,6 @@ def test_what_is_no_ballot_is_not_valid(world, change: dict[str, object]) -> Non
             validate({key: value for key, value in ballot.items() if key != name})
 
 
-def test_a_draft_may_have_its_hours_in_words() -> None:
+def test_draft_example_in_specification_matches_json_schema() -> None:
     page = (ROOT / "docs" / "spec" / "manifest.md").read_text(encoding="utf-8")
     assert validate(json.loads(page.partition("```json\n")[2].partition("```")[0])) == "draft"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Turnout by hour: hours of few voters are merged, and nobody is lost."""
+"""Hourly turnout: hours with few voters are merged, and the total is preserved."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def cells(marks, hours: int, minimum: int) -> list[tuple[int, int, int]]:
         ({-7: 5, 1: 5, 99: 5}, 5, [(0, 1, 5), (1, 2, 5), (2, 4, 5)]),  # marks by a clock that was wrong
     ],
 )
-def test_hours_below_the_minimum_are_merged(marks, minimum, expected) -> None:
+def test_turnout_hours_below_minimum_are_merged(marks, minimum, expected) -> None:
     assert cells(marks, 4, minimum) == expected
 
 
@@ -44,7 +44,7 @@ def test_hours_below_the_minimum_are_merged(marks, minimum, expected) -> None:
     st.integers(1, 1500),
     st.integers(1, 60),
 )
-def test_cells_cover_the_vote_and_all_its_voters(marks, hours, minimum) -> None:
+def test_turnout_intervals_cover_whole_vote_and_all_voters(marks, hours, minimum) -> None:
     found = cells(marks, hours, minimum)
     assert (found[0][0], found[-1][1]) == (0, hours)
     assert all(before[1] == after[0] for before, after in pairwise(found))
@@ -63,7 +63,5 @@ def test_cells_cover_the_vote_and_all_its_voters(marks, hours, minimum) -> None:
         (NINE, NINE + 60, NINE - HOUR, (NINE, NINE + HOUR)),  # opened after its hours: mode TEST
     ],
 )
-def test_a_turnout_goes_from_the_opening_to_the_last_hour_of_the_vote(
-    opened, closed, grace, expected
-) -> None:
+def test_turnout_span_runs_from_opening_to_last_voting_hour(opened, closed, grace, expected) -> None:
     assert turnout_span(opened, closed, grace) == expected

@@ -38,7 +38,7 @@ def tallies(
     return [ListTally(NAMES[i], v, candidates[i], ages[i]) for i, v in enumerate(votes)]
 
 
-def test_steps_show_every_average() -> None:
+def test_seat_allocation_steps_show_every_average() -> None:
     found = allocate_seats(10, tallies((5214, 4106, 1903, 777), (10,) * 4), LOCAL)
     assert found.quotient == (12000, 10)
     assert found.by_quotient == (4, 3, 1, 0)
@@ -53,12 +53,12 @@ def test_steps_show_every_average() -> None:
     assert (tenth.seat, tenth.winner, tenth.claims[0]) == (10, "b", Claim("a", 5214, 6))
 
 
-def test_step_names_the_tied_lists() -> None:
+def test_seat_allocation_step_names_tied_lists() -> None:
     (step,) = allocate_seats(2, tallies((40, 20, 1), (2, 2, 2)), LOCAL).steps
     assert (step.winner, step.how, step.tied) == ("a", "most-votes", ("a", "b"))
 
 
-def test_steps_show_every_remainder() -> None:
+def test_seat_allocation_steps_show_every_remainder() -> None:
     lists = tallies((47, 16, 15, 22), (5,) * 4)
     found = allocate_seats(5, lists, LOCAL, method=LARGEST_REMAINDER)
     assert (found.quotient, found.by_quotient) == ((100, 5), (2, 0, 0, 1))
@@ -69,7 +69,7 @@ def test_steps_show_every_remainder() -> None:
     assert (fifth.seat, fifth.winner) == (5, "c")
 
 
-def test_remainders_serve_all_again_in_a_second_round() -> None:
+def test_largest_remainder_starts_second_pass_when_seats_remain() -> None:
     lists = tallies((60, 30, 10), (1, 5, 5))
     found = allocate_seats(6, lists, LOCAL, method=LARGEST_REMAINDER, incomplete="second")
     assert (found.by_quotient, found.seats) == ((1, 1, 0), (1, 3, 2))
@@ -77,12 +77,12 @@ def test_remainders_serve_all_again_in_a_second_round() -> None:
     assert [(step.claims, step.winner) for step in found.steps] == [((b, c), "b"), ((c,), "c")] * 2
 
 
-def test_no_votes_no_allocation() -> None:
+def test_zero_votes_leave_all_seats_vacant() -> None:
     found = allocate_seats(2, tallies((0, 0), (2, 2)), LOCAL)
     assert (found.quotient, found.by_quotient, found.steps, found.vacant) == ((0, 2), (0, 0), (), 2)
 
 
-def test_seats_won_and_filled_differ_for_an_incomplete_list() -> None:
+def test_short_list_wins_more_seats_than_it_fills_only_under_vacant_rule() -> None:
     lists = tallies((60, 30, 10), (2, 5, 5))
     vacant = allocate_seats(5, lists, LOCAL)
     assert (vacant.by_quotient, vacant.won, vacant.seats) == ((3, 1, 0), (4, 1, 0), (2, 1, 0))
@@ -91,7 +91,7 @@ def test_seats_won_and_filled_differ_for_an_incomplete_list() -> None:
     assert [a.id for a in second.steps[0].claims] == ["b", "c"]
 
 
-def test_real_case_cspm_2024_college_2() -> None:
+def test_seat_allocation_reproduces_cspm_2024_college_2() -> None:
     for fourth in range(592):
         votes = (3608, 2290, 800, fourth, 591 - fourth)
         found = allocate_seats(5, tallies(votes, (5,) * 5), LOCAL)
@@ -99,7 +99,7 @@ def test_real_case_cspm_2024_college_2() -> None:
         assert [step.winner for step in found.steps] == ["a", "b"]
 
 
-def test_float_trap() -> None:
+def test_quotient_seats_avoid_floating_point_error() -> None:
     assert int(9 / (9 / 7)) == 6  # what floats would do
     assert allocate_seats(7, tallies((9,), (7,)), LOCAL).by_quotient == (7,)
 
@@ -128,7 +128,9 @@ def dhondt(seats: int, claims: list[tuple[Any, str]]) -> dict[str, int]:
 
 
 @given(SEATS, contests(), st.permutations(NAMES[:5]), INCOMPLETE)
-def test_dhondt_with_lots(seats: int, lists: list[ListTally], order: list[str], incomplete: str) -> None:
+def test_highest_average_with_lots_matches_dhondt_oracle(
+    seats: int, lists: list[ListTally], order: list[str], incomplete: str
+) -> None:
     lots = [name for name in order if name in {entry.id for entry in lists}]
     found = allocate_seats(seats, lists, LOCAL, incomplete=incomplete, lots=lots)
     claims = [
@@ -143,7 +145,7 @@ def test_dhondt_with_lots(seats: int, lists: list[ListTally], order: list[str], 
 
 
 @given(SEATS, contests(), INCOMPLETE, st.sampled_from((HOSPITAL, HOSPITAL[1:], HOSPITAL[2:])))
-def test_dhondt_with_ages_always_decides(
+def test_highest_average_with_age_tie_break_matches_dhondt_oracle(
     seats: int, lists: list[ListTally], incomplete: str, rule: tuple[str, ...]
 ) -> None:
     found = allocate_seats(seats, lists, rule, incomplete=incomplete)
@@ -164,7 +166,9 @@ def test_dhondt_with_ages_always_decides(
 
 
 @given(SEATS, contests(), INCOMPLETE, METHOD)
-def test_at_most_one_drawing(seats: int, lists: list[ListTally], incomplete: str, method: str) -> None:
+def test_seat_allocation_needs_at_most_one_drawing_of_lots(
+    seats: int, lists: list[ListTally], incomplete: str, method: str
+) -> None:
     options = {"method": method, "incomplete": incomplete}
     try:
         found = allocate_seats(seats, lists, LOCAL, **options)
@@ -176,7 +180,7 @@ def test_at_most_one_drawing(seats: int, lists: list[ListTally], incomplete: str
 
 
 @given(SEATS, contests(), INCOMPLETE, METHOD, st.data())
-def test_order_of_lists_does_not_matter(
+def test_seat_allocation_is_independent_of_list_order(
     seats: int, lists: list[ListTally], incomplete: str, method: str, data: st.DataObject
 ) -> None:
     other = data.draw(st.permutations(lists))
@@ -189,7 +193,9 @@ def test_order_of_lists_does_not_matter(
 
 
 @given(SEATS, contests(), INCOMPLETE, METHOD)
-def test_seats_and_steps_add_up(seats: int, lists: list[ListTally], incomplete: str, method: str) -> None:
+def test_seat_allocation_totals_and_steps_are_consistent(
+    seats: int, lists: list[ListTally], incomplete: str, method: str
+) -> None:
     lots = [entry.id for entry in lists]
     found = allocate_seats(seats, lists, LOCAL, method=method, incomplete=incomplete, lots=lots)
     assert sum(found.seats) + found.vacant == seats
@@ -204,7 +210,7 @@ def test_seats_and_steps_add_up(seats: int, lists: list[ListTally], incomplete: 
 
 
 @given(SEATS, contests(), METHOD)
-def test_a_list_never_loses_a_seat_of_its_quotient(seats: int, lists: list[ListTally], method: str) -> None:
+def test_list_wins_at_least_its_quotient_seats(seats: int, lists: list[ListTally], method: str) -> None:
     lots = [entry.id for entry in lists]
     found = allocate_seats(seats, lists, LOCAL, method=method, lots=lots)
     total = sum(entry.votes for entry in lists)
@@ -220,17 +226,17 @@ def test_a_list_never_loses_a_seat_of_its_quotient(seats: int, lists: list[ListT
 
 
 @pytest.mark.parametrize("lots", [(), ("a",), ("c", "a")])
-def test_lot_needed(lots: tuple[str, ...]) -> None:
+def test_seat_tie_without_complete_drawing_raises_state_error(lots: tuple[str, ...]) -> None:
     with pytest.raises(StateError) as caught:
         allocate_seats(1, tallies((10, 10, 1), (2, 2, 2)), LOCAL, lots=lots)
     assert (caught.value.check, caught.value.subject) == ("SEA-6", "a,b")
 
 
-def test_lots_not_needed_are_told() -> None:
+def test_seat_allocation_reports_unneeded_lots_as_unused() -> None:
     assert not allocate_seats(1, tallies((10, 9), (2, 2)), LOCAL, lots=("b", "a")).lots_used
 
 
-def test_tie_that_no_rule_breaks() -> None:
+def test_seat_tie_that_no_rule_breaks_raises_parameter_error() -> None:
     with pytest.raises(ParameterError) as caught:
         allocate_seats(1, tallies((10, 10, 1), (2, 2, 2)), LOCAL[:2])
     assert (caught.value.check, caught.value.subject) == ("SEA-5", "a,b")
@@ -242,7 +248,7 @@ GOOD: dict[str, Any] = {"seats": 2, "lists": tallies((40, 20), (2, 2)), "tie_rul
 A, B = GOOD["lists"]
 
 
-def test_accepted_call() -> None:
+def test_allocate_seats_accepts_valid_arguments() -> None:
     assert allocate_seats(**GOOD).seats == (2, 0)
 
 
@@ -272,13 +278,13 @@ def test_accepted_call() -> None:
         ({"method": "lowest-average"}, "SEA-10"),
     ],
 )
-def test_refused(change: dict[str, Any], check: str) -> None:
+def test_allocate_seats_rejects_invalid_arguments(change: dict[str, Any], check: str) -> None:
     with pytest.raises(ParameterError) as caught:
         allocate_seats(**{**GOOD, **change})
     assert caught.value.check == check
 
 
-def test_ranks_may_be_left_out_when_ages_do_not_matter() -> None:
+def test_age_ranks_are_optional_without_age_tie_rule() -> None:
     lists = [replace(A, ranks=()), replace(B, ranks=())]
     assert allocate_seats(2, lists, LOCAL).seats == (2, 0)
     with pytest.raises(ParameterError) as caught:
@@ -286,7 +292,7 @@ def test_ranks_may_be_left_out_when_ages_do_not_matter() -> None:
     assert caught.value.check == "SEA-1"
 
 
-def test_strike_outs_are_bounded_and_go_with_the_highest_average_only() -> None:
+def test_strike_outs_must_be_in_range_and_use_highest_average() -> None:
     rivals = [ListTally("a", 2, 3, struck=6), ListTally("b", 1, 3)]
     assert allocate_seats(2, rivals, ["lot"]).seats == (0, 2)  # every name of a is struck on every ballot
     for check, lists, method in (
@@ -299,7 +305,7 @@ def test_strike_outs_are_bounded_and_go_with_the_highest_average_only() -> None:
         assert caught.value.check == check
 
 
-def test_every_published_tie_rule_breaks_a_tie_its_own_way() -> None:
+def test_each_tie_rule_picks_its_expected_winner() -> None:
     """Three lists have an average of 10 for the last seat; the rule alone says which of them gets it."""
     lists = tallies((20, 10, 10), (2, 3, 2), ((5, 6), (2, 3, 4), (1, 7)))
     winners = {}
@@ -310,7 +316,7 @@ def test_every_published_tie_rule_breaks_a_tie_its_own_way() -> None:
     assert winners == {rule: (name, rule) for rule, name in zip(TIE_RULES, "abcb", strict=True)}
 
 
-def test_seats_that_a_short_list_cannot_fill_stay_vacant_or_pass_on() -> None:
+def test_unfilled_seats_of_short_list_stay_vacant_or_pass_on() -> None:
     lists = tallies((90, 10), (1, 3))
     filled = {rule: allocate_seats(3, lists, HOSPITAL, incomplete=rule).seats for rule in INCOMPLETE_RULES}
     assert filled == {"vacant": (1, 0), "second": (1, 2)}

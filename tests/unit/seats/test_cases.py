@@ -47,7 +47,7 @@ def lists_of(case: dict[str, str]) -> list[ListTally]:
 
 
 @pytest.mark.parametrize("case", CASES, ids=[case["number"] for case in CASES])
-def test_case_worked_by_hand(case: dict[str, str]) -> None:
+def test_seat_allocation_matches_hand_worked_case(case: dict[str, str]) -> None:
     found = allocate_seats(
         int(case["seats"]),
         lists_of(case),
@@ -63,7 +63,7 @@ def test_case_worked_by_hand(case: dict[str, str]) -> None:
     assert found.lots_used == bool(case["lots"])
 
 
-def test_there_are_cases_of_every_kind() -> None:
+def test_hand_worked_seat_cases_cover_every_method_and_rule() -> None:
     assert len(CASES) >= 40
     assert [case["number"] for case in CASES] == [str(number) for number in range(1, len(CASES) + 1)]
     assert all(case["words"] for case in CASES)
@@ -77,6 +77,6 @@ def test_there_are_cases_of_every_kind() -> None:
 
 
 @pytest.mark.parametrize("file", ["clients/js/src/kinds.js", "tools/verify_record.py"])
-def test_the_other_implementations_know_every_method(file: str) -> None:
+def test_js_client_and_second_verifier_name_every_allocation_method(file: str) -> None:
     text = (Path(__file__).parents[3] / file).read_text(encoding="utf-8")
     assert all(method in text for method in get_args(Method))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""No floating point number comes near a seat."""
+"""Seat allocation uses exact arithmetic, never floating point."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from pathlib import Path
 import pytest
 
 import evote.seats
+from evote.protocol import outcome
 from evote.seats import METHODS, ListTally, allocate_seats, votes_of_unions
-from evote.verify import outcome
 
 SOURCES = [*sorted(Path(evote.seats.__file__).parent.glob("*.py")), Path(outcome.__file__)]
 
 
 @pytest.mark.parametrize("path", SOURCES, ids=lambda path: path.name)
-def test_the_sources_hold_no_float_and_no_true_division(path: Path) -> None:
+def test_seat_allocation_source_has_no_float_or_true_division(path: Path) -> None:
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         assert not (isinstance(node, ast.Constant) and isinstance(node.value, float | complex)), ast.dump(
             node
@@ -39,13 +39,13 @@ def leaves(value: object) -> Iterator[object]:
 
 
 @pytest.mark.parametrize("method", METHODS)
-def test_an_allocation_holds_whole_numbers_and_texts(method: str) -> None:
+def test_seat_allocation_result_contains_no_floats(method: str) -> None:
     lists = [ListTally("a", 10**30, 3, (1, 2, 3)), ListTally("b", 7, 3, (4, 5, 6))]
     found = allocate_seats(3, lists, ("oldest-candidate",), method=method)
     assert {type(one) for one in leaves(found)} <= {int, str, bool}
 
 
-def test_votes_of_unions_are_exact() -> None:
+def test_union_vote_split_uses_exact_fractions() -> None:
     votes = votes_of_unions([(100, {"X": 2, "Y": 1}), (50, {"Z": 1}), (7, {"X": 1, "Z": 2})])
     assert {union: (share.numerator, share.denominator) for union, share in votes.items()} == {
         "X": (69, 1),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Seats against oracles that know neither quotient nor steps: D'Hondt's table of divisors, Hare's remainders.
+"""Seat allocation compared with independent D'Hondt and Hare implementations.
 
 The oracles were written from the textbooks and share nothing with the code: one sorts all claims of all lists at
 once, the other subtracts quotients from votes.
@@ -76,7 +76,7 @@ def hare(seats: int, lists: list[ListTally], lots: list[str], *, capped: bool) -
     ("method", "oracle"), [(HIGHEST_AVERAGE, dhondt), (LARGEST_REMAINDER, hare)], ids=["dhondt", "hare"]
 )
 @pytest.mark.parametrize("cases", [1000, pytest.param(CASES, marks=pytest.mark.exhaustive)])
-def test_ten_thousand_contests_against_an_oracle(method, oracle, incomplete, cases) -> None:
+def test_seat_allocation_matches_oracle_on_random_contests(method, oracle, incomplete, cases) -> None:
     for seats, lists, lots in islice(random_contests(2024), cases):
         found = allocate_seats(seats, lists, TIE_RULE, method=method, incomplete=incomplete, lots=lots)
         won = oracle(seats, lists, lots, capped=incomplete == "second")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A voter's proof and the bureau's list: right for everybody, refused by a named check if anything is changed."""
+"""Attendance proofs and lists verify when honest, and fail the expected check when tampered with."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from evote.manifest import count_weights
 from evote.record.acts import Closing
 from evote.record.attendance import AttendanceLine, AttendanceProof
 from evote.verify.claims.attendance import verify_attendance, verify_attendance_list, verify_roll
-from support.electorate import SALT, crowd, held, line, marked, seal
+from support.sealed_roll import SALT, crowd, held, line, marked, seal
 from support.simulator import OPENS
 
 ROLL = [
@@ -37,7 +37,7 @@ def refused(check: str, proof: AttendanceProof, closing: Closing = CLOSING) -> N
 
 
 @pytest.mark.parametrize("size", range(1, 34))
-def test_everybody_of_a_roll_of_any_size_gets_the_right_answer(size: int) -> None:
+def test_attendance_proof_verifies_for_every_voter_at_any_roll_size(size: int) -> None:
     voted = {number for number in range(size) if random.Random(size).getrandbits(size) >> number & 1}
     election, closing, trees = held(crowd(size, voted))
     for number in range(size):
@@ -48,7 +48,9 @@ def test_everybody_of_a_roll_of_any_size_gets_the_right_answer(size: int) -> Non
 
 
 @given(st.sets(st.integers(0, 11)), st.integers(0, 11), st.integers(0, 11))
-def test_no_place_but_ones_own_and_no_answer_but_ones_own(voted: set[int], own: int, other: int) -> None:
+def test_attendance_proof_with_flipped_status_or_other_voter_data_is_rejected(
+    voted: set[int], own: int, other: int
+) -> None:
     election, closing, trees = held(crowd(12, voted))
     proof = trees["one-all"].prove(election.id, f"v{own}")
     neighbour = trees["one-all"].prove(election.id, f"v{other}")
@@ -99,7 +101,7 @@ CHANGES = {
 
 
 @pytest.mark.parametrize("change", CHANGES)
-def test_every_field_of_a_proof_is_checked(change: str) -> None:
+def test_attendance_proof_with_any_altered_field_is_rejected(change: str) -> None:
     proof = TREES["two-x"].prove(ELECTION.id, "v0")
     verify_attendance(ELECTION, CLOSING, proof)
     value, check = CHANGES[change]
@@ -109,11 +111,11 @@ def test_every_field_of_a_proof_is_checked(change: str) -> None:
     refused(check, proof.replace(**{field: value(proof)}))
 
 
-def test_every_field_is_among_the_changes() -> None:
+def test_attendance_proof_tamper_cases_cover_every_field() -> None:
     assert set(AttendanceProof.model_fields) - {"type", "version"} <= set(CHANGES)
 
 
-def test_the_proof_is_checked_against_this_closing_alone() -> None:
+def test_attendance_proof_is_rejected_against_different_closing() -> None:
     proof = TREES["two-x"].prove(ELECTION.id, "v0")
     refused("ATT-4", proof, CLOSING.replace(election=SALT))
     refused("ATT-6", proof, CLOSING.replace(marks=CLOSING.marks[:1]))
@@ -121,7 +123,7 @@ def test_the_proof_is_checked_against_this_closing_alone() -> None:
     refused("ATT-6", proof, CLOSING.replace(marks=tuple(spoilt)))
 
 
-def test_a_mark_of_another_election_or_unit_is_no_mark_here() -> None:
+def test_attendance_mark_of_other_election_is_rejected() -> None:
     twin = seal(ROLL)
     assert twin.manifest == ELECTION.manifest
     assert twin.id != ELECTION.id
@@ -135,7 +137,7 @@ def list_refused(check: str, lines: list[AttendanceLine]) -> None:
     assert caught.value.check == check
 
 
-def test_the_list_of_the_closing_is_accepted_in_any_order() -> None:
+def test_attendance_list_verifies_in_any_order() -> None:
     verify_attendance_list(ELECTION, CLOSING, ROLL[::-1])
     verify_roll(ELECTION.manifest, ROLL[::-1])
     later = [replace(one, name="", minute=one.minute and one.minute + 60) for one in ROLL]
@@ -143,7 +145,9 @@ def test_the_list_of_the_closing_is_accepted_in_any_order() -> None:
 
 
 @given(st.integers(0, len(ROLL) - 1), st.data())
-def test_every_line_of_the_list_counts(place: int, data: st.DataObject) -> None:
+def test_attendance_list_with_missing_extra_or_altered_line_is_rejected(
+    place: int, data: st.DataObject
+) -> None:
     one, rest = ROLL[place], ROLL[:place] + ROLL[place + 1 :]
     list_refused("ATT-8", rest)
     list_refused("ATT-8", [*ROLL, one])
@@ -161,32 +165,32 @@ def test_every_line_of_the_list_counts(place: int, data: st.DataObject) -> None:
     list_refused(check, [*rest, replace(one, **{column: value})])
 
 
-def test_marks_that_change_places_are_noticed() -> None:
+def test_attendance_mark_moved_to_other_voter_is_detected() -> None:
     """As many, of the same weight, at other people's places."""
     list_refused("ATT-9", marked(marked(ROLL, "v4", 0), "v5", OPENS))
 
 
-def test_voters_who_change_sections_of_a_unit_are_noticed() -> None:
+def test_voters_swapped_between_sections_are_detected() -> None:
     swap = {("v0", "x"): "y", ("v1", "y"): "x"}
     lines = [replace(one, section=swap.get((one.voter, one.section), one.section)) for one in ROLL]
     list_refused("ATT-8", lines)
 
 
-def test_a_closing_of_another_election_is_refused() -> None:
+def test_attendance_list_is_rejected_against_closing_of_other_election() -> None:
     with pytest.raises(VerificationError) as caught:
         verify_attendance_list(ELECTION, CLOSING.replace(election=SALT), ROLL)
     assert caught.value.check == "ATT-9"
 
 
 @pytest.mark.parametrize("change", [{"voters": 5}, {"weight": 5}, {"root": root_of([])}])
-def test_another_sealed_roll_is_noticed(change: dict[str, object]) -> None:
+def test_roll_differing_from_sealed_roll_is_rejected(change: dict[str, object]) -> None:
     roll = (ELECTION.manifest.roll[0].replace(**change), *ELECTION.manifest.roll[1:])
     with pytest.raises(VerificationError) as caught:
         verify_roll(ELECTION.manifest.replace(roll=roll), ROLL)
     assert (caught.value.check, caught.value.subject) == ("ATT-8", "one-all")
 
 
-def test_who_stands_twice_in_a_contest_is_noticed_in_one_unit_or_two() -> None:
+def test_voter_listed_twice_in_contest_roll_is_rejected() -> None:
     """The roll was sealed that way: number, weight and root fit."""
     for again in (
         replace(ROLL[0], salt=voter_salt(SALT, "one", "another")),
@@ -198,7 +202,7 @@ def test_who_stands_twice_in_a_contest_is_noticed_in_one_unit_or_two() -> None:
         assert (caught.value.check, caught.value.subject) == ("ATT-8", "v0")
 
 
-def test_sealed_weights_that_are_not_the_lists_are_found() -> None:
+def test_sealed_weight_counts_differing_from_roll_are_rejected() -> None:
     """Their numbers and the root are right, so that only the bureau's list can tell."""
     lines = [replace(one, weight=weight) for one, weight in zip(crowd(4), (1, 3, 2, 2), strict=True)]
     election = seal(lines)
@@ -211,7 +215,7 @@ def test_sealed_weights_that_are_not_the_lists_are_found() -> None:
     assert caught.value.check == "WGT-5"
 
 
-def test_weights_of_a_closing_that_are_not_those_of_the_marked_lines_are_found() -> None:
+def test_closing_weight_counts_differing_from_attendance_list_are_rejected() -> None:
     lines = [replace(one, weight=weight) for one, weight in zip(crowd(4, {0, 1}), (1, 3, 2, 2), strict=True)]
     election, closing, _ = held(lines)
     honest, *others = closing.marks

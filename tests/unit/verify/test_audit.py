@@ -9,11 +9,11 @@ from evote.board import Kind
 from evote.errors import CouldNotCheck, VerificationError
 from evote.record import layout
 from evote.record.acts import Closing, Opening
-from evote.record.changes import HoursChange
+from evote.record.amendment_changes import HoursChange
 from evote.verify import audit_record, verify_closing, verify_record
 from evote.verify.acts import verify_closing_act, verify_opening_act
+from evote.verify.parallel.ballots import UnitTally
 from evote.verify.report import STAGES
-from evote.verify.work.ballots import UnitTally
 from support.simulator import CLOSES, LAWFUL, OPENS, World, contest, draft, sealed_manifest, small_world
 
 VOTES = {"one-all": ["a", "b", "blank"], "two-x": ["c"], "two-y": ["a"]}
@@ -27,21 +27,21 @@ def finished(tmp_path_factory) -> World:
     return made
 
 
-def test_a_finished_record_is_verified(finished) -> None:
+def test_finished_election_record_verifies(finished) -> None:
     verify_record(finished.record.path)
     report = audit_record(finished.record.path)
     assert (report.verified, report.stage, report.until) == (True, "end", "end")
     assert report.election == finished.election.id.hex()
 
 
-def test_progress_is_told_of_every_part(finished) -> None:
+def test_audit_reports_ballot_progress(finished) -> None:
     told = []
     audit_record(finished.record.path, progress=lambda *one: told.append(one))
     size = finished.reader().checkpoint.size
     assert told == [("ballots", size, size)]
 
 
-def test_the_sums_of_a_closing_are_those_of_the_plan(finished) -> None:
+def test_verify_closing_returns_one_sum_per_counting_unit(finished) -> None:
     closing = verify_closing(finished.record.path)
     assert {unit: (total.ballots, total.weight) for unit, total in closing.sums.items()} == {
         "one-all": (3, 3),
@@ -52,7 +52,7 @@ def test_the_sums_of_a_closing_are_those_of_the_plan(finished) -> None:
 
 
 @pytest.mark.parametrize("until", ["closed", "end"])
-def test_a_record_that_is_not_that_far_is_not_verified(tmp_path, until) -> None:
+def test_record_short_of_requested_stage_fails_verification(tmp_path, until) -> None:
     world = small_world(tmp_path / "w", votes=VOTES)
     report = audit_record(world.record.path, until=until)
     assert (report.verified, [one.check for one in report.failures]) == (False, ["END-1"])
@@ -65,7 +65,7 @@ def test_a_record_that_is_not_that_far_is_not_verified(tmp_path, until) -> None:
 @pytest.mark.parametrize(
     ("name", "found"), [(layout.CLOSE, list(STAGES[1:])), (layout.sum_path("one-all"), ["end"])]
 )
-def test_a_lesser_stage_leaves_out_the_count_alone(finished, tmp_path, name, found) -> None:
+def test_audit_to_earlier_stage_checks_closing_but_skips_tally(finished, tmp_path, name, found) -> None:
     """REC-6: a wrong closing is found whatever is asked for."""
     world = finished.copy(tmp_path / "w")
     assert audit_record(world.record.path, until="sealed").verified
@@ -75,7 +75,7 @@ def test_a_lesser_stage_leaves_out_the_count_alone(finished, tmp_path, name, fou
     ] == found
 
 
-def test_the_first_finding_is_what_verify_raises(finished, tmp_path) -> None:
+def test_verify_record_raises_first_audit_finding(finished, tmp_path) -> None:
     world = finished.copy(tmp_path / "w")
     world.write(layout.README, b"")
     with pytest.raises(VerificationError) as caught:
@@ -83,7 +83,7 @@ def test_the_first_finding_is_what_verify_raises(finished, tmp_path) -> None:
     assert (caught.value.check, caught.value.subject) == ("REC-5", layout.README)
 
 
-def test_a_record_without_seal_has_one_step(tmp_path) -> None:
+def test_audit_of_record_without_seal_stops_after_first_step(tmp_path) -> None:
     (tmp_path / "checkpoint").write_bytes(b"all that is left")
     report = audit_record(tmp_path)
     assert [one.check for one in report.failures] == ["ACT-1"]
@@ -99,7 +99,7 @@ def test_a_record_without_seal_has_one_step(tmp_path) -> None:
         (CLOSES, CLOSES - 1, ["ACT-3"]),  # closed before it was opened
     ],
 )
-def test_hours_of_the_acts(tmp_path, opened, closed, checks) -> None:
+def test_audit_notes_early_acts_and_rejects_closing_before_opening(tmp_path, opened, closed, checks) -> None:
     world = World(tmp_path / "w", sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
     world.open(opened)
     world.close(time=closed)
@@ -111,7 +111,7 @@ def test_hours_of_the_acts(tmp_path, opened, closed, checks) -> None:
 
 
 @pytest.mark.parametrize("extended", ["before", "after"])
-def test_an_opening_is_judged_by_the_hours_in_force_at_its_entry(tmp_path, extended) -> None:
+def test_opening_time_is_checked_against_amendments_logged_before_it(tmp_path, extended) -> None:
     world = World(tmp_path / "w", sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
     later = world.act(HoursChange.make(closes=CLOSES + 3600, grace_ends=CLOSES + 3600))
     for step in ("before", "opening", "after"):
@@ -129,7 +129,7 @@ def real(tmp_path) -> World:
 
 
 @pytest.mark.parametrize("seconds", [0, 1])
-def test_a_real_election_does_not_open_or_close_early(tmp_path, seconds) -> None:
+def test_early_opening_or_closing_of_real_election_is_rejected(tmp_path, seconds) -> None:
     """The acts alone: with toy keys the manifest of a real election is refused before."""
     world = real(tmp_path)
     world.open(OPENS - seconds)
@@ -147,7 +147,7 @@ def test_a_real_election_does_not_open_or_close_early(tmp_path, seconds) -> None
     assert checks == (["ACT-2", "ACT-3"] if seconds else [])
 
 
-def test_a_real_election_has_no_note_of_a_test(tmp_path) -> None:
+def test_audit_of_real_election_has_no_test_mode_note(tmp_path) -> None:
     world = real(tmp_path)
     world.open()
     report = audit_record(world.record.path, until="open")
@@ -159,7 +159,7 @@ def test_a_real_election_has_no_note_of_a_test(tmp_path) -> None:
     ("changes", "check"),
     [({"early": True}, "ACT-2"), ({"time": OPENS - 1}, "ACT-2"), ({"election": b"o" * 32}, "ACT-2")],
 )
-def test_an_opening_that_lies_is_refused(tmp_path, changes, check) -> None:
+def test_opening_act_with_wrong_early_flag_or_election_is_rejected(tmp_path, changes, check) -> None:
     world = World(tmp_path / "w", sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
     fields = {"election": world.election.id, "time": OPENS, "early": False, **changes}
     bare = Opening.make(**fields, signatures=(), register_signature=b"", ballots=0, marks=0)
@@ -168,14 +168,14 @@ def test_an_opening_that_lies_is_refused(tmp_path, changes, check) -> None:
     assert [one.check for one in report.failures] == [check]
 
 
-def test_an_opening_signed_by_the_log_is_refused(tmp_path) -> None:
+def test_opening_act_signed_with_log_key_is_rejected(tmp_path) -> None:
     world = World(tmp_path / "w", sealed_manifest(draft((contest("one"),)), {"one-all": (3, 3)}))
     world.register_signer = world.log_signer
     world.open()
     assert [one.check for one in audit_record(world.record.path, until="open").failures] == ["ACT-2"]
 
 
-def test_sums_that_cannot_be_computed_are_a_finding(tmp_path, monkeypatch) -> None:
+def test_audit_reports_uncomputable_sums_as_finding(tmp_path, monkeypatch) -> None:
     def refuse(*_: object) -> None:
         raise VerificationError("No sum can be formed.")
 
@@ -187,7 +187,7 @@ def test_sums_that_cannot_be_computed_are_a_finding(tmp_path, monkeypatch) -> No
     assert (first.check, first.subject) == ("SUM-1", "sums")
 
 
-def test_a_publication_under_way_gives_no_verdict_after_four_attempts(tmp_path) -> None:
+def test_constantly_changing_record_gives_no_verdict_after_four_attempts(tmp_path) -> None:
     record, attempts = small_world(tmp_path / "w", votes={}).record, count(1)
 
     def read() -> None:

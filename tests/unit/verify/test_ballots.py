@@ -8,8 +8,8 @@ import pytest
 
 from evote.encoding import canonical_json
 from evote.record.ballot import Ballot
-from evote.verify.work import ballots
-from evote.verify.work.ballots import Squares
+from evote.verify.parallel import ballots
+from evote.verify.parallel.ballots import Squares
 from support.simulator import World, audit_ballots, contest, draft, sealed_manifest
 
 
@@ -22,7 +22,7 @@ def world(tmp_path_factory) -> World:
 
 
 @pytest.mark.parametrize("batch_bytes", [1, 2000, 5000, 1 << 20])
-def test_the_size_of_a_batch_changes_nothing(world, batch_bytes) -> None:
+def test_ballot_audit_result_is_independent_of_batch_size(world, batch_bytes) -> None:
     ballots = [
         world.encrypt("one-x", "a", 2),
         world.encrypt("one-y", "b"),
@@ -35,7 +35,7 @@ def test_the_size_of_a_batch_changes_nothing(world, batch_bytes) -> None:
     assert counted == {"one-x": (2, 5), "one-y": (2, 2)}  # a copy is found afterwards, and refuses the record
 
 
-def test_the_product_weighs_every_ballot(world) -> None:
+def test_encrypted_tally_applies_each_ballot_weight(world) -> None:
     ballots = [world.encrypt("one-x", "a", 2), world.encrypt("one-x", "b", 3)]
     square, expected = world.election.key.square, 1
     for data, weight in zip(ballots, (2, 3), strict=True):
@@ -48,7 +48,7 @@ def test_the_product_weighs_every_ballot(world) -> None:
 
 
 @pytest.mark.parametrize("at_once", [1, 3, 7, 1000])
-def test_copies_are_found_in_any_number_of_passes(monkeypatch, at_once) -> None:
+def test_duplicate_ballots_are_found_in_any_number_of_passes(monkeypatch, at_once) -> None:
     monkeypatch.setattr(ballots, "_SQUARES_AT_ONCE", at_once)
     digests = [hashlib.sha256(bytes([number])).digest() for number in range(40)]
     order = [*range(40), 7, 39, 7]
@@ -63,7 +63,7 @@ def test_copies_are_found_in_any_number_of_passes(monkeypatch, at_once) -> None:
     ]
 
 
-def test_what_was_compared_before_is_not_compared_again() -> None:
+def test_duplicate_check_without_new_ballots_skips_earlier_digests() -> None:
     def never():
         raise AssertionError
 

@@ -7,11 +7,11 @@ import pytest
 
 from evote.errors import EncodingError, InvalidProof, TallyMismatch, VerificationError
 from evote.manifest import Drawing, verify_drawing
+from evote.protocol.counts import verify_counters
+from evote.protocol.sums import share_item, verify_result
 from evote.record import layout
 from evote.record.tally import DecryptionShare, QuestionsRecord, Result
 from evote.verify import verify_closing
-from evote.verify.counts import verify_counters
-from evote.verify.sums import share_item, verify_result
 from records.honest import questions
 from support.forgery import refused
 
@@ -24,7 +24,7 @@ def counted(tmp_path_factory):
     return world, sums, {name: world.record.read(layout.result_path(name), Result) for name in sums}
 
 
-def test_sums_and_units_add_up_to_what_was_chosen(counted) -> None:
+def test_question_tallies_over_several_sums_and_units_match_cast_votes(counted) -> None:
     world, sums, _ = counted
     assert list(sums) == ["council-all", "council-all.2", "names-x", "names-y", "meeting-all"]
     council, names, meeting = (
@@ -54,7 +54,7 @@ def test_sums_and_units_add_up_to_what_was_chosen(counted) -> None:
         ("meeting-all", 7, 6),  # more approvals than voters could give
     ],
 )
-def test_counters_that_no_lawful_ballots_give_are_refused(
+def test_tally_counters_impossible_for_valid_ballots_are_rejected(
     counted, name: str, counter: int, value: int
 ) -> None:
     world, sums, results = counted
@@ -65,7 +65,7 @@ def test_counters_that_no_lawful_ballots_give_are_refused(
         verify_counters(world.election, group, results | {name: results[name].replace(counts=counts)})
 
 
-def test_a_weight_that_overflows_a_counter_is_refused(counted) -> None:
+def test_total_weight_overflowing_tally_counter_is_rejected(counted) -> None:
     world, sums, results = counted
     many = results["names-x"].replace(counts=(0, 512, 512, 0))
     verify_counters(world.election, sums["names-x"].replace(weight=1023), {"names-x": many})
@@ -73,7 +73,7 @@ def test_a_weight_that_overflows_a_counter_is_refused(counted) -> None:
         verify_counters(world.election, sums["names-x"].replace(weight=1024), {"names-x": many})
 
 
-def test_everything_of_such_a_contest_has_version_2(counted) -> None:
+def test_tally_documents_of_question_contests_require_version_2(counted) -> None:
     world, sums, results = counted
     with refused(TallyMismatch, "RES-1"):
         verify_result(world.election, sums["names-x"], results["names-x"].replace(version=1))

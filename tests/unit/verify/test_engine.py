@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Verification part by part: whoever works, the verdict and the culprits are the same (A30)."""
+"""Parallel verification gives the same findings with any workers, even failing ones (A30)."""
 
 from __future__ import annotations
 
@@ -23,8 +23,8 @@ from evote.errors import InvalidProof
 from evote.proofs.selection import verify_selection
 from evote.record.ballot import Ballot
 from evote.verify import Engine, Means, audit_record
-from evote.verify.work.engine import PartQueue
-from evote.verify.work.parts import BundlePart, LogPart, read_election, verify_part
+from evote.verify.parallel.engine import PartQueue
+from evote.verify.parallel.work_units import BundlePart, LogPart, read_election, verify_part
 from support.ports import reserved_port
 from support.simulator import World, contest, draft, sealed_manifest
 
@@ -118,14 +118,14 @@ def workers(request) -> Iterator[Executor]:
         yield thread if request.param == "threads" else request.getfixturevalue("pool")
 
 
-def test_one_process_names_the_culprits_among_a_few_ballots(tmp_path) -> None:
+def test_single_process_audit_names_invalid_ballots_in_short_log(tmp_path) -> None:
     world = world_of(tmp_path / "w", 60, 3)
     culprits = culprits_of(world)
     assert len(culprits) == 20
     assert verdict(world, Engine())[0] == culprits
 
 
-def test_workers_name_what_one_process_names(few, named, local_web) -> None:
+def test_worker_audit_over_http_matches_single_process_audit(few, named, local_web) -> None:
     """They read the bundles from a web server, and none of their parts is verified again."""
     with ThreadPoolExecutor(1) as thread:
         found, notes = verdict(few, Engine(thread, 2, local_web.serve_folder(few.record.path)))
@@ -134,19 +134,19 @@ def test_workers_name_what_one_process_names(few, named, local_web) -> None:
 
 
 @pytest.mark.resilience
-def test_one_process_names_the_culprits_of_the_reference(mutated, culprits) -> None:
+def test_single_process_audit_matches_reference_findings(mutated, culprits) -> None:
     assert verdict(mutated, Engine())[0] == culprits
 
 
 @pytest.mark.resilience
-def test_processes_name_the_culprits_of_the_reference(mutated, culprits, pool) -> None:
+def test_multiprocess_audit_matches_reference_findings(mutated, culprits, pool) -> None:
     found, notes = verdict(mutated, Engine(pool, 2))
     assert found == culprits
     assert not any("lost" in note for note in notes)
 
 
 @pytest.mark.resilience
-def test_workers_read_bundles_from_a_web_server(mutated, culprits, pool) -> None:
+def test_audit_workers_fetch_ballot_bundles_over_http(mutated, culprits, pool) -> None:
     folder = str(mutated.record.path)
 
     class Quiet(SimpleHTTPRequestHandler):
@@ -168,17 +168,19 @@ def test_workers_read_bundles_from_a_web_server(mutated, culprits, pool) -> None
 
 @pytest.mark.parametrize("place", ["http://127.0.0.1:{port}", "{folder}/nowhere"])
 @pytest.mark.usefixtures("local_web")
-def test_workers_that_cannot_read_the_record_settle_nothing(few, named, workers, tmp_path, place) -> None:
+def test_audit_findings_are_unchanged_when_workers_cannot_read_record(
+    few, named, workers, tmp_path, place
+) -> None:
     assert verdict(few, Engine(workers, 2, place.format(port=reserved_port(), folder=tmp_path)))[0] == named
 
 
-def test_workers_that_see_another_election_settle_nothing(few, named, workers, tmp_path) -> None:
+def test_audit_findings_are_unchanged_when_workers_read_other_election(few, named, workers, tmp_path) -> None:
     other = World(tmp_path / "other", few.election.manifest)
     assert verdict(few, Engine(workers, 2, str(other.record.path)))[0] == named
 
 
 @pytest.mark.resilience
-def test_a_worker_that_is_killed_changes_no_verdict(few, named) -> None:
+def test_audit_findings_are_unchanged_when_worker_is_killed(few, named) -> None:
     with ProcessPoolExecutor(2, mp_context=get_context("spawn")) as executor:
         victim = executor.submit(os.getpid).result()
         os.kill(victim, signal.SIGKILL)
@@ -187,7 +189,7 @@ def test_a_worker_that_is_killed_changes_no_verdict(few, named) -> None:
     assert any("workers were lost" in note for note in notes)
 
 
-def test_a_missing_bundle_is_named_whoever_looks(few, workers, tmp_path) -> None:
+def test_missing_ballot_bundle_is_reported_with_or_without_workers(few, workers, tmp_path) -> None:
     world = few.copy(tmp_path / "w")
     (world.record.path / "ballots" / "001").unlink()
     for engine in (Engine(), Engine(workers, 2)):
@@ -196,7 +198,7 @@ def test_a_missing_bundle_is_named_whoever_looks(few, workers, tmp_path) -> None
 
 
 @pytest.mark.parametrize("failure", [SystemExit(0), KeyboardInterrupt(), MemoryError(), ValueError()])
-def test_what_a_worker_raises_ends_nothing(short, failure) -> None:
+def test_audit_completes_when_worker_raises(short, failure) -> None:
     class Failing(Executor):
         def submit(self, fn, /, *args, **kwargs) -> Future:
             future = Future()
@@ -208,7 +210,7 @@ def test_what_a_worker_raises_ends_nothing(short, failure) -> None:
     assert any("workers were lost" in note for note in notes)
 
 
-def test_an_executor_that_takes_nothing_more_ends_nothing(short) -> None:
+def test_audit_completes_when_executor_rejects_tasks(short) -> None:
     class Gone(Executor):
         def submit(self, fn, /, *args, **kwargs) -> Future:
             raise Exception("closed")  # noqa: TRY002 - as some executors do
@@ -218,7 +220,7 @@ def test_an_executor_that_takes_nothing_more_ends_nothing(short) -> None:
     assert any("workers were lost" in note for note in notes)
 
 
-def test_what_is_no_result_settles_nothing(short) -> None:
+def test_audit_ignores_malformed_worker_result(short) -> None:
     class Lying(Executor):
         def submit(self, fn, /, *args, **kwargs) -> Future:
             future = Future()
@@ -250,7 +252,7 @@ class Counting(Executor):
         return Late()
 
 
-def test_few_parts_wait(few, named) -> None:
+def test_audit_queue_bounds_pending_parts_and_keeps_order(few, named) -> None:
     executor = Counting()
     queue, parts = PartQueue(Engine(executor, 1)), []
     bundles = list(few.reader().bundles())
@@ -268,14 +270,14 @@ def test_few_parts_wait(few, named) -> None:
     assert sum(len(result.findings) for _, _, result in parts) == 3 * len(named)
 
 
-def test_a_part_of_another_election_is_an_error_and_no_finding(few) -> None:
+def test_audit_part_of_other_election_returns_error_without_findings(few) -> None:
     part = LogPart(str(few.record.path), b"x" * 32, (BundlePart(0, 256, 0, (b"",) * 256),))
     result = verify_part(part)
     assert result.error[:2] == ("ACT-1", "seal.json")
     assert (result.findings, dict(result.tallies), result.squares) == ((), {}, b"")
 
 
-def test_an_election_is_read_once(few) -> None:
+def test_audit_worker_caches_loaded_election(few) -> None:
     place = str(few.record.path)
     assert read_election(place, few.election.id) is read_election(place, few.election.id)
 
@@ -284,11 +286,13 @@ def test_an_election_is_read_once(few) -> None:
     ("workers", "entries", "expected"),
     [(1, 3, 256), (1, 10**6, 4096), (2, 1002, 512), (2, 2000, 1024), (2, 10**6, 4096)],
 )
-def test_parts_are_whole_bundles_with_work_for_everybody(workers: int, entries: int, expected: int) -> None:
+def test_audit_part_size_is_whole_bundles_scaled_to_workers(
+    workers: int, entries: int, expected: int
+) -> None:
     assert Engine(workers=workers).part_entries(entries) == expected
 
 
-def test_short_logs_are_verified_here() -> None:
+def test_short_log_is_audited_without_workers() -> None:
     engine = Engine(Counting(), 2, least=2000)
     assert engine.for_entries(1999).executor is None
     assert engine.for_entries(2000) is engine

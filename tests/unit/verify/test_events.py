@@ -61,7 +61,7 @@ def signed_anew(world: World, changed: list[tuple[Kind, bytes]]) -> list[str]:
     return checks(world)
 
 
-def test_events_are_counted_and_alerts_are_noted(world) -> None:
+def test_audit_counts_events_and_notes_alerts(world) -> None:
     report = audit_record(world.record.path, until="open")
     assert next(step.count for step in report.steps if step.checks == "EVT") == EVENTS
     assert not any("Alerts" in note for note in report.notes)
@@ -72,18 +72,18 @@ def test_events_are_counted_and_alerts_are_noted(world) -> None:
 
 
 @pytest.mark.parametrize("number", [1, 3, 4])
-def test_a_file_that_is_gone(world, number) -> None:
+def test_missing_event_file_fails_audit(world, number) -> None:
     path(world, number).unlink()
     assert checks(world) == ["REC-3", "EVT-1"]
 
 
-def test_a_file_that_is_changed(world) -> None:
+def test_altered_event_file_fails_audit(world) -> None:
     changed = Event.from_bytes(path(world, 2).read_bytes()).replace(actor="nobody")
     path(world, 2).write_bytes(changed.to_bytes())
     assert checks(world) == ["REC-3", "REC-3", "EVT-1"]
 
 
-def test_an_event_left_out_of_log_and_folder(world) -> None:
+def test_event_removed_from_log_and_folder_fails_audit(world) -> None:
     """The chain shows a gap even to whoever never saw the log before."""
     kept = [one for one in items(world) if one[1] != path(world, 2).read_bytes()]
     path(world, 2).unlink()
@@ -92,58 +92,58 @@ def test_an_event_left_out_of_log_and_folder(world) -> None:
     assert signed_anew(world, kept) == ["EVT-1"]
 
 
-def test_events_in_another_order_in_the_log(world) -> None:
+def test_reordered_events_in_log_fail_audit(world) -> None:
     found = items(world)
     places = [place for place, (kind, _) in enumerate(found) if kind == Kind.EVENT]
     found[places[0]], found[places[2]] = found[places[2]], found[places[0]]
     assert signed_anew(world, found) == ["EVT-1"]
 
 
-def test_an_event_changed_and_signed_anew(world) -> None:
+def test_altered_event_fails_audit_even_with_log_signed_again(world) -> None:
     changed = Event.from_bytes(path(world, 2).read_bytes()).replace(reason="because")
     path(world, 2).write_bytes(changed.to_bytes())
     assert signed_anew(world, items(world)) == ["EVT-1"]
 
 
-def test_a_time_that_goes_back(world) -> None:
+def test_event_with_decreasing_time_fails_audit(world) -> None:
     last = Event.from_bytes(path(world, 4).read_bytes())
     path(world, 4).write_bytes(last.replace(time=OPENS - 60).to_bytes())
     assert signed_anew(world, items(world)) == ["EVT-1"]
 
 
-def test_an_event_of_another_election(base, world, tmp_path) -> None:
+def test_event_of_other_election_fails_audit(base, world, tmp_path) -> None:
     other = small_world(tmp_path / "other", votes={})
     other.note(now=OPENS + 600)
     path(world, 4).write_bytes(other.record.bytes_of(layout.event_path(1)))
     assert signed_anew(world, items(world)) == ["EVT-1"]
 
 
-def test_an_event_that_is_in_no_log(world) -> None:
+def test_event_file_missing_from_log_fails_audit(world) -> None:
     last = Event.from_bytes(path(world, 4).read_bytes())
     more = last.replace(number=5, previous=last.digest())
     path(world, 5).write_bytes(more.to_bytes())
     assert checks(world) == ["REC-3", "EVT-1"]
 
 
-def test_an_event_twice_in_the_log(world) -> None:
+def test_event_logged_twice_fails_audit(world) -> None:
     found = items(world)
     place = next(place for place, (kind, _) in enumerate(found) if kind == Kind.EVENT)
     assert signed_anew(world, [*found, found[place]]) == ["REC-3", "REC-3", "EVT-1"]
 
 
 @pytest.mark.parametrize("name", ["events/05.json", "events/x.json", "events/100001.json", "events/a/1.json"])
-def test_names_that_no_event_has(world, name) -> None:
+def test_invalid_event_file_name_fails_audit(world, name) -> None:
     world.write(name, path(world, 4).read_bytes())
     assert "REC-1" in checks(world)
 
 
-def test_a_file_that_is_no_event(world) -> None:
+def test_event_file_containing_ballot_fails_audit(world) -> None:
     """One ballot under the name of an event, named by the log as an event."""
     path(world, 4).write_bytes(world.ballots[0])
     assert signed_anew(world, items(world)) == ["ENC-5"]
 
 
-def test_entries_of_events_without_files(world) -> None:
+def test_event_log_entry_without_file_fails_audit(world) -> None:
     world.append(Kind.EVENT, b"{}")
     assert checks(world) == ["REC-3", "EVT-1"]
     assert Entry.of(Kind.EVENT, b"{}") in [item.entry for item in world.reader().items()]

@@ -32,14 +32,14 @@ def checks(world: World, **options) -> set[str]:
     return {finding.check for finding in audit_record(world.record.path, **options).failures}
 
 
-def test_a_checkpoint_of_a_huge_size_costs_nothing(world) -> None:
+def test_checkpoint_claiming_huge_size_fails_audit(world) -> None:
     assert checks(world, until="open") == set()
     huge = Checkpoint(world.log_signer.name, 1 << 52, b"r" * 32).sign(world.log_signer)
     world.write("checkpoint", huge)
     assert "BRD-11" in checks(world, until="open")
 
 
-def test_keys_outside_their_group_are_refused_and_stop_the_audit(world) -> None:
+def test_key_record_with_altered_trustee_index_stops_audit(world) -> None:
     world.close()
     world.tally()
     keys = load_json(world.record.path / layout.KEYS)
@@ -48,7 +48,7 @@ def test_keys_outside_their_group_are_refused_and_stop_the_audit(world) -> None:
     assert checks(world) == {"ACT-1"}
 
 
-def test_weights_that_no_integer_of_the_formats_holds_are_refused(tmp_path) -> None:
+def test_total_ballot_weight_beyond_integer_limit_fails_audit(tmp_path) -> None:
     plan = draft((contest("one", lists=1),))
     world = World(tmp_path / "world", sealed_manifest(plan, {"one-all": (2, 2**53 - 1)}))
     world.open()
@@ -61,7 +61,7 @@ def test_weights_that_no_integer_of_the_formats_holds_are_refused(tmp_path) -> N
     assert caught.value.check == "ACT-4"
 
 
-def test_a_seal_that_breaks_its_own_rules_stops_the_audit(world) -> None:
+def test_seal_with_swapped_signing_keys_stops_audit(world) -> None:
     assert checks(world, until="open") == set()
     seal = load_json(world.record.path / layout.SEAL)
     seal["reference_key"], seal["register_key"] = seal["register_key"], seal["reference_key"]
@@ -79,7 +79,7 @@ def test_a_seal_that_breaks_its_own_rules_stops_the_audit(world) -> None:
         ((2, 5), {"ACT-3"}),  # more than the roll weighs
     ],
 )
-def test_marks_are_counted_and_weighed(tmp_path, marks, expected) -> None:
+def test_attendance_marks_inconsistent_with_ballots_or_roll_fail_audit(tmp_path, marks, expected) -> None:
     world = World(tmp_path / "world", sealed_manifest(draft((contest("one"),)), {"one-all": (3, 4)}))
     world.open()
     world.publish([world.encrypt("one-all", choice) for choice in "ab"])
@@ -87,21 +87,21 @@ def test_marks_are_counted_and_weighed(tmp_path, marks, expected) -> None:
     assert checks(world, until="closed") == expected
 
 
-def test_an_opening_after_the_sealed_end_is_refused(tmp_path) -> None:
+def test_opening_after_grace_period_fails_audit(tmp_path) -> None:
     plan = draft((contest("one"),))
     world = World(tmp_path / "world", sealed_manifest(plan, {"one-all": (2, 2)}))
     world.open(CLOSES + 1201)
     assert checks(world, until="open") == {"ACT-2"}
 
 
-def test_a_late_closing_is_noted(world) -> None:
+def test_late_closing_passes_audit_with_note(world) -> None:
     world.close(time=CLOSES + 1201)
     report = audit_record(world.record.path, until="closed")
     assert report.verified
     assert any("closed after the grace period" in note for note in report.notes)
 
 
-def test_hostile_keys_cannot_write_to_the_terminal(world) -> None:
+def test_audit_findings_escape_terminal_control_characters(world) -> None:
     act = load_json(world.record.path / layout.OPEN)
     act["\x1b[2K\x1b[32mVERIFIED"] = 1
     save_json(world.record.path / layout.OPEN, act)
@@ -111,14 +111,14 @@ def test_hostile_keys_cannot_write_to_the_terminal(world) -> None:
     assert any("\\x1b" in finding.detail for finding in report.failures)
 
 
-def test_folders_that_no_disk_should_have_are_findings(world) -> None:
+def test_symlink_and_hostile_paths_in_record_fail_audit(world) -> None:
     (world.record.path / "professions" / "link").symlink_to("/etc/passwd")
     (world.record.path / "x" / ("y" * 200)).mkdir(parents=True)
     (world.record.path / "x" / ("y" * 200) / "\x07bell").write_text("")
     assert "REC-1" in checks(world, until="open")
 
 
-def test_a_pinned_election_id_is_compared(world) -> None:
+def test_audit_rejects_record_not_matching_pinned_election_id(world) -> None:
     verify_record(world.record.path, until="open", election=world.election.id)
     assert checks(world, until="open", election=b"x" * 32) == {"ACT-1"}
     with pytest.raises(VerificationError) as caught:
@@ -126,7 +126,7 @@ def test_a_pinned_election_id_is_compared(world) -> None:
     assert caught.value.check == "ACT-1"
 
 
-def test_a_sum_opened_without_a_lawful_quorum_is_refused(world) -> None:
+def test_sum_decrypted_without_trustee_quorum_fails_audit(world) -> None:
     """Whoever knows the key could open; the record shows whether the bureau did."""
     world.close()
     world.tally()
@@ -148,7 +148,7 @@ def _is(world: World, name: str, entry) -> bool:
     return type(entry).of(entry.kind, world.record.bytes_of(name)) == entry
 
 
-def test_times_lie_before_the_year_10000(world) -> None:
+def test_closing_time_beyond_year_9999_fails_audit(world) -> None:
     world.close()
     path = world.record.path / layout.CLOSE
     act = load_json(path)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Minutes are what the record gives, field by field."""
+"""The minutes must match the record in every field."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def finished(tmp_path_factory) -> World:
     return world
 
 
-def test_minutes_tell_every_figure(finished) -> None:
+def test_minutes_fields_match_election_record(finished) -> None:
     election = finished.election
     minutes = finished.record.read(layout.minutes_path("one"), Minutes)
     assert (minutes.mode, minutes.opened, minutes.closed) == ("TEST", OPENS, CLOSES)
@@ -58,7 +58,7 @@ def test_minutes_tell_every_figure(finished) -> None:
     ],
     ids=lambda one: next(iter(one)),
 )
-def test_minutes_that_tell_otherwise_are_refused(finished, tmp_path, change) -> None:
+def test_minutes_differing_from_record_fail_audit(finished, tmp_path, change) -> None:
     world = finished.copy(tmp_path / "w")
     name = layout.minutes_path("one")
     minutes = world.record.read(name, Minutes)

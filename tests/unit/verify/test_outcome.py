@@ -10,10 +10,10 @@ import pytest
 
 from evote.errors import StateError, TallyMismatch, VerificationError
 from evote.manifest import Contest, Drawing, Partner, drawn_by_hand
+from evote.protocol.outcome import tie_subject
 from evote.record.tally import SeatsRecord
-from evote.verify.outcome import tie_subject
-from support.counted import derive_seats, tied_lists
 from support.forgery import refused
+from support.list_seats import derive_seats, tied_lists
 from support.simulator import World, contest, draft, sealed_manifest
 
 AVERAGES, REMAINDERS = "highest-average", "largest-remainder"
@@ -36,7 +36,9 @@ def filled(seats: SeatsRecord) -> list[int]:
 
 @pytest.mark.parametrize("method", [AVERAGES, REMAINDERS])
 @pytest.mark.parametrize("counts", [None, (7, 0, 0, 0), (0, 0, 0, 0)])
-def test_a_contest_without_votes(election, method: str, counts: Sequence[int] | None) -> None:
+def test_contest_without_valid_votes_leaves_all_seats_vacant(
+    election, method: str, counts: Sequence[int] | None
+) -> None:
     one = shape(method)
     seats = derive_seats(election, one, counts, None)
     assert (seats.withheld, seats.vacant, seats.steps, seats.votes_cast) == (counts is None, 5, (), 0)
@@ -45,7 +47,7 @@ def test_a_contest_without_votes(election, method: str, counts: Sequence[int] | 
     assert tied_lists(election, one, counts) == ()
 
 
-def test_the_steps_of_both_methods_are_exact_fractions(election) -> None:
+def test_seat_steps_are_exact_fractions_for_both_allocation_methods(election) -> None:
     counts = (5, 3608, 2290, 800, 591)
     by_average = derive_seats(election, shape(lists=4), counts, None)
     assert (by_average.method, filled(by_average)) == (AVERAGES, [3, 2, 0, 0])
@@ -66,11 +68,11 @@ def test_the_steps_of_both_methods_are_exact_fractions(election) -> None:
 
 
 @pytest.mark.parametrize("method", [AVERAGES, REMAINDERS])
-def test_one_list_takes_all_seats(election, method: str) -> None:
+def test_single_list_takes_all_seats(election, method: str) -> None:
     assert filled(derive_seats(election, shape(method, lists=1), (3, 1), None)) == [5]
 
 
-def test_votes_of_a_common_list_are_divided_by_its_key(election) -> None:
+def test_joint_list_votes_are_split_by_published_union_parts(election) -> None:
     one = shape()
     first, second, third = one.lists
     key = (
@@ -95,7 +97,7 @@ def by_hand(election, one: Contest, order: str, tied: str) -> Drawing:
 
 
 @pytest.mark.parametrize("method", [AVERAGES, REMAINDERS])
-def test_lots_decide_exactly_the_tie_that_needs_them(election, method: str) -> None:
+def test_drawing_of_lots_is_accepted_only_for_exact_seat_tie(election, method: str) -> None:
     one = shape(method, seats=2, tie_rule=("most-votes", "lot"))
     counts = (1, 10, 10, 10)
     assert tied_lists(election, one, counts) == ("a", "b", "c")
@@ -112,7 +114,7 @@ def test_lots_decide_exactly_the_tie_that_needs_them(election, method: str) -> N
         derive_seats(election, one, None, drawing)
 
 
-def test_lists_that_a_rule_before_the_lot_put_back_are_not_drawn(election) -> None:
+def test_lists_eliminated_by_earlier_tie_rule_are_excluded_from_drawing(election) -> None:
     """Four lists share the average; votes leave two of them, and only these are drawn."""
     one = shape(lists=4, seats=5, tie_rule=("most-votes", "lot"))
     counts = (0, 20, 20, 10, 10)  # by quotient 1, 1, 0, 0; then 10, 10, 10, 10 for three seats: a and b

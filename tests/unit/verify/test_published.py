@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Files that are published: of this election, each under its own name, signed as they say."""
+"""Published files must belong to this election, have the right name and be validly signed."""
 
 from __future__ import annotations
 
@@ -7,20 +7,20 @@ from collections.abc import Callable
 
 import pytest
 
-from evote.board.lookup import find_code_in
+from evote.board.ballot_lookup import find_code_in
 from evote.crypto.merkle import leaf_hash
 from evote.errors import BoardInconsistency, VerificationError
-from evote.keys.statements import state_destruction
+from evote.office.ceremony.share_statements import state_destruction
 from evote.record import layout
 from evote.record.acts import Closing, End, MinutesAct
 from evote.record.reference import short_code
+from evote.record.share_statements import sign_statement, verify_statement
 from evote.record.signatures import ActSignature, TrusteeSignature, verify_signed_act
-from evote.record.statements import sign_statement, verify_statement
 from evote.record.tally import Sum
 from evote.verify import audit_record
-from evote.verify.destroyed import audit_destructions
-from evote.verify.published import audit_end, audit_shares, verify_minutes_act
 from evote.verify.report import Report, Step
+from evote.verify.share_destruction import audit_destructions
+from evote.verify.tally_files import audit_end, audit_shares, verify_minutes_act
 from records.honest import witnessed
 from support.simulator import CLOSES, LAWFUL, World, small_world
 
@@ -40,7 +40,7 @@ def found(audit: Callable[[Step], object]) -> list[str]:
     return [one.check for one in report.failures]
 
 
-def test_the_end_of_another_election(ended, tmp_path) -> None:
+def test_final_file_list_of_other_election_fails_audit(ended, tmp_path) -> None:
     world = ended.copy(tmp_path / "w")
     assert found(lambda step: audit_end(world.record, world.election, step)) == []
     end = world.record.read(layout.END, End)
@@ -48,7 +48,7 @@ def test_the_end_of_another_election(ended, tmp_path) -> None:
     assert found(lambda step: audit_end(world.record, world.election, step)) == ["END-2"]
 
 
-def test_a_share_under_the_name_of_another(ended, tmp_path) -> None:
+def test_decryption_share_under_wrong_file_name_fails_audit(ended, tmp_path) -> None:
     world = ended.copy(tmp_path / "w")
     sums = [world.record.read(name, Sum) for name in world.record.names_in("sums")]
 
@@ -61,7 +61,7 @@ def test_a_share_under_the_name_of_another(ended, tmp_path) -> None:
     assert found(audit) == ["SHR-1", "RES-3"]
 
 
-def test_a_destroyed_share_under_the_name_of_another(ended, tmp_path) -> None:
+def test_key_share_destruction_statement_under_other_trustee_name_fails_audit(ended, tmp_path) -> None:
     world = ended.copy(tmp_path / "w")
     statement = state_destruction(world.election, world.shares["roux"], CLOSES, "overwritten").to_bytes()
     world.write(layout.destruction_path("roux"), statement)
@@ -70,7 +70,7 @@ def test_a_destroyed_share_under_the_name_of_another(ended, tmp_path) -> None:
     assert found(lambda step: audit_destructions(world.record, world.election, step)) == ["KEY-12"]
 
 
-def test_a_statement_that_its_trustee_signed_for_another_election(ended) -> None:
+def test_trustee_statement_signed_for_other_election_is_rejected(ended) -> None:
     keys, election, key = ended.election.keys, ended.election.id, ended.shares["roux"].signing_key
     bare = state_destruction(ended.election, ended.shares["roux"], CLOSES, "overwritten").replace(
         signature=b""
@@ -83,7 +83,7 @@ def test_a_statement_that_its_trustee_signed_for_another_election(ended) -> None
     assert caught.value.check == "KEY-12"
 
 
-def test_minutes_of_another_election_or_from_before_the_closing(ended) -> None:
+def test_minutes_act_of_other_election_or_before_closing_is_rejected(ended) -> None:
     folder, election = ended.record, ended.election
     closing = folder.read(layout.CLOSE, Closing)
     act = folder.read(layout.MINUTES, MinutesAct).replace(time=closing.time)
@@ -94,7 +94,7 @@ def test_minutes_of_another_election_or_from_before_the_closing(ended) -> None:
         assert caught.value.check == "MIN-2"
 
 
-def test_signatures_of_an_act_stand_in_one_order_and_are_of_this_act(ended) -> None:
+def test_unsorted_or_mismatched_act_signatures_are_rejected(ended) -> None:
     keys, act = ended.election.keys, ended.record.read(layout.CLOSE, Closing)
     message = act.signed_bytes()
     signatures = tuple(
@@ -115,7 +115,7 @@ def test_signatures_of_an_act_stand_in_one_order_and_are_of_this_act(ended) -> N
         assert caught.value.check == "ACT-8"
 
 
-def test_a_wrong_cosignature_under_the_head_of_the_log(tmp_path) -> None:
+def test_invalid_checkpoint_cosignature_fails_audit(tmp_path) -> None:
     world = witnessed(tmp_path / "w")
     assert audit_record(world.record.path, until="open").verified
     with (world.record.path / "checkpoint").open("a", encoding="utf-8") as file:
@@ -124,7 +124,7 @@ def test_a_wrong_cosignature_under_the_head_of_the_log(tmp_path) -> None:
 
 
 @pytest.mark.parametrize(("folder", "check"), [("ballots", "BRD-12"), ("tile/entries", "BRD-10")])
-def test_a_code_is_not_answered_from_an_altered_log(ended, tmp_path, folder, check) -> None:
+def test_tracking_code_lookup_in_tampered_log_raises_error(ended, tmp_path, folder, check) -> None:
     world = ended.copy(tmp_path / "w")
     item = next(one for one in world.reader().items() if one.ballot)
     code = short_code(world.election.id, leaf_hash(item.entry.to_bytes()))

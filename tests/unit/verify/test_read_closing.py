@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The closing against which a proof is checked is the one in the record's signed log."""
+"""read_closing accepts only the closing act that is in the record's signed log."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def more_marks(world: World) -> None:
 
 def open_checkpoint(world: World) -> None:
     """Name the opening's place as that of the closing."""
-    from evote.board.checkpoint import Checkpoint
+    from evote.record.checkpoint import Checkpoint
 
     reader = world.reader()
     early = Checkpoint(reader.checkpoint.origin, 2, reader.root_at(2))
@@ -52,7 +52,7 @@ def open_checkpoint(world: World) -> None:
 
 
 def larger_checkpoint(world: World) -> None:
-    from evote.board.checkpoint import Checkpoint
+    from evote.record.checkpoint import Checkpoint
 
     reader = world.reader()
     late = Checkpoint(reader.checkpoint.origin, reader.checkpoint.size + 1, b"r" * 32)
@@ -73,7 +73,7 @@ def larger_checkpoint(world: World) -> None:
         (larger_checkpoint, "ACT-5"),
     ],
 )
-def test_another_closing_is_refused(
+def test_read_closing_rejects_missing_or_tampered_closing_act(
     closed: World, tmp_path: Path, spoil: Callable[[World], object], check: str
 ) -> None:
     world = closed.copy(tmp_path / "w")

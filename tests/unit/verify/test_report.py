@@ -7,14 +7,14 @@ from evote.errors import InvalidProof, VerificationError, WrongFile
 from evote.verify.report import STAGES, Finding, Report
 
 
-def test_an_empty_report_is_not_verified() -> None:
+def test_empty_audit_report_is_not_verified() -> None:
     assert not Report("nothing").verified
     assert not Report("end").verified
 
 
 @pytest.mark.parametrize("until", STAGES)
 @pytest.mark.parametrize("stage", STAGES)
-def test_a_report_is_verified_from_the_stage_asked_for_on(stage, until) -> None:
+def test_audit_report_is_verified_once_requested_stage_is_reached(stage, until) -> None:
     report = Report(until)
     with report.step("A step", "REC"):
         pass
@@ -22,7 +22,7 @@ def test_a_report_is_verified_from_the_stage_asked_for_on(stage, until) -> None:
     assert report.verified == (STAGES.index(stage) >= STAGES.index(until))
 
 
-def test_one_finding_is_enough() -> None:
+def test_single_finding_makes_audit_report_unverified() -> None:
     report = Report("nothing")
     with report.step("A step", "REC") as step:
         step.fail(VerificationError("Wrong.", check="REC-1", subject="a file"))
@@ -30,7 +30,7 @@ def test_one_finding_is_enough() -> None:
     assert report.failures == [Finding("REC-1", "a file", "Wrong.")]
 
 
-def test_what_the_error_says_comes_before_what_the_caller_says() -> None:
+def test_finding_prefers_rule_and_subject_of_error_over_caller_defaults() -> None:
     report = Report("nothing")
     with report.step("A step", "REC") as step:
         with step.finding("file", "REC-9"):
@@ -47,14 +47,14 @@ def test_what_the_error_says_comes_before_what_the_caller_says() -> None:
     assert step.count == 3
 
 
-def test_errors_that_are_not_the_librarys_pass() -> None:
+def test_audit_step_propagates_non_library_exceptions() -> None:
     report = Report("nothing")
     with pytest.raises(ZeroDivisionError), report.step("A step", "REC") as step, step.finding("file"):
         raise ZeroDivisionError
     assert report.steps[0].seconds >= 0
 
 
-def test_steps_are_numbered_and_their_findings_stand_in_order() -> None:
+def test_audit_steps_are_numbered_and_findings_follow_step_order() -> None:
     report = Report("nothing")
     with report.step("First", "A") as first, report.step("Second", "B") as second:
         second.fail(VerificationError("2", check="B-1"))
@@ -63,7 +63,7 @@ def test_steps_are_numbered_and_their_findings_stand_in_order() -> None:
     assert [one.check for one in report.failures] == ["A-1", "B-1"]
 
 
-def test_ten_findings_of_a_rule_and_a_number_are_enough() -> None:
+def test_audit_report_shows_ten_findings_per_rule_and_counts_rest() -> None:
     report = Report("nothing")
     with report.step("A step", "REC") as step:
         for number in range(1000):

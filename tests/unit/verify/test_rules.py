@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 
 from evote.errors import ParameterError
-from evote.verify.rules import rule_text
+from evote.verify.rule_lookup import rule_text
 
 SOURCES = Path(__file__).parents[3] / "src" / "evote"
 
 
-def test_every_check_of_the_code_has_its_text() -> None:
+def test_every_rule_id_in_source_has_specification_text() -> None:
     named = {
         rule
         for path in SOURCES.rglob("*.py")
@@ -26,7 +26,7 @@ def test_every_check_of_the_code_has_its_text() -> None:
         assert "](" not in text
 
 
-def test_a_row_a_paragraph_and_a_section() -> None:
+def test_rule_text_extracts_table_rows_paragraphs_and_sections() -> None:
     assert "(H^(z_i))² = (a_i · F_i^(e_i))² mod n²" in rule_text("SEL-4")
     assert "*Symbols.* c_k: the ciphertexts" in rule_text("SEL-4")
     assert rule_text("BRD-13").startswith("docs/spec/board.md\n\n**BRD-13 Root.**")
@@ -34,11 +34,11 @@ def test_a_row_a_paragraph_and_a_section() -> None:
     assert "MOD-2 to MOD-8" in rule_text("MOD-5")
 
 
-def test_a_family_is_named_rule_by_rule() -> None:
+def test_rule_text_for_family_lists_each_rule() -> None:
     assert re.findall(r"^SEL-\d", rule_text("SEL"), re.MULTILINE) == ["SEL-1", "SEL-2", "SEL-3", "SEL-4"]
 
 
 @pytest.mark.parametrize("rule", ["", "SUE", "SEL-99", "sel-4", "../x", "SEL-4.*"])
-def test_what_is_no_rule(rule: str) -> None:
+def test_rule_text_rejects_unknown_rule_id(rule: str) -> None:
     with pytest.raises(ParameterError, match="has no rule"):
         rule_text(rule)

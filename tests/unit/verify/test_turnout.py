@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Turnout by hour in a closing: what is refused, each one change away from what is accepted."""
+"""Audit of the hourly turnout in a closing act."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def checks(voted: World, folder, *turnouts: ContestTurnout) -> list[str]:
     return [one.check for one in audit_record(world.record.path, until="closed").failures]
 
 
-def test_a_turnout_that_is_right(voted, tmp_path) -> None:
+def test_correct_hourly_turnout_passes_audit(voted, tmp_path) -> None:
     assert checks(voted, tmp_path, turnout("one", *ONE), turnout("two", *TWO)) == []
 
 
@@ -57,13 +57,13 @@ def test_a_turnout_that_is_right(voted, tmp_path) -> None:
         (ONE[0], (OPENS + HOUR, CLOSES, 3)),  # until before the end
     ],
 )
-def test_a_turnout_that_is_wrong(voted, tmp_path, one) -> None:
+def test_inconsistent_hourly_turnout_fails_audit(voted, tmp_path, one) -> None:
     assert checks(voted, tmp_path, turnout("one", *one), turnout("two", *TWO)) == ["ACT-9"]
 
 
 @pytest.mark.parametrize(
     "contests", [("one",), ("two", "one"), ("one", "one"), ("one", "three"), ("one", "two", "two")]
 )
-def test_a_turnout_names_each_contest_once_in_order(voted, tmp_path, contests) -> None:
+def test_turnout_with_missing_repeated_or_unordered_contests_fails_audit(voted, tmp_path, contests) -> None:
     cells = {"one": ONE, "two": TWO}
     assert checks(voted, tmp_path, *(turnout(one, *cells.get(one, TWO)) for one in contests)) == ["ACT-9"]

@@ -7,18 +7,24 @@ from collections.abc import Iterator
 from dataclasses import asdict
 from typing import Any
 
-from evote.crypto.notes import NoteSigner
+from evote.crypto.signed_notes import NoteSigner
 from evote.record.acts import ContestMinutes, MinutesAct
+from evote.record.amendment_changes import (
+    HoursChange,
+    ReferenceKeyChange,
+    ResumeChange,
+    SoftwareChange,
+    SuspendChange,
+)
 from evote.record.amendments import Amendment
 from evote.record.attendance import unit_trees
 from evote.record.attendance_list import write_attendance_list
 from evote.record.ballot import Slot
-from evote.record.changes import HoursChange, ReferenceKeyChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.record.events import Event
-from vectors.answers import plain, text_of
+from vectors.cases.elections import CLOSES, OPENS, ORIGIN, ROLL_SALT, TOY
 from vectors.cases.file import VectorFile
-from vectors.cases.source import SOURCE
-from vectors.cases.stage import CLOSES, OPENS, ORIGIN, ROLL_SALT, TOY
+from vectors.cases.seeded_random import SOURCE
+from vectors.library_outputs import plain, text_of
 
 
 def files() -> Iterator[VectorFile]:

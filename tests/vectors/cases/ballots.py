@@ -7,19 +7,19 @@ from collections.abc import Iterator
 from itertools import count
 from typing import Any
 
+from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.fixed_base import plain_power
-from evote.crypto.group import PublicKey
 from evote.crypto.integers import encode_number, mpz, power
 from evote.params import parameter_set
 from evote.proofs.clauses import Clauses
 from evote.proofs.selection import SelectionStatement, SelectionWitness, encrypt_option, prove_selection
 from evote.record.ballot import Slot
 from evote.record.reference import Reference, short_code, sign_reference
-from support.toys import restated
-from vectors.answers import bytes_of, plain, text_of
+from support.toy_keys import restated
+from vectors.cases.elections import CLOSES, LARGE, OPENS, STAGES, TOY, Stage, Vote
 from vectors.cases.file import VectorFile
-from vectors.cases.source import PRIMES, SOURCE
-from vectors.cases.stage import CLOSES, LARGE, OPENS, STAGES, TOY, Stage, Vote
+from vectors.cases.seeded_random import PRIMES, SOURCE
+from vectors.library_outputs import bytes_of, plain, text_of
 
 PUBLISH_BY = OPENS + 14_400 + 600
 ONE_MODULO_3 = "c6044e05b02167f5a9f06ce72a783f0c4c21ec15ed81853595891a6fa093436b"

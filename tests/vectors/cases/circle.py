@@ -5,11 +5,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from evote.circle.invitation import Invitation
+from evote.keys.dkg.invitation import Invitation
 from evote.manifest import Group, KeyPolicy, Member
-from support.circle import absentee, bureau_of, invited, seeded
-from vectors.answers import plain, text_of
+from support.dkg import absentee, bureau_of, invited, seeded
 from vectors.cases.file import VectorFile
+from vectors.library_outputs import plain, text_of
 
 
 def cases() -> dict[str, tuple[Invitation, int]]:

@@ -9,9 +9,9 @@ from collections.abc import Iterator
 from evote.crypto.signing import SigningKey
 from evote.encoding import canonical_json
 from evote.encoding.characters import HIDDEN, SPACES
-from vectors.answers import text_of
+from vectors.cases.elections import STAGES
 from vectors.cases.file import VectorFile
-from vectors.cases.stage import STAGES
+from vectors.library_outputs import text_of
 
 EVENT = {
     "type": "evote/event",

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from vectors.answers import ANSWERS
+from vectors.library_outputs import ANSWERS
 
 Place = Sequence[str | int]
 

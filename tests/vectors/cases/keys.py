@@ -6,20 +6,20 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from evote.crypto.group import PublicKey
+from evote.crypto.ciphertext_group import PublicKey
 from evote.crypto.integers import is_prime, mpz
-from evote.crypto.notes import NoteKey
-from evote.crypto.sealing import TOY_COST
-from evote.keys.share_file import seal_key_share
+from evote.crypto.password_encryption import TOY_COST
+from evote.crypto.signed_notes import NoteKey
+from evote.keys.share_encryption import seal_key_share
 from evote.manifest import drawn_by_hand
 from evote.params import parameter_set
 from evote.proofs.modulus import ModulusCertificate, prove_modulus
-from evote.record.statements import ShareCheck, ShareDestruction, sign_statement
-from vectors.answers import ELECTIONS, plain, text_of
-from vectors.cases import third_version
+from evote.record.share_statements import ShareCheck, ShareDestruction, sign_statement
+from vectors.cases import format_version_3
+from vectors.cases.elections import CLOSES, OPENS, ORIGIN, STAGES, TOY
 from vectors.cases.file import VectorFile
-from vectors.cases.source import SOURCE
-from vectors.cases.stage import CLOSES, OPENS, ORIGIN, STAGES, TOY
+from vectors.cases.seeded_random import SOURCE
+from vectors.library_outputs import ELECTIONS, plain, text_of
 
 WIDTH = 64  # bytes of a number modulo n of toy-512
 HALF_OF_A_PSEUDOPRIME = "80f8f66a3e0eb5350c03720b4ac6a207c579c69635b399d6870998b2a89d30c3"
@@ -69,7 +69,7 @@ def elections() -> VectorFile:
     file.reject("BRD-5", "a key with another key id", ["seal", "log_key"], _other_id(seal.log_key))
     file.reject("ACT-8", "a signature less than a quorum", ["seal", "signatures", 0])
     file.reject("ACT-8", "a seal that was changed after it was signed", ["seal", "drill"], text_of(bytes(32)))
-    third_version.add_elections(file)
+    format_version_3.add_elections(file)
     return file
 
 
@@ -141,7 +141,7 @@ def manifests() -> VectorFile:
     )
     file.accept("six options of 42 bits: 252 of 254", manifest=_full_manifest())
     file.reject("MAN-6", "one more: six options of 43 bits", ["manifest", "roll", 2, "weight"], 2**42)
-    third_version.add_manifests(file)
+    format_version_3.add_manifests(file)
     return file
 
 

@@ -6,17 +6,17 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from evote.board.checkpoint import Checkpoint
-from evote.board.tiles import pack_ballot, pack_entries, unpack_entries
-from evote.board.witness_protocol import Submission
+from evote.board.witness.protocol import Submission
 from evote.crypto.cosignatures import WitnessSigner
 from evote.crypto.merkle import EMPTY_ROOT, consistency_proof, inclusion_proof, leaf_hash, root_of
-from evote.crypto.notes import NoteSigner, sign_note
+from evote.crypto.signed_notes import NoteSigner, sign_note
 from evote.crypto.signing import encode_base64
-from vectors.answers import text_of
+from evote.record.checkpoint import Checkpoint
+from evote.record.log_tiles import pack_ballot, pack_entries, unpack_entries
+from vectors.cases.elections import OPENS, ORIGIN, TOY
 from vectors.cases.file import VectorFile
-from vectors.cases.source import SOURCE
-from vectors.cases.stage import OPENS, ORIGIN, TOY
+from vectors.cases.seeded_random import SOURCE
+from vectors.library_outputs import text_of
 
 LEAVES = [leaf_hash(f"entry {number}\n".encode()) for number in range(11)]
 

@@ -10,9 +10,9 @@ from evote.manifest import AnswerRule, CountsRule, MostVotesRule, SeatsRule, Thr
 from evote.manifest.ballot_plan import plan_ballot
 from evote.manifest.questions import HALF
 from support.questions import contest, question
-from vectors.answers import ELECTIONS, plain, text_of
 from vectors.cases.file import VectorFile
-from vectors.cases.source import SOURCE
+from vectors.cases.seeded_random import SOURCE
+from vectors.library_outputs import ELECTIONS, plain, text_of
 
 SMALL = {
     "yes, no or blank": (contest(question([0, 0])), 4, 1534),

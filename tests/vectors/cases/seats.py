@@ -8,10 +8,10 @@ from itertools import count
 from typing import Any
 
 from evote.manifest import Drawing, DrawingSubject, drawn_by_hand
-from evote.manifest.drawing import Attempt, DrawingSecret, Participant
-from vectors.answers import plain, text_of
+from evote.manifest.lots import Attempt, DrawingSecret, Participant
+from vectors.cases.elections import ORIGIN, TOY
 from vectors.cases.file import VectorFile
-from vectors.cases.stage import ORIGIN, TOY
+from vectors.library_outputs import plain, text_of
 
 
 def files() -> Iterator[VectorFile]:

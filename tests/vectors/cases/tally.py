@@ -13,10 +13,10 @@ from evote.crypto.integers import mpz
 from evote.proofs import selection
 from evote.record.ballot import proof_bytes
 from evote.record.tally import DecryptionShare
-from vectors.answers import ANSWERS, bytes_of, plain, text_of
+from vectors.cases.elections import QUORUM, STAGES, TOY, Stage, Vote
 from vectors.cases.file import VectorFile
-from vectors.cases.source import SOURCE
-from vectors.cases.stage import QUORUM, STAGES, TOY, Stage, Vote
+from vectors.cases.seeded_random import SOURCE
+from vectors.library_outputs import ANSWERS, bytes_of, plain, text_of
 
 WIDTH = 64  # bytes of a number modulo n of toy-512
 

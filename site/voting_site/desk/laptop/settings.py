@@ -9,7 +9,7 @@ from pathlib import Path
 
 from evote.languages import own_zone
 from voting_site import colours
-from voting_site.logs import LOGGING  # noqa: F401 - a setting
+from voting_site.log_formatter import LOGGING  # noqa: F401 - a setting
 
 HERE = Path(__file__).parents[2]
 DESK = Path(os.environ["EVOTE_DESK"])
@@ -22,7 +22,7 @@ ALLOWED_HOSTS = ["127.0.0.1"]
 ROOT_URLCONF = "voting_site.desk.laptop.urls"
 MIDDLEWARE = [
     "django.middleware.security.SecurityMiddleware",
-    "voting_site.headers.headers",
+    "voting_site.middleware.headers",
     "django.middleware.locale.LocaleMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
 ]
@@ -35,7 +35,7 @@ TEMPLATES = [
                 "django.templatetags.i18n",
                 *(f"voting_site.{one}" for one in ("asking", "assets", "hours", "figures", "titles")),
             ],
-            "libraries": {"desk": "voting_site.desk.pages"},
+            "libraries": {"desk": "voting_site.desk.view_support"},
         },
     }
 ]

@@ -21,10 +21,10 @@ from django.utils.translation import override
 from starlette.routing import Mount, Router
 from starlette.staticfiles import StaticFiles
 
-from evote.files import make_folder, remove_tree, try_lock, write_durably
 from evote.languages import language_of_locale
-from voting_site.desk.laptop.door import Door, new_entry
-from voting_site.digests import FOLDERS
+from evote.storage.files import make_folder, remove_tree, try_lock, write_durably
+from voting_site.asset_digests import FOLDERS
+from voting_site.desk.laptop.middleware import Door, new_entry
 
 _LEFTOVERS = ("passing", "rehearsing", "arriving", "discarded", "site")
 

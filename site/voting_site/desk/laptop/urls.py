@@ -7,15 +7,15 @@ from django.http import HttpRequest, HttpResponse
 from django.urls import include, path
 from django.utils.translation import gettext as _
 
-from voting_site.desk import sittings, views
-from voting_site.desk.pages import page
+from voting_site.desk import views, wizard_views
 from voting_site.desk.urls import COMMON
+from voting_site.desk.view_support import page
 
 _OWN = [
-    ("elections/<slug:name>/do/<slug:deed>/", sittings.do, "do"),
-    ("elections/<slug:name>/session/", sittings.session, "session"),
-    ("elections/<slug:name>/session/progress", sittings.progress, "progress"),
-    ("elections/<slug:name>/session/share", sittings.share, "share"),
+    ("elections/<slug:name>/do/<slug:deed>/", wizard_views.do, "do"),
+    ("elections/<slug:name>/session/", wizard_views.session, "session"),
+    ("elections/<slug:name>/session/progress", wizard_views.progress, "progress"),
+    ("elections/<slug:name>/session/share", wizard_views.share, "share"),
     ("elections/<slug:name>/take-back/", views.take_back, "take-back"),
     ("elections/<slug:name>/messages", views.messages, "messages"),
 ]

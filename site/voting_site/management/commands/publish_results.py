@@ -3,9 +3,9 @@ from __future__ import annotations
 
 from django.core.management.base import BaseCommand, CommandError
 
-from voting_site.box import places
-from voting_site.context import phase
-from voting_site.publishing import publish
+from voting_site.ballot_boxes import places
+from voting_site.page_context import phase
+from voting_site.result_files import publish
 
 
 class Command(BaseCommand):

@@ -6,8 +6,7 @@ Spec: BOX-2
 
 from __future__ import annotations
 
-from evote.box.stores.places import Places
-from evote.box.stores.ports import (
+from evote.box.stores.interfaces import (
     Attendance,
     Attendee,
     BoxState,
@@ -20,6 +19,7 @@ from evote.box.stores.ports import (
     SealedBallot,
     SealedHead,
 )
+from evote.box.stores.locations import Places
 from evote.box.stores.roll import RegisteredVoter, Roll
 
 __all__ = [

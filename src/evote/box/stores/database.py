@@ -35,10 +35,10 @@ from sqlalchemy.engine import Row
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.exc import TimeoutError as PoolTimeout
 
-from evote.box.stores import postgresql, sqlite
-from evote.disk import is_file, printable
+from evote.box.stores import postgresql, sqlite_file
 from evote.errors import CouldNotCheck, StorageError, WrongFile, storage_error
-from evote.files import hold_lock, make_folder
+from evote.phrases import printable
+from evote.storage.files import hold_lock, is_file, make_folder
 
 _POSTGRESQL: Final = "postgresql"
 _LOCK: Final = 0x65766F7465  # "evote"
@@ -87,8 +87,8 @@ class Database:
         if self._path is None:
             postgresql.watch_connections(engine)
         else:
-            sqlite.follow_file(engine, self._path)
-            self._mark = sqlite.FileMark(self._path, self._lock)
+            sqlite_file.follow_file(engine, self._path)
+            self._mark = sqlite_file.FileMark(self._path, self._lock)
         event.listen(engine, "connect", self._configure)
         try:
             with self._trouble():
@@ -103,7 +103,7 @@ class Database:
             connection.isolation_level = None  # `transaction` issues BEGIN itself
         try:
             cursor = connection.cursor()
-            for setting in postgresql.SESSION if self._is_postgresql else sqlite.SESSION:
+            for setting in postgresql.SESSION if self._is_postgresql else sqlite_file.SESSION:
                 cursor.execute(setting)
             cursor.close()
             if self._is_postgresql:
@@ -140,7 +140,7 @@ class Database:
             raise self._refuse("{name}: is missing, but the election is sealed and needs it: restore it.")
         try:
             make_folder(path.parent, mode=0o700)
-            sqlite.private_file(path)
+            sqlite_file.private_file(path)
         except OSError as error:
             raise self._of_system(error) from None
 

@@ -16,7 +16,7 @@ from typing import Any, Final
 from sqlalchemy import Connection, Engine, Table, event, text
 from sqlalchemy.exc import SQLAlchemyError
 
-from evote.box.stores.troubles import told_after
+from evote.box.stores.operator_log import told_after
 from evote.errors import ParameterError
 
 SETTING: Final = "EVOTE_CONNECTIONS"

@@ -20,11 +20,11 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, Self
 
-from evote.box.stores.ports import SealedBallot, SealedHead
-from evote.crypto.sealing import open_under, seal_under
-from evote.disk import exists, is_file, is_folder, paths_in, printable
+from evote.box.stores.interfaces import SealedBallot, SealedHead
+from evote.crypto.password_encryption import open_under, seal_under
 from evote.errors import CouldNotCheck, StateError, WrongFile, storage_error
-from evote.files import read_bounded, remove_file, write_durably
+from evote.phrases import printable
+from evote.storage.files import exists, is_file, is_folder, paths_in, read_bounded, remove_file, write_durably
 
 FILE: Final = "slot.key"
 _NEXT: Final = "slot.key.next"

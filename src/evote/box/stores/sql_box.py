@@ -37,7 +37,14 @@ from sqlalchemy import (
 from sqlalchemy.dialects import postgresql, sqlite
 
 from evote.box.stores.database import Database
-from evote.box.stores.ports import NONCE_BYTES, BoxState, PublishedBallot, PutResult, SealedBallot, SealedHead
+from evote.box.stores.interfaces import (
+    NONCE_BYTES,
+    BoxState,
+    PublishedBallot,
+    PutResult,
+    SealedBallot,
+    SealedHead,
+)
 from evote.box.stores.postgresql import replace_rows
 
 _PAGE: Final = 128  # rows: few enough not to hold up SQLite writers, even with a cold cache

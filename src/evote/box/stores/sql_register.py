@@ -37,7 +37,7 @@ from sqlalchemy import (
 from sqlalchemy.engine import Row
 
 from evote.box.stores.database import CODE_POINTS, Database
-from evote.box.stores.ports import Attendance, Attendee, Entitlement, InFlight, MarkCount
+from evote.box.stores.interfaces import Attendance, Attendee, Entitlement, InFlight, MarkCount
 from evote.box.stores.roll import RegisteredVoter
 from evote.errors import StateError
 from evote.manifest import Unit

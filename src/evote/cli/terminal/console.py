@@ -11,14 +11,14 @@ from typing import LiteralString
 
 from rich.console import Console
 
-from evote.cli.terminal.voice import (
+from evote.cli.terminal.i18n import (
     spoken_text,
 )
-from evote.disk import is_file, printable
 from evote.errors import ParameterError
 from evote.languages import hour_in_words
-from evote.phrases import Phrase
+from evote.phrases import Phrase, printable
 from evote.record import layout
+from evote.storage.files import is_file
 
 
 class _Console(Console):

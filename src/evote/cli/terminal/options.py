@@ -10,7 +10,7 @@ from typing import ClassVar
 import click
 
 from evote.cli.terminal.keyboard import keyboard
-from evote.disk import printable
+from evote.phrases import printable
 
 A_FILE = click.Path(dir_okay=False, path_type=Path)
 A_FOLDER = click.Path(file_okay=False, path_type=Path)

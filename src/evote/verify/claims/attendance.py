@@ -12,14 +12,13 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Final
 
-from evote.board.entries import Entry, Kind
 from evote.board.record_folder import RecordFolder
 from evote.crypto.merkle import leaf_hash, verify_inclusion
 from evote.errors import BoardInconsistency, ParameterError, VerificationError
 from evote.manifest import Manifest, UnitCommitment, verify_manifest
-from evote.manifest.commitment import total_weight
-from evote.nouns import voters_in_words
+from evote.manifest.roll_commitment import total_weight
 from evote.phrases import Phrase
+from evote.plurals import voters_in_words
 from evote.record import layout
 from evote.record.acts import Closing
 from evote.record.attendance import (
@@ -31,6 +30,7 @@ from evote.record.attendance import (
     unit_trees,
 )
 from evote.record.election import PublicElection
+from evote.record.log_entry import Entry, Kind
 from evote.verify.acts import verify_closing_form, verify_seal
 
 _REFUSALS: Final = {

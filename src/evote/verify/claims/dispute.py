@@ -9,16 +9,16 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final, Literal
 
-from evote.board.checkpoint import Checkpoint
-from evote.board.entries import Entry, Kind
-from evote.board.lookup import ReferenceVerdict, check_reference_in
+from evote.board.ballot_lookup import ReferenceVerdict, check_reference_in
 from evote.board.record_folder import RecordFolder, log_key
 from evote.crypto.merkle import leaf_hash
 from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck, VerificationError
 from evote.phrases import Phrase
 from evote.proofs.selection import verify_selection
+from evote.record.checkpoint import Checkpoint
 from evote.record.dispute import Dispute
 from evote.record.election import PublicElection
+from evote.record.log_entry import Entry, Kind
 from evote.record.reference import Reference
 
 Ruling = Literal["unfounded", "early", "altered", "forged", "undecided"]

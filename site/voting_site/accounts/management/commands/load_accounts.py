@@ -9,9 +9,9 @@ from django.core.management.base import BaseCommand, CommandError
 
 from evote.errors import EvoteError
 from evote.notices import gathered
-from evote.office.setup import voter_ids
+from evote.office.setup.folder import voter_ids
+from voting_site.accounts.account_import import Refused, Roll, hold, read_table
 from voting_site.accounts.models import Account
-from voting_site.accounts.table import Refused, Roll, hold, read_table
 
 
 class Command(BaseCommand):

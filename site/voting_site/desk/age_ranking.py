@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ranking the candidates on the page of ballots by age. Dates of birth go no further."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from typing import NamedTuple
+
+from django.utils.translation import gettext as _
+
+from evote.errors import ParameterError
+from evote.manifest import Question
+from evote.office.setup.age_ranks import Ages
+from evote.tables import whole_number
+from evote.tables.dates import date_of_birth
+from voting_site.desk.ballot_form import OLDEST
+from voting_site.desk.form_errors import EveryFault, Wrong, said
+
+
+class Aged(NamedTuple):
+    """A candidate as typed into the field `place`; `age` is a date of birth or a rank."""
+
+    place: str
+    name: str
+    age: str
+
+
+def is_age(text: str) -> bool:
+    """Tell whether a text is a rank or a possible date of birth."""
+    return bool(whole_number(text) or date_of_birth(text) or date_of_birth(text, month_first=True))
+
+
+def age_ranks(old: Question, everybody: Sequence[Aged]) -> list[int]:
+    """Return the ranks of those who have an age, from 1 for the oldest; the caller refuses the others."""
+    people = dict(enumerate((one for one in everybody if is_age(one.age)), 1))
+    saved = {one.name: one.age_rank for each in old.options for one in each.candidates}
+    ranks = {line: whole_number(one.age) or 0 for line, one in people.items()}
+    staying = {
+        line for line, one in people.items() if OLDEST in old.tie_rule and saved.get(one.name) == ranks[line]
+    }
+    if staying and not all(ranks.values()):
+        raise _date_among_ranks(next(people[line] for line in ranks if not ranks[line]), saved)
+    # Somebody may have withdrawn, or be new and have the number of the next younger.
+    keys = [(ranks[line], not staying or one.name in saved) for line, one in people.items()]
+    last = max(saved.values(), default=0) + (len(people) - len(staying) if staying else 0)
+    if len(set(keys)) == len(keys) and all(1 <= one <= last for one in ranks.values()):
+        order = {key: rank for rank, key in enumerate(sorted(keys), 1)}
+        return [order[key] for key in keys]
+    return _ranked_afresh(old, people, len(everybody) - len(people))
+
+
+def _date_among_ranks(new: Aged, saved: Mapping[str, int]) -> Wrong:
+    words = _(
+        "The other dates of birth were not kept, only the order of age: 1 is the oldest. Replace the date of "
+        "%(name)s by the number of the next younger candidate, or by %(last)s if nobody is younger; the others are "
+        "renumbered for you. Or enter everybody’s date again."
+    )
+    return Wrong(words % {"name": new.name, "last": max(saved.values()) + 1}, new.place)
+
+
+def _ranked_afresh(old: Question, people: Mapping[int, Aged], others: int) -> list[int]:
+    faults = EveryFault("{reason}", "", "")
+    by_age = old.replace(result=old.result.replace(tie_rule=[OLDEST]))
+    with suppress(ParameterError):  # they are named below
+        ages = Ages({line: one.age for line, one in people.items()}, faults)
+        ranks = ages.ranks(old.title, by_age, list(people), others)
+        return [ranks[line] for line in people]
+    wrongs = []
+    for line, fault in sorted(faults.lines.items()):
+        place, name, _age = people[line]
+        if isinstance(other := fault.phrase.values.get("line"), int):  # the page has no line numbers
+            words = _(
+                "%(name)s: this age cannot be ranked beside that of %(other)s. Write all dates like 31/05/1964; if two "
+                "are the same, give everybody a rank instead, from 1 for the oldest."
+            ) % {"name": name, "other": people[other].name}
+        else:
+            words = _("%(name)s: %(fault)s.") % {"name": name, "fault": said(fault.phrase)}
+        wrongs.append(Wrong(words, place))
+    raise Wrong.of(wrongs)

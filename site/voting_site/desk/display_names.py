@@ -1,0 +1,38 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The library's sentences give contests and lists by the ids that commands take. The desk shows their names."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from evote.manifest import Election
+from evote.phrases import Phrase
+from voting_site.desk.election_templates import titles_of
+
+_OF_CONTESTS: Final = frozenset({"contest", "contests", "unit", "units", "name", "source", "full", "where"})
+_OF_LISTS: Final = frozenset({"order", "lists", "items"})
+
+
+def with_names(content: Any, election: Election) -> Any:
+    """Return a sentence of the library, or several, with names for ids; anything else stays as it is."""
+    if isinstance(content, list | tuple):
+        return [with_names(one, election) for one in content]
+    phrase = getattr(content, "phrase", content)
+    if not isinstance(phrase, Phrase):
+        return content
+    contests = titles_of(election)
+    for contest in election.contests:
+        for name, question in contest.by_name.items():
+            contests[name] = question.title if len(contest.questions) > 1 else contests[contest.id]
+    lists: dict[str, str] = {}
+    for one in election.options:  # an id that means two lists stays
+        lists[one.id] = one.name if lists.get(one.id, one.name) == one.name else one.id
+
+    def named(key: str, text: str) -> str:
+        names = contests if key in _OF_CONTESTS else lists if key in _OF_LISTS else {}
+        ids = text.removesuffix(": ").split(", ")
+        if not all(one in names for one in ids):
+            return text
+        return ", ".join(names[one] for one in ids) + ": " * text.endswith(": ")
+
+    return phrase.reworded(named)

@@ -1,0 +1,127 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The kinds of election to start from."""
+
+from __future__ import annotations
+
+import os
+import secrets
+import time
+from collections import Counter
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from django.conf import settings
+from django.utils.translation import gettext_lazy as _
+
+from evote.manifest import Draft, Election, question_templates
+from evote.manifest.templates import small
+from evote.params import DEFAULT_PARAMETERS
+from voting_site.desk.elections import slug
+from voting_site.time_formatting import language
+
+if TYPE_CHECKING:
+    from django.utils.functional import _StrOrPromise as Words
+
+STAFF: Final = "Matricule | Staff number"
+MEMBERS: Final = "Numéro d’adhérent | Membership number"
+LICENCES: Final = "Numéro de licence | Licence number"
+VOTERS: Final = "Numéro d’électeur | Voter number"
+
+
+@dataclass(frozen=True)
+class Example:
+    """A template, as the first page offers it.
+
+    Attributes:
+        picture: Which drawing shows its ballot.
+        questions: How many of each contest's questions a new election starts with.
+        contests: The titles of its contests, if it has several.
+    """
+
+    title: Words
+    explanation: Words
+    picture: str
+    template: Callable[[int], Draft]
+    number_name: str
+    questions: tuple[int, ...] = (0,)
+    contests: tuple[Words, ...] = ()
+
+
+EXAMPLES: Final = {
+    "works-council": Example(
+        _("A works council"),
+        _("Voters choose a list, and may strike out names. Full members and substitutes have a ballot each."),
+        "struck",
+        question_templates.works_council,
+        STAFF,
+        contests=(_("Full members"), _("Substitutes")),
+    ),
+    "lists": Example(
+        _("Whole lists"), _("Voters choose one list. For example: a faculty council."), "lists", small, VOTERS
+    ),
+    "board": Example(
+        _("People"),
+        _("Voters tick one or more names. For example: a board."),
+        "names",
+        question_templates.board,
+        MEMBERS,
+    ),
+    "order": Example(
+        _("Pairs of people"),
+        _("Voters tick pairs of candidates. For example: the council of a professional order."),
+        "names",
+        question_templates.order,
+        VOTERS,
+    ),
+    "referendum": Example(
+        _("A referendum"),
+        _("Voters answer yes or no. For example: a company agreement."),
+        "answers",
+        question_templates.referendum,
+        STAFF,
+    ),
+    "association": Example(
+        _("A general meeting"),
+        _("Motions and the committee on one ballot. For example: a sports club."),
+        "meeting",
+        question_templates.association,
+        MEMBERS,
+        questions=(0, 2),
+    ),
+}
+
+
+def trial_parameters() -> str:
+    """Return the size of keys that do not count: PARAMETERS makes them smaller, as in the demonstration."""
+    return os.environ.get("PARAMETERS", DEFAULT_PARAMETERS)
+
+
+def new_origin(title: str) -> str:
+    """Return a name for the public log that no other election has."""
+    host = "evote.local" if settings.DESK_IS_LOCAL else settings.HOST.partition(":")[0]
+    return f"{host}/{slug(title) or 'election'}-{secrets.token_hex(3)}"
+
+
+def first_draft(example: Example, title: str, *, real: bool) -> Draft:
+    """Return a valid draft under a title; the pages of the preparation replace its made-up contents."""
+    template = example.template(int(time.time()))
+    return template.replace(
+        languages=sorted(template.languages, key=lambda one: one != language()),  # first that of the titles
+        event=title,
+        title=title,
+        origin=new_origin(title),
+        mode="REAL" if real else "TEST",
+        parameters=DEFAULT_PARAMETERS if real else trial_parameters(),
+    )
+
+
+def titles_of(election: Election) -> dict[str, str]:
+    """Return each contest's title by its id; with its college, if another has that title."""
+    times = Counter(one.title for one in election.contests)
+    return {one.id: one.title + f" ({one.college})" * (times[one.title] > 1) for one in election.contests}
+
+
+def as_real(draft: Draft) -> Draft:
+    """Return a draft whose result counts."""
+    return draft.replace(mode="REAL", parameters=DEFAULT_PARAMETERS if draft.sizes.toy else draft.parameters)

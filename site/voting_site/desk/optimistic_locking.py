@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Optimistic locking: a form carries a digest of what it showed, so that a stale tab overwrites nothing unasked."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Callable
+from typing import Final
+
+from django.http import HttpRequest
+from django.utils.translation import gettext as _
+
+from voting_site.desk import voter_import
+from voting_site.desk.elections import Dossier
+from voting_site.desk.form_errors import Wrong
+
+_SHOWN: Final[dict[str, Callable[[Dossier], object]]] = {
+    "rename": lambda one: (one.election.event, one.election.mode, one.notes.organiser),
+    "ballots": lambda one: [
+        each.replace(accept_small=True).model_dump_json() for each in one.election.contests
+    ],
+    "hours": lambda one: (one.election.timetable, one.notes.zone),
+    "electors": lambda one: voter_import.waiting(one) or voter_import.imported(one),
+    "bureau": lambda one: one.election.policy,
+    "review": lambda one: (one.election.to_bytes(), voter_import.imported(one)),
+}
+
+
+class Stale(Wrong):
+    """A form from before a newer save. The page that says so carries the new revision."""
+
+    def __init__(self, page: str) -> None:
+        super().__init__(
+            _(
+                "This was changed in another tab or by someone else, so nothing was saved. Check it again below."
+            )
+            if page in ("electors", "review")
+            else _(
+                "This page was saved in another tab or by someone else since you opened it, so your changes were not "
+                "saved. Save again to replace that version with what you see here."
+            )
+        )
+
+
+def digest_of(value: object) -> str:
+    """Return a short digest of something that a page shows."""
+    return hashlib.sha256(repr(value).encode()).hexdigest()[:16]
+
+
+def revision(request: HttpRequest, dossier: Dossier, page: str, wrong: Wrong | None = None) -> str:
+    """Return the revision for a page's form. A page that shows what was typed keeps the one from which it began."""
+    is_fresh = isinstance(wrong, Stale) or page in ("electors", "review")
+    return ("" if is_fresh else request.POST.get("revision")) or digest_of(_SHOWN[page](dossier))
+
+
+def verify_current(request: HttpRequest, dossier: Dossier, page: str) -> None:
+    """Raise `Stale` if what the form showed has changed since."""
+    if request.POST.get("revision") not in (None, digest_of(_SHOWN[page](dossier))):
+        raise Stale(page)

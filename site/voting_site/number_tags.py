@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Numbers and bars. Sizes are SVG attributes, because pages allow no inline style."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from fractions import Fraction
+
+from django import template
+from django.utils.formats import number_format
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+
+from evote.documents.percent import percent
+from voting_site.time_formatting import language
+
+register = template.Library()
+
+
+@register.filter
+def number(value: int) -> str:
+    """Write a whole number with its thousands apart."""
+    return number_format(value, force_grouping=True)
+
+
+@register.filter
+def hundredths(value: Fraction) -> str:
+    """Write a number to two decimals, with halves rounded up as in the minutes."""
+    units, rest = divmod(int(100 * value + Fraction(1, 2)), 100)
+    return f"{number(units)}{',' if language() == 'fr' else '.'}{rest:02}"
+
+
+@register.filter
+def percent_of(part: int, whole: int, thresholds: Iterable[Fraction] = ()) -> str:
+    """Write a share to one decimal, or to more where it would be rounded onto or across a threshold (SEA-21)."""
+    share = f"{percent(Fraction(part, whole) if whole else Fraction(0), thresholds, places=1):f}"
+    return f"{share.replace('.', ',')}\u202f%" if language() == "fr" else f"{share}%"
+
+
+@register.filter
+def bar_of(part: int | Fraction, whole: int) -> SafeString:
+    """Draw a share as a bar, which repeats a figure beside it."""
+    width = f"{100 * float(part) / whole if whole else 0:.1f}"
+    return format_html('<svg class="bar" aria-hidden="true"><rect width="{}%" height="100%"/></svg>', width)
+
+
+@register.filter
+def column_of(part: int, whole: int) -> SafeString:
+    """Draw a share as a column, never too low to see."""
+    height = max(1.0, 100 * part / whole if whole else 0)
+    column = '<svg aria-hidden="true"><rect y="{}%" width="100%" height="{}%"/></svg>'
+    return format_html(column, f"{100 - height:.1f}", f"{height:.1f}")

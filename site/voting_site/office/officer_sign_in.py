@@ -1,0 +1,99 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Signing in of the election office: a name, a password, and the code that an authenticator shows at this moment."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import cast
+
+from django import forms
+from django.contrib.auth import login, update_session_auth_hash
+from django.contrib.auth.decorators import login_required, user_passes_test
+from django.contrib.auth.forms import AuthenticationForm, SetPasswordForm
+from django.contrib.auth.models import AbstractBaseUser, User
+from django.core.exceptions import PermissionDenied
+from django.db import transaction
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.utils.translation import gettext_lazy as _
+from django.views.decorators.http import require_http_methods
+from django_otp.plugins.otp_totp.models import TOTPDevice
+
+from voting_site.accounts.rate_limits import within_limit
+
+MISSES = 30
+
+
+def for_duty(permission: str) -> Callable[[Callable[..., HttpResponse]], Callable[..., HttpResponse]]:
+    """Let officers with a duty in, tell others that it is not theirs, and ask everybody else who they are."""
+
+    def has_duty(user: object) -> bool:
+        if not isinstance(user, User):
+            return False
+        if user.is_staff and not user.has_perm(permission):
+            raise PermissionDenied
+        return user.has_perm(permission)
+
+    return user_passes_test(has_duty, login_url="officer-sign-in")
+
+
+bureau_only = for_duty("voting_site.see_turnout")
+help_desk_only = for_duty("voting_site.help_voters")
+
+
+class OfficerForm(AuthenticationForm):
+    """Name, password and code. Every refusal reads the same."""
+
+    code = forms.CharField(
+        label=_("Code from your authenticator app"),
+        max_length=6,
+        required=False,
+        widget=forms.TextInput({"autocomplete": "one-time-code", "inputmode": "numeric"}),
+    )
+
+    def confirm_login_allowed(self, user: AbstractBaseUser) -> None:
+        """Refuse voters, and whoever has an authenticator and not its code."""
+        super().confirm_login_allowed(user)
+        with transaction.atomic():
+            device = TOTPDevice.objects.filter(user=user).select_for_update().first()
+            proven = device is None or device.verify_token(self.cleaned_data.get("code"))
+        if not (isinstance(user, User) and user.is_staff and proven):
+            raise self.get_invalid_login_error()
+
+
+@require_http_methods(["GET", "POST"])
+def sign_in(request: HttpRequest) -> HttpResponse:
+    """Sign an officer in. A password that was printed is good for once.
+
+    Passwords take long to check, and many at once would keep voters waiting: so misses count, whatever the name.
+    """
+    address = f"officers at {request.META.get('REMOTE_ADDR')}"
+    if request.method == "POST" and not within_limit(address, MISSES - 1, count=0):  # room for this one
+        return render(request, "office/sign-in.html", {"form": OfficerForm(), "limit": True}, status=429)
+    form = OfficerForm(request, request.POST or None)
+    if not form.is_valid():
+        if form.is_bound:
+            within_limit(address, MISSES)
+        return render(request, "office/sign-in.html", {"form": form})
+    officer = form.get_user()
+    if officer.last_login is None:
+        officer.set_unusable_password()
+        officer.save()
+    login(request, officer)
+    return redirect("office")
+
+
+@require_http_methods(["GET", "POST"])
+@login_required(login_url="officer-sign-in")
+def office(request: HttpRequest) -> HttpResponse:
+    """Let a new officer choose a password, and send all others to their page."""
+    officer = cast("User", request.user)
+    if officer.has_usable_password() or not officer.is_staff:
+        if officer.has_perm("voting_site.prepare_elections"):
+            return redirect("desk:index")
+        return redirect("bureau" if officer.has_perm("voting_site.see_turnout") else "help-desk")
+    form = SetPasswordForm(officer, request.POST or None)
+    if not form.is_valid():
+        return render(request, "office/password.html", {"form": form})
+    update_session_auth_hash(request, form.save())
+    return redirect("office")

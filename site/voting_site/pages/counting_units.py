@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The counting unit of every entry of a public log, from which the check page names a ballot's contest and section.
+
+A browser reads the whole list, so the site does not learn which ballot it looks for. Like a tracking code, the list
+is a label and no evidence.
+"""
+
+from __future__ import annotations
+
+import json
+import logging
+from functools import lru_cache
+from threading import Lock
+
+from django.http import HttpRequest, JsonResponse
+from django.views.decorators.http import require_GET
+
+from evote.box import Phase
+from evote.errors import EvoteError
+from voting_site.ballot_boxes import Place, places
+
+log = logging.getLogger("voting_site")
+_reading = Lock()  # reading every ballot takes seconds, and many voters may ask at once
+
+
+def has_whole_log(place: Place) -> bool:
+    """Tell whether the log has all ballots, and can be saved."""
+    return place.box.phase in (Phase.CLOSED, Phase.TALLIED)
+
+
+def units_of(place: Place) -> tuple[int, ...]:
+    """Return each entry's unit, as an index into the manifest's units; -1 for an entry that is no ballot.
+
+    The list is empty while the log is not public (WEB-5), or if its ballots cannot be read.
+    """
+    if not has_whole_log(place) and place.box.public.manifest.publication.audience != "public":
+        return ()
+    try:
+        with _reading:
+            return place.record.while_still(lambda: _read_units(place, place.record.head()))
+    except EvoteError as error:
+        log.error("The ballots of the log cannot be read: %s", type(error).__name__)  # noqa: TRY400 - no traceback
+        return ()
+
+
+@lru_cache(maxsize=16)
+def _read_units(place: Place, _head: bytes) -> tuple[int, ...]:
+    """Read the log once for each of its heads."""
+    election = place.box.public
+    indexes = {unit.id: index for index, unit in enumerate(election.manifest.counting.units)}
+    ballots = (item.ballot for item in place.record.log(election).items())
+    return tuple(indexes[json.loads(ballot)["unit"]] if ballot else -1 for ballot in ballots)
+
+
+@require_GET
+def units(request: HttpRequest) -> JsonResponse:
+    """The lists of all elections, by election id."""
+    lists = {place.box.public.id.hex(): units_of(place) for place in places()}
+    return JsonResponse(lists, json_dumps_params={"separators": (",", ":")})

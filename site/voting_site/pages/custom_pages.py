@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The organiser's own pages, written in Markdown, and the emblem."""
+
+from __future__ import annotations
+
+import logging
+import mimetypes
+import re
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+from django.conf import settings
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import render
+from django.utils.safestring import SafeString, mark_safe
+from django.utils.translation import gettext_lazy as _
+from django.views.decorators.http import require_GET
+from markdown_it import MarkdownIt
+
+from evote.encoding.text import decode_text
+from evote.errors import EvoteError
+from evote.storage.files import read_bounded
+from voting_site import colours
+from voting_site.asset_digests import PACKAGE, static_file
+from voting_site.security_headers import POLICY, policy
+from voting_site.time_formatting import language
+
+TITLES = {
+    "eligibility": _("Who can vote"),
+    "legal-notice": _("Legal notice"),
+    "personal-data": _("Personal data"),
+    "accessibility": _("Accessibility"),
+}
+MAX_BYTES = 1 << 20
+log = logging.getLogger("voting_site")
+markdown = MarkdownIt("commonmark", {"html": False, "breaks": True}).disable("image")
+
+
+@dataclass(frozen=True)
+class Text:
+    """A page's Markdown, with the file and the language that it came from."""
+
+    source: str
+    file: Path
+    language: str
+
+    @property
+    def has_gaps(self) -> bool:
+        """Whether one of the model's placeholders, in square brackets, is left to fill in."""
+        model = (PACKAGE / "texts" / self.file.name).read_text(encoding="utf-8")
+        text = " ".join(self.source.split())
+        return any(" ".join(gap.split()) in text for gap in re.findall(r"\[[^\]]+\]", model))
+
+    @property
+    def html(self) -> SafeString:
+        """The whole text. Its headings stand below the page's title."""
+        return mark_safe(re.sub("<(/?)h1>", r"<\1h2>", markdown.render(self.source)))  # noqa: S308 - escaped
+
+    @property
+    def opening(self) -> SafeString:
+        """Its first paragraph."""
+        found = re.search("(?s)<p>(.*?)</p>", self.html)
+        return mark_safe(found[1] if found else "")  # noqa: S308 - escaped
+
+
+def text_of(page: str, wanted: str) -> Text:
+    """Return the organiser's text in a language, or else in the other one, or else the model."""
+    for code in (wanted, *dict(settings.LANGUAGES)) if settings.PAGES else ():
+        file = settings.PAGES / f"{page}.{code}.md"
+        try:
+            source = decode_text(read_bounded(file, MAX_BYTES)) if file.exists() else ""
+        except (EvoteError, OSError, UnicodeError):
+            log.error("%s cannot be read as text.", file.name)  # noqa: TRY400 - no traceback
+            continue
+        if source.strip() not in ("", _model(page, code).source.strip()):
+            return Text(source, file, code)
+    return _model(page, wanted)
+
+
+def _model(page: str, code: str) -> Text:
+    file = PACKAGE / "texts" / f"{page}.{code}.md"
+    return Text(file.read_text(encoding="utf-8"), file, code)
+
+
+@require_GET
+def text_page(request: HttpRequest, page: str = "legal-notice") -> HttpResponse:
+    """One of the organiser's pages."""
+    return render(request, "text.html", {"title": TITLES[page], "text": text_of(page, language())})
+
+
+def emblem_file() -> tuple[bytes, str]:
+    """Return the organiser's emblem and its media type; without one, ours in their colour."""
+    if settings.EMBLEM:
+        with suppress(OSError):
+            return settings.EMBLEM.read_bytes(), mimetypes.guess_type(settings.EMBLEM)[0] or ""
+    ours = static_file("site/emblem.svg").read_text(encoding="utf-8")
+    return ours.replace(colours.DEFAULT, settings.ACCENT).encode(), "image/svg+xml"
+
+
+@require_GET
+def emblem(request: HttpRequest) -> HttpResponse:
+    """The emblem. An SVG file may style itself, but runs nothing even if it is opened alone."""
+    data, kind = emblem_file()
+    alone = policy({"script-src": "'none'", "style-src": "'unsafe-inline'"}) + "; sandbox"
+    return HttpResponse(data, content_type=kind, headers={POLICY: alone, "Cache-Control": "max-age=3600"})

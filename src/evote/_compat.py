@@ -1,0 +1,37 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Aliases for moved modules that released guides and examples still import."""
+
+from __future__ import annotations
+
+from importlib import import_module
+from importlib.machinery import ModuleSpec
+from types import ModuleType
+
+HOMES = {
+    "evote.board.files": "storage.files storage.folder storage.location",
+    "evote.box.lists": "office.setup.candidate_lists",
+    "evote.box.ports": "box.stores.interfaces",
+    "evote.box.setup": "office.ceremony.dealing board.draft_file office.setup.sealing office.setup.folder",
+    "evote.cli.console": "cli.terminal.console",
+    "evote.cli.electorate": "demo.synthetic_voters",
+    "evote.cli.engine": "verify.local_workers",
+    "evote.documents.paper": "documents.pdf",
+    "evote.verify.software": "software",
+}
+
+
+class MovedModules:
+    """A finder and loader for `sys.meta_path`; Python asks it last."""
+
+    def find_spec(self, name: str, *_: object, **__: object) -> ModuleSpec | None:
+        """Claim an old name."""
+        return ModuleSpec(name, self) if name in HOMES else None  # type: ignore[arg-type]
+
+    def create_module(self, _: ModuleSpec) -> None:
+        """Use Python's default module creation."""
+
+    def exec_module(self, module: ModuleType) -> None:
+        """Copy in the public names of the modules that replaced this one."""
+        for home in HOMES[module.__name__].split():
+            names = vars(import_module(f"evote.{home}"))
+            vars(module).update({name: value for name, value in names.items() if not name.startswith("_")})

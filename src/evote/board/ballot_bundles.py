@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ballots, bundle by bundle, from a folder or from a web server that serves one.
+
+Spec: BRD-12
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Sequence
+from http.client import HTTPException
+from pathlib import Path
+from typing import BinaryIO, Final, LiteralString, cast
+from urllib.request import urlopen
+
+from evote.errors import BoardInconsistency, CouldNotCheck, EncodingError, EvoteError, WrongFile
+from evote.record.log_tiles import BALLOT_LENGTH_BYTES, MAX_BALLOT_BYTES, ballots_path
+from evote.storage.files import open_plain
+
+_SECONDS: Final = 60  # timeout for a silent web server
+
+
+def open_file(source: Path | str, path: str) -> BinaryIO:
+    """Open a record's file from a folder or an http(s) address."""
+    if isinstance(source, Path) or not source.startswith(("http://", "https://")):
+        return open_plain(Path(source, path))
+    address = source.rstrip("/")
+    try:
+        return cast("BinaryIO", urlopen(f"{address}/{path}", timeout=_SECONDS))  # noqa: S310 - checked above
+    except (OSError, ValueError, HTTPException) as error:
+        raise CouldNotCheck(
+            "{address}/{path} cannot be read ({error}).",
+            address=address,
+            path=path,
+            error=error,
+            subject=path,
+        ) from None
+
+
+def read_ballots(
+    source: Path | str, number: int, width: int, skip: int, digests: Sequence[bytes]
+) -> Iterator[bytes]:
+    """Yield the ballots of a bundle, each compared with the digest that its entry names.
+
+    Args:
+        source: The record's folder or address; untrusted.
+        width: Number of entries in the bundle.
+        skip: Number of leading entries to skip.
+        digests: One per remaining entry; b"" if it is not a ballot.
+
+    Raises:
+        EncodingError: The bundle is malformed (BRD-12).
+        BoardInconsistency: It is missing, or a ballot does not match its entry (BRD-12).
+
+    Spec: BRD-12
+    """
+    path = ballots_path(number, width)
+    try:
+        file = open_file(source, path)
+    except WrongFile:
+        raise _refuse(path, "{path} is missing or not a regular file.") from None
+    with file:
+        for _ in range(skip):
+            _next_ballot(file, path)
+        for digest in digests:
+            ballot = _next_ballot(file, path)
+            if not digest and ballot:
+                raise _refuse(path, "{path} holds bytes for an entry that is not a ballot.")
+            if digest and (not ballot or hashlib.sha256(ballot).digest() != digest):
+                raise _refuse(path, "{path} holds a ballot that is not the one its entry names.")
+            yield ballot
+        if _read(file, 1, path):
+            raise _refuse(path, "{path} has bytes after its last ballot.", EncodingError)
+
+
+def _refuse(path: str, sentence: LiteralString, kind: type[EvoteError] = BoardInconsistency) -> EvoteError:
+    return kind(sentence, path=path, check="BRD-12", subject=path)
+
+
+def _read(file: BinaryIO, count: int, path: str) -> bytes:
+    try:
+        return file.read(count)
+    except (OSError, HTTPException) as error:
+        raise CouldNotCheck(
+            "{path} cannot be read ({error}).", path=path, error=error, subject=path
+        ) from None
+
+
+def _next_ballot(file: BinaryIO, path: str) -> bytes:
+    head = _read(file, BALLOT_LENGTH_BYTES, path)
+    length = int.from_bytes(head, "big")
+    if len(head) < BALLOT_LENGTH_BYTES or length > MAX_BALLOT_BYTES:
+        raise _refuse(path, "{path} is truncated or holds a ballot that is too long.", EncodingError)
+    ballot = _read(file, length, path)
+    if len(ballot) < length:
+        raise _refuse(path, "{path} is truncated.", EncodingError)
+    return ballot

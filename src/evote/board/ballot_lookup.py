@@ -1,0 +1,382 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finding a voter's ballot in a record, by reference or by short code; offline.
+
+A found ballot is proven by inclusion under the signed checkpoint. A missing one is stated only after the whole
+log was read and verified.
+
+Spec: REF-4, REF-5
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import asdict, dataclass
+from functools import partial
+from typing import ClassVar, Final, Literal
+
+from evote.board.log_cache import KnownLog, places_of
+from evote.board.log_reader import LogReader
+from evote.board.record_folder import RecordFolder
+from evote.crypto.merkle import leaf_hash
+from evote.errors import BoardInconsistency, EncodingError, VerificationError, WrongFile
+from evote.phrases import Phrase
+from evote.record import layout
+from evote.record.ballot import Ballot
+from evote.record.election import PublicElection
+from evote.record.events import Event
+from evote.record.log_entry import Entry, Kind
+from evote.record.log_tiles import (
+    BALLOT_LENGTH_BYTES,
+    MAX_BALLOT_BUNDLE_BYTES,
+    MAX_ENTRY_BUNDLE_BYTES,
+    TILE_BYTES,
+    TILE_WIDTH,
+    ballots_path,
+    entries_path,
+    split_hashes,
+    tile_path,
+    tile_widths,
+    unpack_entries,
+    width_at,
+)
+from evote.record.reference import (
+    Reference,
+    SignedReference,
+    bits_of_code,
+    code_bits,
+    is_incomplete,
+    parse_code,
+    short_code,
+    verify_reference,
+)
+from evote.storage.files import read_bounded
+
+Presence = Literal["found", "pending", "missing", "unknown"]
+
+_PRESENCE: Final = {
+    "found": Phrase("The ballot was found in the published log."),
+    "pending": Phrase("The ballot was accepted and is not due to be published yet."),
+    "missing": Phrase(
+        "The ballot is NOT in the published log though it is overdue. Keep this reference and get the "
+        "latest record. If it is still missing, report it: the reference is evidence."
+    ),
+    "unknown": Phrase("Nothing can be said about a ballot without a valid signature."),
+}
+_DAMAGED: Final = (EncodingError, BoardInconsistency)
+"""Errors of a log that fails as a whole. Single entries may still be provable, since ballots can be withdrawn."""
+_OVERDUE: Final = Phrase(
+    "Cannot tell whether the ballot is late: by this machine's clock it is overdue, but nothing in this log "
+    "is dated that late. Check your clock and get the latest record; if this persists, report it."
+)
+_STOLEN: Final = Phrase(
+    "The ballot was not found, and this reference is no evidence that it was accepted: its key was stolen, and the "
+    "bureau has withdrawn it. If you kept the ballot, request its receipt again while the vote is open."
+)
+
+
+@dataclass(frozen=True, slots=True)
+class ReferenceVerdict:
+    """Two separate verdicts on a reference: its signature, and the presence of its ballot.
+
+    It is true only if the signature is valid and the ballot is found, or is pending and not overdue.
+
+    Attributes:
+        signature: Whether this election's reference key signed the reference.
+        presence: "unknown" if the signature is invalid, or if a stolen key signed and the ballot is not found.
+        event: The election's event. This and the following fields are "" or -1 when unknown.
+        college: College of the contest.
+        contest: Title of the contest.
+        section: Names of the sections that the ballot's unit counts, once it is published.
+        code: The short code.
+        publish_by: POSIX seconds by which the ballot is in the log.
+        index: Place in the log, once it is published.
+        withdrawn: Whether the key that signed was withdrawn since, as lost or stolen.
+        overdue: Pending, and late only by the local clock, so no verdict is possible (ANS-1).
+
+    Spec: REF-4, REF-7
+    """
+
+    _invalid: ClassVar[Phrase] = Phrase(
+        "The signature is INVALID: this election did not issue this reference, or it was mistyped."
+    )
+
+    signature: bool
+    presence: Presence
+    event: str = ""
+    college: str = ""
+    contest: str = ""
+    section: str = ""
+    code: str = ""
+    publish_by: int = -1
+    index: int = -1
+    withdrawn: bool = False
+    overdue: bool = False
+
+    def __bool__(self) -> bool:
+        return self.signature and self.presence in ("found", "pending") and not self.overdue
+
+    @property
+    def signature_phrase(self) -> Phrase:
+        """The verdict on the signature, as a translatable text."""
+        if self.withdrawn:
+            return Phrase("The signature is valid, but this election has since withdrawn the key.")
+        if self.signature:
+            return Phrase("The signature is valid: this election accepted the ballot, unaltered.")
+        return self._invalid
+
+    @property
+    def signature_sentence(self) -> str:
+        """The verdict on the signature, in English."""
+        return str(self.signature_phrase)
+
+    @property
+    def presence_sentence(self) -> str:
+        """The verdict on the ballot's presence, in English."""
+        return str(self.presence_phrase)
+
+    @property
+    def presence_phrase(self) -> Phrase:
+        """The verdict on the ballot's presence, as a translatable text."""
+        if self.signature and self.presence == "unknown":
+            return _STOLEN
+        return _OVERDUE if self.overdue else _PRESENCE[self.presence]
+
+    def to_dict(self) -> dict[str, object]:
+        """Return the verdict for JSON."""
+        return asdict(self)
+
+
+class _Incomplete(ReferenceVerdict):
+    """The verdict on a text that is too short for a reference."""
+
+    __slots__ = ()
+    _invalid: ClassVar[Phrase] = Phrase(
+        "The signature cannot be checked: the reference is incomplete; paste all of it."
+    )
+
+
+class _Foreign(ReferenceVerdict):
+    """The verdict on a reference that names another election."""
+
+    __slots__ = ()
+    _invalid: ClassVar[Phrase] = Phrase(
+        "The signature is INVALID here: the reference belongs to a different election, or it was mistyped; "
+        "compare this record's election id with the one you were given."
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class FoundBallot:
+    """A published ballot.
+
+    Attributes:
+        index: Place in the log.
+        contest: Contest id.
+        unit: Counting unit id.
+        college: College of the contest.
+        section: Names of the sections that the unit counts.
+    """
+
+    index: int
+    contest: str
+    unit: str
+    college: str
+    section: str
+
+
+def check_reference_in(
+    folder: RecordFolder, election: PublicElection, text: str, now: float, known: KnownLog | None = None
+) -> ReferenceVerdict:
+    """Check a reference against a record.
+
+    Args:
+        folder: The record; untrusted.
+        election: Checked against the election id that the voter was given.
+        text: The reference as pasted; untrusted.
+        now: POSIX seconds; tells pending from missing.
+        known: A cache, for checking several references.
+
+    Raises:
+        StorageError: There is no log here, or it cannot be read.
+        EncodingError, VerificationError: The log is damaged or an amendment is invalid (ACT-7).
+
+    Spec: REF-1 to REF-4, REF-7
+    """
+    _ = election.reference_keys  # blame invalid amendments on the record, not the reference
+    try:
+        reference = Reference.parse(text)
+    except EncodingError:
+        unread = _Incomplete if is_incomplete(text) else ReferenceVerdict
+        return unread(signature=False, presence="unknown")
+    if reference.election_prefix != election.id[:8]:
+        return _Foreign(signature=False, presence="unknown")
+    found = _find_signed(folder, election, reference, known)
+    if found is None:
+        return ReferenceVerdict(signature=False, presence="unknown")
+    log = folder.log(election)
+    contest = election.manifest.contest(found.contest)
+    index = _place_of(log, reference.leaf_hash, known)
+    presence: Presence = "found"
+    section = ""
+    if index >= 0:
+        section = _ballot_at(log, election, index, reference.leaf_hash).section
+    else:  # verify the log before reporting a missing ballot; nothing is pending after the closing
+        acts = _verify_amended(log, election, known)
+        closed = any(entry.kind == Kind.CLOSE for entry in acts)
+        late = closed or (now > reference.publish_by and _date_of(folder, acts) > reference.publish_by)
+        presence = "missing" if late else "pending"
+        if found.key.withdrawn == "stolen":  # the thief could have forged it
+            presence = "unknown"
+    return ReferenceVerdict(
+        signature=True,
+        presence=presence,
+        event=election.manifest.event,
+        college=contest.college,
+        contest=contest.title,
+        section=section,
+        code=short_code(election.id, reference.leaf_hash),
+        publish_by=reference.publish_by,
+        index=index,
+        withdrawn=bool(found.key.withdrawn),
+        overdue=presence == "pending" and now > reference.publish_by,
+    )
+
+
+def _date_of(folder: RecordFolder, acts: list[Entry]) -> int:
+    """Return the time of the log's latest event, which the service has signed as having passed."""
+    events = [entry.digest for entry in acts if entry.kind == Kind.EVENT]
+    if not events:
+        return 0
+    name = layout.event_path(len(events))
+    newest = folder.read(name, Event)
+    if newest.digest() != events[-1]:
+        raise BoardInconsistency("No single entry of the log names this file.", check="REC-3", subject=name)
+    return newest.time
+
+
+def _find_signed(
+    folder: RecordFolder, election: PublicElection, reference: Reference, known: KnownLog | None
+) -> SignedReference | None:
+    """Return the verified reference, or None if no key of this election signed it."""
+    try:
+        return verify_reference(election, reference)
+    except VerificationError:
+        if reference.key_id not in {one.key.id for one in election.reference_keys}:
+            _verify_amended(folder.log(election), election, known)  # its key may have been withheld
+        return None
+
+
+def _verify_amended(log: LogReader, election: PublicElection, known: KnownLog | None) -> list[Entry]:
+    """Verify the whole log and its list of amendments (ACT-7), and return its non-ballot entries."""
+    acts = (known or KnownLog()).acts(log)
+    amended = [entry.digest for entry in acts if entry.kind == Kind.AMEND]
+    if amended != [one.digest() for one in election.amendments]:
+        raise BoardInconsistency(
+            "The log and the record list different amendments; get a complete copy.", check="ACT-7"
+        )
+    return acts
+
+
+def find_code_in(
+    folder: RecordFolder, election: PublicElection, code: str, known: KnownLog | None = None
+) -> tuple[FoundBallot, ...]:
+    """Return every published ballot with this short code. A code is a label, never evidence.
+
+    Args:
+        folder: The record; untrusted.
+        code: As typed.
+        known: A cache, for several searches.
+
+    Raises:
+        ParameterError: Not a code (REF-5).
+        StorageError: There is no log here, or it cannot be read.
+        EncodingError, VerificationError: The log is damaged.
+
+    Spec: REF-5
+    """
+    wanted, code_of = bits_of_code(parse_code(code)), partial(code_bits, election.id)
+    log = folder.log(election)
+    return tuple(
+        _ballot_at(log, election, index, leaf)
+        for index, leaf in _matches(log, wanted, code_of, known)
+        if _entry_at(log, index, leaf).kind == Kind.BALLOT
+    )
+
+
+def _matches(
+    log: LogReader, code: bytes, code_of: Callable[[bytes], bytes], known: KnownLog | None
+) -> list[tuple[int, bytes]]:
+    """Return the index and leaf hash of every entry with this code."""
+    if known:
+        with suppress(*_DAMAGED):
+            return known.find_code(log, code, code_of)
+    leaves = (
+        (first + place, leaf) for first, tile in _tiles(log) for place, leaf in enumerate(split_hashes(tile))
+    )
+    return [(index, leaf) for index, leaf in leaves if code_of(leaf) == code]
+
+
+def _place_of(log: LogReader, leaf: bytes, known: KnownLog | None) -> int:
+    """Return the index of a leaf hash, or -1."""
+    if known:
+        with suppress(*_DAMAGED):
+            return known.find(log, leaf)
+    return next((first + place for first, tile in _tiles(log) for place in places_of(leaf, tile)), -1)
+
+
+def _tiles(log: LogReader) -> Iterator[tuple[int, bytes]]:
+    """Yield the first index and the leaf hashes of each tile; unverified, for searching only."""
+    for number, width in tile_widths(log.checkpoint.size):
+        yield number * TILE_WIDTH, read_bounded(log.folder / tile_path(0, number, width), TILE_BYTES)
+
+
+def _entry_at(log: LogReader, index: int, leaf: bytes) -> Entry:
+    """Return an entry whose inclusion under the checkpoint is proven."""
+    log.inclusion_proof(index)
+    number, place = divmod(index, TILE_WIDTH)
+    width = width_at(0, number, log.checkpoint.size)
+    path = entries_path(number, width)
+    lines = unpack_entries(read_bounded(log.folder / path, MAX_ENTRY_BUNDLE_BYTES), width)
+    if leaf_hash(lines[place]) != leaf:
+        raise BoardInconsistency(
+            "{path} does not belong to its tile.", path=path, check="BRD-10", subject=path
+        )
+    return Entry.from_bytes(lines[place])
+
+
+def _ballot_at(log: LogReader, election: PublicElection, index: int, leaf: bytes) -> FoundBallot:
+    entry = _entry_at(log, index, leaf)
+    number, place = divmod(index, TILE_WIDTH)
+    path = ballots_path(number, width_at(0, number, log.checkpoint.size))
+    try:
+        bundle = read_bounded(log.folder / path, MAX_BALLOT_BUNDLE_BYTES)
+    except WrongFile:  # ballots are withdrawn when the archive period ends; the entry stays
+        return FoundBallot(index, "", "", "", "")
+    data = _nth_ballot(bundle, place)
+    if not bundle:
+        raise BoardInconsistency(
+            "{kind}: it is empty; get a complete copy.", kind=path, check="BRD-12", subject=path
+        )
+    if entry.kind != Kind.BALLOT or hashlib.sha256(data).digest() != entry.digest:
+        raise BoardInconsistency(
+            "{path} holds a ballot that is not the one its entry names.",
+            path=path,
+            check="BRD-12",
+            subject=path,
+        )
+    ballot = Ballot.from_bytes(data)
+    contest = election.manifest.contest(ballot.contest)
+    sections = election.manifest.unit(ballot.unit).sections
+    names = ", ".join(section.name for section in contest.sections if section.id in sections)
+    return FoundBallot(index, contest.id, ballot.unit, contest.college, names)
+
+
+def _nth_ballot(bundle: bytes, place: int) -> bytes:
+    """Return a ballot of a bundle; the caller compares its digest."""
+    position = 0
+    for _ in range(place + 1):
+        start = position + BALLOT_LENGTH_BYTES
+        position = start + int.from_bytes(bundle[position:start], "big")
+    return bundle[start:position]

@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checking the office's own record files against its signed log before building on them.
+
+Spec: ANS-4
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import Final
+
+from evote.board.ballot_bundles import read_ballots
+from evote.board.record_folder import ElectionFolder
+from evote.crypto.merkle import leaf_hash
+from evote.errors import REFUSALS, StateError, WrongFile
+from evote.notices import notice
+from evote.phrases import printable
+from evote.record.log_entry import Entry
+from evote.record.log_tiles import (
+    MAX_BALLOT_BUNDLE_BYTES,
+    MAX_ENTRY_BUNDLE_BYTES,
+    ballots_path,
+    entries_path,
+    pack_ballot,
+    pack_entries,
+    unpack_entries,
+)
+from evote.storage.files import read_bounded, write_durably
+
+EVIDENCE: Final = "evidence"
+"""Folder under `private` that keeps the contents of damaged files."""
+
+
+def damaged(path: Path) -> StateError:
+    """Return the error for a damaged file."""
+    name = printable(path)
+    return StateError(
+        "{path} is damaged or missing, so nothing can be added; replace it with a good copy.",
+        path=name,
+        check="ANS-4",
+        subject=name,
+    )
+
+
+def write_again(record: Path, name: str, data: bytes) -> None:
+    """Restore a file to the contents the log signed and tell the user; altered bytes are kept as evidence."""
+    path, found = record / name, b""
+    with suppress(WrongFile):
+        found = read_bounded(path, MAX_BALLOT_BUNDLE_BYTES)
+    if found == data:
+        return
+    if not data.startswith(found):
+        kept = f"{name.replace('/', '-')}.{hashlib.sha256(found).hexdigest()[:8]}"
+        write_durably(ElectionFolder(record.parent).private / EVIDENCE / kept, found, mode=0o600)
+    write_durably(path, data)
+    notice(
+        "{path} was damaged or missing; it has been rewritten to match the signed log.", path=printable(path)
+    )
+
+
+def sound_entries(folder: Path, number: int, leaves: Sequence[bytes]) -> list[Entry] | None:
+    """Return the entries of a bundle, if they have these leaf hashes."""
+    with suppress(*REFUSALS):
+        data = read_bounded(folder / entries_path(number, len(leaves)), MAX_ENTRY_BUNDLE_BYTES)
+        lines = unpack_entries(data, len(leaves))
+        if list(map(leaf_hash, lines)) == list(leaves):
+            return list(map(Entry.from_bytes, lines))
+    return None
+
+
+def sound_ballots(folder: Path, number: int, entries: Sequence[Entry]) -> list[bytes] | None:
+    """Return the ballots of a bundle, if they match its entries."""
+    digests = [entry.ballot_digest for entry in entries]
+    with suppress(*REFUSALS):
+        return list(read_ballots(folder, number, len(entries), 0, digests))
+    return None
+
+
+def sound_bundles(folder: Path, number: int, leaves: Sequence[bytes]) -> tuple[bytes, bytes]:
+    """Return an entry bundle and its ballot bundle; raise StateError unless they match the leaves (ANS-4)."""
+    if (entries := sound_entries(folder, number, leaves)) is None:
+        raise damaged(folder / entries_path(number, len(leaves)))
+    if (ballots := sound_ballots(folder, number, entries)) is None:
+        raise damaged(folder / ballots_path(number, len(leaves)))
+    return pack_entries([entry.to_bytes() for entry in entries]), b"".join(map(pack_ballot, ballots))

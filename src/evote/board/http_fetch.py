@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Requests to untrusted servers: http(s) only, no redirects, bounded in size and time.
+
+Spec: WIT-7, WIT-9
+"""
+
+from __future__ import annotations
+
+import time
+import urllib.error
+import urllib.request
+from dataclasses import dataclass
+from email.message import Message
+from http.client import HTTPException
+from typing import IO, Any, Final
+
+from evote.errors import CouldNotCheck, EvoteError, ParameterError, WrongFile
+from evote.phrases import Phrase, printable
+
+_CHUNK: Final = 1 << 16
+
+
+class _NoRedirect(urllib.request.HTTPRedirectHandler):
+    def redirect_request(self, *_: Any) -> None:
+        """Never follow a redirect."""
+
+
+@dataclass(frozen=True, slots=True)
+class WebAnswer:
+    """An HTTP response with any status."""
+
+    status: int
+    content_type: str
+    body: bytes
+
+
+def _opener() -> urllib.request.OpenerDirector:
+    opener = urllib.request.OpenerDirector()
+    for handler in (
+        urllib.request.ProxyHandler(),
+        urllib.request.HTTPHandler(),
+        urllib.request.HTTPSHandler(),
+        urllib.request.HTTPErrorProcessor(),
+        urllib.request.HTTPDefaultErrorHandler(),
+        _NoRedirect(),
+    ):
+        opener.add_handler(handler)
+    return opener
+
+
+def ask_server(url: str, limit: int, seconds: float, body: bytes | None = None) -> WebAnswer:
+    """Send one request and read the answer.
+
+    Args:
+        limit: Maximum size of an answer in bytes.
+        seconds: Timeout for each read, and for the body as a whole.
+        body: Sent by POST; None for GET.
+
+    Raises:
+        StorageError: No answer, an oversized one, or not http(s).
+
+    Spec: WIT-7
+    """
+    if not url.startswith(("http://", "https://")):
+        raise WrongFile("{url} is not an http or https address.", url=printable(url), subject=printable(url))
+    headers = {
+        "User-Agent": "evote",
+        "Content-Type": "text/plain; charset=utf-8",
+        "Cache-Control": "no-cache",
+    }
+    try:
+        request = urllib.request.Request(url, data=body, headers=headers)  # noqa: S310 - checked above
+        try:
+            with _opener().open(request, timeout=seconds) as answer:
+                return WebAnswer(answer.status, _kind(answer.headers), _read(answer, limit, seconds))
+        except urllib.error.HTTPError as error:
+            with error:
+                return WebAnswer(error.code, _kind(error.headers), _read(error, limit, seconds))
+    except (OSError, ValueError, HTTPException) as error:
+        raise CouldNotCheck(
+            "{url} does not answer ({reason}).",
+            url=printable(url),
+            reason=_reason(error),
+            subject=printable(url),
+        ) from None
+
+
+def _reason(error: Exception) -> Phrase | str:
+    reason = getattr(error, "reason", error)
+    if isinstance(reason, EvoteError):
+        return reason.phrase
+    return printable(str(reason) or type(error).__name__)
+
+
+def _kind(headers: Message) -> str:
+    return str(headers.get("Content-Type", "")).partition(";")[0].strip().lower()
+
+
+def _read(answer: IO[bytes], limit: int, seconds: float) -> bytes:
+    deadline = time.monotonic() + seconds
+    data = b""
+    while chunk := answer.read1(min(_CHUNK, limit + 1 - len(data))):  # type: ignore[attr-defined]
+        data += chunk
+        if len(data) > limit:
+            raise ParameterError("its answer exceeds the limit of {limit} bytes", limit=limit)
+        if time.monotonic() > deadline:
+            raise ParameterError("its answer is too slow")
+    if getattr(answer, "length", None):  # fewer bytes arrived than announced
+        raise ParameterError("its answer is truncated")
+    return data

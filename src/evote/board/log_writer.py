@@ -1,0 +1,365 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Writing the log, one sequencer at a time. Every step is safe to repeat after a crash.
+
+Safety depends on the order: tiles and bundles, then the state (compare and set), then the signature, then the
+checkpoint, then the removal of partial tiles that the checkpoint no longer needs. A root is signed only after the state
+that holds it is durable, so that no size is ever signed with two roots.
+
+Spec: BRD-16, BRD-17, BRD-18
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from pathlib import Path
+from types import TracebackType
+from typing import LiteralString, Self
+
+from evote.board.damage_check import sound_bundles
+from evote.board.log_reader import read_checkpoint
+from evote.board.log_state import LOG_KEY, STATE_FILE, LogState, release_lock, take_lock
+from evote.board.record_folder import ElectionFolder
+from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
+from evote.crypto.signed_notes import NoteSigner
+from evote.errors import BoardInconsistency, ParameterError, StateError, WrongFile
+from evote.phrases import Phrase
+from evote.record.checkpoint import Checkpoint
+from evote.record.log_entry import BALLOT_LINE, Entry, Kind, LogPhase, phase_after
+from evote.record.log_tiles import (
+    CHECKPOINT,
+    LOG_FOLDERS,
+    MAX_BALLOT_BYTES,
+    MAX_ENTRY_BUNDLE_BYTES,
+    TILE_BYTES,
+    TILE_WIDTH,
+    Tile,
+    TileEdge,
+    ballots_path,
+    entries_path,
+    is_log_path,
+    pack_ballot,
+    pack_entries,
+    partial_paths,
+    tile_nodes,
+    unpack_entries,
+    width_at,
+)
+from evote.storage.files import (
+    checkpoint_lock,
+    exists,
+    read_bounded,
+    read_document,
+    remove_file,
+    remove_temporary_files,
+    walk_files,
+    write_durably,
+)
+from evote.storage.location import name_below
+
+LogLine = tuple[Entry, bytes]
+"""An entry and, for a ballot, its bytes; b"" for every other entry."""
+
+
+def _restored(reason: LiteralString, /, **values: object) -> StateError:
+    return StateError(
+        "The log refuses to sign: {reason}. Was a backup restored? Restore the latest state.",
+        reason=Phrase(reason, **values),
+        check="BRD-18",
+    )
+
+
+class LogWriter:
+    """The sole writer of a log. Use it as a context manager, which holds the lock.
+
+    Attributes:
+        folder: The record.
+        signer: The log's key; secret.
+    """
+
+    def __init__(
+        self, folder: Path | str, private: Path | str, signer: NoteSigner, *, witnessed_size: int = 0
+    ) -> None:
+        """Take the lock, compare state, tiles and checkpoint, and finish what a crash interrupted.
+
+        Args:
+            private: The folder of state and lock; on the server only.
+            signer: The log's key; its name is the origin; secret.
+            witnessed_size: The greatest size that any witness knows.
+
+        Raises:
+            StateError: Another process has the lock (BRD-17); there is no log yet, the state is older than what was
+                published, or the tiles do not match the state (BRD-18).
+            StorageError: A file cannot be read or written.
+            EncodingError: State or checkpoint are damaged.
+            InvalidSignature: The published checkpoint is not signed by this key (BRD-6).
+        """
+        folder, private = Path(folder), Path(private)
+        self.folder = folder
+        self.signer = signer
+        self._state_path = private / STATE_FILE
+        self._tidy_at: int | None = None  # last size known to have no leftover files
+        self._lock = take_lock(private)
+        try:
+            self._state = self._read_state()
+            self._published = self._verify_published(witnessed_size)
+            self._edge = self._load_edge()
+            remove_temporary_files(folder)
+            self._publish()
+        except BaseException:
+            self.close()
+            raise
+
+    @classmethod
+    def create(cls, folder: Path | str, private: Path | str, signer: NoteSigner) -> Self:
+        """Create a log, or reopen one that is still empty.
+
+        Raises:
+            StateError: There is a log already (BRD-18), or another process has the lock (BRD-17).
+            StorageError: A file cannot be written.
+        """
+        folder, private = Path(folder), Path(private)
+        lock = take_lock(private)
+        try:
+            state = LogState.make(origin=signer.name, size=0, root=EMPTY_ROOT, phase=LogPhase.EMPTY.value)
+            path = private / STATE_FILE
+            if exists(path):
+                if read_document(path, LogState) != state:
+                    raise StateError("There is a log here already.", check="BRD-18")
+            elif exists(folder / CHECKPOINT):
+                raise StateError("There is a published log here, but its state is missing.", check="BRD-18")
+            else:
+                write_durably(path, state.to_bytes(), mode=0o600)
+        finally:
+            release_lock(lock)
+        return cls(folder, private, signer)
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
+    ) -> None:
+        self.close()
+
+    def close(self) -> None:
+        """Release the lock."""
+        if self._lock >= 0:
+            release_lock(self._lock)
+            self._lock = -1
+
+    @property
+    def size(self) -> int:
+        """Number of entries."""
+        return self._state.size
+
+    @property
+    def phase(self) -> LogPhase:
+        """The phase that the log has reached."""
+        return LogPhase(self._state.phase)
+
+    @property
+    def checkpoint(self) -> Checkpoint:
+        """The head of the log, without its signature."""
+        return Checkpoint(self.signer.name, self._state.size, self._state.root)
+
+    def signed_checkpoint(self) -> bytes:
+        """Return the head of the log as a signed note; its state is durable."""
+        return self.checkpoint.sign(self.signer)
+
+    def append(self, lines: Sequence[LogLine], *, at: int | None = None) -> Checkpoint:
+        """Append entries and publish the new checkpoint.
+
+        With `at`, the call can be repeated after a crash: entries that are in the log already, at this
+        place, are not appended again.
+
+        Args:
+            lines: Entries in order, each with its ballot's bytes or b"".
+            at: The size of the log before the first of these entries, or None for wherever it ends.
+
+        Returns:
+            The checkpoint that is published now.
+
+        Raises:
+            ParameterError: A ballot does not match its entry or is too long (BRD-12).
+            StateError: An entry cannot follow (BRD-9), other entries are at this place (BRD-16), or the
+                state was changed by somebody else (BRD-17); the last bundles are damaged (ANS-4).
+            StorageError: A file cannot be written; open the log again.
+
+        Spec: BRD-16
+        """
+        if self._lock < 0:
+            raise StateError("This log was closed; open it again.", check="BRD-17")
+        for line in lines:
+            _verify_line(line)
+        new = self._missing(lines, self.size if at is None else at)
+        phase = self.phase
+        for entry, _ in new:
+            phase = phase_after(phase, entry.kind, failure=StateError)
+        if new:
+            tidy_at, self._tidy_at = self._tidy_at, None  # stays None if a write fails
+            edge = self._write_bundles(new)
+            self._set_state(edge, phase)
+            self._tidy_at = tidy_at
+        self._publish()
+        return self.checkpoint
+
+    def entries(self, start: int, end: int) -> Iterator[Entry]:
+        """Yield the entries [start, end) of this log from its bundles.
+
+        Raises:
+            EncodingError: A bundle is damaged (BRD-8, BRD-11).
+            StorageError: A bundle cannot be read.
+        """
+        for number in range(start // TILE_WIDTH, -(-end // TILE_WIDTH)):
+            first = number * TILE_WIDTH
+            lines = unpack_entries(*self._bundle(number))[max(start - first, 0) : end - first]
+            yield from map(Entry.from_bytes, lines)
+
+    def acts(self) -> Iterator[Entry]:
+        """Yield every entry that is not a ballot, skipping bundles that contain only ballots.
+
+        Raises:
+            EncodingError: A bundle is damaged (BRD-8, BRD-11).
+            StorageError: A bundle cannot be read.
+        """
+        for number in range(-(-self.size // TILE_WIDTH)):
+            data, width = self._bundle(number)
+            if data.count(BALLOT_LINE) < width:
+                lines = unpack_entries(data, width)
+                yield from (Entry.from_bytes(line) for line in lines if not line.startswith(BALLOT_LINE))
+
+    def _bundle(self, number: int) -> tuple[bytes, int]:
+        """Return an entry bundle and how many entries it must hold."""
+        width = width_at(0, number, self.size)
+        return read_bounded(self.folder / entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES), width
+
+    def _missing(self, lines: Sequence[LogLine], at: int) -> Sequence[LogLine]:
+        """Return the lines that the log does not hold yet."""
+        if not 0 <= at <= self.size:
+            raise StateError("The log has {size} entries, not {at}.", size=self.size, at=at, check="BRD-16")
+        there = list(self.entries(at, min(self.size, at + len(lines))))
+        if there != [entry for entry, _ in lines[: len(there)]]:
+            raise StateError("The log holds different entries at {at}.", at=at, check="BRD-16")
+        return lines[len(there) :]
+
+    def _write_bundles(self, lines: Sequence[LogLine]) -> TileEdge:
+        """Write all tiles and bundles of the log with the lines appended; return its edge."""
+        edge = self._edge.fork()
+        number, width = divmod(edge.size, TILE_WIDTH)
+        entries, ballots = sound_bundles(self.folder, number, edge.levels[0]) if width else (b"", b"")
+        while lines:
+            chunk, lines = lines[: TILE_WIDTH - width], lines[TILE_WIDTH - width :]
+            written = [entry.to_bytes() for entry, _ in chunk]
+            entries += pack_entries(written)
+            ballots += b"".join(pack_ballot(ballot) for _, ballot in chunk)
+            width += len(chunk)
+            self._write(entries_path(number, width), entries)
+            self._write(ballots_path(number, width), ballots)
+            for line in written:
+                self._write_tiles(edge.add(leaf_hash(line)))
+            number, width, entries, ballots = number + 1, 0, b"", b""
+        self._write_tiles(edge.partial_tiles())
+        return edge
+
+    def _write_tiles(self, tiles: Iterator[Tile]) -> None:
+        for tile in tiles:
+            self._write(tile.path, tile.data)
+
+    def _set_state(self, edge: TileEdge, phase: LogPhase) -> None:
+        """Replace the state by compare-and-set: only this writer's own last state may be replaced."""
+        if self._read_state() != self._state:
+            raise StateError("The state of the log was changed by somebody else.", check="BRD-17")
+        state = self._state.replace(size=edge.size, root=edge.root(), phase=phase.value)
+        write_durably(self._state_path, state.to_bytes(), mode=0o600)
+        self._state, self._edge = state, edge
+
+    def _publish(self) -> None:
+        """Sign and publish the checkpoint, then remove obsolete files."""
+        if self._published != self.checkpoint:
+            with checkpoint_lock(self._state_path.parent):  # somebody may be adding cosignatures
+                self._write(CHECKPOINT, self.signed_checkpoint())
+            self._published = self.checkpoint
+        for path in list(self._leftovers()):
+            remove_file(path)
+            with suppress(OSError):  # the folder of partial tiles, when this was the last one
+                path.parent.rmdir()
+        self._tidy_at = self.size
+
+    def _leftovers(self) -> Iterator[Path]:
+        """Yield obsolete partial files and anything left by a crash."""
+        if self._tidy_at is not None:
+            yield from (
+                self.folder / name for name in {*partial_paths(self._tidy_at)} - {*partial_paths(self.size)}
+            )
+            return
+        for folder in (self.folder / name for name in LOG_FOLDERS):
+            for found in walk_files(folder):
+                path = found.path
+                if not is_log_path(name_below(self.folder, path), self.size):
+                    yield path
+
+    def _verify_published(self, witnessed_size: int) -> Checkpoint | None:
+        """Refuse a state that is behind the published log or conflicts with it."""
+        if witnessed_size > self.size:
+            raise _restored(
+                "witnesses have seen {known} entries, but the state has {size}",
+                known=witnessed_size,
+                size=self.size,
+            )
+        if not exists(self.folder / CHECKPOINT):
+            return None
+        published = read_checkpoint(self.folder / CHECKPOINT, self.signer.note_key)
+        if published.size > self.size:
+            raise _restored(
+                "{published} entries are published, but the state has {size}",
+                published=published.size,
+                size=self.size,
+            )
+        try:
+            root = tree_root(published.size, tile_nodes(self.size, self._read_tile))
+        except (BoardInconsistency, WrongFile):
+            raise _restored("tiles of the published log are missing") from None
+        if published.root != root:
+            raise _restored("the published checkpoint has a different history")
+        return published
+
+    def _load_edge(self) -> TileEdge:
+        try:
+            edge = TileEdge.load(self.size, self._read_tile)
+        except (BoardInconsistency, WrongFile):
+            raise _restored("tiles at the end of the log are missing") from None
+        if edge.root() != self._state.root:
+            raise _restored("the tiles do not belong to the state")
+        return edge
+
+    def _read_state(self) -> LogState:
+        try:
+            state = read_document(self._state_path, LogState)
+        except WrongFile:
+            raise StateError("There is no log state here; create the log first.", check="BRD-18") from None
+        if state.origin != self.signer.name:
+            raise StateError("The state is from another log.", check="BRD-18", subject=state.origin)
+        return state
+
+    def _read_tile(self, path: str) -> bytes:
+        return read_bounded(self.folder / path, TILE_BYTES)
+
+    def _write(self, path: str, data: bytes) -> None:
+        write_durably(self.folder / path, data)
+
+
+def _verify_line(line: LogLine) -> None:
+    entry, ballot = line
+    if entry.kind != Kind.BALLOT:
+        if ballot:
+            raise ParameterError("An entry of kind {kind} has no ballot.", kind=entry.kind, check="BRD-12")
+    elif not 0 < len(ballot) <= MAX_BALLOT_BYTES or hashlib.sha256(ballot).digest() != entry.digest:
+        raise ParameterError("A ballot is not the one that its entry names.", check="BRD-12")
+
+
+def open_log(directory: Path) -> LogWriter:
+    """Open the log of an election folder with the office's key."""
+    folder = ElectionFolder(directory)
+    return LogWriter(folder.record.path, folder.private, NoteSigner.load(folder.private / LOG_KEY))

@@ -1,0 +1,335 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Pending acts in `acts/`, and the bureau's signatures of them in `inbox/`.
+
+A proposal and its signatures travel as files between the office and the machines of the trustees.
+
+Spec: ACT-8
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from itertools import count
+from pathlib import Path
+from typing import Final, TypeVar
+
+from evote.board.operations_journal import read_chain
+from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.board.trustee_inbox import INBOX, inbox_folder, post
+from evote.encoding import Document
+from evote.errors import REFUSALS, ParameterError, StateError
+from evote.manifest import Manifest
+from evote.phrases import Joined, Phrase
+from evote.record import layout
+from evote.record.acts import Closing, MinutesAct, Opening, Seal
+from evote.record.amendments import Amendment
+from evote.record.election import PublicElection
+from evote.record.events import withdrawal
+from evote.record.keys import CircleRecord, Drill, KeyRecord
+from evote.record.quorum import describe_need
+from evote.record.signatures import ActSignature, SignedAct, verify_trustee_signature
+from evote.storage.files import is_file, is_folder, paths_in, read_document, remove_file, write_durably
+
+SEAL, OPEN, CLOSE, MINUTES = "seal", "open", "close", "minutes"
+_NAMES: Final = {
+    SEAL: Phrase("the seal"),
+    OPEN: Phrase("the opening"),
+    CLOSE: Phrase("the closing"),
+    MINUTES: Phrase("the minutes"),
+}
+_KINDS: Final[dict[str, type[SignedAct]]] = {
+    SEAL: Seal,
+    OPEN: Opening,
+    CLOSE: Closing,
+    MINUTES: MinutesAct,
+}
+_ORDER: Final = (SEAL, OPEN, "amend", CLOSE, MINUTES)
+_AMENDMENT: Final = re.compile(r"amend-([1-9][0-9]{0,2})", re.ASCII)
+_SIGNATURE: Final = re.compile(r"sign-([a-z0-9-]+)\.json", re.ASCII)
+AnyAct = TypeVar("AnyAct", bound=SignedAct)
+
+
+def amendment_name(number: int) -> str:
+    """Return the name of a pending amendment."""
+    return f"amend-{number}"
+
+
+def act_name(name: str) -> Phrase:
+    """Return the display name of an act, given its file stem."""
+    number = amendment_number(name)
+    return Phrase("amendment {amendment}", amendment=number) if number else _NAMES[name]
+
+
+def amendment_number(name: str) -> int:
+    """Return the number in a pending amendment's name; 0 for other acts."""
+    found = _AMENDMENT.fullmatch(name)
+    return int(found[1]) if found else 0
+
+
+def signature_file(name: str) -> str:
+    """Return the name of a posted signature of an act."""
+    return f"sign-{name}.json"
+
+
+def act_of_signature(file: str) -> str:
+    """Return the name of the act that a posted signature file belongs to; "" for any other file."""
+    found = _SIGNATURE.fullmatch(file)
+    return found[1] if found and _is_act(found[1]) else ""
+
+
+def _is_act(name: str) -> bool:
+    return name in _KINDS or bool(amendment_number(name))
+
+
+def _rank(name: str) -> tuple[int, int]:
+    number = amendment_number(name)
+    return _ORDER.index("amend" if number else name), number
+
+
+@dataclass(slots=True)
+class Signing:
+    """An act with the valid signatures received so far.
+
+    Attributes:
+        need: Who is still needed; false for a lawful quorum.
+        refused: One message per invalid signature.
+    """
+
+    act: SignedAct
+    need: Phrase
+    refused: list[Phrase] = field(default_factory=list)
+
+
+class ActsFolder:
+    """The pending acts in an election folder or a trustee's copy; the contents are untrusted."""
+
+    def __init__(self, directory: Path) -> None:
+        self.directory = directory
+        self._home = ElectionFolder(directory)
+        self.record = self._home.record
+        self._acts = directory / "acts"
+        self._proposed = RecordFolder(self._acts / "proposed")
+
+    # Pending acts
+
+    def path(self, name: str) -> Path:
+        """Return the file of a pending act; raise ParameterError for an unknown name (ACT-8)."""
+        if not _is_act(name):
+            raise ParameterError(
+                "There is no act {name}; choose seal, open, amend-1, close or minutes.",
+                name=name,
+                check="ACT-8",
+            )
+        return self._acts / f"{name}.json"
+
+    def has(self, name: str) -> bool:
+        """Tell whether an act is proposed, in force or not."""
+        return is_file(self.path(name))
+
+    def proposed(self) -> tuple[str, ...]:
+        """Return the names of the pending acts, in procedural order."""
+        known = [path.stem for path in paths_in(self._acts, "*.json") if _is_act(path.stem)]
+        return tuple(name for name in sorted(known, key=_rank) if not self.is_in_force(name))
+
+    def still_waits(self, name: str, act: SignedAct) -> bool:
+        """Tell whether the pending act is still this one, whoever has signed it since."""
+        return self.has(name) and self.read_any(name).signed_bytes() == act.signed_bytes()
+
+    def verify_still_waits(self, name: str, act: SignedAct) -> None:
+        """Raise StateError if the pending act has changed (ACT-8)."""
+        if not self.still_waits(name, act):
+            raise StateError(
+                "The act has changed since it was shown, so nothing was signed; read it again.", check="ACT-8"
+            )
+
+    def is_in_force(self, name: str) -> bool:
+        """Tell whether the record holds this act."""
+        if name == SEAL:
+            return (
+                self.record.has(layout.SEAL)
+                and self.record.read(layout.SEAL, Seal).signed_bytes() == self.read(SEAL, Seal).signed_bytes()
+            )
+        number = amendment_number(name)
+        return self.record.has(layout.amendment_path(number) if number else f"{name}.json")
+
+    def read(self, name: str, kind: type[AnyAct]) -> AnyAct:
+        """Read a pending act."""
+        return read_document(self.path(name), kind)
+
+    def read_any(self, name: str) -> SignedAct:
+        """Read a pending act of any kind; raise StateError if there is none (ACT-8)."""
+        if not self.has(name):
+            raise StateError("No act {name} is waiting for signatures here.", name=name, check="ACT-8")
+        return self.read(name, Amendment if amendment_number(name) else _KINDS[name])
+
+    def election_of(self, name: str) -> PublicElection:
+        """Return the election of a pending act: for a seal, the one that it would seal."""
+        return self.proposed_election()[0] if name == SEAL else self.record.election()
+
+    def proposed_election(self) -> tuple[PublicElection, Drill]:
+        """Read the pending seal with its manifest and keys, which must match it (ACT-1), and its drill."""
+        folder = self._proposed
+        manifest = folder.read(layout.MANIFEST, Manifest)
+        keys, drill = folder.read(layout.KEYS, KeyRecord), folder.read(layout.DRILL, Drill)
+        return PublicElection(self.read(SEAL, Seal), manifest, keys), drill
+
+    def proposed_circle(self) -> CircleRecord | None:
+        """Read the `circle.json` of the pending seal, unverified; None if there is none, or a dealer made the key."""
+        folder = self._proposed
+        if not folder.has(layout.CIRCLE) or not folder.read(layout.KEYS, KeyRecord).is_distributed:
+            return None  # a proposal with an earlier key may have left its file
+        return folder.read(layout.CIRCLE, CircleRecord)
+
+    # The office
+
+    def propose(self, name: str, act: SignedAct, documents: Mapping[str, Document] | None = None) -> None:
+        """Write a proposal, replacing any earlier one; signatures of a different act do not count for it.
+
+        Args:
+            act: Without signatures.
+            documents: For a seal, the documents it refers to that are not yet in the record, by file name.
+        """
+        for file, document in (documents or {}).items():
+            self._write(self._proposed.path / file, document)
+        self._write(self.path(name), act)
+
+    def _write(self, path: Path, document: Document) -> None:
+        data = document.to_bytes()
+        self._home.keep_copy(path, data)
+        write_durably(path, data)
+
+    def renew(self, name: str, make: Callable[[int], AnyAct], moment: int) -> AnyAct:
+        """Call `make` with the first second from `moment` on at which the act differs from all withdrawn proposals.
+
+        Raises:
+            VerificationError: The log of operations is damaged (EVT-1).
+
+        Spec: ACT-11
+        """
+        withdrawn = self._withdrawn()
+        return next(act for act in map(make, count(moment)) if withdrawal(name, act) not in withdrawn)
+
+    def is_withdrawn(self, name: str) -> bool:
+        """Tell whether the pending act was withdrawn but left behind by a crash; a seal may be proposed again.
+
+        Spec: ACT-11
+        """
+        return name != SEAL and withdrawal(name, self.read_any(name)) in self._withdrawn()
+
+    def verify_not_withdrawn(self, name: str) -> None:
+        """Raise StateError if the pending act was withdrawn.
+
+        Spec: ACT-11
+        """
+        if self.is_withdrawn(name):
+            raise StateError(
+                "The act {name} was withdrawn but is still here; to finish, run: evote withdraw {directory} {name}",
+                directory=self.directory,
+                name=name,
+                check="ACT-11",
+                subject=name,
+            )
+
+    def _withdrawn(self) -> set[str]:
+        """Return the details of all withdrawal events, private and published."""
+        return {
+            event.detail
+            for home in (ElectionFolder(self.directory).private, self.record.path)
+            for event, _ in read_chain(home / layout.EVENTS)
+            if event.operation == "act-withdrawn"
+        }
+
+    def look(self, name: str, keys: KeyRecord) -> Signing:
+        """Return the pending act with the signatures received so far, without writing anything.
+
+        An act that has a lawful quorum takes no more signatures, so its bytes stay fixed. `keys` must be verified.
+
+        Spec: ACT-8
+        """
+        found = self.read_any(name)
+        message, refused = found.signed_bytes(), []
+        act = found.replace(signatures=())
+        for one in found.signatures:
+            try:
+                verify_trustee_signature(keys, message, one)
+                act = act.with_signatures(one)
+            except REFUSALS as error:
+                refused.append(Phrase("{trustee}: {error}", trustee=one.trustee, error=error))
+        for trustee in keys.trustees if describe_need(keys, act.signers) else ():
+            try:
+                posted = self.posted(name, trustee.id)
+                if posted is not None:
+                    act = act.with_signatures(posted.verify(keys, act))
+            except REFUSALS as error:
+                refused.append(Phrase("{trustee}: {error}", trustee=trustee.name, error=error))
+        return Signing(act, describe_need(keys, act.signers), refused)
+
+    def collect(self, name: str, keys: KeyRecord) -> Signing:
+        """Save the posted signatures into the pending act; see `look`.
+
+        Spec: ACT-8
+        """
+        collected = self.look(name, keys)
+        if collected.act != self.read_any(name):
+            self._write(self.path(name), collected.act)
+        return collected
+
+    def require(self, name: str, keys: KeyRecord) -> SignedAct:
+        """Return the pending act once a lawful quorum has signed it.
+
+        Raises:
+            StateError: It lacks a quorum (ACT-8; the message lists missing and refused signatures) or was withdrawn
+                (ACT-11).
+
+        Spec: ACT-8, ACT-11
+        """
+        self.verify_not_withdrawn(name)
+        collected = self.collect(name, keys)
+        if not collected.need:
+            return collected.act
+        wrong = Phrase("")
+        if collected.refused:
+            wrong = Phrase(" Refused: {sentences}", sentences=Joined(" ", collected.refused))
+        raise StateError(
+            "Signatures are missing for {act}. Still needed: {need}.{wrong}",
+            act=act_name(name),
+            need=collected.need,
+            wrong=wrong,
+            check="ACT-8",
+            subject=name,
+        )
+
+    def is_signed(self, name: str, keys: KeyRecord) -> bool:
+        """Tell whether somebody has signed the pending act."""
+        return bool(self.look(name, keys).act.signatures)
+
+    def clear(self, name: str) -> None:
+        """Remove a proposal and its signatures once it is in force or withdrawn. Safe to repeat."""
+        for folder in filter(is_folder, paths_in(self.directory / INBOX)):
+            remove_file(folder / signature_file(name))
+        documents = (*layout.SET_UP_FILES, layout.CIRCLE) if name == SEAL else ()
+        for path in (self.path(name), *(self._proposed.path / file for file in documents)):
+            remove_file(self._home.copy_of(path))
+            remove_file(path)
+
+    # The trustees
+
+    def posted(self, name: str, trustee: str) -> ActSignature | None:
+        """Return a trustee's posted signature, unverified, or None; refuse one filed under another name (ACT-8)."""
+        path = self.signature_path(name, trustee)
+        if not is_file(path):
+            return None
+        found = read_document(path, ActSignature)
+        if found.trustee != trustee:
+            raise ParameterError("The signature is filed under another name.", check="ACT-8", subject=trustee)
+        return found
+
+    def post_signature(self, name: str, signature: ActSignature) -> Path:
+        """Post a trustee's signature of an act and return its file (EXC-1)."""
+        return post(self.directory, signature.trustee, signature_file(name), signature)
+
+    def signature_path(self, name: str, trustee: str) -> Path:
+        """Return where a trustee's signature of an act is posted."""
+        return inbox_folder(self.directory, trustee) / signature_file(name)

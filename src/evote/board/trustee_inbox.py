@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The inbox of an election folder, with one subfolder per trustee.
+
+Spec: EXC-1
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Final
+
+from evote.encoding import Document
+from evote.errors import WrongFile
+from evote.phrases import printable
+from evote.storage.files import is_link, write_durably
+
+INBOX: Final = "inbox"
+DRILL_CONTRIBUTION: Final = "drill-contribution.json"
+DRILL_SHARES: Final = "drill-shares.json"
+CHECKED: Final = "checked.json"
+DESTROYED: Final = "destroyed.json"
+
+
+def inbox_folder(directory: Path, trustee: str) -> Path:
+    """Return where a trustee's files are posted."""
+    return directory / INBOX / trustee
+
+
+def share_name(unit: str) -> str:
+    """Return the name of a decryption share in its trustee's folder."""
+    return f"{unit}.json"
+
+
+def post(directory: Path, trustee: str, name: str, document: Document) -> Path:
+    """Atomically write or replace a trustee's document and return its path; symlinked folders are refused.
+
+    `directory` may be any folder with the same inbox layout.
+
+    Spec: EXC-1
+    """
+    folder = inbox_folder(directory, trustee)
+    path = folder / name
+    if is_link(folder) or is_link(folder.parent):
+        raise WrongFile(
+            "{path} is behind a symbolic link; use another medium.", path=printable(path), check="EXC-1"
+        )
+    write_durably(path, document.to_bytes())
+    return path

@@ -1,0 +1,174 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Counting a record's cosignatures against the manifest's quorum, and adding new ones to their checkpoints.
+
+Spec: WIT-3, WIT-8, ACT-6
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from pathlib import Path
+
+from evote.board.record_folder import RecordFolder
+from evote.crypto.cosignatures import add_cosignatures, read_cosignatures, select_cosignatures
+from evote.crypto.signed_notes import MAX_NOTE_BYTES, split_note
+from evote.encoding.text import decode_text
+from evote.errors import EncodingError, InvalidSignature, VerificationError
+from evote.manifest import Manifest
+from evote.phrases import Joined, Phrase
+from evote.plurals import entries_in_words
+from evote.record import layout
+from evote.record.checkpoint import Checkpoint
+from evote.record.log_tiles import CHECKPOINT
+from evote.storage.files import checkpoint_lock, write_durably
+
+
+@dataclass(frozen=True, slots=True)
+class Cosigned:
+    """Who cosigned a checkpoint; true only if it is `complete`.
+
+    Attributes:
+        present: Names of the manifest's witnesses that cosigned it, in order.
+        missing: Names of the others.
+        quorum: How many are needed; 0 where the manifest names no witnesses.
+    """
+
+    path: str
+    present: tuple[str, ...]
+    missing: tuple[str, ...]
+    quorum: int
+
+    def __bool__(self) -> bool:
+        return self.complete
+
+    @property
+    def complete(self) -> bool:
+        """Whether the quorum is reached."""
+        return len(self.present) >= self.quorum
+
+    @property
+    def phrase(self) -> Phrase:
+        """How many there are and who is missing, for display."""
+        missing = Phrase("; missing: {names}", names=", ".join(self.missing)) if self.missing else ""
+        return Phrase(
+            "{present} of {total} cosignatures on {path}, {quorum} are needed{missing}",
+            present=len(self.present),
+            total=len(self.present) + len(self.missing),
+            path=self.path,
+            quorum=self.quorum,
+            missing=missing,
+        )
+
+    def __str__(self) -> str:
+        return str(self.phrase)
+
+
+def count_cosignatures(record: RecordFolder, manifest: Manifest, path: str) -> Cosigned:
+    """Verify and count the manifest's witnesses' cosignatures in a checkpoint file.
+
+    The log's own signature, size and root are verified elsewhere.
+
+    Args:
+        record: Untrusted.
+        path: `checkpoint` or `checkpoints/close`.
+
+    Raises:
+        VerificationError: The file is missing (REC-2).
+        EncodingError: Not a signed note (BRD-4).
+        InvalidSignature: A witness's line is invalid or repeated (WIT-3).
+
+    Spec: WIT-3
+    """
+    keys = manifest.witness_keys
+    found = read_cosignatures(record.bytes_of(path, MAX_NOTE_BYTES), keys) if keys else {}
+    return Cosigned(
+        path,
+        tuple(key.name for key in keys if key in found),
+        tuple(key.name for key in keys if key not in found),
+        manifest.witness_quorum,
+    )
+
+
+def verify_cosigned(record: RecordFolder, manifest: Manifest) -> None:
+    """Raise VerificationError unless the closing checkpoint has the manifest's quorum of cosignatures.
+
+    Also raises as `count_cosignatures` (REC-2, BRD-4, WIT-3).
+
+    Spec: ACT-6
+    """
+    found = count_cosignatures(record, manifest, layout.CLOSING_CHECKPOINT)
+    if not found.complete:
+        raise VerificationError(
+            "{found}. Run evote close again, or import the cosignatures: evote board cosign.",
+            found=found,
+            check="ACT-6",
+            subject=layout.CLOSING_CHECKPOINT,
+        )
+
+
+def merge_cosignatures(
+    record: RecordFolder, manifest: Manifest, private: Path, lines: Iterable[str]
+) -> tuple[str, ...]:
+    """Add untrusted cosignature lines to the office's checkpoints that they sign; return the files changed.
+
+    Lines from unknown keys, over another text or from witnesses already present are ignored. Once the record has ended,
+    `checkpoints/close` is committed to and never changes.
+
+    Raises:
+        VerificationError: A checkpoint cannot be read (REC-2), or carries an invalid cosignature (WIT-3).
+
+    Spec: WIT-8
+    """
+    kept, changed = list(lines), []
+    with checkpoint_lock(private):
+        for path in checkpoint_files(record):
+            note = record.bytes_of(path, MAX_NOTE_BYTES)
+            merged = add_cosignatures(note, kept, manifest.witness_keys)
+            if merged != note:
+                write_durably(record.path / path, merged)
+                changed.append(path)
+    return tuple(changed)
+
+
+def checkpoint_files(record: RecordFolder) -> list[str]:
+    """Return the checkpoints that may still be cosigned, the closing checkpoint first."""
+    closed = record.has(layout.CLOSING_CHECKPOINT) and not record.has(layout.END)
+    return [layout.CLOSING_CHECKPOINT, CHECKPOINT] if closed else [CHECKPOINT]
+
+
+def import_cosignatures(
+    record: RecordFolder, manifest: Manifest, private: Path, data: bytes
+) -> tuple[str, ...]:
+    """Merge a witness's untrusted file of notes or bare signature lines; return the files changed.
+
+    Raises:
+        EncodingError: Not text (BRD-4).
+        InvalidSignature: No line is a known witness's cosignature of one of this record's checkpoints (WIT-8).
+        VerificationError: As in `merge_cosignatures`.
+
+    Spec: WIT-8
+    """
+    try:
+        lines = [line for line in decode_text(data).split("\n") if line.startswith("\u2014 ")]
+    except UnicodeDecodeError:
+        raise EncodingError("This is not a file of cosignatures: it is not text.", check="BRD-4") from None
+    changed = merge_cosignatures(record, manifest, private, lines)
+    if not changed and not any(_selected(record, manifest, path, lines) for path in checkpoint_files(record)):
+        sizes = Joined(" and ", (_with_size(record, path) for path in checkpoint_files(record)))
+        raise InvalidSignature(
+            "This file has no cosignature of {sizes} by a witness named in the manifest.",
+            sizes=sizes,
+            check="WIT-8",
+        )
+    return changed
+
+
+def _selected(record: RecordFolder, manifest: Manifest, path: str, lines: list[str]) -> bool:
+    text, _ = split_note(record.bytes_of(path, MAX_NOTE_BYTES))
+    return bool(select_cosignatures(text, lines, manifest.witness_keys))
+
+
+def _with_size(record: RecordFolder, path: str) -> Phrase:
+    text, _ = split_note(record.bytes_of(path, MAX_NOTE_BYTES))
+    return Phrase("{path} ({entries})", path=path, entries=entries_in_words(Checkpoint.from_text(text).size))

@@ -1,0 +1,339 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The state of the voting service: the election folder, its two stores and its keys.
+
+Spec: BOX-6, BOX-8
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from concurrent.futures import Executor
+from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import dataclass, field, replace
+from functools import partial
+from pathlib import Path
+from typing import Self, cast
+
+from evote.board import LogWriter
+from evote.board.act_repair import mend_acts
+from evote.board.log_state import LOG_KEY
+from evote.board.operations_journal import Journal
+from evote.board.pending_acts import ActsFolder
+from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.board.witness.collector import CosignResult, cosign_published, verify_newest
+from evote.board.witness.quorum import count_cosignatures
+from evote.box import locks
+from evote.box.alerts import Alert, log_alert
+from evote.box.log_repair import mend_end, mend_tree
+from evote.box.phase import Phase, log_phase, phase_of
+from evote.box.proof_pool import lasting
+from evote.box.rollback_detection import RestoreWatch
+from evote.box.service_keys import REFERENCE_KEY, load_service_key
+from evote.box.stores.high_water_mark import HighWater, restored
+from evote.box.stores.interfaces import Entitlement, InFlight, RegisterStore
+from evote.box.stores.locations import Places, owner_mark, private_folder
+from evote.box.stores.roll import RegisteredVoter, Roll
+from evote.box.stores.sealed_ballots import Urn
+from evote.box.stores.slot_key import SlotKeyFiles, mark_spare
+from evote.clock import Clock, system_clock
+from evote.crypto.signed_notes import NoteSigner
+from evote.errors import (
+    REFUSALS,
+    BoardInconsistency,
+    NotEligible,
+    ParameterError,
+    StateError,
+    StorageError,
+    UnknownContest,
+)
+from evote.manifest import Election, Manifest
+from evote.phrases import Phrase
+from evote.record import layout
+from evote.record.attendance import units_by_section
+from evote.record.election import PublicElection
+from evote.record.log_entry import LogPhase
+from evote.record.log_tiles import CHECKPOINT
+from evote.record.reference import current_reference_key
+
+_SECONDS_AT_START = 2.0
+_SECONDS_BETWEEN_QUESTIONS = 60.0
+
+
+def _is_hostile(voter: str) -> bool:
+    """Tell whether an id has characters that a database cannot store, and so cannot be on any roll."""
+    return any(character == "\0" or "\ud800" <= character <= "\udfff" for character in voter)
+
+
+@dataclass(slots=True)
+class Premises:
+    """The resources of the voting service.
+
+    Attributes:
+        clock: Returns POSIX seconds.
+        proofs: Verifies ballot proofs; None to verify in the casting thread.
+        alert: Called as soon as a problem is detected.
+        cosigned: The witnesses' latest answers to this process.
+    """
+
+    directory: Path
+    register: RegisterStore
+    urn: Urn
+    clock: Clock = system_clock
+    proofs: Executor | None = None
+    alert: Callable[[Alert], object] = log_alert
+    _opened: PublicElection | None = field(default=None, init=False, repr=False)
+    cosigned: CosignResult | None = field(default=None, init=False, repr=False)
+    _asked_at: float = field(default=float("-inf"), init=False, repr=False)
+    restores: RestoreWatch = field(init=False, repr=False)
+
+    def __post_init__(self) -> None:
+        self.restores = RestoreWatch(self.private, self.register, self.urn.store, self.alert)
+
+    @classmethod
+    def enter(
+        cls,
+        directory: Path,
+        places: Places | None = None,
+        clock: Clock = system_clock,
+        proofs: Executor | None = None,
+        alert: Callable[[Alert], object] = log_alert,
+    ) -> Premises:
+        """Open the two stores (BOX-2); `read_places` checks `places` and fills in the defaults."""
+        from evote.box.stores.connect import open_box, open_register, read_places  # loads SQLAlchemy
+
+        private = private_folder(directory)
+        mend_acts(directory)
+        known = read_places(private, places or Places())
+        create = log_phase(private) == LogPhase.EMPTY
+        if known.spare and create:
+            mark_spare(Path(known.spare))
+        with ExitStack() as opened:
+            owner = owner_mark(private, create=create)
+            register = open_register(known.register, owner, create=create)
+            opened.callback(register.close)
+            box = open_box(known.box, owner, create=create)
+            opened.pop_all()
+        keys = SlotKeyFiles(private, Path(known.spare) if known.spare else None)
+        urn = Urn(box, keys, partial(locks.let_pass, private))
+        return cls(directory, register, urn, clock, lasting(proofs), alert)
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def close(self) -> None:
+        """Close the two stores."""
+        self.restores.join()  # a running count would reconnect
+        self.register.close()
+        self.urn.store.close()
+
+    @property
+    def private(self) -> Path:
+        """The private folder."""
+        return ElectionFolder(self.directory).private
+
+    @property
+    def high_water(self) -> HighWater:
+        """The highest number of ballots so far."""
+        return HighWater(self.private)
+
+    @property
+    def record(self) -> RecordFolder:
+        """The record."""
+        return ElectionFolder(self.directory).record
+
+    @property
+    def acts(self) -> ActsFolder:
+        """The pending acts."""
+        return ActsFolder(self.directory)
+
+    @property
+    def election(self) -> PublicElection:
+        """The record's current seal, manifest, keys and amendments; raises `StateError` before sealing (ACT-1)."""
+        if self._opened is not None:
+            following = layout.amendment_path(len(self._opened.amendments) + 1)
+            if not self.record.has(following):
+                return self._opened
+        election = self.record.election()
+        if log_phase(self.private) not in (LogPhase.EMPTY, LogPhase.SEALED):
+            self._opened = election  # it can no longer be resealed
+        return election
+
+    @property
+    def manifest(self) -> Manifest:
+        """The sealed manifest."""
+        return self.election.manifest
+
+    def verify_sealed(self) -> None:
+        """Raise `StateError` unless the election is sealed (ACT-1)."""
+        self.election  # noqa: B018 - reading it checks the seal
+
+    def signer(self, file: str) -> NoteSigner:
+        """Return the secret signing key in one of `KEY_FILES`, unless it is missing, foreign or superseded (BOX-5)."""
+        election = self.election
+        found = load_service_key(self.private, file, election.manifest.origin)
+        if file == REFERENCE_KEY and found.note_key != current_reference_key(election):
+            raise StateError(
+                "reference.key is not the key that the bureau has put in place; apply its act again.",
+                check="BOX-5",
+                subject=file,
+            )
+        return found
+
+    @property
+    def phase(self) -> Phase:
+        """The current phase of the election."""
+        phase = phase_of(self.directory)
+        if phase == Phase.OPEN and self.clock() >= self.election.timetable.closes:
+            return Phase.GRACE
+        return phase
+
+    @contextmanager
+    def alone(self) -> Iterator[None]:
+        """Lock the box and the register exclusively, after settling any interrupted casts.
+
+        Spec: BOX-6
+        """
+        while True:
+            with locks.alone(self.private), self.register.alone():
+                self.register.wait_for_others()
+                self.urn.store.wait_for_others()
+                self.urn.settle()
+                waiting = self.register.in_flight()
+                if not waiting:
+                    yield
+                    return
+                if not self.urn.store.state().slot_key:
+                    raise StateError(
+                        "The box has no slot key, but the register has unfinished casts.", check="BOX-15"
+                    )
+            try:
+                self._settle_casts(waiting)
+            except StateError as error:
+                if error.check != "BOX-15":  # BOX-15: a publication settled them and replaced the key
+                    raise
+
+    def settle(self) -> None:
+        """Wait for running casts, and finish or undo whatever a crash or a full disk interrupted."""
+        with self.alone():
+            pass
+
+    def _settle_casts(self, waiting: Sequence[InFlight]) -> None:
+        """Finish each interrupted cast whose ballot is in the box, and undo the others.
+
+        `waiting` was read under the exclusive lock, so these casts are abandoned and can be settled without it.
+        """
+        with suppress(StateError, StorageError):  # a damaged journal must not stop the vote
+            Journal(self.private).record("settled", actor="service", now=self.clock())
+        self.restores.verify_now()  # against a restored box, valid marks would be undone
+        stored = self.urn.tickets()
+        for one in waiting:
+            settle = self.register.confirm if one.ticket in stored else self.register.release
+            settle(one.voter, one.contest, one.ticket)
+
+    def roll(self, election: Election) -> Roll:
+        """Return the roll with an election's units; refuse an unknown contest or section (BOX-1)."""
+        units = units_by_section(election)
+        return Roll(tuple(_placed(voter, units) for voter in self.register.voters()))
+
+    def ask_witnesses(self) -> CosignResult:
+        """Ask the witnesses to cosign the published log. Do not hold `alone` during this call.
+
+        Spec: WIT-7
+        """
+        self._asked_at = time.monotonic()
+        self.cosigned = cosign_published(self.record, self.election, self.private)
+        return self.cosigned
+
+    def ask_witnesses_again(self) -> None:
+        """Ask again, at most once a minute, as long as cosignatures are missing and the vote is not over."""
+        if not self.manifest.witnesses or self.phase not in (Phase.OPEN, Phase.GRACE):
+            return
+        if time.monotonic() - self._asked_at < _SECONDS_BETWEEN_QUESTIONS:
+            return
+        if not count_cosignatures(self.record, self.manifest, CHECKPOINT).complete:
+            self.ask_witnesses()
+
+    def verify_newest(self) -> None:
+        """Raise `StateError` at start-up if a witness has cosigned a longer log than this one.
+
+        Spec: BRD-18
+        """
+        if log_phase(self.private) in (LogPhase.VOTING, LogPhase.CLOSED):
+            verify_newest(self.record, self.election, self.private, seconds=_SECONDS_AT_START)
+
+    def log(self) -> LogWriter:
+        """Open the log for writing and repair its last bundles; refuse an outdated copy (BOX-4, BRD-18)."""
+        with ExitStack() as opened:
+            try:
+                log = opened.enter_context(self._writer())
+            except REFUSALS as error:
+                if error.check == "BRD-17":  # another writer has the log
+                    raise
+                mend_tree(self.record.path, self.signer(LOG_KEY))
+                log = opened.enter_context(self._writer())
+            with suppress(*REFUSALS):  # appending to a damaged bundle fails later
+                mend_end(log, self.urn)
+            opened.pop_all()
+        return log
+
+    def _writer(self) -> LogWriter:
+        """Refuse a log that does not extend the box's checkpoint: its key would sign two histories (BOX-4)."""
+        state = self.urn.store.state()
+        if state.log_size and not self._log_extends(state.log_size, state.log_root):
+            raise restored(
+                Phrase("the box refers to a different log, of {size} entries", size=state.log_size)
+            )
+        return LogWriter(self.record.path, self.private, self.signer(LOG_KEY))
+
+    def _log_extends(self, size: int, root: bytes) -> bool:
+        reader = self.record.log(self.election)
+        try:
+            return size <= reader.checkpoint.size and reader.root_at(size) == root
+        except BoardInconsistency:
+            return False
+
+    def rights(self, voter: str) -> dict[str, Entitlement]:
+        """Return a voter's entitlements by contest; empty for an unknown voter."""
+        if not isinstance(cast("object", voter), str):
+            raise ParameterError("Pass the voter id as a str, exactly as on the roll.", check="BOX-7")
+        return {} if _is_hostile(voter) else self.register.rights(voter)
+
+    def entitlement(self, voter: str, contest: str) -> Entitlement:
+        """Return a voter's entitlement in a contest, or raise `NotEligible` or `UnknownContest` (BOX-7)."""
+        found = self.rights(voter).get(contest)
+        if found is None:
+            try:
+                self.manifest.contest(contest)
+            except ParameterError as error:
+                raise UnknownContest(error.phrase, check="BOX-7", subject=contest) from None
+            raise NotEligible(
+                "This voter is not on the roll of {contest!r}.",
+                contest=contest,
+                check="BOX-7",
+                subject=contest,
+            )
+        return found
+
+
+def _placed(voter: RegisteredVoter, units: Mapping[tuple[str, str], str]) -> RegisteredVoter:
+    """Assign a plan's units to a voter; after sealing, the register already has them."""
+    found = [units.get((slot.contest, slot.section)) for slot in voter.slots]
+    if found == [slot.unit for slot in voter.slots]:
+        return voter
+    slots = []
+    for slot, unit in zip(voter.slots, found, strict=True):
+        if unit is None:
+            raise ParameterError(
+                "The roll names section {section!r} of {contest!r}, which the election does not have; import the "
+                "roll again.",
+                section=slot.section,
+                contest=slot.contest,
+                check="BOX-1",
+                subject=slot.contest,
+            )
+        slots.append(replace(slot, unit=unit))
+    return replace(voter, slots=tuple(slots))

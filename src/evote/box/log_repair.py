@@ -1,0 +1,147 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Repairing damaged log files from the box and the rest of the record. The caller holds `sequencing`.
+
+Spec: ANS-4
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from evote.board import Entry, Kind, LogWriter
+from evote.board.act_repair import mend_acts
+from evote.board.damage_check import damaged, sound_ballots, sound_entries, write_again
+from evote.board.log_reader import LogReader, read_checkpoint
+from evote.board.log_state import STATE_FILE, LogState
+from evote.board.operations_journal import read_chain
+from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.box.stores.sealed_ballots import Urn
+from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
+from evote.crypto.signed_notes import NoteSigner
+from evote.errors import REFUSALS, EncodingError, VerificationError, WrongFile
+from evote.record import layout
+from evote.record.checkpoint import Checkpoint
+from evote.record.log_entry import LogPhase
+from evote.record.log_tiles import (
+    CHECKPOINT,
+    MAX_ENTRY_BUNDLE_BYTES,
+    TILE_BYTES,
+    TILE_WIDTH,
+    Tile,
+    TileEdge,
+    ballots_path,
+    entries_path,
+    pack_ballot,
+    pack_entries,
+    split_hashes,
+    tile_nodes,
+    tile_path,
+    tile_widths,
+    unpack_entries,
+)
+from evote.storage.files import checkpoint_lock, exists, read_bounded, read_document, remove_file
+
+
+def mend_end(log: LogWriter, urn: Urn) -> None:
+    """Repair the last, partial bundles; raise `StateError` if they cannot be recovered (ANS-4)."""
+    if log.size % TILE_WIDTH:
+        _mend(log, urn, log.size // TILE_WIDTH)
+
+
+def mend_all(log: LogWriter, urn: Urn) -> None:
+    """Repair every tile, bundle, act and operation; raise `StateError` if a bundle cannot be recovered (ANS-4)."""
+    mend_tree(log.folder, log.signer)
+    for number, _ in tile_widths(log.size):
+        _mend(log, urn, number)
+    mend_acts(log.folder.parent)
+    logged = {entry.digest for entry in log.acts()}
+    with suppress(*REFUSALS):  # a damaged journal is reported at the next operation
+        for event, data in read_chain(ElectionFolder(log.folder.parent).private / layout.EVENTS):
+            if event.digest() in logged:
+                write_again(log.folder, layout.event_path(event.number), data)
+
+
+def mend_tree(record: Path, signer: NoteSigner) -> None:
+    """Repair tiles, and a checkpoint that is damaged or old, if the entries give the root of the log's state."""
+    private = ElectionFolder(record.parent).private
+    with suppress(*REFUSALS):  # there is nothing reliable to repair from
+        state = read_document(private / STATE_FILE, LogState)
+        root, files = _rebuild_tiles(record, state.size)
+        if root != state.root or not state.size:
+            return
+        with checkpoint_lock(private):
+            try:
+                head = read_checkpoint(record / CHECKPOINT, signer.note_key)
+            except (EncodingError, WrongFile):
+                head = Checkpoint(signer.name, 0, EMPTY_ROOT)
+            nodes = tile_nodes(state.size, files.__getitem__)
+            if head.size > state.size or tree_root(head.size, nodes) != head.root:
+                return  # the state file is out of date
+            for name, data in files.items():
+                write_again(record, name, data)
+            if head.size < state.size:
+                remove_file(record / CHECKPOINT)
+                write_again(record, CHECKPOINT, Checkpoint(signer.name, state.size, state.root).sign(signer))
+
+
+def _rebuild_tiles(record: Path, size: int) -> tuple[bytes, dict[str, bytes]]:
+    """Hash the log's entries again; return the root, and each tile by its path."""
+    edge, tiles = TileEdge.load(0, lambda _: b""), list[Tile]()
+    for number, width in tile_widths(size):
+        bundle = read_bounded(record / entries_path(number, width), MAX_ENTRY_BUNDLE_BYTES)
+        for line in unpack_entries(bundle, width):
+            tiles += edge.add(leaf_hash(line))
+    return edge.root(), {tile.path: tile.data for tile in (*tiles, *edge.partial_tiles())}
+
+
+def _mend(log: LogWriter, urn: Urn, number: int) -> None:
+    width = min(TILE_WIDTH, log.size - number * TILE_WIDTH)
+    tile = log.folder / tile_path(0, number, width)
+    leaves = split_hashes(read_bounded(tile, TILE_BYTES))
+    if len(leaves) != width:
+        raise damaged(tile)
+    entries = sound_entries(log.folder, number, leaves)
+    if entries is None:
+        try:  # the tile may be what is damaged
+            LogReader(log.folder, log.signer.note_key).inclusion_proof(number * TILE_WIDTH)
+        except VerificationError:
+            raise damaged(tile) from None
+        entries = _entries_again(log, urn, number, leaves)
+    if sound_ballots(log.folder, number, entries) is None:
+        path = log.folder / ballots_path(number, width)
+        if log.phase == LogPhase.ENDED and not exists(path):
+            return  # ballots are withdrawn after the archive period
+        ballots = [
+            _ballot(urn, entry.digest, path) if entry.kind == Kind.BALLOT else b"" for entry in entries
+        ]
+        write_again(log.folder, ballots_path(number, width), b"".join(map(pack_ballot, ballots)))
+
+
+def _entries_again(log: LogWriter, urn: Urn, number: int, leaves: Sequence[bytes]) -> list[Entry]:
+    name, wanted = entries_path(number, len(leaves)), set(leaves)
+    possible = _possible_entries(RecordFolder(log.folder), urn)
+    found = {leaf: entry for entry in possible if (leaf := leaf_hash(entry.to_bytes())) in wanted}
+    if len(found) < len(wanted):
+        raise damaged(log.folder / name)
+    entries = [found[leaf] for leaf in leaves]
+    write_again(log.folder, name, pack_entries([entry.to_bytes() for entry in entries]))
+    return entries
+
+
+def _possible_entries(record: RecordFolder, urn: Urn) -> Iterator[Entry]:
+    yield from (Entry(Kind.BALLOT, digest) for digest in urn.store.digests())
+    yield from (Entry(Kind.BALLOT, ballot.digest) for _, ballot in urn.sealed())
+    for name in record.files():
+        if name.endswith(".json"):
+            digest = hashlib.sha256(record.bytes_of(name)).digest()
+            yield from (Entry(kind, digest) for kind in Kind)
+
+
+def _ballot(urn: Urn, digest: bytes, bundle: Path) -> bytes:
+    stored = urn.get(digest)
+    if stored is None or hashlib.sha256(stored.body).digest() != digest:
+        raise damaged(bundle)
+    return stored.body

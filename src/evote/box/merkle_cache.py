@@ -1,0 +1,139 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Merkle trees of salted hashes, cached on disk so that inclusion proofs need not be recomputed.
+
+Each file is named after its root, and everything read from it is checked against that root.
+
+Spec: BOX-3
+"""
+
+from __future__ import annotations
+
+import os
+from bisect import bisect_left
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import contextmanager
+from itertools import accumulate
+from pathlib import Path
+from typing import Final, Self
+
+from evote.crypto.merkle import (
+    HASH_BYTES,
+    fold_level,
+    leaf_hash,
+    tree_inclusion,
+    tree_root,
+    verify_inclusion,
+)
+from evote.errors import BoardInconsistency, StorageError, storage_error
+from evote.phrases import printable
+from evote.record.log_tiles import split_hashes
+from evote.storage.files import entries_of, make_folder, remove_file, write_durably
+
+TREES: Final = "trees"
+
+
+class KeptTree:
+    """A tree in an open file: its entries of 32 bytes, then every level of complete subtrees above them."""
+
+    def __init__(self, path: Path, descriptor: int, root: bytes, size: int) -> None:
+        self._path, self._descriptor = path, descriptor
+        self._root, self._size = root, size
+        self._starts = list(accumulate((size >> height for height in range(size.bit_length())), initial=0))
+
+    @classmethod
+    @contextmanager
+    def open(cls, private: Path, root: bytes, size: int) -> Iterator[Self | None]:
+        """Open the tree whose root and size the seal or closing gives; yield None if it is not cached."""
+        path = _path(private, root)
+        try:
+            descriptor = os.open(path, os.O_RDONLY)
+        except FileNotFoundError:
+            yield None
+            return
+        except OSError as error:
+            raise _trouble(path, error) from None
+        try:
+            yield cls(path, descriptor, root, size)
+        finally:
+            os.close(descriptor)
+
+    def find(self, entry: bytes) -> int:
+        """Bisect a sorted tree for an entry; raise `BoardInconsistency` if the file is truncated (BRD-2)."""
+        return bisect_left(range(self._size), entry, key=self._entry)
+
+    def prove(self, place: int, entry: bytes) -> tuple[bytes, ...]:
+        """Return a verified inclusion proof; raise `BoardInconsistency` for a wrong entry or damaged file (BRD-2)."""
+        if not 0 <= place < self._size:
+            raise _missing()
+        proof = tree_inclusion(place, self._size, self._node)
+        verify_inclusion(place, self._size, leaf_hash(entry), proof, self._root)
+        return tuple(proof)
+
+    def is_whole(self) -> bool:
+        """Read the whole file and tell whether it is intact."""
+        data = self._read(2 * self._size + 1, 0)
+        entries = split_hashes(data)[: self._size]
+        return (
+            len(entries) == self._size
+            and data == _pack(entries)
+            and tree_root(self._size, self._node) == self._root
+        )
+
+    def remove(self) -> None:
+        """Remove the file so that the tree is rebuilt."""
+        remove_file(self._path)
+
+    def _node(self, height: int, index: int) -> bytes:
+        return self._entry(self._starts[height] + index) if height else leaf_hash(self._entry(index))
+
+    def _entry(self, index: int) -> bytes:
+        data = self._read(1, index)
+        if len(data) != HASH_BYTES:
+            raise _missing()
+        return data
+
+    def _read(self, count: int, index: int) -> bytes:
+        try:
+            return os.pread(self._descriptor, count * HASH_BYTES, index * HASH_BYTES)
+        except OSError as error:
+            raise _trouble(self._path, error) from None
+
+
+def keep_tree(private: Path, root: bytes, entries: Sequence[bytes]) -> None:
+    """Write a tree of 32-byte entries, readable only by its owner."""
+    path = _path(private, root)
+    try:
+        make_folder(path.parent, mode=0o700)
+    except OSError as error:
+        raise _trouble(path, error) from None
+    write_durably(path, _pack(entries), mode=0o600)
+
+
+def keep_only(private: Path, roots: Collection[bytes]) -> set[bytes]:
+    """Remove all cached files except the trees of these roots; return the roots that have no tree yet."""
+    folder = private / TREES
+    names = {one.name for one in entries_of(folder, leftovers=True) if one.kind == "file"}
+    for name in names - {root.hex() for root in roots}:
+        remove_file(folder / name)
+    return {root for root in roots if root.hex() not in names}
+
+
+def _path(private: Path, root: bytes) -> Path:
+    return private / TREES / root.hex()
+
+
+def _pack(entries: Sequence[bytes]) -> bytes:
+    parts, level = list(entries), fold_level([leaf_hash(entry) for entry in entries])
+    while level:
+        parts += level
+        level = fold_level(level)
+    return b"".join(parts)
+
+
+def _missing() -> BoardInconsistency:
+    return BoardInconsistency("This entry is not in the tree.", check="BRD-2")
+
+
+def _trouble(path: Path, error: OSError) -> StorageError:
+    name = printable(path)
+    return storage_error(error, "{path}: {reason}.", path=name, subject=name)

@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Recording operations in the journal and, while it is open, in the log.
+
+Spec: EVT-2, EVT-3
+"""
+
+from __future__ import annotations
+
+from evote.board.operations_journal import SERVICE, Journal, publish_events
+from evote.box.context import Premises
+from evote.box.phase import log_phase
+from evote.record.events import Operation
+from evote.record.log_entry import LogPhase
+
+
+def name_election(election_id: bytes) -> str:
+    """Return the event detail that identifies an election, so that an act is recorded once per election."""
+    return f"Election {election_id.hex()[:16]}."
+
+
+def note_operation(
+    premises: Premises,
+    operation: Operation,
+    *,
+    actor: str = SERVICE,
+    reason: str = "",
+    detail: str = "",
+    once: bool = False,
+) -> None:
+    """Record an operation and publish all pending events. `actor` and `reason` are public; see `Journal.record`.
+
+    Call it under the exclusive lock, after the last check that could refuse the operation and before its first
+    irreversible step, so that a crash never leaves an operation unrecorded.
+
+    Raises `StateError` if the journal is damaged, does not match the log (EVT-1) or is full (EVT-2).
+
+    Spec: EVT-2, EVT-3
+    """
+    journal = Journal(premises.private)
+    now = premises.clock()
+    journal.record(operation, actor=actor, now=now, reason=reason, detail=detail, once=once)
+    publish_operations(premises)
+
+
+def publish_operations(premises: Premises) -> None:
+    """Append new events to the log if it is open; raise `StateError` for a damaged or foreign journal (EVT-1).
+
+    Spec: EVT-3
+    """
+    if log_phase(premises.private) not in (LogPhase.EMPTY, LogPhase.ENDED):
+        with premises.log() as log:
+            publish_events(premises.record, Journal(premises.private), log)

@@ -1,0 +1,187 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Verifying a ballot's proof, in the casting thread or a worker process.
+
+Spec: SEL, BAL-4
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Callable
+from concurrent.futures import BrokenExecutor, Executor, ProcessPoolExecutor
+from dataclasses import dataclass, field
+from functools import lru_cache, partial
+from typing import Final
+
+from evote.board.record_folder import RecordFolder
+from evote.box.stores.operator_log import tell_operator
+from evote.crypto.fixed_base import service_power
+from evote.errors import (
+    CouldNotCheck,
+    EncodingError,
+    InvalidProof,
+    ParameterError,
+    VerificationError,
+)
+from evote.phrases import Phrase
+from evote.proofs.selection import verify_selections
+from evote.record.ballot import Ballot
+from evote.record.election import PublicElection
+from evote.verify.parallel.ballots import square_digest
+from evote.verify.parallel.process_pool import Processes
+
+_PATIENCE: Final = 30.0  # seconds; a proof takes some milliseconds
+_START_UP: Final = 180.0  # seconds; loading the library and the election is slow on a busy machine
+_KILLED: Final = "A process that verifies ballots was killed, and replaced. Is memory short?"
+_HUNG: Final = "A process that verifies ballots stopped answering, and was replaced."
+_NOT_STARTED: Final = (
+    "A process that verifies ballots did not start in time, and was replaced. Is the machine overloaded?"
+)
+
+
+@dataclass(frozen=True, slots=True)
+class _Verdict:
+    """A worker process's result, as plain data.
+
+    Attributes:
+        square: Digest of c^2 mod n^2, if the ballot is valid.
+        check: The rule broken, if it is invalid.
+        reason: Why it is invalid or could not be verified.
+    """
+
+    square: bytes = b""
+    check: str = ""
+    reason: Phrase = field(default_factory=lambda: Phrase(""))
+
+
+class ProofProcesses(Processes):
+    """A pool of processes that verify ballot proofs. A killed process is replaced without voters noticing.
+
+    Create the pool in each worker of a web server, after the fork. It ends with the worker. A process has three
+    minutes to start, and then 30 seconds for each answer.
+
+    Args:
+        count: The number of processes.
+        first: An existing pool to use first.
+    """
+
+    def __init__(self, count: int = 2, *, first: ProcessPoolExecutor | None = None) -> None:
+        self._spared_until: dict[int, float] = {}  # by process id
+        self._started: set[int] = set()
+        self._why_lost = _KILLED
+        super().__init__(count, lost=self._tell_loss, first=first)
+
+    def _tell_loss(self) -> None:
+        tell_operator(self._why_lost)
+        self._spared_until, self._started, self._why_lost = {}, set(), _KILLED
+
+    def _answer(self, call: Callable[[], _Verdict]) -> _Verdict:
+        """Wait for a call, and replace the processes if they hang."""
+        answer = self.submit(_with_process_id, call)
+        self._note_new_processes()
+        while True:
+            try:
+                process, verdict = answer.result(_PATIENCE)
+            except TimeoutError:
+                self._kill_unless_starting()
+            else:
+                self._note_started(process)
+                return verdict
+
+    def _note_new_processes(self) -> None:
+        with self._lock:
+            for process in self._running():
+                self._spared_until.setdefault(process, time.monotonic() + _START_UP)
+
+    def _note_started(self, process: int) -> None:
+        """Give a process that has answered for the first time the usual time for the calls that waited for it."""
+        with self._lock:
+            if process not in self._started and process in self._running():
+                self._started.add(process)
+                self._spared_until[process] = time.monotonic() + _PATIENCE
+
+    def _kill_unless_starting(self) -> None:
+        with self._lock:
+            self._note_new_processes()
+            if self._spared_until and time.monotonic() >= max(self._spared_until.values()):
+                self._why_lost = _HUNG if self._started else _NOT_STARTED
+                self.kill()
+
+
+def _with_process_id(call: Callable[[], _Verdict]) -> tuple[int, _Verdict]:
+    return os.getpid(), call()
+
+
+def lasting(proofs: Executor | None) -> Executor | None:
+    """Wrap a `ProcessPoolExecutor` so that it survives the loss of a process; return other executors unchanged."""
+    if isinstance(proofs, ProcessPoolExecutor):
+        return ProofProcesses(getattr(proofs, "_max_workers", 2), first=proofs)
+    return proofs
+
+
+def verify_proof(
+    record: RecordFolder, election: PublicElection, data: bytes, processes: Executor | None
+) -> bytes:
+    """Verify a ballot's proof; return the digest of its c^2 mod n^2.
+
+    Workers read the election from `record`. Without `processes`, this thread verifies the proof and holds the GIL for
+    about 9 ms (3072 bits, 11 options).
+
+    Raises:
+        VerificationError, EncodingError: The ballot is invalid (BAL, SEL, PAR-3).
+        StorageError: No verdict; the same ballot can be cast again.
+
+    Spec: SEL, BAL-4
+    """
+    if processes is None:
+        return _verify(election, data)
+    try:
+        found = _ask(processes, partial(_verify_elsewhere, str(record.path), election.id, data))
+    except (BrokenExecutor, OSError, RuntimeError):
+        raise CouldNotCheck(
+            "No process could verify the ballot; cast the same one again, or restart the service."
+        ) from None
+    if found.check:
+        raise InvalidProof(found.reason, check=found.check)
+    if not found.square:
+        raise CouldNotCheck(
+            "The ballot could not be verified ({reason}); cast the same one again.", reason=found.reason
+        )
+    return found.square
+
+
+def _ask(processes: Executor, call: Callable[[], _Verdict]) -> _Verdict:
+    """Submit a call to a worker, replacing a hung one if the pool allows it."""
+    if isinstance(processes, ProofProcesses):
+        return processes._answer(call)  # noqa: SLF001 - not for the pool's users
+    return processes.submit(call).result()
+
+
+def _verify(election: PublicElection, data: bytes) -> bytes:
+    item = election.selection_item(Ballot.from_bytes(data))
+    verify_selections([item], powers=service_power(election.key))
+    return square_digest(election, item[0].ciphertext)
+
+
+@lru_cache(maxsize=2)
+def _election(path: str, identifier: bytes) -> PublicElection:
+    """Read an election once per process."""
+    found = RecordFolder(path).election()
+    if found.id != identifier:
+        raise CouldNotCheck("The record is from another election.", check="BAL-2")
+    return found
+
+
+def _verify_elsewhere(path: str, identifier: bytes, data: bytes) -> _Verdict:
+    """Verify in a worker process. A failure of the process is never blamed on the ballot."""
+    try:
+        election = _election(path, identifier)
+    except Exception as error:  # noqa: BLE001 - whatever it is, the ballot was not looked at
+        return _Verdict(reason=Phrase("{kind}", kind=type(error).__name__))
+    try:
+        return _Verdict(_verify(election, data))
+    except (VerificationError, EncodingError, ParameterError) as error:
+        return _Verdict(check=error.check or "SEL-4", reason=error.phrase)
+    except Exception as error:  # noqa: BLE001 - no memory, for one
+        return _Verdict(reason=Phrase("{kind}", kind=type(error).__name__))

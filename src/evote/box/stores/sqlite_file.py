@@ -1,0 +1,79 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Detecting that an SQLite file was replaced or modified while in use.
+
+Spec: BOX-2, BOX-4
+"""
+
+from __future__ import annotations
+
+import os
+from contextlib import suppress
+from pathlib import Path
+from typing import Any, Final
+
+from sqlalchemy import Engine, event
+from sqlalchemy.exc import DisconnectionError
+
+from evote.storage.files import is_file
+from evote.storage.ownership import open_owned
+
+SESSION: Final = (
+    "PRAGMA busy_timeout=60000",
+    "PRAGMA cache_size=-16384",  # KiB
+    "PRAGMA journal_mode=DELETE",
+    "PRAGMA synchronous=EXTRA",
+    "PRAGMA secure_delete=ON",
+    "PRAGMA temp_store=MEMORY",
+    "PRAGMA trusted_schema=OFF",
+)
+"""Settings for every new connection."""
+_FILE: Final = "evote_file"
+
+
+def follow_file(engine: Engine, path: Path) -> None:
+    """Reconnect when the database file is replaced; SQLite would keep writing to the unlinked one."""
+
+    @event.listens_for(engine, "do_connect")
+    def note(_: object, record: Any, __: object, ___: object) -> None:
+        record.info[_FILE] = _identity(path)
+
+    @event.listens_for(engine, "checkout")
+    def compare(_: object, record: Any, __: object) -> None:
+        now = _identity(path)
+        if record.info.setdefault(_FILE, now) != now:  # unset if the engine has a `creator`
+            raise DisconnectionError
+
+
+def _identity(path: Path) -> tuple[int, int]:
+    found = path.stat()
+    return found.st_dev, found.st_ino
+
+
+class FileMark:
+    """A file's metadata after the service last wrote to it. Kept in its lock file, and used under that lock."""
+
+    def __init__(self, path: Path, lock: Path) -> None:
+        self._path = path
+        self._lock = lock
+
+    def _now(self) -> bytes:
+        found = self._path.stat()
+        return f"{found.st_dev} {found.st_ino} {found.st_size} {found.st_mtime_ns}\n".encode()
+
+    def is_right(self) -> bool:
+        """Tell whether the file is unchanged since the service last wrote to it."""
+        return self._lock.read_bytes() == self._now()
+
+    def renew(self) -> None:
+        """Save the current metadata. If the disk is full, the file counts as written by others."""
+        with suppress(OSError):  # the next writer will recount
+            self._lock.write_bytes(self._now())
+
+
+def private_file(path: Path) -> None:
+    """Create an owner-only file if it is missing.
+
+    An existing file is not opened, because closing it would drop this process's SQLite locks.
+    """
+    if not is_file(path):
+        os.close(open_owned(path))

@@ -1,0 +1,193 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Commands for key shares."""
+
+from __future__ import annotations
+
+from functools import partial
+from pathlib import Path
+
+import click
+
+from evote.board.record_folder import ElectionFolder
+from evote.cli.terminal.console import moment, say, say_digest, say_json
+from evote.cli.terminal.new_code_prompt import ask_new_code
+from evote.cli.terminal.options import (
+    A_FILE,
+    Commands,
+    code_file_option,
+    folder_argument,
+    json_option,
+    out_option,
+    share_option,
+    workers_option,
+)
+from evote.cli.terminal.path_arguments import verify_is_election
+from evote.cli.terminal.secret_input import ask_code, ask_unseen
+from evote.cli.terminal.share_unlock import check_share, open_holder
+from evote.crypto.password_encryption import TOY_COST
+from evote.keys.activation_codes import verify_new_code
+from evote.keys.share_encryption import read_share_file
+from evote.office.ceremony.dealing import is_dealt_anew
+from evote.office.ceremony.share_files import (
+    destroy_share_file,
+    finish_destruction,
+    is_half_destroyed,
+    kept_statement,
+    recode_share_file,
+)
+from evote.office.trustee_file_checks import read_statements
+from evote.phrases import Phrase
+from evote.record.quorum import describe_need, role_name
+from evote.storage.files import is_file
+from evote.wizard.share_operations import destroy_share
+
+file_argument = click.argument("file", type=A_FILE)
+
+
+@click.group(cls=Commands)
+def share() -> None:
+    """A trustee's key share: show, check, recode, destroy; and the state of all shares."""
+
+
+@share.command()
+@file_argument
+def show(file: Path) -> None:
+    """Show whose share a file holds and for which key; no code is needed.
+
+    Example: evote share show moreau.share
+    """
+    found = read_share_file(file)
+    header = found.header
+    say(
+        "{name} ({role}), identifier {trustee}.",
+        name=header.name,
+        role=role_name(header.role),
+        trustee=header.trustee,
+    )
+    say("Share {member} of group {group}, of the key:", member=header.member, group=header.group)
+    say_digest(header.keys)
+    say(
+        "Sealed under an activation code: {memory} MiB and {passes} passes per guess.",
+        memory=found.sealed.memory_kib >> 10,
+        passes=found.sealed.passes,
+    )
+
+
+@share.command()
+@file_argument
+@code_file_option
+@click.option(
+    "--new-code-file",
+    type=A_FILE,
+    help="Read the new code from a file instead of asking.",
+)
+def recode(file: Path, code_file: Path | None, new_code_file: Path | None) -> None:
+    """Change a share file's activation code. The old file is kept until the new one has been opened.
+
+    Example: evote share recode moreau.share
+    """
+    found = read_share_file(file)
+    name = found.header.name
+    old = ask_code(name, code_file)
+    verify = partial(verify_new_code, holder=(found.header.trustee, name, found.header.role))
+    if new_code_file:
+        new = ask_code(name, new_code_file)
+        verify(new, rehearsed=found.sealed.memory_kib == TOY_COST.memory_kib)
+    else:
+        new = ask_new_code(name, verify, partial(ask_unseen, option="--new-code-file"))
+    recode_share_file(file, found, old, new)
+    say("{file} opens with the new code. Copies of it elsewhere still have the old one.", file=file)
+
+
+@share.command()
+@folder_argument
+@share_option
+@code_file_option
+@out_option
+def check(directory: Path, share_file: Path, code_file: Path | None, out: Path | None) -> None:
+    """Open a share at any time after sealing, compare it with the sealed key, and state that it opens.
+
+    Example: evote share check election --share moreau.share
+    """
+    check_share(open_holder(directory, share_file, code_file, ElectionFolder(directory).election().keys, out))
+
+
+@share.command()
+@folder_argument
+@share_option
+@code_file_option
+@out_option
+@click.option("--by-hand", is_flag=True, help="The medium cannot be overwritten and is destroyed by hand.")
+@workers_option
+def destroy(
+    directory: Path,
+    share_file: Path,
+    code_file: Path | None,
+    out: Path | None,
+    workers: int | None,
+    *,
+    by_hand: bool,
+) -> None:
+    """Destroy a share after the count, and sign a statement for the minutes.
+
+    Refused while the share may still be needed.
+
+    Example: evote share destroy election --share moreau.share
+    """
+    if is_half_destroyed(share_file):
+        destroy_share_file(share_file)
+        if is_file(kept_statement(share_file)):
+            # Avoid posting the only copy of the statement to a mistyped folder.
+            ElectionFolder(directory).election()
+            finish_destruction(share_file, out or directory)
+        say("{file}: the interrupted destruction is now complete.", file=share_file)
+        return
+    holder = open_holder(directory, share_file, code_file, ElectionFolder(directory).election().keys, out)
+    destroy_share(holder, workers, by_hand=by_hand)
+
+
+@share.command()
+@folder_argument
+@json_option
+def status(directory: Path, *, as_json: bool) -> None:
+    """Show when each share was last confirmed to open, and whether the tally is still possible.
+
+    Only statements that the trustees signed count. Exit status 1 if the tally is no longer possible.
+
+    Example: evote share status election
+    """
+    verify_is_election(directory, sealed=True)
+    election, found = read_statements(directory)
+    keys = election.keys
+    if as_json:
+        state = {
+            "checked": dict(found.checked),
+            "destroyed": sorted(found.destroyed),
+            "possible": found.possible,
+            "shown": found.shown,
+        }
+        say_json(state)
+    else:
+        for one in keys.trustees:
+            when = Phrase("in the drill before sealing")
+            if one.role == "substitute":
+                when = Phrase("not yet since sealing")
+            if one.id in found.checked:
+                when = Phrase("{time}", time=moment(found.checked[one.id]))
+            if one.id in found.destroyed:
+                when = Phrase("destroyed")
+            say("{name} ({role}): {when}", name=one.name, role=role_name(one.role), when=when)
+        if is_dealt_anew(directory, keys):
+            say("A new key was dealt after sealing: these shares belong to the old one and are of no use. "
+"Run the drill with the new key, and seal again.")  # fmt: skip
+        elif not found.possible:
+            given = [one.id for one in keys.trustees if one.id not in found.destroyed]
+            say("No lawful quorum of shares is left. Missing: {need}.", need=describe_need(keys, given))
+        elif found.shown:
+            say("A lawful quorum of shares has been checked since sealing: the tally is possible.")
+        else:
+            given = [one for one in found.checked if one not in found.destroyed]
+            say("The drill tested every share before sealing. Not checked since: {need}.",
+                need=describe_need(keys, given))  # fmt: skip
+    if not found.possible:
+        raise SystemExit(1)

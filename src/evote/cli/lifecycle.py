@@ -1,0 +1,234 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Commands of the election office: new, stores, seal, open, close."""
+
+from __future__ import annotations
+
+import sys
+import time
+from pathlib import Path
+
+import click
+
+from evote.board.draft_file import odd_hours, read_draft
+from evote.board.pending_acts import CLOSE, OPEN, SEAL
+from evote.board.record_folder import ElectionFolder
+from evote.box import BallotBox, Phase
+from evote.cli.operator_commands import say_cosigned
+from evote.cli.terminal.act_summary import saying_what_waits
+from evote.cli.terminal.console import moment, say, say_digest
+from evote.cli.terminal.i18n import spoken_text
+from evote.cli.terminal.options import A_FOLDER, actor_option, folder_argument, signed_option
+from evote.cli.terminal.path_arguments import verify_is_election
+from evote.documents.act_text import describe_doubts, describe_hours, describe_minimum
+from evote.documents.question_text import seats_in_words
+from evote.manifest import roll_digest
+from evote.manifest.anonymity import ballots_to_cast, name_unsure
+from evote.manifest.candidate_checks import awaiting_candidates, short_name
+from evote.manifest.question_templates import KINDS
+from evote.manifest.templates import cspm_2024, small
+from evote.office.office import Office
+from evote.office.setup.checklist import candidate_doubts
+from evote.office.setup.from_rehearsal import create_from_rehearsal
+from evote.office.setup.second_round import create_second_round
+from evote.phrases import Phrase
+from evote.wizard.prompts import confirm, read_out
+from evote.wizard.sealing import say_check_list
+
+_HOUR = 3600
+_EARLY = Phrase(" (before the sealed time, mode TEST)")
+_TEMPLATES = {"cspm-2024": cspm_2024, "small": small, **KINDS}
+
+
+@click.command()
+@folder_argument
+@click.option("--template", default="cspm-2024", show_default=True, type=click.Choice(sorted(_TEMPLATES)),
+              help="cspm-2024: 24 contests of hospital doctors; small: one contest with two lists; works-council: "
+              "lists with strike-outs; board: up to three names; order: pairs; referendum: yes or no; association: "
+              "motions, approvals and grades.")  # fmt: skip
+@click.option("--from", "rehearsal", type=A_FOLDER,
+              help="Rehearsal folder: copy only its manifest, switched to REAL mode.")  # fmt: skip
+@click.option("--second-round", "first", type=A_FOLDER,
+              help="Folder of a counted first round: elect the seats that it left vacant.")  # fmt: skip
+def new(directory: Path, template: str, rehearsal: Path | None, first: Path | None) -> None:
+    """Create an election folder with an editable manifest.json.
+
+    Example: evote new election --template small
+    """
+    if first is not None:
+        if rehearsal is not None:
+            raise click.UsageError(spoken_text("Give --from or --second-round, not both."))
+        _second_round(directory, first)
+        return
+    if rehearsal is not None:
+        create_from_rehearsal(directory, rehearsal)
+        say(
+            "Created {directory}/manifest.json from the rehearsal {rehearsal}, in REAL mode. Edit its "
+            "times. Nothing else was copied: import the roll, and deal a new key.",
+            directory=directory,
+            rehearsal=rehearsal,
+        )
+        if any(one.accept_small for one in read_draft(rehearsal).contests):
+            say('"accept_small" is now false: no result of fewer ballots than the minimum is opened.')
+        say("Next: evote ceremony {directory}", directory=directory)
+        return
+    opens = (int(time.time()) // _HOUR + 24) * _HOUR
+    Office.create(directory, _TEMPLATES[template](opens))
+    say(
+        "Created {directory}/manifest.json from the template {template}, in TEST mode. Edit it: lists, times, bureau.",
+        directory=directory,
+        template=template,
+    )
+    say("Next: evote roll import {directory} voters.csv", directory=directory)
+
+
+def _second_round(directory: Path, first: Path) -> None:
+    draft = create_second_round(directory, first)
+    say("Created {directory}/manifest.json for the vacant seats, with the same roll:", directory=directory)
+    empty = awaiting_candidates(draft)
+    for name, question in draft.questions.items():
+        short = short_name(draft, name)
+        say("  {id}: {name}", id=short, name=seats_in_words(question.seats))
+        if short in empty:
+            say(
+                "    Nobody is left to stand. If there are no new candidates: evote lists none {directory} {contest}",
+                directory=directory,
+                contest=name.partition(".")[0],
+            )
+        else:
+            say("    Those who were not elected stand again.")
+    say("The vote opens {time}. Edit the times and the candidates.", time=moment(draft.timetable.opens))
+    say(
+        "Next: evote lists import {directory} FILE" if empty else "Next: evote ceremony {directory}",
+        directory=directory,
+    )
+
+
+@click.command()
+@folder_argument
+@click.option("--register", default="", help="Database URL of the register; by default private/register.db.")
+@click.option("--box", default="", help="Database URL of the ballot box; by default private/box.db.")
+@click.option("--spare", default="", help="Folder on another disk for a second copy of the slot key.")
+def stores(directory: Path, register: str, box: str, spare: str) -> None:
+    """Set where the register and the box are stored, while still empty: two databases, two roles.
+
+    Leave passwords in PostgreSQL's own password file (.pgpass): a URL stays in the shell's history, and others on this
+    machine can see it while the command runs.
+
+    Example: evote stores election --register postgresql+psycopg://evote_register@db/register
+    --box postgresql+psycopg://evote_box@db/box
+    """
+    Office(directory).use_stores(register, box, spare)
+    own = Phrase("a separate database")
+    say("Register: {store}.", store=own if register else "private/register.db")
+    say("Box:      {store}.", store=own if box else "private/box.db")
+    say("Both are reachable, and are empty or belong to this election.")
+    say("Next: evote roll import {directory} voters.csv", directory=directory)
+
+
+@click.command()
+@folder_argument
+@click.option("--reason", default="", help="Reason for sealing the election again.")
+@click.option("--check", "only_check", is_flag=True, help="Only print the full checklist.")
+@signed_option
+@actor_option
+def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: bool) -> None:
+    """Check the whole set-up and the empty box, and seal the election.
+
+    In REAL mode the bureau signs first: run evote sign, then rerun this command.
+
+    Example: evote seal election
+    """
+    if only_check:
+        verify_is_election(directory)
+        items = Office(directory).check_list()
+        say_check_list(items)
+        raise SystemExit(0 if items else 1)
+    read_out(describe_doubts([*odd_hours(directory), *candidate_doubts(directory, read_draft(directory))]))
+    with saying_what_waits(directory, SEAL):
+        election = Office(directory, actor, signed).seal(reason=reason)
+    manifest = election.manifest
+    say(
+        "Sealed: {event}, {title}, mode {mode}, {parameters}.",
+        event=manifest.event,
+        title=manifest.title,
+        mode=manifest.mode,
+        parameters=manifest.parameters,
+    )
+    most = ballots_to_cast(manifest, manifest.roll)
+    say(
+        "{contests}, {ballots} to cast at most.",
+        contests=Phrase("{number} contest", "{number} contests", len(manifest.contests)),
+        ballots=Phrase("{number} ballot", "{number} ballots", most),
+    )
+    read_out(describe_hours(manifest))
+    read_out(describe_minimum(manifest))
+    minimum = manifest.counting.minimum
+    if unsure := name_unsure(manifest, manifest.roll, 4 * minimum):
+        say("POSSIBLY NO RESULT if fewer than {minimum} of these vote: {few}.", minimum=minimum, few=unsure)
+    say("Digest of the roll:")
+    say_digest(roll_digest(manifest.roll))
+    say("Election id, to compare aloud:")
+    say_digest(election.id)
+    say(
+        "Next: evote open {directory}, from {time}",
+        directory=directory,
+        time=moment(manifest.timetable.opens),
+    )
+
+
+@click.command(name="open")
+@folder_argument
+@signed_option
+@actor_option
+def open_(directory: Path, actor: str, *, signed: bool) -> None:
+    """Open the vote, certifying that the box and the attendance list are empty.
+
+    In REAL mode the bureau signs too, in advance if it wishes: run evote sign, then rerun this at opening time.
+
+    Example: evote open election
+    """
+    office = Office(directory, actor, signed)
+    with saying_what_waits(directory, OPEN):
+        act = office.open_vote()
+    early = _EARLY if act.early else ""
+    say("Open since {time}{early}: 0 ballots, 0 attendance marks.", time=moment(act.time), early=early)
+    say("The vote closes {time}.", time=moment(office.election.timetable.closes))
+
+
+@click.command()
+@folder_argument
+@signed_option
+@actor_option
+def close(directory: Path, actor: str, *, signed: bool) -> None:
+    """Close the vote: publish all ballots and commit to the attendance lists.
+
+    In REAL mode no ballot is accepted from then on, and the bureau signs: run evote sign, then rerun this command.
+
+    Example: evote close election
+    """
+    with BallotBox.open(directory) as box:
+        public = box.public
+        early = public.manifest.mode == "TEST" and time.time() < public.timetable.closes
+        ask = box.phase == Phase.OPEN and early and sys.stdin.isatty()
+        if ask and not confirm("It is not yet closing time (mode TEST). Close the vote for good?"):
+            raise click.Abort
+        with saying_what_waits(directory, CLOSE):
+            act = box.close_vote(actor=actor, signed=signed)
+        voters = sum(entry.voters for entry in act.marks)
+        early_note = _EARLY if act.early else ""
+        say(
+            "Closed {time}{early_note}: ballots {voters}, attendance marks {voters}.",
+            time=moment(act.time),
+            early_note=early_note,
+            voters=voters,
+        )
+        if box.phase == Phase.TALLIED:
+            say("Next: evote verify {record}", record=ElectionFolder(directory).record.path)
+        elif say_cosigned(box):
+            say("Next: evote tally start {directory}", directory=directory)
+        else:
+            say(
+                "The trustees' tools are waiting for the witnesses. Next: run evote close again, or import "
+                "the cosignatures:"
+            )
+            say("  evote board cosign {directory} FILE", directory=directory)

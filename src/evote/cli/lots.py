@@ -1,0 +1,320 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Commands for drawing lots."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import click
+
+from evote.cli.terminal.console import say, say_digest
+from evote.cli.terminal.i18n import Refusal, language_in_use
+from evote.cli.terminal.keyboard import is_attended
+from evote.cli.terminal.options import A_FILE, A_FOLDER, Commands, actor_option, folder_argument
+from evote.cli.terminal.prompts import confirm
+from evote.cli.terminal.secret_input import ask_phrase
+from evote.errors import ParameterError, StateError
+from evote.manifest import Drawing
+from evote.manifest.lots import announcements_digest, tidy_name
+from evote.office.lots.commit_reveal import DrawingTable, next_step
+from evote.office.lots.corrections import correct_drawing
+from evote.office.lots.files import Announcement, Revelation, parse_step
+from evote.office.lots.shared_order import share_order
+from evote.office.setup.candidate_lists import apply_drawing, drawing_tables
+from evote.storage.files import read_bounded
+from evote.wizard.manual_lots import confirm_order
+
+_MAX_STEP = 1 << 20
+
+contest_option = click.option(
+    "--contest", "contests", multiple=True, metavar="ID", help="Contest; repeat for each. By default all to be drawn."
+)  # fmt: skip
+same_order_option = click.option(
+    "--same-order", is_flag=True, help="Give this order to every undrawn contest whose lists are among these."
+)
+participant_option = click.option("--participant", required=True, metavar="NAME", help="Participant's name.")
+secret_option = click.option(
+    "--secret",
+    "own",
+    type=A_FOLDER,
+    help="On your own machine: the folder that keeps the secret until it is revealed.",
+)
+phrase_file_option = click.option(
+    "--phrase-file",
+    type=A_FILE,
+    help="Read the words from a file instead of asking; an empty file for none.",
+)
+
+
+@click.group(cls=Commands)
+def draw() -> None:
+    """Draw lots in a way anyone can check, for the order of the lists, or a tie at the count.
+
+    Everybody commits to a secret (commit), the commitments are read aloud (announce), everybody reveals (reveal), and
+    the order follows from all secrets (finish). Or the bureau draws from a hat (by-hand).
+    """
+
+
+def _begun(directory: Path, contests: tuple[str, ...], own: Path | None = None) -> list[DrawingTable]:
+    """Return the drawings for `contests`; by default those with commitments, or all if none has any."""
+    tables = drawing_tables(directory, contests, own)
+    return [table for table in tables if contests or table.state().committed] or tables
+
+
+@draw.command(short_help="Commit to a secret.")
+@folder_argument
+@contest_option
+@participant_option
+@secret_option
+@phrase_file_option
+def commit(
+    directory: Path, contests: tuple[str, ...], participant: str, own: Path | None, phrase_file: Path | None
+) -> None:
+    """Commit to a secret: a random number from this machine and words of your choice, hidden as you type.
+
+    The words are optional. You type them again to reveal them, and they are then published: never use a password.
+
+    Example: evote draw commit election --participant "Anne Lefèvre"
+    """
+    tables, name = drawing_tables(directory, contests, own), tidy_name(participant)
+    waiting = [table for table in tables if name not in table.state().committed]
+    for table in waiting or tables:
+        table.verify_open(name)
+    phrase = tidy_name(ask_phrase(name, phrase_file, twice=True))
+    for table in waiting:
+        file = table.commit(name, phrase)
+        subject = table.subject
+        say("{name} has committed to a secret for {contest}: {items}.",
+            name=name, contest=subject.contest, items=", ".join(subject.items))  # fmt: skip
+        if own is not None:
+            say("Take this file to the bureau: {file}", file=file)
+    if own is not None:
+        say("Keep {folder} to yourself until the commitments are announced.", folder=own)
+        return
+    say("Committed so far: {names}.", names=", ".join(waiting[0].state().committed))
+    say("Next: the other participants with the same command; then: evote draw announce {directory}",
+        directory=directory)  # fmt: skip
+
+
+@draw.command(short_help="Lock the commitments and show them.")
+@folder_argument
+@contest_option
+def announce(directory: Path, contests: tuple[str, ...]) -> None:
+    """Lock the commitments before any secret is revealed, and show what to read aloud and write down.
+
+    Example: evote draw announce election
+    """
+    tables = _begun(directory, contests)
+    announced = [table.announce() for table in tables]
+    _say_all_announced([one for one, _ in announced])
+    for _, file in announced:
+        say("For participants on their own machines: {file}", file=file)
+    _say_next(directory, tables)
+
+
+def _say_all_announced(announced: list[Announcement]) -> bytes:
+    """Show the announcements and return their combined digest."""
+    for one in announced:
+        _say_announced(one)
+    digest = announcements_digest([one.announced_digest() for one in announced])
+    if len(announced) > 1:
+        say("All contests together, to be read aloud and noted:")
+        say_digest(digest)
+    return digest
+
+
+def _say_announced(announced: Announcement) -> None:
+    for one in announced.participants:
+        say("Commitment of {name}:", name=one.name)
+        say_digest(one.commitment)
+    say(
+        "All commitments for {contest} together, to be read aloud and noted:",
+        contest=announced.subject.contest,
+    )
+    say_digest(announced.announced_digest())
+
+
+@draw.command(short_help="Reveal a secret.")
+@folder_argument
+@contest_option
+@participant_option
+@secret_option
+@phrase_file_option
+@click.option("--announced", "heard", metavar="HEX",
+              help="With --secret: the digest that was read aloud, as you noted it; skips the question.")  # fmt: skip
+def reveal(
+    directory: Path,
+    contests: tuple[str, ...],
+    participant: str,
+    own: Path | None,
+    phrase_file: Path | None,
+    heard: str | None,
+) -> None:
+    """Reveal the secret you committed to, after the announcement.
+
+    If the secret is in your own folder, compare what is shown with what was read aloud to everyone: whoever learns a
+    secret earlier can choose the order.
+
+    Example: evote draw reveal election --participant "Anne Lefèvre"
+    """
+    tables, name, phrase = _begun(directory, contests, own), tidy_name(participant), ""
+    announced = [table.announced() for table in tables]
+    if own is not None or heard is not None:
+        _verify_heard(announced, heard)
+    for table, one in zip(tables, announced, strict=True):
+        try:
+            file = table.reveal(name, phrase, one.announced_digest())
+        except ParameterError as error:
+            if error.check != "LOT-3":
+                raise
+            phrase = tidy_name(ask_phrase(name, phrase_file, twice=False))
+            file = table.reveal(name, phrase, one.announced_digest())
+        say("{name} has revealed a secret for {contest}.", name=name, contest=table.subject.contest)
+        if own is not None:
+            say("Take this file to the bureau: {file}", file=file)
+    if own is None:
+        _say_next(directory, tables)
+
+
+def _verify_heard(announced: list[Announcement], heard: str | None) -> None:
+    """Raise `StateError` unless the participant confirms that this announcement was read aloud (LOT-7)."""
+    digest = _say_all_announced(announced)
+    if heard is not None:
+        same = "".join(heard.split()).lower() == digest.hex()
+    else:
+        try:
+            same = confirm("Was this last fingerprint read aloud to everyone, and is it the one you noted?")
+        except EOFError:
+            raise Refusal("Cannot ask for confirmation; pass what was read aloud with --announced.") from None
+    if not same:
+        raise StateError(
+            "This is not the announcement that was read aloud: reveal nothing, and tell everybody.",
+            check="LOT-7",
+        )
+
+
+def _say_next(directory: Path, tables: list[DrawingTable]) -> None:
+    table = next((one for one in tables if one.state().missing), tables[0])
+    if missing := table.state().missing:
+        say("Not revealed yet: {names}.", names=", ".join(missing))
+    say("Next: {command}", command=next_step(directory, table, one_of=len(tables)))
+
+
+@draw.command(short_help="Import files from participants.")
+@folder_argument
+@click.argument("files", nargs=-1, required=True, metavar="FILE...", type=A_FILE)
+def accept(directory: Path, files: tuple[Path, ...]) -> None:
+    """Import the commitment or revealed secret of a participant who works on their own machine.
+
+    On that machine, it imports the bureau's announcement, and refuses one that changed the participant's commitment.
+
+    Example: evote draw accept election /media/stick/commitment-1f3a.json
+    """
+    for file in files:
+        data = read_bounded(file, _MAX_STEP)
+        (table,) = drawing_tables(directory, (parse_step(data).subject.contest,))
+        step = table.accept(data)
+        if isinstance(step, Announcement):
+            _say_announced(step)
+        elif isinstance(step, Revelation):
+            say("{name} has revealed a secret for {contest}.", name=step.name, contest=step.subject.contest)
+            _say_next(directory, [table])
+        else:
+            say("{name} has committed for {contest}.", name=step.name, contest=step.subject.contest)
+
+
+@draw.command(short_help="Compute and record the order.")
+@folder_argument
+@contest_option
+@same_order_option
+def finish(directory: Path, contests: tuple[str, ...], *, same_order: bool) -> None:
+    """Compute the order from all secrets, and record the drawing.
+
+    Example: evote draw finish election
+    """
+    tables = _begun(directory, contests)
+    drawings = [table.finish() for table in tables]  # finish all before applying any
+    for drawing in (*drawings, *(share_order(directory, drawings) if same_order else ())):
+        _record(directory, drawing)
+    _say_what_follows(directory, drawings[0])
+
+
+@draw.command(short_help="Declare an attempt void.")
+@folder_argument
+@contest_option
+def void(directory: Path, contests: tuple[str, ...]) -> None:
+    """Declare an attempt void if somebody does not reveal; their name stays in the drawing.
+
+    Example: evote draw void election
+    """
+    tables = _begun(directory, contests)
+    for table in tables:
+        say("Void for {contest}: {names} did not reveal. This stays on record.",
+            contest=table.subject.contest, names=", ".join(table.declare_void()))  # fmt: skip
+    _say_next(directory, tables)
+
+
+@draw.command(name="by-hand", short_help="Record a drawing from a hat.")
+@folder_argument
+@click.option("--contest", required=True, metavar="ID", help="The contest.")
+@click.option("--order", required=True, metavar="LIST,LIST", help="The lists in the order drawn.")
+@click.option("--witness", "witnesses", multiple=True, metavar="NAME",
+              help="Person who drew or watched; repeat for each.")  # fmt: skip
+@click.option("--remark", default="", help="How it was done; published.")
+@click.option(
+    "--correct",
+    "reason",
+    default="",
+    metavar="WHY",
+    help="Correct the order entered earlier; the reason is published.",
+)
+@click.option("--yes", "sure", is_flag=True, help="Do not ask for confirmation of the order.")
+@same_order_option
+@actor_option
+def by_hand(
+    directory: Path,
+    contest: str,
+    order: str,
+    witnesses: tuple[str, ...],
+    remark: str,
+    reason: str,
+    actor: str,
+    *,
+    sure: bool,
+    same_order: bool,
+) -> None:
+    """Record a drawing that the bureau made by hand. It records what was declared but proves nothing.
+
+    Example: evote draw by-hand election --contest cspm-1 --order list-b,list-a --witness "Anne Lefèvre"
+    """
+    (table,) = drawing_tables(directory, (contest,))
+    if not witnesses and not reason:
+        raise click.MissingParameter(param_type="option", param_hint="'--witness'")
+    names = [one.strip() for one in order.split(",")]
+    if not sure and is_attended() and not confirm_order(directory, table.subject, names):
+        raise Refusal("Nothing was recorded.")
+    if reason:
+        drawing = correct_drawing(
+            directory, table.subject, names, reason, actor=actor, language=language_in_use()
+        )
+    else:
+        drawing = table.draw_by_hand(names, witnesses, remark)
+    for one in (drawing, *(share_order(directory, [drawing]) if same_order else ())):
+        _record(directory, one)
+    _say_what_follows(directory, drawing)
+
+
+def _record(directory: Path, drawing: Drawing) -> None:
+    """Apply a drawing and print its order."""
+    apply_drawing(directory, drawing)
+    say("The order drawn for {contest}:", contest=drawing.subject.contest)
+    for place, name in enumerate(drawing.order, 1):
+        say("{place}. {list}", place=place, list=name)
+
+
+def _say_what_follows(directory: Path, drawing: Drawing) -> None:
+    if drawing.subject.purpose == "lists":
+        say("manifest.json now holds the drawing, and the lists in the order drawn.")
+        say("Next: evote status {directory}", directory=directory)
+    else:
+        say("Next: evote tally finish {directory}", directory=directory)

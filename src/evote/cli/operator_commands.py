@@ -1,0 +1,119 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Commands for service operators: publish, integrity."""
+
+from __future__ import annotations
+
+import time
+from pathlib import Path
+
+import click
+
+from evote.box import BallotBox, Phase
+from evote.box.stores.operator_log import ClockWatch
+from evote.cli.terminal.console import say, say_json
+from evote.cli.terminal.i18n import spoken_text
+from evote.cli.terminal.options import actor_option, folder_argument, json_option
+from evote.cli.terminal.path_arguments import verify_is_election
+from evote.errors import StateError, StorageError
+
+_LOOK_AGAIN = 5
+
+
+@click.command()
+@folder_argument
+@click.option(
+    "--watch", is_flag=True, help="Keep running and publish at every sealed time until the vote is closed."
+)
+@click.option("--now", "forced", is_flag=True, help="Publish everything at once (TEST mode only).")
+def publish(directory: Path, *, watch: bool, forced: bool) -> None:
+    """Publish the ballots that are due.
+
+    Example: evote publish election --watch
+    """
+    if watch and forced:
+        raise click.UsageError(spoken_text("Use --watch or --now, not both."))
+    with _open_box(directory, patient=watch) as box:
+        if box.phase in (Phase.DRAFT, Phase.SEALED):
+            raise StateError("The vote is not open yet; there is nothing to publish.", check="BOX-9")
+        if box.phase in (Phase.CLOSED, Phase.TALLIED):
+            raise StateError("The vote is closed; every ballot is published.", check="BOX-9")
+        say("Ballots published: {ballots}.", ballots=box.publish(forced=forced))
+        say_cosigned(box)
+        failed, clock = False, ClockWatch()
+        while watch and box.phase in (Phase.SEALED, Phase.OPEN, Phase.GRACE, Phase.CLOSING):
+            time.sleep(_LOOK_AGAIN)
+            clock.look()
+            failed = not _publish_again(box, failed=failed)
+
+
+def say_cosigned(box: BallotBox) -> bool:
+    """Report the witnesses' cosignatures and failures; return whether the quorum is reached."""
+    asked = box.cosigned
+    if asked is None or not asked.cosigned.quorum:
+        return True
+    say("Witnesses: {cosigned}.", cosigned=asked.cosigned)
+    for sentence in asked.failures:
+        say("  {sentence}", sentence=sentence)
+    return asked.cosigned.complete
+
+
+def _open_box(directory: Path, *, patient: bool) -> BallotBox:
+    """Open the box; with `patient`, retry until it is reachable."""
+    while True:
+        try:
+            return BallotBox.open(directory)
+        except StorageError as error:
+            if not patient:
+                raise
+            _say_unpublished(error)
+            time.sleep(_LOOK_AGAIN)
+
+
+def _publish_again(box: BallotBox, *, failed: bool) -> bool:
+    """Publish the ballots that are due; return False on a storage failure so that the caller can retry."""
+    try:
+        count = box.publish()
+    except StorageError as error:  # reported, then retried
+        _say_unpublished(error)
+        return False
+    if failed:
+        say("Publication is working again.")
+    if count:
+        say("Ballots published: {count}.", count=count)
+        say_cosigned(box)
+    return True
+
+
+def _say_unpublished(error: StorageError) -> None:
+    say("Not published; retrying in {seconds} s: {error}", seconds=_LOOK_AGAIN, error=error)
+
+
+@click.command()
+@folder_argument
+@click.option("--reason", default="", help="Reason; published in the log of operations.")
+@actor_option
+@json_option
+def integrity(directory: Path, *, reason: str, actor: str, as_json: bool) -> None:
+    """Cross-check the register, box, log, record, software and witnesses; voting can continue.
+
+    Exit status 0 if nothing is wrong.
+
+    Example: evote integrity election --reason "before the opening"
+    """
+    verify_is_election(directory, sealed=True)
+    with BallotBox.open(directory) as box:
+        report = box.check_integrity(actor=actor, reason=reason)
+    if as_json:
+        alerts = [
+            {"kind": one.kind.value, "subject": one.subject, "detail": one.detail} for one in report.alerts
+        ]
+        say_json({"time": report.time, "alerts": alerts})
+    else:
+        for one in report.alerts:
+            say("{kind}: {place}: {detail}", kind=one.kind.value, place=one.subject, detail=one.phrase)
+        if report.sound:
+            say("No problems found.")
+        else:
+            say("{number} problem found.", "{number} problems found.", len(report.alerts))
+    if not report.sound:
+        raise SystemExit(1)

@@ -1,0 +1,31 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read out an act that awaits signatures."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from evote.board.pending_acts import ActsFolder
+from evote.cli.terminal.console import say
+from evote.documents.act_text import (
+    describe_act,
+)
+from evote.errors import StateError
+from evote.wizard.prompts import read_out
+
+
+@contextmanager
+def saying_what_waits(directory: Path, name: str) -> Iterator[None]:
+    """Show an act, and what comes next, when its step is refused because signatures are missing."""
+    try:
+        yield
+    except StateError as error:
+        if (error.check, error.subject) == ("ACT-8", name):
+            folder = ActsFolder(directory)
+            election = folder.election_of(name)
+            read_out(describe_act(folder.read_any(name), election, folder.record, folder.proposed_circle()))
+            say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
+            say("Then run this command again.")
+        raise

@@ -1,0 +1,130 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ending a command: one of the three answers, in one sentence, plus any notices.
+
+Spec: ANS-2
+"""
+
+from __future__ import annotations
+
+import gc
+import json
+import os
+import sys
+import traceback
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from typing import Final
+
+import click
+
+from evote.cli.terminal.i18n import Refusal, Unchecked, spoken_text, visible
+from evote.errors import REFUSALS, EvoteError, NoRecord, TooEarly, VerificationError, storage_error
+from evote.interrupts import interrupts
+from evote.notices import Notices, gathered
+from evote.phrases import Phrase, printable
+
+_INTERRUPTED: Final = Phrase("Interrupted; run the command again to resume.")
+_MOST_NAMED: Final = 1000
+
+
+@contextmanager
+def in_one_sentence() -> Iterator[None]:
+    """Convert known errors and interrupts into `Refusal` or `Unchecked`."""
+    try:
+        yield
+    except (click.ClickException, click.exceptions.Exit):
+        raise
+    except BrokenPipeError:  # the reader has closed the pipe
+        raise SystemExit(Unchecked.exit_code) from None
+    except (KeyboardInterrupt, Exception) as error:
+        if (answer := _answer(error)) is None:
+            raise
+        raise answer from error
+
+
+def _answer(error: BaseException) -> Refusal | None:
+    if isinstance(error, KeyboardInterrupt) and error.args:  # a step that cannot be resumed says what to do
+        return Unchecked(error.args[0])
+    if interrupts.came or any(isinstance(one, KeyboardInterrupt) for one in (error, error.__context__)):
+        return Unchecked(_INTERRUPTED)
+    if isinstance(error, OSError) and not isinstance(error, EvoteError):
+        error = storage_error(error, "{path}: {reason}.", path=printable(str(error.filename or "output")))
+    if isinstance(error, EvoteError):
+        return Refusal(error) if isinstance(error, REFUSALS) else Unchecked(error)
+    if isinstance(error, MemoryError):
+        return Unchecked("There is not enough memory; close other programs, and run the command again.")
+    if isinstance(error, ImportError):
+        return Unchecked("A part of the program cannot be loaded ({error}).", error=error)
+    return Refusal(_INTERRUPTED) if isinstance(error, click.Abort | EOFError) else None
+
+
+@contextmanager
+def answering(context: click.Context) -> Iterator[None]:
+    """Run a command and print its notices; under `--json`, also print as JSON why it gave no answer."""
+    wants_json = "--json" in context.args  # a usage error comes before the option is parsed
+    with gathered() as noticed:
+        try:
+            with in_one_sentence(), interrupts:
+                from evote.cli.terminal.wizard_ui import Terminal
+                from evote.wizard.ui import facing
+
+                with facing(Terminal()):
+                    yield
+        except click.ClickException as answer:
+            if wants_json:
+                with suppress(OSError):  # standard output may be what failed
+                    click.echo(json.dumps(_as_data(answer), ensure_ascii=False))
+            raise
+        finally:
+            _tell(noticed)
+
+
+def _as_data(answer: click.ClickException) -> dict[str, object]:
+    """Describe a command's failure. `verified` is false only where evidence was examined and found wrong."""
+    if isinstance(answer, Unchecked):
+        return {"unchecked": answer.reason, "verified": None}
+    error = answer.error if isinstance(answer, Refusal) else None
+    is_verdict = isinstance(error, VerificationError) and not isinstance(error, NoRecord | TooEarly)
+    return {
+        "refused": answer.reason if isinstance(answer, Refusal) else answer.format_message(),
+        "check": error.check if error else "",
+        "subject": printable(error.subject) if error else "",
+        "verified": False if is_verdict else None,
+    }
+
+
+def _tell(noticed: Notices) -> None:
+    lines = [spoken_text("Note: {note}", note=one) for one in noticed.sentences.values()]
+    if names := sorted(noticed.left_alone):
+        lines.append(spoken_text("Ignored and not checked (system or editor leftovers, or copies):"))
+        lines += [f"  {name}" for name in names[:_MOST_NAMED]]
+    if len(names) > _MOST_NAMED:
+        lines.append(spoken_text("and {number} more", number=len(names) - _MOST_NAMED))
+    for line in lines:
+        click.echo(visible(line), err=True)
+
+
+@contextmanager
+def own_process() -> Iterator[None]:
+    """Set up and flush the standard streams, and keep a crash from exiting with the status that means "invalid"."""
+    for name in ("stdin", "stdout", "stderr"):
+        if getattr(sys, name) is None:  # closed: the next file opened would take its descriptor
+            descriptor = os.open(os.devnull, os.O_RDWR)
+            os.set_inheritable(descriptor, True)
+            setattr(sys, name, os.fdopen(descriptor, "r" if name == "stdin" else "w", encoding="utf-8"))
+    gc.freeze()  # loaded modules stay alive, and collecting at exit is wasted work
+    gc.set_threshold(20_000)  # loading a command creates many objects and little garbage
+    try:
+        yield
+    except Exception:  # noqa: BLE001 - nobody foresaw it, and a report needs the traceback
+        with suppress(OSError):  # standard error may be what failed
+            traceback.print_exc()
+        raise SystemExit(Unchecked.exit_code) from None
+    finally:
+        interrupts.ignore()
+        gc.freeze()
+        for stream in (sys.stdout, sys.stderr):
+            try:
+                stream.flush()
+            except OSError:  # already reported; stop Python from reporting it again
+                os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())

@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The paths given to a command whose exit status 1 is a verdict. A mistyped one is a usage error instead.
+
+Spec: ANS-7
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import click
+
+from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.cli.terminal.i18n import Misuse
+from evote.cli.terminal.options import A_FOLDER
+from evote.errors import NoRecord, StateError, TooEarly
+from evote.phrases import printable
+from evote.record import layout
+from evote.storage.files import exists
+
+record_option = click.option("--record", required=True, type=A_FOLDER, help="The record's folder.")
+
+
+def given_record(path: Path) -> RecordFolder:
+    """Return the record at a path; raise `Misuse` if there is none."""
+    folder = RecordFolder(path)
+    try:
+        folder.verify_is_record()
+    except (NoRecord, TooEarly) as error:
+        raise Misuse(error) from error
+    return folder
+
+
+def verify_exist(*paths: Path | None) -> None:
+    """Raise `Misuse` if a path was given and there is nothing at it."""
+    for path in paths:
+        if path is not None and not exists(path):
+            raise Misuse("{folder} does not exist.", folder=printable(path))
+
+
+def verify_is_election(directory: Path, *, sealed: bool = False) -> None:
+    """Raise `Misuse` unless this is an election folder or a copy of one; with `sealed`, of a sealed election."""
+    verify_exist(directory)
+    folder = ElectionFolder(directory)
+    is_record = exists(directory / layout.SEAL)
+    if is_record or not (folder.is_office or folder.is_sealed or exists(directory / layout.MANIFEST)):
+        error = StateError(
+            "{directory} is not an election folder.", directory=printable(directory), check="BOX-12"
+        )
+        raise Misuse(error)
+    if sealed:
+        given_record(folder.record.path)

@@ -1,0 +1,201 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Terminal dialogue: paragraphs, questions, menus and secrets.
+
+Everything is plain text in reading order. Colour, frames and cursor movement carry no meaning, so nothing is lost on a
+dumb terminal or with a screen reader.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from pathlib import Path
+from textwrap import wrap
+from typing import TYPE_CHECKING, Final, LiteralString
+from urllib.parse import unquote
+
+from rich.text import Text
+
+from evote.cli.terminal.console import console, say
+from evote.cli.terminal.i18n import spoken_text
+from evote.cli.terminal.keyboard import Shown, keyboard
+from evote.errors import StorageError
+from evote.phrases import Phrase, printable
+from evote.storage.files import exists
+from evote.wizard.ui import Back
+
+if TYPE_CHECKING:  # every command loads this module
+    from evote.manifest import Mode
+
+_WIDTH: Final = 78
+_YES: Final = ("y", "yes", "o", "oui")
+_NO: Final = ("n", "no", "non")
+_NUMBER: Final = re.compile(r"[0-9]{1,4}\.?")
+_BACK: Final = "0"
+
+
+def heading(title: LiteralString | Phrase, mode: Mode) -> None:
+    """Print the mode and a title between two rules."""
+    line = "-" * _WIDTH
+    say()
+    say(line)
+    say_mode(mode)
+    for part in _broken(spoken_text(title)):
+        console.print(Text(part, style="bold"), markup=False)
+    say(line)
+
+
+def say_mode(mode: Mode) -> None:
+    """Show prominently whether this is a rehearsal or a real election."""
+    if mode == "TEST":
+        line = spoken_text("*** REHEARSAL / TEST: THIS DOES NOT COUNT ***")
+    else:
+        line = spoken_text("REAL ELECTION")
+    console.print(Text(line, style="bold"), markup=False)
+
+
+def tell(text: LiteralString | Phrase, **values: object) -> None:
+    """Print a paragraph; on a terminal, wrap it and keep its indentation."""
+    body = spoken_text(text, **values)
+    for line in _broken(body):
+        console.print(line, markup=False)
+
+
+def _broken(body: str) -> list[str]:
+    """Split text into lines, wrapping between words on a terminal."""
+    lines = body.splitlines() or [""]
+    if not console.is_terminal:
+        return lines
+    width = min(_WIDTH, console.width)
+    broken = []
+    for line in lines:
+        inner = " " * (len(line) - len(line.lstrip()))
+        broken += wrap(
+            line, width, subsequent_indent=inner, break_long_words=False, break_on_hyphens=False
+        ) or [""]
+    return broken
+
+
+def show_command(text: LiteralString | Phrase, **values: object) -> None:
+    """Show a command to type, on a line of its own, unbroken."""
+    console.print("    " + spoken_text(text, **values), markup=False)
+
+
+def _with_default(question: LiteralString | Phrase, default: object) -> str:
+    return spoken_text(question) + (f" [{default}]" if default else "")
+
+
+def ask_line(prompt: str, fits: Callable[[str], object] = bool) -> str:
+    """Ask for a possibly empty line, with an already translated prompt.
+
+    Input that `fits` rejects as the start of an answer is shown as stars, since it may be a code.
+    """
+    return _read(prompt, lambda typed: typed if fits(typed.strip()) else "*" * len(typed)).strip()
+
+
+def _read(prompt: str, shown: Shown) -> str:
+    while True:
+        with keyboard() as keys, suppress(UnicodeDecodeError):
+            found = keys.line(_unbroken_words(prompt), shown) if keys else input(_unbroken_words(prompt))
+            if "\ufffd" not in found:
+                return found
+        tell("This cannot be read; type it again.")
+
+
+def _unbroken_words(prompt: str) -> str:
+    return "\n".join(_broken(prompt)) + " "
+
+
+def ask_path(
+    question: LiteralString | Phrase, default: Path | None = None, *, before_a_code: bool = False
+) -> Path:
+    """Ask for a path, typed or pasted from a file manager; raise `Back` if the user cancels.
+
+    With `before_a_code`, input that does not look like a path is masked, since it may be a code typed too early.
+    """
+    prompt = _with_default(
+        Phrase("{question} (0 = back)", question=_phrase(question)), default and printable(default)
+    )
+    fits: Callable[[str], bool] = _looks_like_a_path if before_a_code else bool
+    while (typed := ask_line(prompt, fits)) != _BACK:
+        if typed and fits(typed):
+            return pasted_path(typed)
+        if default and not typed:
+            return default
+        tell("Type the path of the file or folder, or drag it into this window; 0 goes back.")
+    raise Back
+
+
+def _looks_like_a_path(typed: str) -> bool:
+    path = pasted_path(typed)
+    first = Path(*path.parts[: 1 + path.is_absolute()])
+    return typed == _BACK or path.suffix == ".share" or _is_there(first)
+
+
+def _is_there(path: Path) -> bool:
+    try:
+        return exists(path)
+    except StorageError:  # opening it will say why
+        return True
+
+
+def pasted_path(typed: str) -> Path:
+    """Unquote a pasted path; return the first interpretation that exists, or else the likeliest."""
+    bare = typed.strip("'\"«»“”‘’ \u00a0\u202f\u202a\u202c")
+    if bare.startswith("file://"):
+        bare = unquote(bare.removeprefix("file://").removeprefix("localhost"))
+    readings = [typed, bare]
+    with suppress(ValueError):  # not a single shell word
+        (word,) = shlex.split(typed)
+        readings += [word] if re.search(r"""\\\W|'"'""", typed) else []
+    paths = [Path(os.path.expanduser(one)) for one in readings]  # noqa: PTH111 - leaves an unknown user as it is
+    return next(filter(_is_there, paths), paths[-1])
+
+
+def confirm(question: LiteralString | Phrase) -> bool:
+    """Ask a yes/no question, with no default."""
+    while True:
+        prompt = spoken_text("{question} (yes/no)", question=_phrase(question))
+        found = ask_line(
+            prompt, lambda typed: any(one.startswith(typed.lower()) for one in _YES + _NO)
+        ).lower()
+        if found in _YES + _NO:
+            return found in _YES
+        tell("Type yes or no.")
+
+
+def choose(question: LiteralString | Phrase, ways: Sequence[Phrase]) -> int:
+    """Show a numbered menu and return the zero-based index of the choice."""
+    say()
+    tell(question)
+    for number, way in enumerate(ways, 1):
+        tell("  {number}. {way}", number=number, way=way)
+    while True:
+        found = ask_line(spoken_text("Your choice (number):"), _NUMBER.fullmatch).removesuffix(".")
+        if found.isdecimal() and _NUMBER.fullmatch(found) and 1 <= int(found) <= len(ways):
+            return int(found) - 1
+        tell("Type a number from 1 to {most}.", most=len(ways))
+
+
+def ask_hidden(question: LiteralString | Phrase) -> str:
+    """Ask for a secret without echoing it."""
+    return _read(spoken_text(question), lambda _: "")
+
+
+def ask_new_secret(question: LiteralString | Phrase) -> str:
+    """Ask for a new secret twice, without showing it, until both are the same."""
+    while (first := ask_hidden(question)) != ask_hidden("Type it again:"):
+        tell("The entries do not match; type both again.")
+    return first
+
+
+def _phrase(text: LiteralString | Phrase) -> Phrase:
+    return Phrase(text) if isinstance(text, str) else text
+
+
+def press_enter(what: LiteralString | Phrase) -> None:
+    """Wait for the Enter key."""
+    ask_line(spoken_text(what), lambda _: False)

@@ -1,0 +1,89 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Observations and complaints in a guided session: typed, pasted, from a file or an editor, and read back."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from contextlib import suppress
+from functools import partial
+from textwrap import shorten
+
+import click
+
+from evote.cli.terminal.keyboard import keyboard
+from evote.cli.terminal.prompts import ask_path, press_enter
+from evote.cli.terminal.secret_input import read_text
+from evote.office.count.remarks import Remarks, publishable, tidy_remarks
+from evote.phrases import Phrase
+from evote.wizard.prompts import BACK, Way, choose, confirm, tell, tell_each
+from evote.wizard.runner import LATER, attempt, leave
+
+
+def write_observations(remarks: Remarks) -> str:
+    """Let the bureau edit its observations until it confirms them, and return the text."""
+    if remarks.is_begun():
+        tell("These observations were saved earlier; they are not in the minutes yet.")
+    elif not remarks.proposed():
+        _type(remarks)
+    while True:
+        lines = _lines(remarks)
+        tell("The observations, as they will be published:" if lines else "There are no observations.")
+        tell_each(f"({number}) {line}" for number, line in enumerate(lines, 1))
+        complete: Way = (Phrase("They are complete and correct"), partial(publishable, "\n".join(lines)))
+        ways: list[Way] = [
+            complete,
+            (Phrase("Type or paste more"), partial(_type, remarks)),
+            (Phrase("Add them from a text file"), partial(_add_file, remarks)),
+            (Phrase("Remove one"), partial(_remove, remarks)),
+            (Phrase("Correct them in an editor"), partial(_edit, remarks)),
+            (LATER, leave),
+        ]
+        way = ways[choose("What now?", [words for words, _ in ways])]
+        done = attempt(
+            way[1], help_text=Phrase("Your text is saved in {file}.", file=remarks.file), other=BACK
+        )
+        if done and way is complete and _lines(remarks) == lines:
+            return "\n".join(lines)
+
+
+def _lines(remarks: Remarks) -> list[str]:
+    text, faulty = tidy_remarks("\n".join(filter(str.strip, remarks.take_up().splitlines())))
+    for line in faulty:
+        tell("Line {line} held a character that cannot be published; it was replaced by a space.", line=line)
+    remarks.keep(text)
+    return list(filter(str.strip, text.splitlines()))
+
+
+def _type(remarks: Remarks) -> None:
+    lines = _lines(remarks)
+    tell("Type or paste them; finish with an empty line. You can then use a file or an editor.")
+    with keyboard() as keys:
+        if keys is not None:
+            keys.text("> ", lambda typed: remarks.keep("\n".join([*lines, typed])))
+
+
+def _add_file(remarks: Remarks) -> None:
+    lines = _lines(remarks)
+    remarks.keep("\n".join([*lines, read_text(ask_path("Text file:"))]))
+
+
+def _remove(remarks: Remarks) -> None:
+    lines = _lines(remarks)
+    chosen = choose(
+        "Which one?", [*(Phrase("{text}", text=shorten(one, 70, placeholder="…")) for one in lines), BACK]
+    )
+    if chosen < len(lines) and confirm(Phrase("Remove '{line}'?", line=lines[chosen])):
+        remarks.keep("\n".join([*lines[:chosen], *lines[chosen + 1 :]]))
+
+
+def _edit(remarks: Remarks) -> None:
+    editor = os.environ.get("VISUAL") or os.environ.get("EDITOR") or shutil.which("nano")
+    with keyboard() as keys, suppress(click.ClickException):  # the editor did not start
+        if editor and keys is not None:
+            with keys.lent():
+                click.edit(editor=editor, filename=str(remarks.file.absolute()))
+            return
+    press_enter(
+        Phrase("Open {file} in a text editor, save it, then press Enter.", file=remarks.file.absolute())
+    )

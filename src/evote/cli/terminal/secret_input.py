@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reading codes and text from hidden prompts or files."""
+
+from __future__ import annotations
+
+import warnings
+from getpass import GetPassWarning
+from pathlib import Path
+
+import click
+
+from evote.cli.terminal.i18n import Refusal, spoken_text
+from evote.cli.terminal.keyboard import keyboard
+from evote.encoding.text import text_of
+from evote.errors import ParameterError
+from evote.phrases import Phrase, printable
+from evote.storage.files import read_bounded
+
+_MAX_TEXT_FILE = 512 << 10
+
+
+def ask_code(name: str | Phrase, code_file: Path | None) -> str:
+    """Return an activation code: the only line of a file, or typed without echo."""
+    if code_file is not None:
+        return read_text(code_file).strip("\r\n")
+    return _ask(Phrase("Activation code for {name}:", name=name), "--code-file", twice=False)
+
+
+def ask_unseen(question: Phrase, option: str) -> str:
+    """Ask for a possibly empty line without echo; suggest `option` if there is no terminal."""
+    return _ask(question, option, twice=False, empty=True)
+
+
+def _ask(question: Phrase, option: str, *, twice: bool, empty: bool = False) -> str:
+    while True:
+        answer = _ask_once(spoken_text(question), option)
+        if not answer and not empty:
+            click.echo(spoken_text("Type an answer, then press Enter; Ctrl-C quits."), err=True)
+        elif not twice or _ask_once(spoken_text("Type it again:"), option) == answer:
+            return answer
+        else:
+            click.echo(spoken_text("The entries do not match; type both again."), err=True)
+
+
+def _ask_once(question: str, option: str) -> str:
+    """Ask without echo, which stays off until the command ends."""
+    keys = click.get_current_context().find_root().with_resource(keyboard(even_if_piped=True))
+    if keys is not None:
+        return keys.line(f"{question} ", lambda _: "")
+    try:
+        with warnings.catch_warnings(action="error", category=GetPassWarning):
+            return str(
+                click.prompt(question, "", hide_input=True, prompt_suffix=" ", show_default=False, err=True)
+            )
+    except GetPassWarning:
+        raise Refusal(
+            "There is no terminal for entering a hidden code; use {option}.", option=option
+        ) from None
+
+
+def ask_phrase(name: str, phrase_file: Path | None, *, twice: bool) -> str:
+    """Return somebody's words for a drawing of lots, read from a file or typed without echo; "" for none."""
+    if phrase_file is not None:
+        return read_text(phrase_file)
+    question = Phrase(
+        "Words of {name} for the drawing (hidden now, published later; may be empty):", name=name
+    )
+    return _ask(question, "--phrase-file", twice=twice, empty=True)
+
+
+def read_codes(path: Path) -> dict[str, str]:
+    """Read `name<TAB>code` lines; raise `ParameterError` for a malformed one (KEY-9)."""
+    codes = {}
+    for number, line in enumerate(read_text(path).splitlines(), 1):
+        name, tab, code = line.partition("\t")
+        if line.strip():
+            if not tab:
+                raise ParameterError(
+                    "{path}, line {number}: expected trustee, TAB, code.",
+                    path=path,
+                    number=number,
+                    check="KEY-9",
+                )
+            codes[name.strip()] = code
+    return codes
+
+
+def read_text(path: Path) -> str:
+    """Read a user's text file; raise `ParameterError` if its encoding cannot be detected."""
+    return text_of(read_bounded(path, _MAX_TEXT_FILE), printable(path), "KEY-9")

@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The terminal as the front of guided sessions and commands."""
+
+# ruff: noqa: D102, ARG002 - `Front` documents the methods
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from evote.cli.terminal import console, new_code_prompt, prompts
+from evote.cli.terminal.i18n import language_in_use, spoken_text
+from evote.languages import Language
+from evote.phrases import Phrase, printable
+from evote.wizard.ui import FindShare, Front, Wanted
+
+if TYPE_CHECKING:  # every command loads this module
+    from evote.manifest import Mode
+    from evote.office.count.remarks import Remarks
+    from evote.verify.report import Report
+
+
+class Terminal(Front):
+    """Plain text in reading order, and typed answers."""
+
+    is_terminal = True
+    show_digest = staticmethod(console.say_digest)
+    waiting = staticmethod(console.waiting)
+    progress = staticmethod(console.progress_bar)
+    confirm = staticmethod(prompts.confirm)
+    choose = staticmethod(prompts.choose)
+    ask_hidden = staticmethod(prompts.ask_hidden)
+    ask_new_secret = staticmethod(prompts.ask_new_secret)
+    ask_new_code = staticmethod(new_code_prompt.ask_new_code)
+
+    @property
+    def language(self) -> Language:
+        return language_in_use()
+
+    def begin(self, title: Phrase, does: Phrase, mode: Mode, steps: Sequence[Phrase]) -> None:
+        if steps:
+            number = steps.index(title) + 1
+            title = Phrase("Step {step} of {total} — {title}", step=number, total=len(steps), title=title)
+        prompts.heading(title, mode)
+        prompts.tell(does)
+
+    def call(self, who: Phrase) -> None:
+        """Every prompt names the person already."""
+
+    def tell(self, text: Phrase) -> None:
+        prompts.tell(text)
+
+    def show_command(self, command: Phrase) -> None:
+        prompts.show_command(command)
+
+    def rest(self, seconds: float) -> None:
+        time.sleep(seconds)
+
+    def tell_each(self, items: Sequence[Phrase | str]) -> None:
+        for item in items:
+            self.tell(Phrase("    {item}", item=item))
+
+    def show_failure(self, sentence: Phrase) -> None:
+        console.say()
+        prompts.tell(sentence)
+
+    def show_check(self, item: object, found: object, *, right: bool) -> None:
+        if right:
+            self.tell(Phrase("  [ok]    {item}: {found}", item=item, found=found))
+        else:
+            self.tell(Phrase("  [WRONG] {item}: {reason}", item=item, reason=found))
+
+    def show_report(self, report: Report) -> None:
+        from evote.cli.terminal.report_format import print_report
+
+        print_report(report)
+
+    def ask(self, question: Phrase) -> str:
+        return prompts.ask_line(spoken_text(question))
+
+    def ask_observations(self, remarks: Remarks) -> str:
+        from evote.cli.terminal.remarks_prompt import write_observations
+
+        return write_observations(remarks)
+
+    def ask_path(self, question: Phrase, wanted: Wanted) -> Path:
+        return prompts.ask_path(question)
+
+    def ask_share(self, question: Phrase, known: Path | None, find: FindShare) -> Path:
+        return prompts.ask_path(question, known, before_a_code=True)
+
+    def wait_for_stick(self, who: Phrase) -> None:
+        prompts.press_enter(Phrase("Plug in the USB stick of {who}, then press Enter.", who=who))
+
+    def hand_over(self, who: Phrase, share: Path) -> None:
+        self.tell(Phrase("Written for {who}: {path}", who=who, path=printable(share)))
+
+    def is_copy(self, share: Path) -> bool:
+        return False

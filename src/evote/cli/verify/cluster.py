@@ -1,0 +1,98 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Verifying ballots on a dask.distributed cluster, with a timeout on every request.
+
+Spec: REC-9
+"""
+
+from __future__ import annotations
+
+import logging
+import warnings
+from collections.abc import Callable, Iterator
+from concurrent.futures import Future
+from contextlib import contextmanager, suppress
+from threading import Thread
+from typing import Any, Final, TypeVar, cast
+
+from evote.cli.terminal.i18n import Refusal
+from evote.errors import CouldNotCheck
+from evote.notices import notice
+from evote.phrases import printable
+from evote.verify import Engine
+
+_SECONDS: Final = 10
+T = TypeVar("T")
+
+
+def _in_time(question: Callable[[], T]) -> T:
+    """Run a call in a thread that is abandoned if it hangs; dask's own timeouts do not cover every step."""
+    answer = Future[T]()
+
+    def ask() -> None:
+        try:
+            answer.set_result(question())
+        except Exception as error:  # noqa: BLE001 - it is raised in the thread that waits
+            answer.set_exception(error)
+
+    Thread(target=ask, daemon=True).start()
+    return answer.result(_SECONDS)
+
+
+class _Workers:
+    """The workers of a cluster, as its scheduler knows them."""
+
+    def __init__(self, client: Any) -> None:
+        self._client = client
+        self._seen: dict[str, float] = {}
+
+    def all(self) -> dict[str, Any]:
+        return dict(_in_time(lambda: self._client.sync(self._client.scheduler.identity))["workers"])
+
+    def go_on(self) -> bool:
+        """Tell whether every worker with tasks is running and has been seen since the last call."""
+        try:
+            workers, held = self.all(), _in_time(self._client.processing)
+        except Exception:  # noqa: BLE001 - the scheduler is gone, however that shows
+            return False
+        before, self._seen = self._seen, {name: one["last_seen"] for name, one in workers.items()}
+        working = {name for name in _running(workers) if self._seen[name] != before.get(name)}
+        return bool(working) and all(name in working for name, tasks in held.items() if tasks)
+
+
+def _running(workers: dict[str, Any]) -> dict[str, int]:
+    """Return the threads of each worker that is not paused."""
+    return {name: one["nthreads"] for name, one in workers.items() if one["status"] == "running"}
+
+
+@contextmanager
+def cluster_engine(address: str, source: str) -> Iterator[Engine]:
+    """Connect to a cluster; raise `CouldNotCheck` if it is unreachable or has no workers."""
+    try:
+        from distributed import Client
+    except ImportError:
+        raise Refusal("A cluster needs dask; to install it: pip install distributed") from None
+    logging.disable()  # the report mentions lost workers, and the cluster keeps its own logs
+    warnings.filterwarnings("ignore", module="distributed")
+    try:
+        client = _in_time(lambda: cast("Any", Client)(address, timeout=_SECONDS, set_as_default=False))
+        workers = _Workers(client)
+        found = workers.all()
+    except Exception as error:  # noqa: BLE001 - each mistake in an address has an error of its own
+        raise CouldNotCheck(
+            "There is no cluster at {address} ({kind}).",
+            address=printable(address),
+            kind=type(error).__name__,
+        ) from None
+    try:
+        if not found:
+            raise CouldNotCheck(
+                "The cluster at {address} has no workers; start some.", address=printable(address)
+            )
+        if threads := sum(_running(found).values()):
+            yield Engine(client.get_executor(), threads, source, alive=workers.go_on)
+        else:
+            notice("All workers of the cluster are paused, so everything was verified here.")
+            yield Engine()
+    finally:
+        with suppress(Exception):  # a failed disconnection does not affect the verdict
+            _in_time(client.close)

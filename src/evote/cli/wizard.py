@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`evote ceremony DIR` and `evote tally DIR`: the guided sessions on a terminal, and what to type afterwards."""
+
+from __future__ import annotations
+
+import signal
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+from evote.board.draft_file import read_draft
+from evote.board.record_folder import ElectionFolder
+from evote.box.phase import Phase, log_phase
+from evote.cli.terminal.console import moment, say
+from evote.cli.terminal.i18n import Refusal, spoken_text
+from evote.cli.terminal.keyboard import handling, keyboard
+from evote.cli.terminal.prompts import show_command, tell
+from evote.errors import StateError
+from evote.office.office import Office
+from evote.phrases import Phrase
+from evote.record.log_entry import LogPhase
+from evote.wizard.ceremony import CeremonySession
+from evote.wizard.runner import KEPT, Leave, leave
+from evote.wizard.sealing import say_election_id
+from evote.wizard.share_prompt import Visitors
+from evote.wizard.tally import TallySession
+from evote.wizard.trustee import hold_trustee_session
+
+
+def hold_ceremony(directory: Path, actor: str) -> None:
+    """Run the bureau's session, or a trustee's in a copy. Requires a terminal and an election folder (BOX-12)."""
+    read_draft(directory)
+    if not ElectionFolder(directory).is_office:
+        _hold_trustee_session(directory, Phrase("evote ceremony {directory}", directory=directory))
+        return
+    require_terminal(
+        Phrase("evote roll import {directory} FILE", directory=directory),
+        Phrase("evote ceremony deal {directory} --out SHARES --codes FILE", directory=directory),
+        Phrase("evote ceremony check {directory} --share FILE --code-file FILE", directory=directory),
+        Phrase("evote ceremony drill {directory}", directory=directory),
+        Phrase("evote seal {directory}", directory=directory),
+        Phrase("evote open {directory}", directory=directory),
+    )
+    office = Office(directory, actor, signed=True)
+    with leaving_cleanly(Phrase("evote ceremony {directory}", directory=directory)):
+        CeremonySession(office, Visitors(directory)).run()
+    _say_end_of_ceremony(office)
+
+
+def hold_tally(directory: Path, actor: str) -> None:
+    """Run the bureau's session, or a trustee's in a copy. Requires a terminal.
+
+    Raises:
+        StateError: The election is not sealed, or the vote was never opened (ACT-1, ACT-3).
+    """
+    require_terminal(
+        Phrase("evote close {directory}", directory=directory),
+        Phrase("evote tally start {directory}", directory=directory),
+        Phrase("evote tally decrypt {directory} --share FILE --code-file FILE", directory=directory),
+        Phrase("evote tally finish {directory}", directory=directory),
+        Phrase("evote sign {directory} --share FILE --code-file FILE", directory=directory),
+    )
+    if not ElectionFolder(directory).is_office:
+        _hold_trustee_session(directory, Phrase("evote tally {directory}", directory=directory))
+        return
+    election = ElectionFolder(directory).election()
+    if log_phase(ElectionFolder(directory).private) in (LogPhase.EMPTY, LogPhase.SEALED):
+        raise StateError(
+            "The vote has not been opened; first run: evote ceremony {directory}",
+            directory=directory,
+            check="ACT-3",
+        )
+    office = Office(directory, actor, signed=True, workers=None)
+    with leaving_cleanly(Phrase("evote tally {directory}", directory=directory)):
+        TallySession(office, election, Visitors(directory)).run()
+    tell("Next, print the minutes, and sign them by hand:")
+    show_command("evote minutes {directory} --out minutes", directory=office.folder)
+    tell("Publish the record folder so that others can verify it:")
+    show_command("evote verify {record}", record=office.record)
+    tell("Create the bundle to be kept for two years:")
+    show_command("evote archive {directory} --out FILE", directory=office.folder)
+
+
+def _hold_trustee_session(directory: Path, command: Phrase) -> None:
+    require_terminal(
+        Phrase("evote ceremony check {directory} --share FILE --code-file FILE", directory=directory),
+        Phrase("evote sign {directory} --share FILE --code-file FILE", directory=directory),
+        Phrase("evote tally decrypt {directory} --share FILE --code-file FILE", directory=directory),
+    )
+    with leaving_cleanly(command):
+        hold_trustee_session(directory)
+
+
+@contextmanager
+def leaving_cleanly(command: Phrase) -> Iterator[None]:
+    """On Ctrl-C, end of input or a closed terminal, show `command` as the way to resume and exit with status 1."""
+    with keyboard(), handling(signal.SIGHUP, leave), handling(signal.SIGTERM, leave):
+        try:
+            yield
+        except (KeyboardInterrupt, EOFError) as left:
+            with suppress(OSError):  # the terminal may be gone
+                say()
+                tell("{left} To continue, type:", left=left.left if isinstance(left, Leave) else KEPT)
+                show_command(command)
+            raise SystemExit(1) from None
+
+
+def require_terminal(*commands: Phrase) -> None:
+    """Raise `Refusal`, suggesting the unattended `commands`, unless standard input is a terminal."""
+    if not sys.stdin.isatty():
+        lines = " " + "; ".join(spoken_text(one) for one in commands)
+        raise Refusal(
+            spoken_text("A guided session needs a terminal. In a script, use:{commands}", commands=lines)
+        )
+
+
+def _say_end_of_ceremony(office: Office) -> None:
+    """Print the summary, the next steps and their dates."""
+    directory, election, phase = office.folder, office.election, office.agenda().phase
+    if phase == Phase.TALLIED:
+        tell("This election has been counted. Next, print the minutes and let others verify the record:")
+        show_command("evote minutes {directory} --out minutes", directory=directory)
+        show_command("evote verify {record}", record=office.record)
+        return
+    if phase in (Phase.CLOSING, Phase.CLOSED):
+        tell("The vote is over. Next, the bureau moves on to the count:")
+        show_command("evote tally {directory}", directory=directory)
+        return
+    if phase == Phase.SEALED:
+        tell("Done: the election is sealed.")
+        say_election_id(election)
+        tell("Next, on {time}, the bureau opens the vote:", time=moment(election.timetable.opens))
+        show_command("evote ceremony {directory}", directory=directory)
+        tell("If something must change before that, correct it and run the same command to seal again.")
+        return
+    tell("Done: the vote has been opened.")
+    tell("Next, on {time}, the bureau closes the vote and counts:", time=moment(election.timetable.closes))
+    show_command("evote tally {directory}", directory=directory)
+    tell("Each trustee can show at any time that their share opens:")
+    show_command("evote share check {directory} --share FILE", directory=directory)
+    tell("To see the status at any time:")
+    show_command("evote status {directory}", directory=directory)

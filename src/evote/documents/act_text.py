@@ -1,0 +1,319 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An act of the bureau in plain words, for those who sign it, on any front end."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from evote.board.record_folder import RecordFolder
+from evote.documents.outcome_text import tell_outcome
+from evote.documents.question_text import (
+    contest_name,
+    describe_question,
+    in_sentences,
+    split_of,
+    with_candidates,
+)
+from evote.documents.record_data import ContestReading, read_contest
+from evote.documents.works_council import tell_mandates
+from evote.languages import hour_in_words
+from evote.manifest import CandidateList, Contest, Manifest, QuestionContest
+from evote.manifest.anonymity import name_exposed
+from evote.manifest.candidate_checks import namesakes
+from evote.manifest.contests import AnyContest
+from evote.params import parameter_set
+from evote.phrases import Joined, Phrase, utc
+from evote.record.acts import Closing, MinutesAct, Opening, Seal
+from evote.record.amendment_changes import (
+    Change,
+    HoursChange,
+    ReferenceKeyChange,
+    ResumeChange,
+    SoftwareChange,
+    SuspendChange,
+)
+from evote.record.amendments import Amendment
+from evote.record.effective_terms import InForce
+from evote.record.election import PublicElection
+from evote.record.keys import CircleRecord
+from evote.record.signatures import SignedAct
+from evote.record.tally import SeatsRecord
+from evote.software import software
+from evote.verify.dkg import describe_circle
+from evote.verify.lots_summary import tell_drawings
+
+Lines = Iterator[Phrase | bytes]
+"""Sentences, and digests to compare aloud."""
+
+
+def describe_act(
+    act: SignedAct, election: PublicElection, record: RecordFolder, circle: CircleRecord | None = None
+) -> Lines:
+    """Yield a verified act, its election (for a seal, the proposed one, with its `circle`) and what is signed."""
+    if isinstance(act, Seal):
+        yield from _describe_seal(act, election, circle)
+    else:
+        manifest = election.manifest
+        yield from _if_test(manifest)
+        yield Phrase("{election}. Election id:", election=_election_name(manifest))
+        yield election.id
+    if isinstance(act, Opening):
+        yield Phrase("Act: the vote is opened, {time}.", time=hour_in_words(act.time))
+        yield Phrase("Ballot box and attendance list are empty: 0 ballots, 0 marks.")
+    elif isinstance(act, Closing):
+        yield from _describe_closing(act, election.manifest)
+    elif isinstance(act, MinutesAct):
+        yield from _describe_minutes(act, election, record)
+    elif isinstance(act, Amendment):
+        yield Phrase(
+            "Act: amendment {amendment}, {time}.", amendment=act.number, time=hour_in_words(act.time)
+        )
+        yield from _describe_change(election.in_force, election.verify_proposed(act), act.change)
+        yield Phrase("Reason: {reason}", reason=act.reason)
+    yield Phrase("What is signed, to compare aloud:")
+    yield act.signed_bytes()
+
+
+def _election_name(manifest: Manifest) -> str:
+    return ", ".join(dict.fromkeys((manifest.event, manifest.title)))
+
+
+def _if_test(manifest: Manifest) -> Lines:
+    if manifest.mode == "TEST":
+        yield Phrase("This is a test election: it binds nobody.")
+
+
+def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | None) -> Lines:
+    manifest = election.manifest
+    yield Phrase(
+        "Act: the election '{election}' is sealed, with a key of {bits} bits.",
+        election=_election_name(manifest),
+        bits=parameter_set(manifest.parameters).modulus_bits,
+    )
+    yield from _if_test(manifest)
+    if act.supersedes:
+        yield Phrase(
+            "It replaces the seal {id}. Reason: {reason}",
+            id=act.supersedes[0][:4].hex(" ", 2),
+            reason=act.reason,
+        )
+    yield from describe_hours(manifest)
+    for contests, lists in by_lists(manifest.contests):
+        for contest in contests:
+            yield Phrase(
+                "  {contest}; seats: {seats}; voters on the roll: {voters}.",
+                contest=contest_name(manifest, contest.id),
+                seats=contest.seats,
+                voters=manifest.voters_of(contest.id),
+            )
+        yield Phrase("Their lists, in the order of the ballot:")
+        for line in lists:
+            yield Phrase("  {line}", line=line)
+    for asked in manifest.contests:
+        if isinstance(asked, QuestionContest):
+            voters = manifest.voters_of(asked.id)
+            yield Phrase(
+                "{contest}; voters on the roll: {voters}.",
+                contest=contest_name(manifest, asked.id),
+                voters=voters,
+            )
+            yield from (Phrase("  {line}", line=line) for line in describe_questions(asked))
+    yield from describe_doubts(namesakes(manifest.questions))
+    yield from describe_minimum(manifest)
+    yield from tell_drawings(manifest.drawings, manifest)
+    if election.keys.is_distributed:
+        yield Phrase("The key was made by a circle, with a protocol not yet reviewed from outside.")
+    if circle:
+        yield describe_circle(election.keys, circle)
+    yield Phrase("Fingerprint of the public key, to compare aloud:")
+    yield act.keys
+    if software() != manifest.software:
+        yield Phrase("The software to be sealed is not the one running here; ask why before you sign.")
+
+
+def describe_hours(manifest: Manifest) -> Lines:
+    """Yield the voting times."""
+    hours = manifest.timetable
+    yield Phrase(
+        "Opens {opens}, closes {closes}, grace until {grace}.",
+        opens=hour_in_words(hours.opens),
+        closes=hour_in_words(hours.closes),
+        grace=hour_in_words(hours.grace_ends),
+    )
+
+
+def describe_doubts(doubts: Iterable[Phrase]) -> Lines:
+    """Warn about settings that are allowed but may be mistakes."""
+    for doubt in doubts:
+        yield Phrase("  [CHECK] {doubt}.", doubt=doubt)
+
+
+def describe_minimum(manifest: Manifest) -> Lines:
+    """Yield the minimum number of ballots per result, and where the signers waive that protection (WGT)."""
+    least = Phrase("{number} ballot", "{number} ballots", manifest.counting.minimum)
+    held = [one for one in manifest.contests if one.has_candidates]
+    small = [contest_name(manifest, one.id) for one in held if one.accept_small]
+    if len(small) < len(held):
+        yield Phrase("Minimum for a result to be opened: {least}.", least=least)
+    if small:
+        yield Phrase(
+            "No minimum number of ballots, so the result may reveal how people voted: {contests}.",
+            contests="; ".join(small),
+        )
+    if few := name_exposed(manifest):
+        yield Phrase("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
+
+
+def by_lists(contests: Iterable[AnyContest]) -> Iterator[tuple[list[Contest], list[Phrase]]]:
+    """Yield each group of contests that share the same lists, with a line describing each list."""
+    groups: dict[tuple[CandidateList, ...], list[Contest]] = {}
+    for contest in contests:
+        if isinstance(contest, Contest):
+            groups.setdefault(contest.lists, []).append(contest)
+    for lists, found in groups.items():
+        yield (
+            found,
+            [
+                Phrase(
+                    "{place}. {list}: {candidates}",
+                    place=place,
+                    list=one.name,
+                    candidates=", ".join(candidate.name for candidate in one.candidates),
+                )
+                for place, one in enumerate(lists, 1)
+            ],
+        )
+
+
+def describe_questions(contest: QuestionContest) -> Iterator[Phrase]:
+    """Yield each question of a contest, with its rules and options."""
+    for question in contest.questions:
+        if question.title != contest.title:
+            yield Phrase("{text}", text=question.title)
+        yield from (Phrase("  {line}", line=paragraph) for paragraph in question.details or ())
+        if question.attachment:
+            yield Phrase("  {line}", line=Phrase("Attached text: {file}", file=question.attachment.file))
+        yield Phrase("  {line}", line=in_sentences(describe_question(question)))
+        for place, one in enumerate(question.options, 1):
+            yield Phrase("  {place}. {option}", place=place, option=with_candidates(one))
+            yield from (Phrase("    {lists}", lists=split) for split in split_of(one))
+
+
+def _describe_closing(act: Closing, manifest: Manifest) -> Lines:
+    yield Phrase("Act: the vote is closed, {time}.", time=hour_in_words(act.time))
+    yield Phrase("Every unit has as many ballots as attendance marks:")
+    for marks in act.marks:
+        yield Phrase("  {unit}: {voters}", unit=_unit_name(manifest, marks.unit), voters=marks.voters)
+
+
+def _unit_name(manifest: Manifest, unit_id: str) -> str:
+    """Return the name of a unit's contest, with its sections if the contest has other units."""
+    unit = next(one for one in manifest.counting.units if one.id == unit_id)
+    name = contest_name(manifest, unit.contest)
+    sections = [one.name for one in manifest.contest(unit.contest).sections if one.id in unit.sections]
+    return f"{name} ({', '.join(sections)})" if len(manifest.units_of(unit.contest)) > 1 else name
+
+
+def _describe_seats(name: str, one: ContestReading, outcome: SeatsRecord) -> Lines:
+    yield Phrase(
+        "  {contest}: {voters} of {registered} voted. Valid votes: {cast}. Blank: {blank}.",
+        contest=name,
+        voters=one.minutes.voters,
+        registered=one.minutes.registered,
+        blank=outcome.blank,
+        cast=outcome.votes_cast,
+    )
+    outcomes = [
+        Phrase(
+            "{list}: {votes}, {seats}",
+            list=party.name,
+            votes=Phrase("{number} vote", "{number} votes", each.votes),
+            seats=Phrase("{number} seat", "{number} seats", each.seats),
+        )
+        for party, each in one.questions[0].lists
+    ]
+    yield Phrase("    {lists}", lists=Joined("; ", outcomes))
+    if elected := [person for each in outcome.lists for person in each.elected]:
+        yield Phrase("    Elected: {names}.", names=", ".join(elected))
+
+
+def _describe_answers(name: str, one: ContestReading) -> Lines:
+    voters, registered = one.minutes.voters, one.minutes.registered
+    yield Phrase(
+        "  {contest}: {voters} of {registered} voted.",
+        contest=name,
+        voters=voters,
+        registered=registered,
+    )
+    if one.is_withheld:
+        yield Phrase("  Too few ballots to open, overall or of one weight, under the sealed plan.")
+        return
+    for each in one.questions:
+        if each.question.title != one.contest.title:
+            yield Phrase("    {lists}", lists=each.question.title)
+        for line in tell_outcome(each.question, each.outcome, each.registered):
+            yield Phrase("      {line}", line=line)
+
+
+def _describe_minutes(act: MinutesAct, election: PublicElection, record: RecordFolder) -> Lines:
+    yield Phrase("Act: the minutes are adopted, {time}.", time=hour_in_words(act.time))
+    contests = [read_contest(record, election, election.manifest.contest(one.contest)) for one in act.minutes]
+    outcomes = {one.contest.id: one.outcome for one in contests}
+    for one in contests:
+        name, outcome = contest_name(election.manifest, one.contest.id), one.outcome
+        if isinstance(outcome, SeatsRecord) and not outcome.withheld:
+            yield from _describe_seats(name, one, outcome)
+        else:
+            yield from _describe_answers(name, one)
+        for sentence in tell_mandates(election.manifest, outcomes, one.contest.id):
+            yield Phrase("    {lists}", lists=sentence)
+    yield from tell_drawings(
+        [drawing for one in contests for drawing in one.drawings.values()], election.manifest
+    )
+    if act.remarks:
+        yield Phrase("The bureau's observations:")
+        for line in act.remarks.split("\n"):
+            yield Phrase("  {line}", line=line)
+    else:
+        yield Phrase("The bureau's observations: none.")
+
+
+def _describe_change(before: InForce, after: InForce, change: Change) -> Lines:
+    match change:
+        case ReferenceKeyChange():
+            cause = Phrase("stolen") if change.cause == "stolen" else Phrase("lost")
+            yield Phrase("The ballot reference key is withdrawn as {cause}.", cause=cause)
+            yield Phrase("New key: {key}", key=change.key)
+            if change.cause == "stolen":
+                yield Phrase(
+                    "References signed by the old key are no longer evidence unless their ballots are in "
+                    "the published log."
+                )
+        case HoursChange():
+            yield Phrase("The vote closes later:   {hour}", hour=hour_everywhere(change.closes))
+            yield Phrase("              instead of {hour}", hour=hour_everywhere(before.timetable.closes))
+            yield Phrase("Connected voters may finish until {hour}", hour=hour_everywhere(change.grace_ends))
+        case SoftwareChange():
+            yield Phrase(
+                "The service runs different software: release {release}", release=change.software.release
+            )
+            yield change.software.digest
+            yield Phrase("instead of: release {release}", release=before.software.release)
+            yield before.software.digest
+        case SuspendChange():
+            yield Phrase("Voting is suspended until the bureau resumes it:")
+            yield from name_contests(after.suspended - before.suspended)
+        case ResumeChange():
+            yield Phrase("Voting resumes:")
+            yield from name_contests(before.suspended - after.suspended)
+
+
+def name_contests(contests: frozenset[str]) -> Lines:
+    """Yield contest ids, one per line."""
+    for contest in sorted(contests):
+        yield Phrase("  {contest}", contest=contest)
+
+
+def hour_everywhere(seconds: int) -> Phrase:
+    """Format POSIX seconds in both the display time zone and UTC, to avoid ambiguity."""
+    return Phrase("{local} ({utc})", local=hour_in_words(seconds), utc=utc(seconds))

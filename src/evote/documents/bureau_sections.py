@@ -1,0 +1,131 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The bureau's sections of the minutes: incidents, observations and signatures.
+
+Spec: DOC-5
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from evote.documents.blocks import (
+    Block,
+    Cell,
+    Column,
+    Moment,
+    Paragraph,
+    Signatures,
+    Space,
+    Table,
+    Value,
+    prose,
+)
+from evote.documents.labels import CHANGES, ROLES, joined, word
+from evote.documents.record_data import Reading
+from evote.phrases import Phrase
+from evote.record.incidents import Incident, incidents, incidents_of
+
+_LINES = 3
+
+
+def incident_blocks(reading: Reading, contest: str = "") -> Iterator[Block]:
+    """Yield the departures from the planned procedure, for one contest or by default for all.
+
+    Spec: DOC-5
+    """
+    election = reading.election
+    found = incidents_of(election, contest) if contest else incidents(election)
+    if found:
+        yield Table(
+            Phrase("Departures from the planned procedure, with the bureau's reasons"),
+            (
+                Column(Phrase("What"), width=3),
+                Column(Phrase("When"), width=3),
+                Column(Phrase("Detail"), width=4),
+                Column(Phrase("Reason"), width=4),
+            ),
+            tuple(_row(one) for one in found),
+        )
+    early = [act for act in (reading.opening, reading.closing) if act.early]
+    if early:
+        yield prose("The vote was opened or closed before the sealed time, which a test election allows.")
+    alerts = sum(event.operation == "alert" for event in reading.events)
+    if alerts:
+        yield Paragraph(
+            Phrase(
+                "The voting service raised {number} alert; see the log of operations.",
+                "The voting service raised {number} alerts; see the log of operations.",
+                alerts,
+            )
+        )
+    if not found and not early and not alerts:
+        yield prose("None.")
+
+
+def _row(one: Incident) -> tuple[Cell, ...]:
+    when: Value = Moment(one.time) if one.time >= 0 else Phrase("before the opening")
+    return (word(CHANGES, one.what), when, _detail(one), one.reason)
+
+
+def _detail(one: Incident) -> Value:
+    if one.hours_after is not None:
+        return Phrase(
+            "Closing at {closes}, for connected voters until {grace}.",
+            closes=Moment(one.hours_after.closes),
+            grace=Moment(one.hours_after.grace_ends),
+        )
+    if one.what in ("suspend", "resume"):
+        return joined(one.contests)
+    if one.cause == "lost":
+        return Phrase("The previous key was lost.")
+    if one.cause:
+        return Phrase("The previous key was stolen.")
+    if one.what == "software":
+        return Phrase("{before} replaced by {after}", before=one.before[:40], after=one.after[:40])
+    return Phrase("Replaces election {id}.", id=one.before[:16])
+
+
+def observations(reading: Reading) -> Iterator[Block]:
+    """Yield the bureau's remarks, or blank lines for them.
+
+    Spec: DOC-5
+    """
+    if reading.act is None:
+        yield Space(_LINES)
+        return
+    lines = [line for line in reading.act.remarks.splitlines() if line.strip()]
+    for line in lines:
+        yield Paragraph(line)
+    if not lines:
+        yield prose("The bureau has added nothing.")
+
+
+def signature_places(reading: Reading) -> Iterator[Block]:
+    """Yield a note of the electronic signatures, and a signature box for each member of the bureau.
+
+    A substitute has one only after taking part in the count or signing.
+
+    Spec: DOC-5
+    """
+    signed = set(reading.act.signers) if reading.act is not None else set()
+    if reading.act is not None and signed:
+        yield Paragraph(
+            Phrase(
+                "Act adopting the minutes, dated {time}, signed electronically by {number} member of the bureau.",
+                "Act adopting the minutes, dated {time}, signed electronically by {number} members of the bureau.",
+                len(signed),
+                time=Moment(reading.act.time),
+            )
+        )
+    acted = signed | {holder.trustee for one in reading.contests for holder in one.minutes.key_holders}
+    yield Signatures(
+        tuple(
+            (
+                member.name,
+                word(ROLES, member.role),
+                Phrase("Signed electronically") if member.id in signed else "",
+            )
+            for _, member in reading.election.manifest.policy.members
+            if member.role != "substitute" or member.id in acted
+        )
+    )

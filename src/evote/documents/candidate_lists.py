@@ -1,0 +1,140 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The lists of candidates, for posting and handing out before the vote.
+
+Spec: DOC-8
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from evote.documents.blocks import (
+    Block,
+    Caution,
+    Cell,
+    Chapter,
+    Column,
+    Fingerprint,
+    Item,
+    Items,
+    Lines,
+    Moment,
+    Paper,
+    Paragraph,
+    Section,
+    Table,
+    Zone,
+    prose,
+)
+from evote.documents.question_minutes import text_blocks
+from evote.documents.question_text import (
+    backing,
+    describe_question,
+    in_sentences,
+    is_of_pairs,
+    places_in_words,
+    split_of,
+    with_candidates,
+)
+from evote.manifest import Contest, Option, Question
+from evote.manifest.contests import AnyContest
+from evote.manifest.substitute_pairs import shares_seats
+from evote.phrases import Phrase
+from evote.record.election import PublicElection
+
+
+def lists_paper(election: PublicElection, contests: Sequence[str] | None = None) -> Paper:
+    """Return the lists of candidates for the given contests (default: all); an unknown id is refused (MAN-1).
+
+    Spec: DOC-8
+    """
+    manifest = election.manifest
+    chosen = manifest.contests if contests is None else [manifest.contest(one) for one in contests]
+    test = Caution(Phrase("TEST"), Phrase("This is a test election: it binds nobody."))
+    return Paper(
+        title=_title(chosen),
+        event=manifest.event,
+        election=manifest.title,
+        cautions=(test,) if manifest.mode == "TEST" else (),
+        lead=tuple(_lead(election, chosen)),
+        chapters=tuple(_chapter(one) for one in chosen),
+        fingerprint=election.id,
+    )
+
+
+def _lead(election: PublicElection, contests: Sequence[AnyContest]) -> Iterator[Block]:
+    hours = election.timetable
+    yield prose(
+        "The vote is open from {opens} to {closes} ({zone}).",
+        opens=Moment(hours.opens),
+        closes=Moment(hours.closes),
+        zone=Zone(),
+    )
+    yield prose(
+        "Compare this election id with the one that the voting site shows: {id}",
+        id=Fingerprint(election.id),
+    )
+    yield Table(
+        Phrase("Contests"),
+        (
+            Column(Phrase("Contest"), width=3),
+            Column(Phrase("College"), width=2),
+            Column(Phrase("Lists or choices"), number=True),
+            Column(Phrase("Seats"), number=True),
+        ),
+        tuple(
+            (each.title, one.college, len(each.options), _seats(each))
+            for one in contests
+            for each in one.questions
+        ),
+    )
+
+
+def _title(contests: Sequence[AnyContest]) -> Phrase:
+    elects = {bool(question.seats) for one in contests for question in one.questions}
+    if False not in elects:
+        return Phrase("Lists of candidates")
+    return Phrase("Candidates and questions" if True in elects else "Questions put to the vote")
+
+
+def _seats(question: Question) -> Cell:
+    return places_in_words(question) if is_of_pairs(question) else question.seats or "–"
+
+
+def _chapter(contest: AnyContest) -> Chapter:
+    first, *others = contest.questions
+    lead: list[Block] = []
+    if shares_seats(contest):
+        lead += [] if first.title == contest.title else [Paragraph(first.title, kind="strong")]
+        lead += [*text_blocks(first), _rules(contest, first)]
+        sections = [Section(one.name, tuple(_candidates(one))) for one in first.options]
+    elif not others and first.title == contest.title:
+        lead, sections = list(_question(contest, first)), []
+    else:
+        sections = [Section(one.title, tuple(_question(contest, one))) for one in contest.questions]
+    return Chapter(Phrase("The ballot"), contest.title, (contest.body, contest.college), lead, sections)
+
+
+def _rules(contest: AnyContest, question: Question) -> Paragraph:
+    if not isinstance(contest, Contest):
+        return Paragraph(in_sentences(describe_question(question)))
+    return Paragraph(
+        Phrase(
+            "{number} seat. Vote for one list, or blank.",
+            "{number} seats. Vote for one list, or blank.",
+            contest.seats,
+        )
+    )
+
+
+def _question(contest: AnyContest, question: Question) -> Iterator[Block]:
+    yield from text_blocks(question)
+    yield _rules(contest, question)
+    if question.options:
+        yield Items(tuple(Item(Lines((with_candidates(one), *split_of(one)))) for one in question.options))
+
+
+def _candidates(one: Option) -> Iterator[Block]:
+    if said := tuple(backing(one)):
+        yield Paragraph(Lines(said))
+    yield Items(tuple(Item(candidate.name) for candidate in one.candidates))

@@ -1,0 +1,246 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The minutes of one contest: turnout, the result of each question, incidents, trustees and signatures.
+
+Spec: DOC-5
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from evote.documents.blocks import (
+    Block,
+    Cell,
+    Chapter,
+    Column,
+    Moment,
+    Paragraph,
+    Ratio,
+    Section,
+    Strong,
+    Table,
+    TurnoutByDay,
+    Zone,
+    fingerprint_table,
+    prose,
+)
+from evote.documents.bureau_sections import incident_blocks, observations, signature_places
+from evote.documents.labels import MACHINES, ROLES, word
+from evote.documents.list_vote_minutes import list_sections
+from evote.documents.outcome_text import thresholds, verdict
+from evote.documents.question_minutes import question_blocks
+from evote.documents.question_text import contest_name, in_sentences, tell_round
+from evote.documents.record_data import ContestReading, Reading
+from evote.documents.works_council import elected_twice, passed_over
+from evote.manifest import QuestionContest, SeatsRule
+from evote.phrases import Phrase
+from evote.record.tally import SeatsRecord
+
+_FIGURES = (Column(Phrase("Figure"), width=1), Column(Phrase("Number"), number=True))
+
+
+def contest_chapter(reading: Reading, one: ContestReading) -> Chapter:
+    """Return the minutes of a contest as a chapter.
+
+    Spec: DOC-5
+    """
+    minutes, stood = one.minutes, one.contest.has_candidates
+    if stood:
+        sections = [Section(Phrase("Turnout and votes"), tuple(_figures(reading, one)))]
+        sections += () if one.is_withheld else _results(reading, one)
+        sections.append(Section(Phrase("Turnout by hour"), tuple(_hours(one))))
+    else:
+        sections = [Section(Phrase("Result"), tuple(_nobody_stood(one)))]
+    sections += [
+        Section(Phrase("Incidents and changes"), tuple(incident_blocks(reading, one.contest.id))),
+        Section(Phrase("Trustees and fingerprints"), tuple(_proof(one))),
+        Section(Phrase("Observations and complaints"), tuple(observations(reading))),
+        Section(Phrase("Signatures of the bureau"), tuple(signature_places(reading))),
+    ]
+    done = [_what_was_done(reading, one)] if stood else []
+    return Chapter(
+        Phrase("Minutes of the count" if stood else "Minutes of a contest without candidates"),
+        minutes.title,
+        (minutes.body, minutes.college),
+        tuple(map(Paragraph, (*tell_round(reading.election.manifest), *done))),
+        tuple(sections),
+        header=contest_name(reading.election.manifest, one.contest.id),
+    )
+
+
+def _nobody_stood(one: ContestReading) -> Iterator[Block]:
+    (each,) = one.questions
+    rows = (
+        (Phrase("Registered voters"), one.minutes.registered),
+        (Phrase("Seats to be filled"), each.question.seats),
+        (Phrase("Candidates"), 0),
+    )
+    yield Table(Phrase("Result"), _FIGURES, rows)
+    yield Paragraph(in_sentences(verdict(each.question, each.outcome, each.registered)), kind="strong")
+
+
+def _results(reading: Reading, one: ContestReading) -> Iterator[Section]:
+    """Yield a section for each question; a single vote for lists has one for each of its steps."""
+    questions, twice = (
+        one.questions,
+        elected_twice(reading.election.manifest, reading.outcomes, one.contest.id),
+    )
+    mandates = [
+        *map(Paragraph, passed_over(one.contest, one.outcome)),
+        *(Paragraph(sentence, kind="warning") for sentence in twice),
+    ]
+    for each in questions:
+        rule, title = each.question.result, each.question.title
+        steps = list(list_sections(each, rule, mandates)) if isinstance(rule, SeatsRule) else []
+        if isinstance(one.contest, QuestionContest):
+            inside = [block for step in steps for block in step.blocks] if len(questions) > 1 else []
+            blocks = question_blocks(each, weighted=one.registered != one.minutes.registered)
+            untitled = Phrase("Rules and thresholds" if steps else "Result")
+            yield Section(untitled if title == one.contest.title else title, (*blocks, *inside))
+        if len(questions) == 1:
+            yield from steps
+
+
+def turnout(one: ContestReading) -> Ratio:
+    """Return a contest's turnout, which is not rounded across a quorum."""
+    limits = tuple(limit for question in one.contest.questions for limit in thresholds(question))
+    return Ratio(one.minutes.voters, one.minutes.registered, percent=True, thresholds=limits)
+
+
+def _what_was_done(reading: Reading, one: ContestReading) -> Phrase:
+    """Say what the bureau opened, in one paragraph."""
+    return Phrase(
+        "The electronic vote was open from {opened} to {closed} ({zone}). {count} The figures below follow from the "
+        "public record of the election, and anybody can recompute them.",
+        opened=Moment(one.minutes.opened),
+        closed=Moment(one.minutes.closed),
+        zone=Zone(),
+        count=_what_was_opened(reading, one),
+    )
+
+
+def _what_was_opened(reading: Reading, one: ContestReading) -> Phrase:
+    if not one.minutes.voters:
+        return Phrase("No ballot was cast.")
+    if one.outcome.withheld:
+        return Phrase("Nothing in this contest was opened.")
+    if one.minutes.voters == 1:
+        return Phrase(
+            "After it was closed, the bureau opened the only ballot cast, so the result shows how that person voted."
+        )
+    manifest = reading.election.manifest
+    units = {unit.id for unit in manifest.units_of(one.contest.id)}
+    alone = any(marks.unit in units and marks.voters == 1 for marks in reading.closing.marks)
+    if alone and manifest.counting.minimum < 2:  # under any other minimum, such a unit is merged (SUM-2)
+        return Phrase(
+            "After it was closed, the bureau opened the sum of the encrypted ballots of each counting unit. At least "
+            "one unit had a single ballot, so the record shows how that person voted."
+        )
+    return Phrase(
+        "After it was closed, the bureau opened the sum of the encrypted ballots; no ballot was opened individually."
+    )
+
+
+def _figures(reading: Reading, one: ContestReading) -> Iterator[Block]:
+    minutes = one.minutes
+    rows: list[tuple[Cell, ...]] = [
+        (Phrase("Registered voters"), minutes.registered),
+        (Phrase("Voters (attendance marks)"), minutes.voters),
+        (Phrase("Turnout"), turnout(one)),
+    ]
+    if minutes.weight != minutes.voters:
+        rows.append((Phrase("Weight of the voters' votes"), minutes.weight))
+    outcome = one.outcome
+    if isinstance(outcome, SeatsRecord) and not outcome.withheld:
+        rows += [
+            (Phrase("Blank votes"), outcome.blank),
+            (Phrase("Valid votes"), Strong(outcome.votes_cast)),
+        ]
+    yield Table(Phrase("Turnout and votes"), _FIGURES, rows)
+    if one.outcome.withheld:
+        few = minutes.voters < reading.election.manifest.counting.minimum
+        seats = any(each.seats for each in one.contest.questions)
+        yield Paragraph(
+            _why_withheld(few)
+            if seats
+            else Phrase(
+                "Too few ballots were cast, overall or of one weight. Under the counting plan, they were not opened, "
+                "and nothing is decided."
+            )
+        )
+    elif isinstance(outcome, SeatsRecord):
+        yield _reconciliation(one, outcome)
+
+
+def _reconciliation(one: ContestReading, outcome: SeatsRecord) -> Paragraph:
+    """Say whether the votes add up to the attendance marks."""
+    cast, blank, weight = outcome.votes_cast, outcome.blank, one.minutes.weight
+    figures = {"cast": cast, "blank": blank, "weight": weight}
+    if cast + blank != weight:
+        return prose(
+            "Valid votes and blank votes do NOT add up to the weight of those who voted: {cast} + {blank}, "
+            "against {weight}.",
+            **figures,
+        )
+    if weight != one.minutes.voters:
+        return prose(
+            "Valid votes and blank votes add up to the weight of those who voted: {cast} + {blank} = {weight}.",
+            **figures,
+        )
+    return prose(
+        "Valid votes and blank votes add up to the attendance marks: {cast} + {blank} = {weight}.", **figures
+    )
+
+
+def _why_withheld(few: bool) -> Phrase:
+    """Say why a contest was not opened: few ballots in all, or few of some weight.
+
+    Spec: SUM-2, WGT-6
+    """
+    if few:
+        return Phrase(
+            "Fewer ballots were cast than the sealed minimum. Under the counting plan, they were not "
+            "opened: this contest has no result and its seats remain vacant."
+        )
+    return Phrase(
+        "Fewer ballots of one weight were cast than the sealed minimum, so the result could reveal how these people "
+        "voted. Under the counting plan, no ballot was opened: this contest has no result and its seats remain vacant."
+    )
+
+
+def _hours(one: ContestReading) -> Iterator[Block]:
+    yield Paragraph(
+        Phrase("Hours with few voters are merged with the neighbouring ones."),
+        kind="note",
+    )
+    yield TurnoutByDay(one.minutes.turnout)
+
+
+def _proof(one: ContestReading) -> Iterator[Block]:
+    minutes = one.minutes
+    holders = tuple(
+        (holder.name, word(ROLES, holder.role), word(MACHINES, holder.machine))
+        for holder in minutes.key_holders
+        if minutes.voters and not one.outcome.withheld
+    )
+    if holders:
+        yield Table(
+            Phrase("Trustees whose key shares opened the result"),
+            (
+                Column(Phrase("Name"), width=2),
+                Column(Phrase("Role"), width=2),
+                Column(Phrase("Machine used"), width=2),
+            ),
+            holders,
+        )
+    else:
+        yield prose("No ballot of this contest was opened, so no key share was used for it.")
+    yield fingerprint_table(
+        Phrase("Fingerprints"),
+        (Phrase("Election"), minutes.election),
+        (Phrase("Manifest"), minutes.manifest),
+        (Phrase("Public key"), minutes.keys),
+        (Phrase("Ballot box at the closing"), minutes.closing_root),
+        (Phrase("Minutes of this contest"), minutes.digest()),
+        (Phrase("Software"), minutes.software.digest),
+    )

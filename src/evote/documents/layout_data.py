@@ -1,0 +1,205 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Translating a document into plain data, shared by the HTML and PDF layouts so that they agree.
+
+Spec: DOC-1
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from itertools import cycle
+from typing import Any, Final
+
+from evote.documents.blocks import (
+    BarChart,
+    Block,
+    Cell,
+    Chapter,
+    Column,
+    Fingerprint,
+    Hours,
+    Items,
+    Paper,
+    Paragraph,
+    SeatChart,
+    Section,
+    Signatures,
+    Space,
+    Strong,
+    Table,
+    TurnoutByDay,
+)
+from evote.documents.formatting import Wording
+from evote.documents.seat_chart import MOST_SEATS, MOST_WEDGES, WIDTH, half_circle, wedges
+from evote.phrases import Joined, Phrase
+
+_ACCENT, _INK, _WHITE = "#0b4a63", "#1a1a1a", "#ffffff"
+_SHADES: Final = ((_ACCENT, _WHITE), ("#91aeb9", _INK), ("#d3dee3", _INK), ("#4b5a64", _WHITE))
+"""The voting site's colours for the lists that have seats, in turn: of the seat, and of the number on it."""
+_NO_SEAT: Final = (_WHITE, _INK)
+_VACANT: Final = ("#ecebe5", _INK)
+Plain = dict[str, Any]
+
+
+def compose(paper: Paper, wording: Wording) -> Plain:
+    """Return a document as plain data: strings, lists and integers.
+
+    Spec: DOC-1
+    """
+    return _Composition(wording).paper(paper)
+
+
+def _shades(numbers: Iterable[int]) -> dict[int, tuple[str, str]]:
+    """Return the colours of the lists that have seats, by their number."""
+    return dict(zip(dict.fromkeys(numbers), cycle(_SHADES), strict=False))
+
+
+class _Composition:
+    def __init__(self, wording: Wording) -> None:
+        self.write = wording.write
+        self._wording = wording
+
+    def paper(self, paper: Paper) -> Plain:
+        place = self.write(Phrase("page {page} of {pages}", page="\n", pages="\n"))
+        return {
+            "language": self._wording.language,
+            "title": self.write(paper.title),
+            "event": paper.event,
+            "colours": {"accent": _ACCENT, "track": "#dbd8cf"},
+            "election": paper.election,
+            "stamp": self.write(Joined(" – ", (one.stamp for one in paper.cautions))),
+            "cautions": [self.write(one.sentence) for one in paper.cautions],
+            "cautionTitle": self.write(Phrase("Not valid")),
+            "page": place.split("\n"),
+            "electionLabel": self.write(Phrase("Election")),
+            "fingerprint": self.write(Fingerprint(paper.fingerprint)),
+            "lead": self.blocks(paper.lead),
+            "chapters": [self.chapter(one) for one in paper.chapters],
+        }
+
+    def chapter(self, chapter: Chapter) -> Plain:
+        title = self.write(chapter.title)
+        return {
+            "kind": self.write(chapter.kind),
+            "title": title,
+            "header": self.write(chapter.header) or title,
+            "subtitle": [line for line in dict.fromkeys(chapter.subtitle) if line != title],
+            "lead": self.blocks(chapter.lead),
+            "sections": [self.section(number, one) for number, one in enumerate(chapter.sections, 1)],
+        }
+
+    def section(self, number: int, section: Section) -> Plain:
+        title, blocks = self.write(section.title), self.blocks(section.blocks)
+        for one in blocks:
+            if one.get("caption") == title:  # only screen readers need it again
+                one["captioned"] = False
+        return {"number": number, "title": title, "blocks": blocks}
+
+    def blocks(self, blocks: Sequence[Block]) -> list[Plain]:
+        return [self.block(one) for one in blocks]
+
+    def block(self, block: Block) -> Plain:
+        match block:
+            case Table():
+                return self.table(block)
+            case TurnoutByDay():
+                return {"type": "panels", "tables": self.days(block)}
+            case Paragraph():
+                return {"type": block.kind, "text": self.write(block.text)}
+            case Items():
+                return {
+                    "type": "items",
+                    "items": [{"text": self.write(one.text), "command": one.command} for one in block.items],
+                }
+            case BarChart():
+                return self.bars(block)
+            case SeatChart():
+                return self.seats(block)
+            case Space():
+                return {"type": "space", "lines": block.lines}
+            case Signatures():
+                return {
+                    "type": "signatures",
+                    "places": [
+                        {"name": name, "role": self.write(role), "state": self.write(state)}
+                        for name, role, state in block.places
+                    ],
+                }
+
+    def table(self, table: Table) -> Plain:
+        return {
+            "type": "table",
+            "caption": self.write(table.caption),
+            "captioned": True,
+            "columns": [
+                {"title": self.write(one.title), "number": one.number, "width": one.width}
+                for one in table.columns
+            ],
+            "rows": [[self.cell(cell) for cell in row] for row in table.rows],
+            "total": table.total,
+        }
+
+    def days(self, turnout: TurnoutByDay) -> list[Plain]:
+        columns = (
+            Column(Phrase("Hours"), width=1),
+            Column(Phrase("Voters"), number=True),
+            Column(Phrase("So far"), number=True),
+        )
+        days: dict[str, list[tuple[Cell, ...]]] = {}
+        so_far = 0
+        for cell in turnout.cells:
+            so_far += cell.voters
+            rows = days.setdefault(self._wording.day(cell.start), [])
+            rows.append((Hours(cell.start, cell.end), cell.voters, so_far))
+        return [self.table(Table(Phrase("{day}", day=day), columns, rows)) for day, rows in days.items()]
+
+    def cell(self, cell: Cell) -> Plain:
+        value = cell.value if isinstance(cell, Strong) else cell
+        return {
+            "text": self.write(value),
+            "strong": isinstance(cell, Strong),
+            "code": isinstance(value, Fingerprint),
+        }
+
+    def bars(self, chart: BarChart) -> Plain:
+        shades = _shades(one.number for one in chart.bars if one.seats)
+        return {
+            "type": "bars",
+            "caption": self.write(chart.title),
+            "captioned": True,
+            "bars": [
+                {
+                    "number": str(one.number),
+                    "name": one.name,
+                    "value": self.write(one.value),
+                    "share": self.write(one.share),
+                    "length": min(1000, 1000 * one.value // (one.share.denominator or 1)),
+                    "colours": list(shades.get(one.number, _NO_SEAT)),
+                }
+                for one in chart.bars
+            ],
+        }
+
+    def seats(self, chart: SeatChart) -> Plain:
+        number, shades = len(chart.seats), _shades(filter(None, chart.seats))
+        draw = wedges if number <= MOST_WEDGES else half_circle
+        drawn = draw(number) if 0 < number <= MOST_SEATS else None
+        places = zip(drawn.places, drawn.outlines or [()] * number, chart.seats, strict=True) if drawn else ()
+        return {
+            "type": "seats",
+            "title": self.write(chart.title),
+            "summary": self.write(chart.summary),
+            "width": WIDTH,
+            "height": drawn.height if drawn else 0,
+            "radius": drawn.radius if drawn else 0,
+            "places": [
+                {
+                    "x": x,
+                    "y": y,
+                    "outline": [list(point) for point in outline],
+                    "number": str(party) if party else "–",
+                    "colours": list(shades.get(party, _VACANT)),
+                }
+                for (x, y), outline, party in places
+            ],
+        }

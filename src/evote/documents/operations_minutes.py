@@ -1,0 +1,178 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The minutes of the operations: bureau and key, sealing, opening, closing, and the log of all that was done.
+
+Spec: DOC-6
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from evote.documents.blocks import (
+    Block,
+    Cell,
+    Chapter,
+    Column,
+    Moment,
+    Paragraph,
+    Section,
+    Table,
+    Zone,
+    fingerprint_table,
+    prose,
+)
+from evote.documents.bureau_sections import incident_blocks, observations, signature_places
+from evote.documents.labels import DESTRUCTIONS, OPERATIONS, ROLES, joined, word
+from evote.documents.record_data import Reading
+from evote.phrases import Phrase
+from evote.record.event_translation import read_detail
+from evote.record.events import Event
+
+
+def operations_chapter(reading: Reading) -> Chapter:
+    """Return the minutes of the operations as a chapter.
+
+    Spec: DOC-6
+    """
+    manifest = reading.election.manifest
+    return Chapter(
+        Phrase("Minutes of the operations"),
+        manifest.title,
+        (manifest.event,),
+        (Paragraph(Phrase("All times are in {zone}.", zone=Zone()), kind="note"),),
+        (
+            Section(Phrase("Bureau and key"), tuple(_bureau(reading))),
+            Section(Phrase("Sealing, opening, closing"), tuple(_course(reading))),
+            Section(Phrase("Incidents and changes"), tuple(incident_blocks(reading))),
+            Section(Phrase("Log of operations"), tuple(_log(reading))),
+            Section(Phrase("Destruction of the key shares"), tuple(_destroyed(reading))),
+            Section(Phrase("Observations and complaints"), tuple(observations(reading))),
+            Section(Phrase("Signatures of the bureau"), tuple(signature_places(reading))),
+        ),
+        header=Phrase("Minutes of the operations"),
+    )
+
+
+def _bureau(reading: Reading) -> Iterator[Block]:
+    groups = reading.election.manifest.policy.groups
+    needs = [
+        Phrase("{number} of {size} in '{group}'", number=one.threshold, size=one.size, group=one.name)
+        for one in groups
+    ]
+    yield prose(
+        "The key that opens the ballot box is divided among the trustees. Opening it requires: {needs}.",
+        needs=joined(needs),
+    )
+    rows = tuple(
+        (member.name, word(ROLES, member.role), group.name, f"{group.id}-{member.index}")
+        for group in groups
+        for member in group.members
+    )
+    yield Table(
+        Phrase("Trustees and their key shares; a substitute has the share of the delegate they replace"),
+        (
+            Column(Phrase("Name"), width=3),
+            Column(Phrase("Role"), width=2),
+            Column(Phrase("Group"), width=3),
+            Column(Phrase("Key share")),
+        ),
+        rows,
+    )
+
+
+def _course(reading: Reading) -> Iterator[Block]:
+    election, manifest = reading.election, reading.election.manifest
+    hours = election.timetable
+    marks = sum(entry.voters for entry in reading.closing.marks)
+    yield Table(
+        Phrase("Acts of the bureau"),
+        (Column(Phrase("Act"), width=2), Column(Phrase("Date or value"), width=3)),
+        (
+            (Phrase("Sealed opening time"), Moment(hours.opens)),
+            (Phrase("Vote opened, box and attendance list empty"), Moment(reading.opening.time)),
+            (Phrase("Sealed closing time"), Moment(hours.closes)),
+            (Phrase("Deadline for connected voters"), Moment(hours.grace_ends)),
+            (Phrase("Vote closed, box frozen"), Moment(reading.closing.time)),
+            (Phrase("Ballots in the box, all contests"), marks),
+            (Phrase("Entries of the public log at the closing"), reading.checkpoint.size),
+        ),
+    )
+    yield fingerprint_table(
+        Phrase("What was sealed"),
+        (Phrase("Election"), election.id),
+        (Phrase("Manifest"), election.seal.manifest),
+        (Phrase("Public key"), election.seal.keys),
+        (Phrase("Key drill"), election.seal.drill),
+        (Phrase("Software as sealed"), manifest.software.digest),
+        (Phrase("Ballot box at the closing"), reading.checkpoint.root),
+    )
+    software = election.software
+    used = {"name": software.name, "release": software.release, "parameters": manifest.parameters}
+    if manifest.witnesses:
+        yield prose(
+            "Software: {name} {release}. Encryption: {parameters}. Witnesses of the public log: {number}, "
+            "of whom {quorum} had to sign.",
+            number=len(manifest.witnesses),
+            quorum=manifest.witness_quorum,
+            **used,
+        )
+    else:
+        yield prose(
+            "Software: {name} {release}. Encryption: {parameters}. The public log had no witnesses.", **used
+        )
+
+
+def _log(reading: Reading) -> Iterator[Block]:
+    if not reading.events:
+        yield prose("The log of operations is empty.")
+        return
+    yield Paragraph(Phrase("Every operation on the system, in the order of the public log."), kind="note")
+    rows = tuple(
+        (
+            str(event.number),
+            Moment(event.time),
+            word(OPERATIONS, event.operation),
+            event.actor,
+            _told(event, reading.election.id),
+        )
+        for event in reading.events
+    )
+    yield Table(
+        Phrase("Log of operations"),
+        (
+            Column(Phrase("No.")),
+            Column(Phrase("When"), width=6),
+            Column(Phrase("Operation"), width=5),
+            Column(Phrase("Done by"), width=3),
+            Column(Phrase("Detail and reason"), width=6),
+        ),
+        rows,
+    )
+
+
+def _destroyed(reading: Reading) -> Iterator[Block]:
+    if not reading.destroyed:
+        yield prose("No destruction of a key share had been declared when the record was ended.")
+        return
+    rows: list[tuple[Cell, ...]] = []
+    for one in reading.destroyed:
+        _, member = reading.election.manifest.policy.find(one.trustee)
+        rows.append((member.name, word(ROLES, member.role), Moment(one.time), word(DESTRUCTIONS, one.method)))
+    yield Table(
+        Phrase("Key shares destroyed after the count, as attested by their trustees"),
+        (
+            Column(Phrase("Name"), width=3),
+            Column(Phrase("Role"), width=2),
+            Column(Phrase("When"), width=3),
+            Column(Phrase("How"), width=3),
+        ),
+        rows,
+    )
+
+
+def _told(event: Event, election: bytes) -> Phrase | str:
+    """Return an operation's detail and reason, omitting a detail that only names this election."""
+    if not event.detail or event.detail == f"Election {election.hex()[:16]}.":
+        return event.reason
+    detail = read_detail(event.detail, Moment)
+    return Phrase("{detail} {reason}", detail=detail, reason=event.reason) if event.reason else detail

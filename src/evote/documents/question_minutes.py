@@ -1,0 +1,136 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The minutes of one question: quorum, majority, the votes of each option, ties, and the verdict.
+
+Spec: DOC-5
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import accumulate
+from typing import Final
+
+from evote.documents.blocks import (
+    Aid,
+    Bar,
+    BarChart,
+    Block,
+    Cell,
+    Column,
+    Fingerprint,
+    Fraction,
+    Lines,
+    Paragraph,
+    Ratio,
+    Strong,
+    Table,
+    prose,
+)
+from evote.documents.labels import joined
+from evote.documents.outcome_text import (
+    counting_notes,
+    quorum_needed,
+    thresholds,
+    valid_votes_label,
+    verdict,
+    winners,
+)
+from evote.documents.question_text import in_sentences, who_wins, with_candidates
+from evote.documents.record_data import QuestionReading
+from evote.documents.seat_allocation import lots_blocks
+from evote.manifest import AnswerRule, CountsRule, MostVotesRule, Question
+from evote.phrases import Phrase
+from evote.record import layout
+from evote.seats.majority import counted_apart, majority_of
+
+_OTHER_BASES: Final = {"voters": Phrase("% of the voters"), "registered": Phrase("% of the electorate")}
+
+
+def text_blocks(question: Question) -> Iterator[Block]:
+    """Yield the text that is voted on, and what identifies an attached one."""
+    yield from (Paragraph(one, kind="quote") for one in question.details or ())
+    if text := question.attachment:
+        yield prose(
+            "Attached text: file {file} of the public record. Its fingerprint (SHA-256): {digest}",
+            file=layout.profession_path(text.file),
+            digest=Fingerprint(text.digest),
+        )
+
+
+def question_blocks(one: QuestionReading, *, weighted: bool) -> Iterator[Block]:
+    """Yield a question's rule and figures; under the rule `seats`, the lists follow in sections of their own."""
+    yield from text_blocks(one.question)
+    if rules := [*who_wins(one.question), *counting_notes(one.question)]:
+        yield Paragraph(in_sentences(rules))
+    columns = (Column(Phrase("Figure"), width=1), Column(Phrase("Number"), number=True))
+    yield Table(Phrase("Votes and thresholds"), columns, list(_figures(one, weighted=weighted)))
+    if one.lists:
+        if not one.outcome.quorum:
+            yield prose("The quorum is not reached: no seats are allocated.")
+        return
+    yield from _votes(one)
+    if one.outcome.tied:
+        tied = joined([one.name_of(option) for option in one.outcome.tied])
+        yield prose("Tied for the last seats: {tied}.", tied=tied)
+        yield from (
+            lots_blocks(one, one.drawing) if one.drawing else [prose("The oldest candidate goes first.")]
+        )
+    if decided := tuple(verdict(one.question, one.outcome, one.registered)):
+        yield Paragraph(Lines(decided), kind="strong")
+
+
+def _figures(one: QuestionReading, *, weighted: bool) -> Iterator[tuple[Cell, Cell]]:
+    question, outcome = one.question, one.outcome
+    rule, apart = question.result, counted_apart(question, outcome.votes)
+    base = rule.of if isinstance(rule, AnswerRule | MostVotesRule) and one.needed else ""
+    quorum = quorum_needed(question, one.registered)
+    if quorum or base == "registered":
+        yield Phrase("Votes of the electorate" if weighted else "Registered voters"), one.registered
+    if base == "voters" or (quorum and isinstance(rule, AnswerRule)):
+        label = Phrase("Votes of those who voted" if weighted else "Voters")
+        yield label, outcome.blank + apart + outcome.votes_cast
+    if question.blank:
+        yield Phrase("Blank votes"), outcome.blank
+    if question.abstentions:
+        yield Phrase("Abstentions"), apart
+    yield valid_votes_label(question), Strong(outcome.votes_cast)
+    if quorum:
+        yield Phrase("Needed for the quorum"), quorum
+        yield Phrase("Quorum reached"), Phrase("yes") if outcome.quorum else Phrase("no")
+    if one.needed:
+        yield Phrase("Needed for the majority"), one.needed
+
+
+def _votes(one: QuestionReading) -> Iterator[Block]:
+    question, outcome, total = one.question, one.outcome, one.outcome.votes_cast
+    rule, limits = question.result, thresholds(question)
+    grades = isinstance(rule, CountsRule) and rule.grades
+    # A share of the valid votes alone would look like a majority that was not reached.
+    other = _OTHER_BASES.get(rule.of) if isinstance(rule, AnswerRule | MostVotesRule) and one.needed else None
+    base = majority_of(question, outcome, one.registered).base
+    rows: list[tuple[Cell, ...]] = []
+    bars = []
+    figures = zip(question.options, outcome.votes, accumulate(outcome.votes), strict=True)
+    for number, (option, votes, reached) in enumerate(figures, 1):
+        name, share = with_candidates(option), Aid(votes, total, percent=True, thresholds=limits)
+        shown = Strong(name) if option.id in (*winners(question, outcome), *outcome.median) else name
+        shares: list[Cell] = ["–", "–"]
+        if one.is_valid_vote(option.id):
+            shares = [share, Aid(reached, total, percent=True)] if grades else [Fraction(votes, total), share]
+            bars.append(Bar(number, option.name, votes, share))
+        if other:
+            shares.append(Ratio(votes, base, percent=True, thresholds=limits))
+        rows.append((str(number), shown, votes, *shares))
+    of_valid = Phrase("% of the valid votes")
+    titles = [of_valid, Phrase("This grade or better")] if grades else [Phrase("Exact share"), of_valid]
+    columns = (
+        Column(Phrase("No.")),
+        Column(Phrase("Choice"), width=1),
+        *(Column(title, number=True) for title in (Phrase("Votes"), *titles, other) if title),
+    )
+    yield Table(Phrase("Votes, in the order of the ballot"), columns, rows)
+    if question.most > 1:
+        yield Paragraph(
+            Phrase("Voters could mark several choices, so the shares need not add up to 100%."), kind="note"
+        )
+    yield BarChart(Phrase("Shares of the valid votes"), tuple(bars))

@@ -1,0 +1,194 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Contests, questions and their rules in plain sentences, for paper, terminal and web pages alike.
+
+Spec: DOC-5, DOC-8
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from fractions import Fraction
+from typing import Final
+
+from evote.documents.labels import TENTHS
+from evote.documents.percent import percent
+from evote.manifest import AnswerRule, Election, MostVotesRule, Option, Question, SeatsRule
+from evote.manifest.candidate_checks import is_second_round
+from evote.manifest.questions import HALF
+from evote.phrases import Joined, Phrase
+
+_PARTS: Final = {
+    Fraction(1): Phrase("all"),
+    Fraction(1, 2): Phrase("half"),
+    Fraction(1, 3): Phrase("a third"),
+    Fraction(2, 3): Phrase("two thirds"),
+    Fraction(1, 4): Phrase("a quarter"),
+    Fraction(3, 4): Phrase("three quarters"),
+    Fraction(1, 5): Phrase("a fifth"),
+    Fraction(2, 5): Phrase("two fifths"),
+    Fraction(3, 5): Phrase("three fifths"),
+    Fraction(4, 5): Phrase("four fifths"),
+}
+_BASES: Final = {
+    "valid": Phrase("of the valid votes"),
+    "voters": Phrase("of all who vote, including blank votes and abstentions"),
+    "registered": Phrase("of the electorate"),
+}
+
+
+def in_sentences(sentences: Iterable[Phrase]) -> Phrase:
+    """Join sentences into a paragraph."""
+    return Joined(" ", sentences)
+
+
+def contest_name(election: Election, contest_id: str) -> str:
+    """Return a contest's title, with its college if another contest has the same title."""
+    contest = election.contest(contest_id)
+    alike = sum(one.title == contest.title for one in election.contests)
+    return f"{contest.title}, {contest.college}" if alike > 1 else contest.title
+
+
+def tell_round(election: Election) -> Iterator[Phrase]:
+    """Say that a second round's results are not those of the whole election; nothing for any other."""
+    if is_second_round(election):
+        yield Phrase(
+            "This is a second round, for the seats that the first left vacant. Anybody elected in the first round is "
+            "named in that round's minutes."
+        )
+
+
+def percent_in_words(share: Fraction, *, places: int = 2) -> Phrase:
+    """Return a share as a percentage that is not rounded across a threshold (SEA-21)."""
+    whole, _, decimals = f"{percent(share, places=places):f}".partition(".")
+    if not decimals:
+        return Phrase("{whole}%", whole=whole)
+    return Phrase("{whole}.{decimals}%", whole=whole, decimals=decimals)
+
+
+def _exactly(share: Fraction) -> Phrase | str:
+    return percent_in_words(share, places=0) if 100 % share.denominator == 0 else str(share)
+
+
+def part_in_words(part: Fraction) -> Phrase | str:
+    """Return a majority or a quorum exactly: «two thirds», «55%» or «4/7»."""
+    return _PARTS.get(part) or _exactly(part)
+
+
+def seats_in_words(number: int) -> Phrase:
+    """Return a number of seats."""
+    return Phrase("{number} seat", "{number} seats", number)
+
+
+def is_of_pairs(question: Question) -> bool:
+    """Tell whether each seat of a question goes to two people who stand together."""
+    sizes = {len(one.candidates) for one in question.options}
+    return isinstance(question.result, MostVotesRule) and sizes == {2}
+
+
+def places_in_words(question: Question, number: int | None = None) -> Phrase:
+    """Return a number of a question's seats or pairs; by default, all that it fills."""
+    number = question.seats if number is None else number
+    return (
+        Phrase("{number} pair", "{number} pairs", number) if is_of_pairs(question) else seats_in_words(number)
+    )
+
+
+def with_candidates(option: Option) -> Phrase | str:
+    """Return an option's name, with its affiliation and candidates if they say more."""
+    name = option.name if option.affiliation == option.name else f"{option.name} ({option.affiliation})"
+    names = [one.name for one in option.candidates]
+    if all(one in option.name for one in names):
+        return name
+    return Phrase("{name}: {detail}", name=name, detail=", ".join(names))
+
+
+def split_of(option: Option) -> Iterator[Phrase]:
+    """Say how the votes for a joint list are divided, which counts only if the voters were told."""
+    total = sum(one.parts for one in option.unions)
+    if option.unions:
+        shares = (
+            Phrase("{union} {parts}", union=one.name, parts=_exactly(Fraction(one.parts, total)))
+            for one in option.unions
+        )
+        yield Phrase("Joint list; its votes are divided as follows: {shares}.", shares=Joined(", ", shares))
+
+
+def backing(option: Option) -> Iterator[Phrase]:
+    """Say which unions stand behind a list, unless its name does."""
+    if option.affiliation != option.name:
+        yield Phrase("Affiliation: {union}.", union=option.affiliation)
+    yield from split_of(option)
+
+
+def no_candidates() -> Phrase:
+    """Say that nobody stands in a contest (QST-9)."""
+    return Phrase("There are no candidates, so there is no vote.")
+
+
+def how_to_vote(question: Question) -> Phrase:
+    """Say what a voter may mark."""
+    least, most = question.least, question.most
+    if not question.options:
+        return no_candidates()
+    if question.strike:
+        return Phrase("Choose one list, or vote blank. You may strike out names on that list.")
+    if not least:
+        return Phrase("Choose up to {most}, or none.", most=most)
+    if least == most:
+        number = Phrase("one") if most == 1 else Phrase("exactly {most}", most=most)
+    else:
+        number = Phrase("from {least} to {most}", least=least, most=most)
+    return (
+        Phrase("Choose {number}, or vote blank.", number=number)
+        if question.blank
+        else Phrase("Choose {number}.", number=number)
+    )
+
+
+def who_wins(question: Question) -> Iterator[Phrase]:
+    """Say how the result follows from the votes."""
+    rule = question.result
+    if is_of_pairs(question):
+        yield Phrase("{number} pair is to be elected.", "{number} pairs are to be elected.", question.seats)
+    elif question.seats:
+        yield Phrase("{number} seat is to be filled.", "{number} seats are to be filled.", question.seats)
+    if not question.options:
+        return
+    if isinstance(rule, MostVotesRule):
+        yield Phrase("Those with the most votes are elected.")
+    if isinstance(rule, SeatsRule) and rule.quorum.numerator:
+        yield Phrase(
+            "Quorum: the valid votes must reach {part} of the electorate.",
+            part=part_in_words(rule.quorum.fraction),
+        )
+    if isinstance(rule, AnswerRule) and rule.quorum.numerator:
+        yield Phrase(
+            "Quorum: turnout, including blank votes, must reach {part} of the electorate.",
+            part=part_in_words(rule.quorum.fraction),
+        )
+    if isinstance(rule, MostVotesRule | AnswerRule):
+        yield from _majority(question, rule)
+    elif not isinstance(rule, SeatsRule) and rule.grades:
+        yield Phrase("The result is the median: the best grade that more than half of the valid votes reach.")
+
+
+def _majority(question: Question, rule: MostVotesRule | AnswerRule) -> Iterator[Phrase]:
+    part, base = rule.majority.fraction, _BASES[rule.of]
+    if part == HALF.fraction:
+        yield Phrase("The majority required is more than half {base}.", base=base)
+    elif part == 1:
+        yield Phrase("The majority required is all {base}.", base=base)
+    elif part:
+        yield Phrase("The majority required is at least {part} {base}.", part=part_in_words(part), base=base)
+    if question.minority_wins:
+        yield Phrase("To win, an answer needs more votes than every other.")
+    if isinstance(rule, AnswerRule) and rule.abstentions and rule.of == "valid":
+        yield Phrase("Abstentions are not valid votes.")
+
+
+def describe_question(question: Question) -> Iterator[Phrase]:
+    """Say all that a bureau seals about a question, but for its text and options."""
+    yield how_to_vote(question)
+    yield from who_wins(question)
+    if isinstance(question.result, SeatsRule) and question.strike and question.options:
+        yield TENTHS[question.result.struck]

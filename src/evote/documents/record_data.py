@@ -1,0 +1,262 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The typed contents of a record, and the result of verifying it. Documents use nothing else.
+
+Spec: DOC-4
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+
+from evote.board.operations_journal import read_chain
+from evote.board.record_folder import RecordFolder, counted_beside
+from evote.documents.outcome_text import votes_to_win
+from evote.errors import StateError
+from evote.manifest import Drawing, Option, Question, SeatsRule
+from evote.manifest.contests import AnyContest
+from evote.record import layout
+from evote.record.acts import Closing, MinutesAct, Opening
+from evote.record.checkpoint import Checkpoint
+from evote.record.election import PublicElection
+from evote.record.events import Event
+from evote.record.minutes import AnyMinutes, minutes_kind
+from evote.record.share_statements import ShareDestruction
+from evote.record.tally import AnyOutcome, ListOutcome, QuestionOutcome
+from evote.seats.mandates import elected_places
+from evote.seats.strike_outs import order_names
+from evote.verify import Means, audit_record
+from evote.verify.audit import audit_count, examine
+from evote.verify.file_inventory import verify_entries
+from evote.verify.log import Progress
+from evote.verify.report import Report
+from evote.verify.tally_files import read_ties
+
+
+@dataclass(frozen=True, slots=True)
+class QuestionReading:
+    """A question, its outcome, and any drawing of lots that broke a tie; `registered` is the roll's weight."""
+
+    question: Question
+    outcome: QuestionOutcome
+    drawing: Drawing | None
+    registered: int
+
+    @property
+    def lists(self) -> tuple[tuple[Option, ListOutcome], ...]:
+        """Each list with its seats, in the sealed order; nothing under a rule other than `seats`."""
+        return tuple(zip(self.question.options, self.outcome.lists, strict=False))
+
+    def number_of(self, option: str) -> int:
+        """Return the number of an option: its place, from 1."""
+        return self.question.ids.index(option) + 1
+
+    def name_of(self, option: str) -> str:
+        """Return number and name of an option."""
+        number = self.number_of(option)
+        return f"{number}. {self.question.options[number - 1].name}"
+
+    def struck(self, index: int) -> tuple[int, ...]:
+        """Return how often each name of a list was struck out; `index` counts from 0."""
+        return (
+            self.outcome.struck[index]
+            if self.outcome.struck
+            else (0,) * len(self.question.options[index].candidates)
+        )
+
+    def order(self, index: int) -> tuple[int, ...]:
+        """Return the places of a list's names, from 0, in the order in which they take seats (SEA-14)."""
+        rule = self.question.result
+        return order_names(
+            self.struck(index), self.outcome.votes[index], rule.struck if isinstance(rule, SeatsRule) else ""
+        )
+
+    def elected_places(self, index: int) -> tuple[int, ...]:
+        """Return the places of those who fill a list's seats."""
+        return elected_places(self.question, self.outcome, index)
+
+    def seats_won(self, index: int) -> int:
+        """Return how many seats an option fills."""
+        if self.outcome.lists:
+            return self.outcome.lists[index].seats
+        return int(bool(self.question.seats) and self.question.ids[index] in self.outcome.winners)
+
+    def elected(self, index: int) -> tuple[str, ...]:
+        """Return the names of those who fill an option's seats."""
+        if self.outcome.lists:
+            return self.outcome.lists[index].elected
+        return tuple(one.name for one in self.question.options[index].candidates if self.seats_won(index))
+
+    def is_valid_vote(self, option: str) -> bool:
+        """Tell whether an option's votes are among the valid votes, as all are but a declared abstention's."""
+        return option not in self.question.abstentions
+
+    @property
+    def needed(self) -> int:
+        """The fewest votes that win; 0 if no majority is required (SEA-16)."""
+        return votes_to_win(self.question, self.outcome, self.registered)
+
+
+@dataclass(frozen=True, slots=True)
+class ContestReading:
+    """A sealed contest, its minutes, and the drawings that broke ties, by the name of their question."""
+
+    contest: AnyContest
+    minutes: AnyMinutes
+    drawings: Mapping[str, Drawing]
+    registered: int
+
+    @property
+    def outcome(self) -> AnyOutcome:
+        """Its votes, and who has won."""
+        return self.minutes.outcome
+
+    @property
+    def is_withheld(self) -> bool:
+        """Whether it had candidates, but too few ballots to be opened."""
+        return self.outcome.withheld and self.contest.has_candidates
+
+    @property
+    def questions(self) -> tuple[QuestionReading, ...]:
+        """Its questions; a contest of lists has one."""
+        both = zip(self.contest.by_name.items(), self.outcome.questions, strict=True)
+        return tuple(
+            QuestionReading(one, outcome, self.drawings.get(name), self.registered)
+            for (name, one), outcome in both
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class Reading:
+    """The contents of a record that documents use.
+
+    Attributes:
+        checkpoint: The log's checkpoint at the closing.
+        contests: In manifest order.
+        destroyed: The trustees' signed declarations that their key shares were destroyed.
+    """
+
+    election: PublicElection
+    report: Report
+    opening: Opening
+    closing: Closing
+    checkpoint: Checkpoint
+    contests: tuple[ContestReading, ...]
+    events: tuple[Event, ...]
+    act: MinutesAct | None
+    destroyed: tuple[ShareDestruction, ...]
+    ended: bool
+
+    @property
+    def outcomes(self) -> dict[str, AnyOutcome]:
+        """Every contest's outcome, by id."""
+        return {one.contest.id: one.outcome for one in self.contests}
+
+    def contest(self, contest_id: str) -> ContestReading:
+        """Return a contest with its minutes, or raise `ParameterError` (MAN-1)."""
+        place = self.election.manifest.contests.index(self.election.manifest.contest(contest_id))
+        return self.contests[place]
+
+
+def verify_so_far(path: Path, progress: Progress, means: Means) -> Report:
+    """Verify an untrusted record: in full if it is final, otherwise up to the closing plus any published count.
+
+    Spec: DOC-4
+    """
+    if RecordFolder(path).has(layout.END):
+        return audit_record(path, progress=progress, means=means)
+    report, state = examine(path, "closed", means, progress)
+    if state is not None:
+        state.folder = _counted(state.folder, state.election)
+        if state.folder.path == path:
+            with report.step("Every file of the count is committed", "REC-3") as step:
+                verify_entries(state.folder, state.entries, step, whole=True)
+        else:
+            report.note(
+                "The log could not be ended; the count is next to the record, in {folder}.",
+                folder=layout.OPENED,
+            )
+        audit_count(report, state)
+    return report
+
+
+def _counted(record: RecordFolder, election: PublicElection) -> RecordFolder:
+    """Return the folder with the count: the record, or one next to it if the log was unwritable (RES-5)."""
+    if record.has(layout.minutes_path(election.manifest.contests[0].id)):
+        return record
+    return counted_beside(record.path.parent, election.manifest) or record
+
+
+def read_record(path: Path, report: Report) -> Reading:
+    """Read an untrusted record strictly and within size limits, and attach its verification report.
+
+    Raises:
+        StateError: The count is not finished (DOC-4).
+        VerificationError: A file is missing or belongs to another record.
+        EncodingError: A file is malformed.
+
+    Spec: DOC-4
+    """
+    folder = RecordFolder(path)
+    election = folder.election()
+    contests, counted = election.manifest.contests, _counted(folder, election)
+    if missing := [one.id for one in contests if not counted.has(layout.minutes_path(one.id))]:
+        raise StateError(
+            "There are no minutes for {contest} yet; they are produced when the count is finished: evote tally finish",
+            contest=missing[0],
+            check="DOC-4",
+        )
+    return Reading(
+        election=election,
+        report=report,
+        opening=folder.read(layout.OPEN, Opening),
+        closing=folder.read(layout.CLOSE, Closing),
+        checkpoint=folder.closing_checkpoint(election),
+        contests=tuple(read_contest(counted, election, one) for one in contests),
+        events=tuple(event for event, _ in read_chain(path / layout.EVENTS)),
+        act=folder.read(layout.MINUTES, MinutesAct) if folder.has(layout.MINUTES) else None,
+        destroyed=tuple(_destroyed(folder, election)),
+        ended=folder.has(layout.END),
+    )
+
+
+def read_contest(folder: RecordFolder, election: PublicElection, one: AnyContest) -> ContestReading:
+    """Read a contest's minutes, which need not be verified; raise `StateError` if they do not fit it (DOC-4)."""
+    name = layout.minutes_path(one.id)
+    minutes: AnyMinutes = folder.read(name, minutes_kind(one))
+    outcomes = minutes.outcome.questions
+    fits = len(outcomes) == len(one.questions) and all(map(_fits, one.questions, outcomes))
+    drawings = read_ties(folder, one)
+    fits &= all(_is_among(drawing, one.by_name[name]) for name, drawing in drawings.items())
+    if (minutes.election, minutes.contest) != (election.id, one.id) or not fits:
+        raise StateError("These minutes are not from this election.", check="DOC-4", subject=name)
+    return ContestReading(one, minutes, drawings, election.manifest.weight_of(one.id))
+
+
+def _is_among(drawing: Drawing, question: Question) -> bool:
+    """Tell whether a drawing can be shown for this question."""
+    return set(drawing.order) <= set(question.ids) and (drawing.method == "by-hand" or bool(drawing.attempts))
+
+
+def _fits(question: Question, outcome: QuestionOutcome) -> bool:
+    """Tell whether an outcome speaks of this question's options and names, and of no others."""
+    named = {*outcome.winners, *outcome.tied, *outcome.median}
+    named.update(one for step in outcome.steps for one in (step.winner, *step.tied))
+    return (
+        (outcome.question, len(outcome.votes)) == (question.id, len(question.options))
+        and outcome.vacant + sum(one.seats for one in outcome.lists) <= question.seats
+        and all(len(one.elected) == one.seats for one in outcome.lists)
+        and named <= set(question.ids)
+        and tuple(one.list for one in outcome.lists)
+        == (question.ids if isinstance(question.result, SeatsRule) else ())
+        and list(map(len, outcome.struck))
+        == [len(one.candidates) for one in question.options if question.strike]
+    )
+
+
+def _destroyed(folder: RecordFolder, election: PublicElection) -> Iterator[ShareDestruction]:
+    for _, member in election.manifest.policy.members:
+        name = layout.destruction_path(member.id)
+        if folder.has(name):
+            yield folder.read(name, ShareDestruction)

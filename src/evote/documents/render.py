@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Producing the minutes and results files from a record."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextlib import suppress
+from pathlib import Path
+
+from evote.board.record_folder import ElectionFolder
+from evote.documents.cerfa import cerfa_csv
+from evote.documents.fonts import missing_fonts, printed_texts
+from evote.documents.formatting import Wording
+from evote.documents.html import render_html
+from evote.documents.layout_data import Plain, compose
+from evote.documents.minutes import minutes_paper
+from evote.documents.pdf import render_pdf, render_png
+from evote.documents.record_data import Reading, read_record, verify_so_far
+from evote.documents.results_export import results_csv, results_json
+from evote.documents.spreadsheet import results_table
+from evote.errors import ParameterError, StateError
+from evote.languages import Language, own_zone
+from evote.phrases import printable
+from evote.record import layout
+from evote.storage.files import exists, is_file, write_durably
+from evote.verify.local_workers import local_engine
+from evote.verify.log import Progress
+from evote.verify.options import Means
+from evote.verify.report import Report, silent
+
+
+def record_in(folder: Path) -> Path:
+    """Return the record's path, given it or its election folder; raise `StateError` if there is no seal (ACT-1)."""
+    for place in (folder, ElectionFolder(folder).record.path):
+        if is_file(place / layout.SEAL):
+            return place
+    raise StateError("{folder} holds no sealed election.", folder=printable(folder), check="ACT-1")
+
+
+def read_verified(folder: Path, workers: int | None = None, progress: Progress = silent) -> Reading:
+    """Verify and read a record, given it or its election folder."""
+    record = record_in(folder)
+    with local_engine(workers) as engine:
+        return read_record(record, verify_so_far(record, progress, Means(engine)))
+
+
+def all_documents(
+    folder: Path, workers: int | None, progress: Progress = silent
+) -> tuple[dict[str, bytes], bool]:
+    """Return the minutes and results by file name, and whether the record verified (the documents say if not).
+
+    The minutes come in each of the election's languages, as HTML and, if possible, PDF; so does the table for people.
+    """
+    reading = read_verified(folder, workers, progress)
+    paper, found = minutes_paper(reading), dict[str, bytes]()
+    for language in reading.election.manifest.languages:
+        document = compose(paper, Wording(language, own_zone()))
+        found[f"results-{language}.csv"] = results_table(reading, language)
+        found |= render(document, "html", f"minutes-{language}")
+        with suppress(StateError):  # typst is not installed
+            found |= render(document, "pdf", f"minutes-{language}")
+    found |= {"results.csv": results_csv(reading), "results.json": results_json(reading)}
+    with suppress(StateError):  # no vote with strike-outs was opened
+        found["cerfa.csv"] = cerfa_csv(reading)
+    return found, reading.report.verified
+
+
+def render(document: Plain, form: str, name: str) -> list[tuple[str, bytes]]:
+    """Return a document as «html», «pdf» or «png»: the name and the bytes of each file."""
+    if form == "html":
+        return [(f"{name}.html", render_html(document))]
+    if form == "pdf":
+        return [(f"{name}.pdf", render_pdf(document))]
+    pages = render_png(document)
+    return [(f"{name}-{number:0{len(str(len(pages)))}}.png", page) for number, page in enumerate(pages, 1)]
+
+
+def write_minutes(
+    folder: Path, file: Path, language: Language | None, workers: int | None, progress: Progress
+) -> Report:
+    """Write the minutes as one file; see `Office.write_minutes`."""
+    form = file.suffix.lower()[1:]
+    if form not in ("html", "pdf"):
+        raise ParameterError("The file name must end in .html or .pdf.")
+    reading = read_verified(folder, workers, progress)
+    data, report = render_minutes(reading, form, language), reading.report
+    if would_replace(report, [file]):
+        file = as_unverified(file)
+        report.note("The earlier minutes are kept; these are in {path}.", path=printable(file))
+    write_durably(file, data)
+    if form == "pdf":
+        for doubt in missing_fonts(printed_texts(reading.election.manifest)):
+            report.note("{doubt}.", doubt=doubt)
+    return report
+
+
+def would_replace(report: Report, files: Iterable[Path]) -> bool:
+    """Tell whether documents of a record that did not verify would replace earlier ones, which may be good (DOC-4)."""
+    return not report.verified and any(map(exists, files))
+
+
+def as_unverified(file: Path) -> Path:
+    """Return the name under which a document that is not verified is written beside an earlier one."""
+    return file.with_stem(f"{file.stem}.unverified")
+
+
+def render_minutes(reading: Reading, form: str, language: Language | None) -> bytes:
+    """Return the minutes as «html» or «pdf», by default in the election's first language."""
+    wording = Wording(language or reading.election.manifest.languages[0], own_zone())
+    return render(compose(minutes_paper(reading), wording), form, "minutes")[0][1]

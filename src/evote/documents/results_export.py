@@ -1,0 +1,155 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Results for other programs: JSON, and CSV that is safe to open in a spreadsheet.
+
+Spec: DOC-7
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from dataclasses import asdict
+from typing import Any, Final
+
+from evote.documents.outcome_text import winners
+from evote.documents.record_data import ContestReading, QuestionReading, Reading
+from evote.manifest import Contest
+from evote.seats.audience import union_audience
+from evote.seats.motions import motion_result
+from evote.tables import write_table
+
+COLUMNS: Final = (
+    "election", "mode", "verified", "ended", "signed", "contest", "title", "registered", "voters", "blank",
+    "votes_cast", "seats", "vacant", "number", "list", "name", "votes", "share_numerator", "share_denominator",
+    "list_seats", "elected",
+)  # fmt: skip
+_OF_QUESTIONS: Final = ("question", "question_title", "quorum", "wins", "median", "struck")
+"""Further columns, in an election that has questions."""
+
+
+def results_json(reading: Reading) -> bytes:
+    """Return the results as one JSON object.
+
+    Spec: DOC-7
+    """
+    answer = {
+        **_head(reading),
+        "contests": [_contest(one) for one in reading.contests],
+        **_audience(reading),
+    }
+    return (json.dumps(answer, ensure_ascii=False, sort_keys=True, indent=1) + "\n").encode()
+
+
+_COUNTED: Final = ("blank", "votes_cast", "votes", "share_numerator", "share_denominator", *_OF_QUESTIONS[2:])
+"""Columns that are empty where a contest's result was not opened."""
+
+
+def results_csv(reading: Reading, *, excel: bool = False) -> bytes:
+    """Return the results as UTF-8 CSV, with one line per list and contest.
+
+    Text that looks like a formula gets a leading apostrophe. Shares take two columns because some fractions look like
+    dates. `excel` adds the byte order mark and semicolons that French spreadsheets expect.
+
+    Spec: DOC-7
+    """
+    plain = all(isinstance(one.contest, Contest) for one in reading.contests)
+    columns = COLUMNS if plain else COLUMNS + _OF_QUESTIONS
+    rows = ([row.get(column, "") for column in columns] for row in _rows(reading))
+    return write_table([columns, *rows], separator=";" if excel else ",", mark=excel)
+
+
+def _head(reading: Reading) -> dict[str, Any]:
+    return {
+        "election": reading.election.id.hex(),
+        "mode": reading.election.manifest.mode,
+        "verified": reading.report.verified,
+        "ended": reading.ended,
+        "signed": reading.act is not None and bool(reading.act.signatures),
+    }
+
+
+def _rows(reading: Reading) -> Iterator[dict[str, Any]]:
+    for one in reading.contests:
+        contest = _contest(one)
+        unknown = dict.fromkeys(_COUNTED, "") if one.outcome.withheld else {}
+        for question in contest.get("questions", [contest]):
+            if not question["lists"]:  # nobody stood
+                yield {**_head(reading), **contest, **question, **unknown}
+            for found in question["lists"]:
+                texts = {
+                    "elected": "; ".join(found["elected"]),
+                    "struck": " ".join(map(str, found.get("struck", ()))),
+                }
+                yield {**_head(reading), **contest, **question, **found, **texts, **unknown}
+
+
+def _contest(one: ContestReading) -> dict[str, Any]:
+    minutes = one.minutes
+    head = {
+        "contest": minutes.contest,
+        "title": minutes.title,
+        "withheld": one.outcome.withheld,
+        "registered": minutes.registered,
+        "voters": minutes.voters,
+    }
+    if isinstance(one.contest, Contest):
+        return head | _votes(one.questions[0])
+    opened = not one.outcome.withheld
+    return head | {
+        "questions": [_question(each) | (_motion(each) if opened else {}) for each in one.questions]
+    }
+
+
+def _motion(one: QuestionReading) -> dict[str, Any]:
+    motion = motion_result(one.question, one.outcome, one.registered)
+    return {} if motion is None else {"motion": asdict(motion)}
+
+
+def _audience(reading: Reading) -> dict[str, Any]:
+    audience = union_audience(reading.election.manifest, reading.outcomes)
+    if audience is None:
+        return {}
+    unions = [
+        {"union": one.union, "votes": one.votes.as_integer_ratio()}
+        | {name: getattr(one, name) for name in ("reaches_10", "exceeds_30", "exceeds_50")}
+        for one in audience.unions
+    ]
+    return {"audience": asdict(audience) | {"unions": unions}}
+
+
+def _question(one: QuestionReading) -> dict[str, Any]:
+    outcome, found = one.outcome, _votes(one)
+    for index, each in enumerate(found["lists"]):
+        each["wins"] = each["list"] in winners(one.question, outcome) or bool(each["list_seats"])
+        each["median"] = each["list"] in outcome.median
+        each["struck"] = list(outcome.struck[index]) if outcome.struck else []
+    return found | {
+        "question": outcome.question,
+        "question_title": one.question.title,
+        "quorum": outcome.quorum,
+    }
+
+
+def _votes(one: QuestionReading) -> dict[str, Any]:
+    outcome = one.outcome
+    return {
+        "blank": outcome.blank,
+        "votes_cast": outcome.votes_cast,
+        "seats": one.question.seats,
+        "vacant": outcome.vacant,
+        "lists": [_option(one, index) for index in range(len(outcome.votes))],
+    }
+
+
+def _option(one: QuestionReading, index: int) -> dict[str, Any]:
+    option, outcome = one.question.options[index], one.outcome
+    return {
+        "number": index + 1,
+        "list": option.id,
+        "name": option.name,
+        "votes": outcome.votes[index],
+        "share_numerator": outcome.votes[index],
+        "share_denominator": outcome.votes_cast,
+        "list_seats": one.seats_won(index),
+        "elected": list(one.elected(index)),
+    }

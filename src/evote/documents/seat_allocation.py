@@ -1,0 +1,198 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The seat allocation in the minutes: quotient, averages or remainders, ties and lots.
+
+Spec: DOC-5
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from evote.documents.blocks import (
+    Block,
+    Cell,
+    Column,
+    Fingerprint,
+    Item,
+    Items,
+    Paragraph,
+    Ratio,
+    Strong,
+    Table,
+    prose,
+)
+from evote.documents.labels import DECISIONS, METHOD_NAMES, joined, word
+from evote.documents.question_text import in_sentences
+from evote.documents.record_data import QuestionReading
+from evote.documents.short_lists import is_out, tell_short_lists
+from evote.manifest import Drawing, SeatsRule
+from evote.phrases import Phrase
+from evote.record.tally import SeatStep
+
+_STEPS_A_TABLE: Final = 3
+_MOST_CELLS: Final = 400
+"""Above this many averages, only the winning one is printed for each seat."""
+
+
+def seat_blocks(one: QuestionReading, rule: SeatsRule) -> Iterator[Block]:
+    """Yield the seat allocation of a counted contest.
+
+    Spec: DOC-5
+    """
+    outcome = one.outcome
+    yield prose(
+        "{seats} to be filled, {method}. The quotient is valid votes divided by seats: {quotient}. "
+        "It is never rounded.",
+        seats=Phrase("{number} seat", "{number} seats", rule.seats),
+        method=METHOD_NAMES[rule.method],
+        quotient=Ratio(outcome.votes_cast, rule.seats),
+    )
+    yield _summary(one)
+    if short := list(tell_short_lists(one)):
+        yield Paragraph(in_sentences(short))
+    if outcome.steps:
+        yield from _steps(one, remainders=rule.method == "largest-remainder")
+    yield from _ties(one)
+    if one.drawing is not None:
+        yield from lots_blocks(one, one.drawing)
+
+
+def _summary(one: QuestionReading) -> Table:
+    rows: list[tuple[Cell, ...]] = [
+        (
+            str(number),
+            party.name,
+            len(party.candidates),
+            outcome.by_quotient,
+            outcome.won - outcome.by_quotient,
+            outcome.won,
+            Strong(outcome.seats),
+        )
+        for number, (party, outcome) in enumerate(one.lists, 1)
+    ]
+    lists = [outcome for _, outcome in one.lists]
+    rows.append(
+        (
+            "",
+            Phrase("All lists"),
+            sum(len(party.candidates) for party, _ in one.lists),
+            sum(each.by_quotient for each in lists),
+            sum(each.won - each.by_quotient for each in lists),
+            sum(each.won for each in lists),
+            sum(each.seats for each in lists),
+        )
+    )
+    columns = (
+        Column(Phrase("No.")),
+        Column(Phrase("List"), width=1),
+        Column(Phrase("Candidates"), number=True),
+        Column(Phrase("By quotient"), number=True),
+        Column(Phrase("Added"), number=True),
+        Column(Phrase("Won"), number=True),
+        Column(Phrase("Filled"), number=True),
+    )
+    return Table(Phrase("Seats of each list"), columns, rows, total=True)
+
+
+def _steps(one: QuestionReading, *, remainders: bool) -> Iterator[Block]:
+    steps = one.outcome.steps
+    if len(steps) * len(one.lists) > _MOST_CELLS:
+        yield _condensed(one)
+        return
+    for start in range(0, len(steps), _STEPS_A_TABLE):
+        part = steps[start : start + _STEPS_A_TABLE]
+        columns = (
+            Column(Phrase("No.")),
+            Column(Phrase("List"), width=1),
+            *(Column(Phrase("Seat {seat}", seat=step.seat), number=True) for step in part),
+        )
+        rows: list[tuple[Cell, ...]] = [
+            (str(number), party.name, *(_cell(one, number - 1, step) for step in part))
+            for number, (party, _) in enumerate(one.lists, 1)
+        ]
+        rows.append(("", Phrase("The seat goes to"), *(_label(one, step.winner) for step in part)))
+        first, last = part[0].seat, part[-1].seat
+        about = {
+            (False, False): Phrase("Averages for seat {first}", first=first),
+            (False, True): Phrase("Averages for seats {first} to {last}", first=first, last=last),
+            (True, False): Phrase("Remainders for seat {first}", first=first),
+            (True, True): Phrase("Remainders for seats {first} to {last}", first=first, last=last),
+        }
+        yield Table(about[remainders, len(part) > 1], columns, rows, total=True)
+
+
+def _cell(one: QuestionReading, index: int, step: SeatStep) -> Cell:
+    if is_out(one, index, step.seat):
+        return Phrase("no candidate left")
+    return _claim(step, one.question.ids[index])
+
+
+def _claim(step: SeatStep, party: str) -> Cell:
+    for claim in step.claims:
+        if claim.list == party:
+            ratio = Ratio(claim.numerator, claim.denominator)
+            return Strong(ratio) if step.winner == party else ratio
+    return "–"
+
+
+def _condensed(one: QuestionReading) -> Table:
+    rows = tuple(
+        (step.seat, one.name_of(step.winner), _claim(step, step.winner), word(DECISIONS, step.decided_by))
+        for step in one.outcome.steps
+    )
+    columns = (
+        Column(Phrase("Seat"), number=True),
+        Column(Phrase("Goes to"), width=2),
+        Column(Phrase("Average or remainder"), number=True),
+        Column(Phrase("Decided by"), width=1),
+    )
+    return Table(Phrase("Seats after the quotient; all averages are in the record"), columns, rows)
+
+
+def _ties(one: QuestionReading) -> Iterator[Block]:
+    tied = [step for step in one.outcome.steps if step.tied]
+    if not tied:
+        yield prose("No lists were tied for any seat.")
+        return
+    rows = tuple(
+        (step.seat, _order(one, step.tied), one.name_of(step.winner), word(DECISIONS, step.decided_by))
+        for step in tied
+    )
+    columns = (
+        Column(Phrase("Seat")),
+        Column(Phrase("Tied lists"), width=2),
+        Column(Phrase("Goes to"), width=3),
+        Column(Phrase("Decided by"), width=2),
+    )
+    yield Table(Phrase("Ties and how they were broken"), columns, rows)
+
+
+def lots_blocks(one: QuestionReading, drawing: Drawing) -> Iterator[Block]:
+    """Yield how a tie was drawn."""
+    if drawing.method == "by-hand":
+        yield prose(
+            "Lots were drawn by hand. Order drawn: {order}. Drawn and witnessed by: {people}. {remark}",
+            order=_order(one, drawing.order),
+            people=", ".join(drawing.witnesses),
+            remark=drawing.remark,
+        )
+    else:
+        yield prose(
+            "Lots were drawn from the secrets of several people: each committed to theirs before any was "
+            "revealed, and the order follows from all of them. Order drawn: {order}. Read aloud before they "
+            "revealed: {digest}",
+            order=_order(one, drawing.order),
+            digest=Fingerprint(drawing.announced_digests()[-1]),
+        )
+        yield Items(tuple(Item(who.name) for who in drawing.attempts[-1].participants))
+
+
+def _order(one: QuestionReading, order: Sequence[str]) -> Phrase:
+    return joined([_label(one, party) for party in order])
+
+
+def _label(one: QuestionReading, party: str) -> Phrase | str:
+    if not one.lists:
+        return one.name_of(party)
+    return Phrase("list {number}", number=str(one.number_of(party)))

@@ -1,0 +1,124 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What follows from several contests of a works council, in plain sentences: mandates, and the unions' audience.
+
+`outcomes` always has every contest's outcome, by id.
+
+Spec: DOC-5, SEA-19, SEA-21
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from evote.documents.outcome_text import ties_of_lists
+from evote.documents.question_text import contest_name, in_sentences, percent_in_words
+from evote.manifest import Election
+from evote.manifest.contests import AnyContest
+from evote.phrases import Phrase
+from evote.record.tally import AnyOutcome
+from evote.seats.audience import Audience, UnionAudience, union_audience
+from evote.seats.mandates import double_mandates, passed_over_places
+
+
+def passed_over(contest: AnyContest, outcome: AnyOutcome) -> Iterator[Phrase]:
+    """Say, list by list, who takes no substitute's seat and why, and what becomes of that seat."""
+    question, counted = contest.questions[0], outcome.questions[0]
+    for index, won in enumerate(counted.lists if contest.substitutes_of else ()):
+        party = question.options[index]
+        names = [party.candidates[place].name for place in passed_over_places(question, counted, index)]
+        if not names:
+            continue
+        why = Phrase(
+            "{names} ({list}) is elected as a full member, and so takes no substitute's seat.",
+            "{names} ({list}) are elected as full members, and so take no substitute's seat.",
+            len(names),
+            names=", ".join(names),
+            list=party.name,
+        )
+        if left := min(won.won, len(party.candidates)) - won.seats:
+            then = Phrase(
+                "That list has nobody else for {number} seat, which stays vacant.",
+                "That list has nobody else for {number} seats, which stay vacant.",
+                left,
+            )
+        else:
+            then = Phrase(
+                "The seat goes to the next on that list.",
+                "The seats go to the next on that list.",
+                len(names),
+            )
+        yield in_sentences([why, then])
+
+
+def elected_twice(
+    election: Election, outcomes: Mapping[str, AnyOutcome], contest_id: str = ""
+) -> Iterator[Phrase]:
+    """Warn of everybody whom the record elects twice in a college: in one contest, or by default in any."""
+    for one in double_mandates(election, outcomes):
+        if not contest_id or contest_id in one.contests:
+            yield Phrase(
+                "Caution: {name} is elected both in '{first}' and in '{second}', which were counted separately. The "
+                "result is given as counted, but nobody may be both a full member and a substitute: the full seat "
+                "prevails, and the bureau must settle the other.",
+                name=one.name,
+                first=contest_name(election, one.contests[0]),
+                second=contest_name(election, one.contests[1]),
+            )
+
+
+def tell_mandates(
+    election: Election, outcomes: Mapping[str, AnyOutcome], contest_id: str
+) -> Iterator[Phrase]:
+    """Say which of a contest's seats a tie between lists decided, who is passed over, and who is elected twice."""
+    contest, outcome = election.contest(contest_id), outcomes[contest_id]
+    for question, counted in zip(contest.questions, outcome.questions, strict=True):
+        for tie in ties_of_lists(question, counted):
+            several = len(contest.questions) > 1
+            yield Phrase("{name}: {detail}", name=question.title, detail=tie) if several else tie
+    yield from passed_over(contest, outcome)
+    yield from elected_twice(election, outcomes, contest_id)
+
+
+def audience_title() -> Phrase:
+    """Say what the audience is measured on."""
+    return Phrase("Audience of the unions: first round, full members, all colleges")
+
+
+def audience_basis(election: Election, audience: Audience) -> Phrase:
+    """Say how many votes the audience rests on, or why it is unknown."""
+    if audience.withheld:
+        return Phrase(
+            "The audience cannot be stated, because too few ballots were cast to open: {contests}.",
+            contests="; ".join(contest_name(election, one) for one in audience.withheld),
+        )
+    return Phrase(
+        "Valid votes: {valid}, whether or not the quorum was reached. A union's weight is its share of the votes "
+        "for the unions that reach 10%.",
+        valid=audience.valid,
+    )
+
+
+def tell_union(one: UnionAudience) -> Phrase:
+    """Say which thresholds a union reaches."""
+    share = percent_in_words(one.share)
+    if not one.reaches_10:
+        return Phrase("{union}: {share}, less than 10%.", union=one.union, share=share)
+    if one.exceeds_50:
+        level = Phrase("more than 50%")
+    else:
+        level = Phrase("more than 30% but not more than 50%" if one.exceeds_30 else "not more than 30%")
+    return Phrase(
+        "{union}: {share}, at least 10%; weight {weight}, {level}.",
+        union=one.union,
+        share=share,
+        weight=percent_in_words(one.weight),
+        level=level,
+    )
+
+
+def tell_audience(election: Election, outcomes: Mapping[str, AnyOutcome]) -> Iterator[Phrase]:
+    """Yield the lines under `audience_title`; none unless this is a works council's first round."""
+    audience = union_audience(election, outcomes)
+    if audience is not None:
+        yield audience_basis(election, audience)
+        yield from map(tell_union, audience.unions if audience.valid else ())

@@ -1,0 +1,112 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checking the strength of new activation codes, and generating random ones for sealed envelopes.
+
+Spec: KEY-13
+"""
+
+from __future__ import annotations
+
+import re
+import secrets
+import unicodedata
+from collections.abc import Iterable
+from contextlib import suppress
+from typing import Final
+
+from evote.errors import ParameterError
+from evote.keys.code_strength import count_beyond_words, without_runs
+from evote.phrases import Phrase
+
+MIN_NEW_CODE_LENGTH: Final = 15
+_MIN_REHEARSED_LENGTH: Final = 12
+_MIN_COUNTED: Final = 12
+_MIN_LEFT: Final = 8
+_MIN_DIFFERENT: Final = 6
+_LONGEST_LOOK: Final = 100
+_COMMON: Final = (
+    "activation", "bonjour", "bureau", "code", "delegate", "delegue", "election", "evote", "hello", "letmein",
+    "mot", "motdepasse", "passe", "password", "president", "secret", "secretaire", "secretary", "suppleant", "vote",
+)  # fmt: skip
+_ALPHABET: Final = "bcdefghjknprstuvxy"
+_GROUPS: Final = 4
+_GROUP_LENGTH: Final = 4
+
+
+def verify_new_code(
+    code: str, holder: Iterable[str], *, around: Iterable[str] = (), rehearsed: bool = False
+) -> None:
+    """Raise `ParameterError` if a new code is too short or easy to guess.
+
+    Names, roles, common words, repeated or consecutive characters and keyboard rows do not count towards its length,
+    and a run of letters counts as four characters at most.
+
+    Args:
+        code: Secret; it never appears in a message.
+        trustee: The trustee's id, name and role.
+        around: Texts describing the rest of the bureau and the election.
+        rehearsed: For scripted codes in TEST mode: 12 characters are enough, and words count in full.
+
+    Spec: KEY-13
+    """
+    text, least = _plain(code)[:_LONGEST_LOOK], _MIN_REHEARSED_LENGTH if rehearsed else MIN_NEW_CODE_LENGTH
+    if len(text) < least:
+        raise ParameterError(
+            "This code is too short: use at least {least} characters, ideally four unrelated words.",
+            least=least,
+            check="KEY-13",
+        )
+    known = {word for one in (*holder, *around, *_COMMON) for word in re.findall(r"\w{3,}", _plain(one))}
+    left = _only_signs(_without_words(text, known))
+    if left != _only_signs(text) and _is_weak(left):
+        raise _easy(Phrase("it is mostly a name, a role or a common word"))
+    left = without_runs(left)
+    if _is_weak(left):
+        raise _easy(Phrase("it is mostly repeated or consecutive characters"))
+    if left.isdigit() and len(left) < 2 * _MIN_LEFT:
+        raise _easy(Phrase("it has only digits, like a date or a telephone number"))
+    rest = _without_words(_without_accents(code)[:_LONGEST_LOOK], known)
+    if not rehearsed and count_beyond_words(rest) < _MIN_COUNTED:
+        raise _easy(Phrase("it needs more words or groups of characters, with spaces between them"))
+
+
+def random_code() -> str:
+    """Return a random 66-bit code, avoiding letters that look alike or move between French and English keyboards.
+
+    Spec: KEY-13
+    """
+    while True:
+        groups = ("".join(secrets.choice(_ALPHABET) for _ in range(_GROUP_LENGTH)) for _ in range(_GROUPS))
+        code = " ".join(groups)
+        with suppress(ParameterError):  # one in a thousand fails the strength check
+            verify_new_code(code, ())
+            return code
+
+
+def _easy(reason: Phrase) -> ParameterError:
+    return ParameterError(
+        "This code is easy to guess: {reason}; choose another.", reason=reason, check="KEY-13"
+    )
+
+
+def _plain(text: str) -> str:
+    """Return a text without case, accents and outer white space."""
+    return _without_accents(text).casefold()
+
+
+def _without_accents(text: str) -> str:
+    decomposed = unicodedata.normalize("NFKD", text.strip())
+    return "".join(one for one in decomposed if not unicodedata.combining(one))
+
+
+def _without_words(text: str, words: Iterable[str]) -> str:
+    for word in sorted(words, key=len, reverse=True):
+        text = re.sub(re.escape(word), " ", text, flags=re.IGNORECASE)
+    return text
+
+
+def _only_signs(text: str) -> str:
+    return "".join(one for one in text if one.isalnum())
+
+
+def _is_weak(left: str) -> bool:
+    return len(left) < _MIN_LEFT or len(set(left)) < _MIN_DIFFERENT

@@ -1,0 +1,107 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Key shares at rest: one file per trustee, sealed under an activation code.
+
+Spec: KEY-5, KEY-9
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from evote.crypto.ciphertext_group import verification_base
+from evote.crypto.integers import decode_number, secret_power
+from evote.crypto.password_encryption import SealingCost, seal, unseal
+from evote.crypto.signing import SigningKey
+from evote.errors import EncodingError, FaultyTrustee, ParameterError
+from evote.record.key_share import KeyShare
+from evote.record.keys import (
+    KeyRecord,
+    KeyShareFile,
+    KeyShareHeader,
+    KeyShareSecret,
+    SealedSecret,
+)
+from evote.storage.files import read_document
+
+
+def seal_key_share(
+    keys: KeyRecord, trustee_id: str, secret: KeyShareSecret, code: str, cost: SealingCost
+) -> KeyShareFile:
+    """Seal a trustee's share under their secret code; raise `ParameterError` if it has fewer than 8 characters.
+
+    Spec: KEY-9
+    """
+    position, trustee = keys.trustee(trustee_id)
+    header = KeyShareHeader.make(
+        keys=keys.digest(),
+        trustee=trustee.id,
+        name=trustee.name,
+        role=trustee.role,
+        group=position.group,
+        member=position.member,
+    )
+    box = seal(secret.to_bytes(), code, header.to_bytes(), cost=cost)
+    sealed = SealedSecret.of(box)
+    return KeyShareFile.make(header=header, sealed=sealed)
+
+
+def open_key_share(keys: KeyRecord, file: KeyShareFile, code: str) -> KeyShare:
+    """Open an untrusted share file with its secret code, and check it against the commitments.
+
+    The caller is responsible for verifying `keys`.
+
+    Raises:
+        ParameterError: The file belongs to another key or an unknown trustee (KEY-8).
+        StateError: The code is wrong, or the file was altered (KEY-9).
+        FaultyTrustee: The share does not match its commitment; the dealer or the file is at fault (KEY-5).
+
+    Spec: KEY-5, KEY-9
+    """
+    header, sealed = file.header, file.sealed
+    position, trustee = keys.trustee(header.trustee)
+    expected = (keys.digest(), trustee.name, trustee.role, position.group, position.member)
+    if (header.keys, header.name, header.role, header.group, header.member) != expected:
+        raise ParameterError(
+            "The share file of {trustee} belongs to another key; use the one dealt for this election.",
+            trustee=trustee.id,
+            check="KEY-8",
+            subject=trustee.id,
+        )
+    data = unseal(sealed.box, code, header.to_bytes())
+    try:
+        secret = KeyShareSecret.from_bytes(data)
+        value = decode_number(secret.key_share, (keys.share_bits + 7) // 8)
+    except EncodingError:
+        raise FaultyTrustee("The share file holds no key share.", check="KEY-5", subject=trustee.id) from None
+    signing_key = SigningKey.from_seed(secret.signing_seed)
+    share = KeyShare(position, trustee, value, signing_key)
+    verify_key_share(keys, share)
+    return share
+
+
+def verify_key_share(keys: KeyRecord, share: KeyShare) -> None:
+    """Raise `FaultyTrustee` unless a share matches its commitment and its published signing key.
+
+    Spec: KEY-5
+    """
+    key = keys.public_key
+    committed = secret_power(verification_base(key, keys.clearing), share.secret, key.n)
+    if committed != share.position.verification_key or share.signing_key.public != share.trustee.key:
+        raise FaultyTrustee(
+            "The share of {name} does not match the published commitments; a new deal is needed.",
+            name=share.trustee.name,
+            check="KEY-5",
+            subject=share.trustee.id,
+        )
+
+
+def read_share_file(path: Path) -> KeyShareFile:
+    """Read a share file; raise `ParameterError` if it is malformed (KEY-9)."""
+    try:
+        return read_document(path, KeyShareFile)
+    except EncodingError:
+        raise ParameterError(
+            "{path} is not a share file, or it is damaged; use the file that the ceremony wrote.",
+            path=path,
+            check="KEY-9",
+        ) from None

@@ -1,0 +1,243 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Draft templates: the June 2024 hospital doctors' elections with made-up candidates, and a small election.
+
+Before sealing, check the CSN and CD seats and the rules for ties and incomplete lists against the body's regulations.
+
+Spec: MAN
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import asdict, dataclass
+from typing import Final, get_args
+
+from evote.manifest.contests import AnyContest, Contest, Section
+from evote.manifest.key_policy import Group, KeyPolicy, Member, ShapeRule
+from evote.manifest.lists import Candidate, CandidateList, Partner
+from evote.manifest.model import Draft, Publication, Timetable
+from evote.params import DEFAULT_PARAMETERS
+
+_DAY: Final = 86400
+_HOUR: Final = 3600
+_LISTS_OF_2024: Final = (
+    ("aph-amuf-cfdt", "APH – Amuf – Syncass-CFDT"),
+    ("cmh-inph-snam", "CMH – INPH – SNAM-HP"),
+    ("jeunes-medecins", "Jeunes Médecins"),
+    ("snmh-fo", "SNMH-FO"),
+    ("ufmict-cgt", "UFMICT-CGT"),
+)
+_DISCIPLINES: Final = (
+    ("medecine", "Médecine"),
+    ("psychiatrie", "Psychiatrie"),
+    ("chirurgie", "Chirurgie et odontologie"),
+    ("radiologie", "Radiologie"),
+    ("biologie", "Biologie"),
+    ("anesthesie", "Anesthésie-réanimation"),
+    ("pharmacie", "Pharmacie"),
+)
+_CSPM_COLLEGES: Final = (
+    ("1", "Personnels enseignants et hospitaliers"),
+    ("2", "Praticiens hospitaliers"),
+    ("3", "Praticiens contractuels"),
+)
+_CSN_COLLEGES: Final = (("hu", "Hospitalo-universitaires"), ("ph", "Praticiens hospitaliers"))
+_CSPM: Final = "Conseil supérieur des personnels médicaux (CSPM)"
+_CSN: Final = "Commission statutaire nationale (CSN)"
+_CD: Final = "Conseil de discipline (CD)"
+_FIRST_NAMES: Final = (
+    "Alice", "Bruno", "Camille", "David", "Élise", "Farid", "Gaëlle", "Hugo", "Inès", "Jules", "Karim", "Léa",
+    "Marc", "Nadia", "Olivier", "Pauline", "Quentin", "Rachel", "Sami", "Thérèse", "Ugo", "Valérie", "Yann",
+)  # fmt: skip
+_LAST_NAMES: Final = (
+    "Aubry", "Benoît", "Caron", "Dumas", "Étienne", "Faure", "Gaillard", "Hubert", "Imbert", "Jacquet", "Klein",
+    "Lemoine", "Marchand", "Noël", "Olivier", "Perrin", "Quentin", "Renard", "Simon", "Tessier", "Vidal", "Weber",
+    "Arnaud", "Blanc", "Chevalier", "Denis", "Fournier", "Girard", "Henry", "Lambert", "Masson", "Nicolas", "Robin",
+)  # fmt: skip
+
+
+@dataclass(frozen=True, slots=True)
+class _Outline:
+    """One contest of a template."""
+
+    id: str
+    title: str
+    body: str
+    college: str
+    seats: int
+
+
+def made_up(first_rank: int, count: int) -> tuple[Candidate, ...]:
+    """Make up candidates with consecutive age ranks."""
+    ranks = range(first_rank, first_rank + count)
+    return tuple(
+        Candidate.make(
+            name=f"{_FIRST_NAMES[rank * 7 % len(_FIRST_NAMES)]} {_LAST_NAMES[rank * 5 % len(_LAST_NAMES)]}",
+            age_rank=rank,
+        )
+        for rank in ranks
+    )
+
+
+def _lists(names: Iterable[tuple[str, str]], size: int) -> tuple[CandidateList, ...]:
+    return tuple(
+        CandidateList.make(
+            id=list_id, name=name, unions=_equal_parts(name), candidates=made_up(1 + place * size, size)
+        )
+        for place, (list_id, name) in enumerate(names)
+    )
+
+
+def _equal_parts(name: str) -> tuple[Partner, ...]:
+    """Split a joint list's votes equally among the unions in its name, the default if no split is published."""
+    unions = name.split(" – ")
+    return tuple(Partner.make(name=union, parts=1) for union in unions) if len(unions) > 1 else ()
+
+
+def _contest(outline: _Outline, lists: tuple[CandidateList, ...], *, accept_small: bool) -> Contest:
+    return Contest.make(
+        **asdict(outline),
+        lists=lists,
+        method="highest-average",
+        tie_rule=("most-votes", "most-candidates", "oldest-candidate"),
+        incomplete="vacant",
+        sections=(Section.make(id="france", name="France entière"),),
+        accept_small=accept_small,
+    )
+
+
+_OFFICERS: Final = (
+    Member.make(index=1, id="lefevre", name="Anne Lefèvre", role="president"),
+    Member.make(index=2, id="garnier", name="Paul Garnier", role="secretary"),
+)
+
+
+def bureau_policy() -> KeyPolicy:
+    """Return «(president or secretary) and two of four delegates»."""
+    delegates = (
+        Member.make(index=1, id="moreau", name="Philippe Moreau", role="delegate"),
+        Member.make(index=2, id="petit", name="Claire Petit", role="delegate"),
+        Member.make(index=3, id="roux", name="Samir Roux", role="delegate"),
+        Member.make(index=4, id="fontaine", name="Lucie Fontaine", role="delegate"),
+    )
+    groups = (
+        Group.make(id="bureau", name="Président et secrétaire", threshold=1, members=_OFFICERS),
+        Group.make(id="delegates", name="Délégués de liste", threshold=2, members=delegates),
+    )
+    return KeyPolicy.make(groups=groups, shape_rules=get_args(ShapeRule), accept_disjoint_quorums=True)
+
+
+def small_policy() -> KeyPolicy:
+    """Return «three of four», with a substitute for one of the delegates."""
+    members = (
+        *_OFFICERS,
+        Member.make(index=3, id="moreau", name="Philippe Moreau", role="delegate"),
+        Member.make(index=3, id="noel", name="Jeanne Noël", role="substitute"),
+        Member.make(index=4, id="petit", name="Claire Petit", role="delegate"),
+    )
+    return KeyPolicy.make(
+        groups=(Group.make(id="bureau", name="Bureau de vote", threshold=3, members=members),),
+        shape_rules=("president-holds", "secretary-holds", "one-in-a-quorum", "no-technician"),
+        accept_disjoint_quorums=False,
+    )
+
+
+def daily_times(opens: int, closes: int) -> tuple[int, ...]:
+    """Return daily publication times, two hours before the opening time of day: 7:00 for 9:00."""
+    return tuple(time - 2 * _HOUR for time in range(opens + _DAY, closes, _DAY))
+
+
+def template_draft(
+    title: str,
+    parameters: str,
+    opens: int,
+    hours: int,
+    contests: tuple[AnyContest, ...],
+    policy: KeyPolicy,
+    *,
+    origin: str = "vote.example.org/cspm-2024",
+    event: str = "Élections des praticiens hospitaliers, juin 2024",
+) -> Draft:
+    """Return a test election that lasts some hours from `opens`, with twenty minutes of grace."""
+    closes = opens + hours * _HOUR
+    return Draft.make(
+        mode="TEST",
+        parameters=parameters,
+        origin=origin,
+        event=event,
+        title=title,
+        timetable=Timetable.make(opens=opens, closes=closes, grace_ends=closes + _HOUR // 3),
+        publication=Publication.make(times=daily_times(opens, closes), audience="bureau", delay=_HOUR),
+        contests=contests,
+        policy=policy,
+    )
+
+
+def _outlines_of_2024() -> Iterator[_Outline]:
+    for number, college in _CSPM_COLLEGES:
+        yield _Outline(f"cspm-{number}", f"CSPM, collège {number}", _CSPM, college, 5)
+    for college_id, college in _CSN_COLLEGES:
+        for discipline, name in _DISCIPLINES:
+            yield _Outline(f"csn-{college_id}-{discipline}", f"CSN, {name}", f"{_CSN} – {name}", college, 6)
+    for discipline, name in _DISCIPLINES:
+        yield _Outline(f"cd-{discipline}", f"CD, {name}", f"{_CD} – {name}", _CSN_COLLEGES[1][1], 6)
+
+
+def small(opens: int) -> Draft:
+    """Return an eight-hour election of one contest and two lists, short enough to edit by hand.
+
+    It accepts small counts, so that a trial with three voters has a result. `opens` is in POSIX seconds.
+    """
+    outline = _Outline("comite", "Comité", "Comité", "Collège unique", 3)
+    lists = _lists((("liste-a", "Liste A"), ("liste-b", "Liste B")), outline.seats)
+    return template_draft(
+        "Comité",
+        DEFAULT_PARAMETERS,
+        opens,
+        8,
+        (_contest(outline, lists, accept_small=True),),
+        small_policy(),
+        origin="vote.example.org/comite",
+        event="Élection du comité",
+    )
+
+
+def cspm_2024(opens: int) -> Draft:
+    """Return the 2024 election: three CSPM colleges of five seats, CSN by discipline and college, and CD.
+
+    It runs from `opens` (POSIX seconds) until the eighth day, closing at 17:00 if it opens at 9:00.
+    """
+    return _all_of_2024(DEFAULT_PARAMETERS, opens, 7 * 24 + 8, accept_small=False)
+
+
+def replay_2024(opens: int, parameters: str) -> Draft:
+    """Return `cspm_2024` for a replay: it lasts a day, publishes only at closing, and opens every count."""
+    return _all_of_2024(parameters, opens, 24, accept_small=True)
+
+
+def _all_of_2024(parameters: str, opens: int, hours: int, *, accept_small: bool) -> Draft:
+    lists = _lists(_LISTS_OF_2024, 6)
+    contests = tuple(_contest(outline, lists, accept_small=accept_small) for outline in _outlines_of_2024())
+    return template_draft("CSPM, CSN et CD", parameters, opens, hours, contests, bureau_policy())
+
+
+def demonstration(opens: int, parameters: str, lists: int) -> Draft:
+    """Return a small election for `evote demo`: three CSPM colleges, one CSN and one CD contest, one hour.
+
+    Args:
+        opens: When the vote opens, POSIX seconds.
+        lists: Lists in the CSPM contests, 3 to 10; the others have 3 and 5.
+    """
+    names = [*_LISTS_OF_2024, *((f"liste-{place}", f"Liste {place}") for place in range(6, lists + 1))]
+    sizes = {"csn": 3, "cd": 5}
+    outlines = [outline for outline in _outlines_of_2024() if outline.id.startswith("cspm")] + [
+        _Outline("csn", "CSN, Médecine", _CSN, _CSN_COLLEGES[1][1], 6),
+        _Outline("cd", "CD, Médecine", _CD, _CSN_COLLEGES[1][1], 6),
+    ]
+    contests = tuple(
+        _contest(
+            outline, _lists(names[: sizes.get(outline.id, lists)], max(outline.seats, 5)), accept_small=True
+        )
+        for outline in outlines
+    )
+    return template_draft("Démonstration", parameters, opens, 1, contests, bureau_policy())

@@ -1,0 +1,336 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Consistency checks of a manifest; each refusal gives its reason.
+
+Spec: MAN
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from itertools import pairwise
+from math import lcm
+from typing import Final, LiteralString
+
+from evote.errors import EncodingError, ParameterError
+from evote.manifest.anonymity import verify_company
+from evote.manifest.contests import AnyContest, QuestionContest
+from evote.manifest.key_policy_validation import refuse, verify_policy
+from evote.manifest.lots import verify_drawing
+from evote.manifest.model import Election, Manifest, Unit
+from evote.manifest.question_validation import verify_questions, verify_size, verify_unweighted
+from evote.manifest.questions import Question
+from evote.manifest.substitute_pairs import verify_pairs
+from evote.phrases import Phrase
+
+MAX_GRACE = 30 * 60
+_ADDRESS: Final = re.compile(
+    r"https?://(?:[A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\])(?::([1-9][0-9]{0,4}))?(?:/[!-~]*)?", re.ASCII
+)
+
+_POSTED: Final = frozenset({"drill-contribution", "drill-shares", "checked", "destroyed"})
+"""File names that trustees post alongside their shares for each unit (EXC-1)."""
+
+
+def _refuse_contest(
+    check: str, contest: AnyContest, sentence: LiteralString, /, **values: object
+) -> ParameterError:
+    return refuse(check, contest.id, sentence, contest=contest.id, **values)
+
+
+def _refuse_unit(check: str, unit: Unit, sentence: LiteralString, /, **values: object) -> ParameterError:
+    return refuse(check, unit.id, sentence, unit=unit.id, contest=unit.contest, **values)
+
+
+def _unique(kind: LiteralString, subject: str, values: Iterable[object]) -> None:
+    seen: set[object] = set()
+    for value in values:
+        if value in seen:
+            raise refuse(
+                "MAN-1",
+                subject,
+                "{place}: the {kind} {value!r} appears twice; it must be unique.",
+                place=subject,
+                kind=Phrase(kind),
+                value=value,
+            )
+        seen.add(value)
+
+
+def verify_election(election: Election) -> None:
+    """Check the rules that apply to both a draft and a manifest.
+
+    Raises:
+        ParameterError: `check` is the rule, MAN-1 to MAN-11, MAN-13 to MAN-15, MAN-17 or QST; `subject` the
+            contest, question, unit or group.
+        VerificationError: The drawing of the lists' order was not made as it says (LOT).
+
+    Spec: MAN-1 to MAN-11, MAN-13 to MAN-15
+    """
+    if election.sizes.toy and election.mode != "TEST":
+        raise refuse("MAN-11", election.parameters, "A toy parameter set is refused outside TEST mode.")
+    _verify_ids(election)
+    _verify_hours(election)
+    for contest in election.contests:
+        for name, question in contest.by_name.items():
+            _verify_tie_rule(name, question)
+            _verify_lists(election, name, question)
+        _verify_units(election, contest)
+        if isinstance(contest, QuestionContest):
+            verify_questions(election, contest)
+        check_capacity(election, contest, 1)
+    verify_pairs(election.contests)
+    known = {contest.id for contest in election.contests}
+    for unit in election.counting.units:
+        if unit.id in _POSTED or unit.id.startswith("sign-"):
+            raise _refuse_unit(
+                "MAN-4", unit, "{unit}: this name is reserved for trustees' files; rename the unit."
+            )
+        if unit.contest not in known:
+            raise _refuse_unit(
+                "MAN-4",
+                unit,
+                "The counting unit {unit} names the unknown contest {contest!r}; add that contest, or take "
+                "the unit out of 'counting'.",
+            )
+    verify_policy(election.policy)
+    _verify_witnesses(election)
+
+
+def verify_manifest(manifest: Manifest) -> None:
+    """Check a sealed manifest: the rules for a draft, and those for the roll.
+
+    Raises:
+        ParameterError: MAN-1 to MAN-15; of a manifest of version 2 also WGT-1, WGT-7 and WGT-8.
+        VerificationError: The drawing of the lists' order was not made as it says (LOT).
+
+    Spec: MAN-1 to MAN-15
+    """
+    verify_election(manifest)
+    if [entry.unit for entry in manifest.roll] != [unit.id for unit in manifest.counting.units]:
+        raise refuse("MAN-12", "roll", "The roll must name each counting unit once, in the plan's order.")
+    for entry in manifest.roll:
+        if not entry.adds_up:
+            raise refuse(
+                "MAN-12",
+                entry.unit,
+                "Unit {unit}: the roll's voters and weights do not add up; every weight must be at least 1.",
+                unit=entry.unit,
+            )
+    verify_drawn(manifest)
+    for contest in manifest.contests:
+        weight = manifest.weight_of(contest.id)
+        if weight >= 1 << 53:
+            raise _refuse_contest("MAN-12", contest, "{contest}: the roll's total weight must be below 2^53.")
+        for name, question in contest.by_name.items():
+            _verify_fractions(name, question, weight)
+        if isinstance(contest, QuestionContest):
+            verify_unweighted(contest, manifest.voters_of(contest.id), weight)
+        check_capacity(manifest, contest, weight)
+    if manifest.version > 1:
+        verify_company(manifest)
+
+
+def verify_drawn(election: Election) -> None:
+    """Check that the order of the lists was drawn where required: in mode REAL, with two or more lists.
+
+    Raises:
+        ParameterError: Names the first contest without a drawing (MAN-14).
+
+    Spec: MAN-14
+    """
+    for name in undrawn(election):
+        raise ParameterError(
+            "{contest}: the order of the lists has not been drawn by lot; draw it: evote draw --help",
+            contest=name,
+            check="MAN-14",
+            subject=name,
+        )
+
+
+def undrawn(election: Election) -> dict[str, Question]:
+    """Return the questions, by name, whose order of lists must still be drawn; none in mode TEST.
+
+    Spec: MAN-14
+    """
+    if election.mode == "TEST":
+        return {}
+    return {name: one for name, one in election.questions.items() if one.needs_drawing and not one.drawing}
+
+
+def check_capacity(election: Election, contest: AnyContest, weight: int) -> None:
+    """Check that the counters of a contest fit one ciphertext: b (L + 1) <= |n|/2 - 2.
+
+    Args:
+        election: Gives the parameter set.
+        contest: The contest.
+        weight: Total weight of its roll.
+
+    Raises:
+        ParameterError: The counters do not fit (MAN-6), or a ballot of questions is too large (QST-4, QST-6).
+
+    Spec: PAR-4, MAN-6
+    """
+    if isinstance(contest, QuestionContest):
+        verify_size(election, contest, weight)
+        return
+    needed = max(1, weight.bit_length()) * contest.options
+    if needed > election.sizes.capacity_bits:
+        raise _refuse_contest(
+            "MAN-6",
+            contest,
+            "{contest}: {options} options for a roll of weight {weight} need {needed} bits but {parameters} "
+            "has {bits}; use a larger parameter set or split the contest.",
+            options=contest.options,
+            weight=weight,
+            needed=needed,
+            parameters=election.parameters,
+            bits=election.sizes.capacity_bits,
+        )
+
+
+def _verify_ids(election: Election) -> None:
+    _unique("contest", "contests", (contest.id for contest in election.contests))
+    _unique("unit", "counting plan", (unit.id for unit in election.counting.units))
+    _unique("group", "policy", (group.id for group in election.policy.groups))
+    _unique("trustee", "policy", (member.id for _, member in election.policy.members))
+    _unique("language", "languages", election.languages)
+    files: dict[str, bytes] = {}
+    for contest in election.contests:
+        for name, question in contest.by_name.items():
+            _verify_options(name, question, files)
+        _unique("section", contest.id, (section.id for section in contest.sections))
+
+
+def _verify_options(name: str, question: Question, files: dict[str, bytes]) -> None:
+    _unique("list", name, question.ids)
+    if "blank" in question.ids:
+        raise refuse(
+            "MAN-1", name, "{contest}: 'blank' is the blank vote; give the list another id.", contest=name
+        )
+    _unique(
+        "age rank", name, (candidate.age_rank for one in question.options for candidate in one.candidates)
+    )
+    professions = [profession for one in question.options for profession in one.professions]
+    for profession in filter(None, [*professions, question.attachment]):
+        if files.setdefault(profession.file, profession.digest) != profession.digest:
+            raise refuse("MAN-1", name, "The file {file!r} has two digests.", file=profession.file)
+
+
+def _verify_hours(election: Election) -> None:
+    hours = election.timetable
+    if not hours.opens < hours.closes <= hours.grace_ends:
+        raise refuse("MAN-2", "timetable", "Opening, closing and end of grace must be in that order.")
+    if hours.grace_ends - hours.closes > MAX_GRACE:
+        raise refuse("MAN-2", "timetable", "The grace period cannot exceed 30 minutes.")
+    times = election.publication.times
+    if any(not hours.opens < time < hours.closes for time in times):
+        raise refuse("MAN-3", "publication", "Every publication time must lie between opening and closing.")
+    if any(earlier >= later for earlier, later in pairwise(times)):
+        raise refuse("MAN-3", "publication", "Publication times must be in order, without repeats.")
+
+
+def _verify_tie_rule(name: str, question: Question) -> None:
+    _unique("tie rule", name, question.tie_rule)
+    *before, last = question.tie_rule or ("lot",)
+    if last not in ("lot", "oldest-candidate") or "lot" in before:
+        raise refuse(
+            "MAN-10",
+            name,
+            "{contest}: the last tie rule must be decisive: 'lot', which can only come last, or 'oldest-candidate'.",
+            contest=name,
+        )
+
+
+def _verify_lists(election: Election, name: str, question: Question) -> None:
+    """Check the vote splits of joint lists, and the drawing of the lists' order (MAN-14, MAN-15)."""
+    for one in question.options:
+        if len(one.unions) == 1 or len({union.name for union in one.unions}) < len(one.unions):
+            raise ParameterError(
+                "{contest}, list {list}: a common list must name two or more distinct unions; other lists, none.",
+                contest=name,
+                list=one.id,
+                check="MAN-15",
+                subject=name,
+            )
+    _verify_fractions(name, question, 1)
+    for drawing in question.drawing:
+        if question.ids != drawing.order:
+            raise ParameterError(
+                "{contest}: its lists do not match the order drawn: {order}. Restore that order, or remove "
+                'the drawing ("drawing": []) and draw again.',
+                contest=name,
+                order=", ".join(drawing.order),
+                check="MAN-14",
+                subject=name,
+            )
+        verify_drawing(drawing, question.order_drawing(election.origin, name))
+
+
+def _verify_fractions(name: str, question: Question, weight: int) -> None:
+    """Check that every union's votes are a fraction of whole numbers below 2^53 (MAN-15)."""
+    totals = [sum(union.parts for union in one.unions) for one in question.options if one.unions]
+    if lcm(*totals) * weight >= 1 << 53:
+        raise ParameterError(
+            "{contest}: the keys of its common lists have too many different parts; use smaller numbers.",
+            contest=name,
+            check="MAN-15",
+            subject=name,
+        )
+
+
+def _verify_units(election: Election, contest: AnyContest) -> None:
+    units = election.units_of(contest.id)
+    sections = {section.id for section in contest.sections}
+    counted: set[str] = set()
+    for unit in units:
+        for section in unit.sections:
+            if section not in sections:
+                raise _refuse_unit(
+                    "MAN-4", unit, "Unit {unit} names the unknown section {section!r}.", section=section
+                )
+            if section in counted:
+                raise _refuse_unit(
+                    "MAN-4", unit, "Section {section!r} of {contest} is counted twice.", section=section
+                )
+            counted.add(section)
+        others = {other.id for other in units} - {unit.id}
+        if unit.merge_into and unit.merge_into not in others:
+            raise _refuse_unit("MAN-5", unit, "Unit {unit} must merge into another unit of {contest}.")
+        if not unit.merge_into and len(units) > 1 and sum(not other.merge_into for other in units) > 1:
+            raise _refuse_unit("MAN-5", unit, "Only one unit of {contest} may have no merge target.")
+    if left := sorted(sections - counted):
+        raise _refuse_contest(
+            "MAN-4", contest, "{contest}: no unit counts the section {section!r}.", section=left[0]
+        )
+
+
+def _verify_witnesses(election: Election) -> None:
+    try:
+        keys = election.witness_keys
+    except EncodingError:
+        raise refuse(
+            "MAN-13", "witnesses", "A witness's key must be the text that 'evote witness new' prints."
+        ) from None
+    names = {key.name for key in keys}
+    if len(names) < len(keys) or len({key.public for key in keys}) < len(keys) or election.origin in names:
+        raise refuse("MAN-13", "witnesses", "Each witness needs its own key and name, not the origin.")
+    for witness in election.witnesses:
+        if witness.url and not _is_web_address(witness.url):
+            raise refuse("MAN-13", witness.url, "{url!r} is not an http or https address.", url=witness.url)
+    needed = len(keys) // 2 + 1 if keys else 0
+    if not needed <= election.witness_quorum <= len(keys):
+        raise refuse(
+            "MAN-13",
+            "witness_quorum",
+            "The quorum of {witnesses} witnesses must be from {needed} to {witnesses}: more than half, so "
+            "that two quorums share one.",
+            witnesses=len(keys),
+            needed=needed,
+        )
+
+
+def _is_web_address(url: str) -> bool:
+    """Tell whether a text is a plain http(s) address, to which a path can be added."""
+    found = _ADDRESS.fullmatch(url)
+    return found is not None and int(found[1] or 80) < 1 << 16 and not set("?#@\\") & set(url)

@@ -1,0 +1,161 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Verifying an act of the bureau and signing it with the key in a trustee's share file.
+
+Spec: ACT-7, ACT-8, ACT-12
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from evote.board.pending_acts import ActsFolder
+from evote.board.record_folder import RecordFolder
+from evote.errors import StateError, VerificationError
+from evote.phrases import utc
+from evote.record import layout
+from evote.record.acts import Closing, MinutesAct, Opening
+from evote.record.amendments import Amendment
+from evote.record.election import PublicElection
+from evote.record.key_share import KeyShare, verify_own_share
+from evote.record.keys import KeyRecord
+from evote.record.log_entry import Kind
+from evote.record.signatures import ActSignature, SignedAct
+from evote.verify.acts import verify_amendment_in_time
+from evote.verify.claims.proposed_acts import (
+    verify_proposed_closing,
+    verify_proposed_minutes,
+    verify_proposed_opening,
+    verify_proposed_seal,
+)
+from evote.verify.dkg import verify_sealed_circle
+from evote.verify.log import Progress
+from evote.verify.options import Means
+from evote.verify.report import silent
+
+_CLOCKS_DIFFER: Final = 300  # seconds
+
+
+def verify_proposed_amendment(election: PublicElection, amendment: Amendment) -> None:
+    """Check an untrusted amendment, apart from its signatures, against the trustee's copy of the record.
+
+    Raises:
+        StateError: It is already recorded, or the copy is out of date.
+        VerificationError: It is invalid for this election.
+
+    Spec: ACT-7
+    """
+    if amendment.number <= len(election.amendments):
+        raise StateError(
+            "Amendment {amendment} is already in the record.", amendment=amendment.number, check="ACT-7"
+        )
+    if amendment.number > len(election.amendments) + 1:
+        raise StateError("This copy of the record lacks an earlier amendment; get the latest.", check="ACT-7")
+    election.verify_proposed(amendment)
+
+
+def verify_waiting(
+    folder: ActsFolder, name: str, now: float, *, means: Means | None = None, progress: Progress = silent
+) -> tuple[SignedAct, PublicElection]:
+    """Verify a pending act against the trustee's untrusted copy of the record, before it is shown and signed.
+
+    Return the act and its election (for a seal, the proposed one). `now` comes from this machine's clock.
+
+    Raises:
+        StateError: The act is not pending (ACT-8), was withdrawn (ACT-11), is dated in the future (ACT-12), or comes
+            too late (ACT-1, AMD-1).
+        VerificationError: The act or the record is invalid.
+        ParameterError: The proposed manifest breaks a rule (MAN).
+
+    Spec: ACT-8, ACT-12, ACT-11
+    """
+    act, record = folder.read_any(name), folder.record
+    if folder.is_in_force(name):
+        raise StateError("The act {name} is already in force.", name=name, check="ACT-8", subject=name)
+    folder.verify_not_withdrawn(name)
+    if isinstance(act, Opening):
+        election = verify_proposed_opening(record.path, act, means=means, progress=progress)
+        _verify_clock(name, act.time, election.timetable.opens, now)
+    elif isinstance(act, Closing):
+        election = verify_proposed_closing(record.path, act, means=means, progress=progress)
+        _verify_clock(name, act.time, record.read(layout.OPEN, Opening).time, now)
+    elif isinstance(act, MinutesAct):
+        election = verify_proposed_minutes(record.path, act, means=means, progress=progress)
+        _verify_clock(name, act.time, record.read(layout.CLOSE, Closing).time, now)
+    elif isinstance(act, Amendment):
+        election = record.election()
+        verify_proposed_amendment(election, act)
+        verify_amendment_in_time(act, _logged(record))
+        _verify_clock(name, act.time, 0, now)
+        _verify_not_closed(election, act, now)
+    else:
+        election = _verify_waiting_seal(folder)
+    return act, election
+
+
+def _logged(record: RecordFolder) -> set[Kind]:
+    """Return which kinds of entries the log holds."""
+    return {entry.kind for _, entry in record.log(record.election()).entries()}
+
+
+def _verify_waiting_seal(folder: ActsFolder) -> PublicElection:
+    proposed, drill = folder.proposed_election()
+    circle = folder.proposed_circle()
+    if circle is None:
+        verify_sealed_circle(proposed, None)  # a missing file is a fault of the proposal
+    verify_proposed_seal(proposed, drill, circle)
+    if not folder.record.has(layout.SEAL):
+        return proposed
+    if proposed.seal.supersedes != (folder.record.election().id,):
+        raise VerificationError(
+            "The pending seal does not replace the one in force here; get the latest copy.",
+            check="ACT-1",
+            subject=layout.SEAL,
+        )
+    if Kind.OPEN in _logged(folder.record):
+        raise StateError("The vote has been opened; the seal can no longer change.", check="ACT-1")
+    return proposed
+
+
+def _verify_clock(name: str, time: int, known: int, now: float) -> None:
+    """Refuse an act dated in the future, beyond a known time: the sealed opening, or that of the previous act.
+
+    Spec: ACT-12
+    """
+    if time > max(known, now) + _CLOCKS_DIFFER:
+        raise StateError(
+            "The act {name} is dated {time}, but this machine's clock shows {now}. Correct whichever clock is wrong. "
+            "If it was the office's, withdraw the act there and propose it again: evote withdraw DIR {name}",
+            name=name,
+            time=utc(time),
+            now=utc(now),
+            check="ACT-12",
+            subject=name,
+        )
+
+
+def _verify_not_closed(election: PublicElection, act: Amendment, now: float) -> None:
+    """Refuse a change of hours if, by the trustee's own clock, the vote has already closed.
+
+    Spec: AMD-1
+    """
+    if act.change.what == "hours" and now >= election.timetable.closes:
+        raise StateError(
+            "The vote closed {closes}, and this machine's clock shows {now}: the closing can no longer be "
+            "postponed. If the clock is wrong, correct it and sign again.",
+            now=utc(now),
+            closes=utc(election.timetable.closes),
+            check="AMD-1",
+        )
+
+
+def sign_act(keys: KeyRecord, act: SignedAct, share: KeyShare) -> ActSignature:
+    """Sign an act that `verify_waiting` has verified and the trustee has seen.
+
+    Raises:
+        StateError: The secret share belongs to another election (KEY-8).
+
+    Spec: ACT-8
+    """
+    verify_own_share(keys, share)
+    message = act.signed_bytes()
+    return ActSignature.make(act=message, trustee=share.trustee.id, signature=share.signing_key.sign(message))

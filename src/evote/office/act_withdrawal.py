@@ -1,0 +1,102 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Withdrawing pending acts, and naming the commands that put them into force.
+
+Spec: ACT-8
+"""
+
+from __future__ import annotations
+
+import time
+from pathlib import Path
+from typing import Final
+
+from evote.board.operations_journal import SERVICE, Journal
+from evote.board.pending_acts import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, amendment_number
+from evote.board.record_folder import ElectionFolder
+from evote.box import locks
+from evote.box.context import Premises
+from evote.box.open_close import is_closing_right
+from evote.errors import StateError
+from evote.office.amendments import is_appliable
+from evote.office.count.remarks import Remarks
+from evote.office.count.share_destruction import read_destructions
+from evote.office.setup.resealing import PROPOSED_KEYS
+from evote.record.events import withdrawal
+from evote.storage.files import remove_tree
+
+_COMMANDS: Final = {SEAL: "seal", OPEN: "open", CLOSE: "close", MINUTES: "tally finish"}
+
+
+def withdraw_act(
+    directory: Path, name: str, *, actor: str = SERVICE, reason: str = "", now: float | None = None
+) -> None:
+    """Withdraw a pending act and its signatures; `reason` is published.
+
+    Raises:
+        StateError: The act is not pending, or a lawful quorum has signed it and it can still be put into force; or a
+            signer of the minutes has destroyed their share and could not sign again (ACT-8).
+        ParameterError: The name is unknown (ACT-8).
+
+    Spec: ACT-8, ACT-11
+    """
+    folder, private = ActsFolder(directory), ElectionFolder(directory).private
+    moment = time.time() if now is None else now
+    with locks.exclusive(private):
+        detail = withdrawal(name, folder.read_any(name))
+        if folder.is_in_force(name):
+            raise StateError("The act {name} is in force and final.", name=name, check="ACT-8", subject=name)
+        signed = not folder.collect(name, folder.election_of(name).keys).need
+        if signed and not folder.is_withdrawn(name) and _can_be_put_into_force(directory, name, moment):
+            raise StateError(
+                "A lawful quorum has signed the act {name}; put it into force.",
+                name=name,
+                check="ACT-8",
+                subject=name,
+            )
+        if name == MINUTES:
+            _verify_no_share_destroyed(folder)
+            Remarks(directory).pass_on()
+        Journal(private).record(
+            "act-withdrawn",
+            actor=actor,
+            now=moment,
+            reason=reason,
+            detail=detail,
+            once=True,
+        )
+        folder.clear(name)
+        if name == SEAL:
+            remove_tree(private / PROPOSED_KEYS)
+
+
+def _verify_no_share_destroyed(folder: ActsFolder) -> None:
+    destroyed, unread = read_destructions(folder.directory, folder.record.election())
+    if unread:
+        raise StateError(
+            "A share may have been destroyed, so the minutes stand until this statement is explained: {sentence}",
+            sentence=unread[0],
+            check="ACT-8",
+            subject=MINUTES,
+        )
+    if destroyed:
+        raise StateError(
+            "{trustee} signed, then destroyed their share and cannot sign again, so the minutes must stand.",
+            trustee=destroyed[0].trustee,
+            check="ACT-8",
+            subject=MINUTES,
+        )
+
+
+def _can_be_put_into_force(directory: Path, name: str, now: float) -> bool:
+    """Tell whether a signed act can still enter the record; if not, it must be withdrawn."""
+    if amendment_number(name):
+        return is_appliable(directory, name, now)
+    if name != CLOSE:
+        return True
+    with Premises.enter(directory, clock=lambda: now) as premises:
+        return is_closing_right(premises)
+
+
+def office_command(name: str) -> str:
+    """Return the command of the office that puts an act into force."""
+    return _COMMANDS.get(name, "amend apply")

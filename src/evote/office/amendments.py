@@ -1,0 +1,291 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Proposing and applying amendments. Every step is safe to repeat after an interruption.
+
+Spec: BOX-14, ACT-7, AMD
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Final
+
+from evote.board import Entry, Kind
+from evote.board.act_repair import mend_acts
+from evote.board.log_writer import open_log
+from evote.board.operations_journal import Journal, publish_events
+from evote.board.pending_acts import CLOSE, ActsFolder, amendment_name
+from evote.board.record_folder import ElectionFolder
+from evote.box import locks
+from evote.box.phase import log_phase
+from evote.box.service_keys import REFERENCE_KEY
+from evote.box.stores.locations import private_folder
+from evote.crypto.signed_notes import NoteSigner
+from evote.errors import EncodingError, StateError, VerificationError, proposing
+from evote.phrases import Phrase
+from evote.record import layout
+from evote.record.amendment_changes import (
+    BEFORE_CLOSING,
+    Cause,
+    Change,
+    HoursChange,
+    ReferenceKeyChange,
+    ResumeChange,
+    SoftwareChange,
+    SuspendChange,
+)
+from evote.record.amendments import Amendment
+from evote.record.election import PublicElection
+from evote.record.log_entry import LogPhase
+from evote.record.reference import current_reference_key
+from evote.storage.files import exists, storing
+from evote.storage.folder import sync_folder
+
+NEW_KEY_FILE: Final = "reference.key.new"
+_MOST_NAMED: Final = 800  # characters of an event's detail
+_AMENDABLE: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
+
+
+def propose_reference_key(directory: Path, *, cause: Cause, reason: str, now: float) -> Amendment:
+    """Create a reference key and propose the act that brings it into use; `reason` is published.
+
+    A repeated call reuses the key, and an unchanged act keeps its signatures.
+
+    Raises:
+        StateError: The election is unsealed or has ended, or another amendment is pending (ACT-7).
+        VerificationError: An earlier amendment is invalid (ACT-7).
+
+    Spec: BOX-14
+    """
+
+    def make(election: PublicElection) -> Change:
+        return ReferenceKeyChange.make(key=_new_key(ElectionFolder(directory).private, election), cause=cause)
+
+    return _propose(directory, make, reason, now)
+
+
+def propose_change(directory: Path, change: Change, *, reason: str, now: float) -> Amendment:
+    """Propose a change of times, software or suspension. An unchanged act keeps its signatures.
+
+    `reason` is published, and shown to the voters of a suspended contest.
+
+    Raises:
+        StateError: It is too early or too late (ACT-7, AMD-1, AMD-4), or another amendment is pending (ACT-7).
+        InvalidProposal: The change conflicts with the terms in force (AMD-1 to AMD-3).
+
+    Spec: BOX-14, AMD
+    """
+    return _propose(directory, lambda _: change, reason, now)
+
+
+def _propose(directory: Path, make: Callable[[PublicElection], Change], reason: str, now: float) -> Amendment:
+    private, record = private_folder(directory), ElectionFolder(directory).record
+    with locks.sequencing(private):
+        _verify_amendable(private)
+        mend_acts(directory)
+        election = record.election()
+        _ = election.in_force
+        with open_log(directory) as log:
+            amended = sum(entry.kind == Kind.AMEND for entry in log.acts())
+        if amended != len(election.amendments):
+            raise StateError(
+                "Amendment {next} was not finished; apply it again.", next=amended + 1, check="ACT-7"
+            )
+        number = amended + 1
+        folder, name = ActsFolder(directory), amendment_name(number)
+        act = Amendment.make(
+            election=election.id,
+            number=number,
+            time=int(now),
+            reason=reason,
+            change=make(election),
+            signatures=(),
+        )
+        act = folder.renew(name, lambda time: act.replace(time=time), int(now))
+        _verify_in_time(folder, election, act.change, now)
+        with proposing():
+            election.verify_proposed(act)
+        if folder.has(name):
+            waiting = folder.read(name, Amendment)
+            if waiting.replace(time=act.time, signatures=()) == act:
+                return waiting
+            kept = waiting.change.what != act.change.what or folder.is_signed(name, election.keys)
+            if waiting.election == election.id and kept:
+                raise StateError(
+                    "Another amendment is waiting for the bureau. Apply it, or withdraw it first: evote "
+                    "withdraw {directory} {name}",
+                    directory=directory,
+                    name=name,
+                    check="ACT-7",
+                )
+        folder.propose(name, act)
+        return act
+
+
+def _verify_in_time(folder: ActsFolder, election: PublicElection, change: Change, now: float) -> None:
+    """Raise `StateError` if it is too late for this change.
+
+    Spec: AMD-1, AMD-4
+    """
+    record = folder.record
+    if record.names_in("results"):
+        raise StateError("The result is published; nothing more can be amended.", check="AMD-4")
+    if change.what in BEFORE_CLOSING and record.has(layout.CLOSE):
+        raise StateError("The vote is closed; neither times nor suspensions can change now.", check="AMD-4")
+    if change.what in BEFORE_CLOSING and folder.has(CLOSE):
+        raise StateError(
+            "The closing is waiting for signatures; to change times or suspensions, withdraw it first: "
+            "evote withdraw {directory} close",
+            directory=folder.directory,
+            check="AMD-4",
+        )
+    if change.what == "hours" and now >= election.timetable.closes:
+        raise StateError("The closing time has passed; it can no longer be postponed.", check="AMD-1")
+
+
+def _verify_amendable(private: Path) -> None:
+    phase = log_phase(private)
+    if phase not in _AMENDABLE:
+        state = Phrase("not sealed yet") if phase == LogPhase.EMPTY else Phrase("ended")
+        raise StateError("The election is {state}; there is nothing to amend.", state=state, check="ACT-7")
+
+
+def _new_key(private: Path, election: PublicElection) -> str:
+    """Return the pending reference key's public text, generating the key if needed."""
+    path = private / NEW_KEY_FILE
+    if not exists(path):
+        NoteSigner.generate(f"{election.manifest.origin}/reference").save(path)
+    return NoteSigner.load(path).note_key.to_text()
+
+
+def apply_amendment(directory: Path, *, actor: str, now: float, signed: bool = False) -> Amendment:
+    """Put the pending amendment into force: write the record, then the log, then install any new key.
+
+    With `signed`, the bureau must sign in mode TEST too.
+
+    Raises:
+        StateError: No amendment is pending, it is too late (ACT-7, AMD-1, AMD-4), the new key is missing (ACT-7), or no
+            lawful quorum has signed (ACT-8).
+        VerificationError: The act is invalid (ACT-7, AMD-1 to AMD-3).
+
+    Spec: BOX-14, ACT-7, ACT-8, AMD
+    """
+    private, folder = private_folder(directory), ActsFolder(directory)
+    with locks.sequencing(private):
+        _verify_amendable(private)
+        mend_acts(directory)
+        election, record = folder.record.election(), folder.record
+        with open_log(directory) as log:
+            publish_events(record, Journal(private), log)  # raises if the journal is damaged
+            logged = sum(entry.kind == Kind.AMEND for entry in log.acts())
+            begun = len(election.amendments) > logged  # in the record, and interrupted before the log
+            if begun or folder.has(amendment_name(logged + 1)):
+                number = logged + 1
+            elif logged and folder.has(amendment_name(logged)):  # logged, and interrupted before the clean-up
+                number = logged
+            else:
+                raise StateError("No amendment is pending; propose one first.", check="ACT-7")
+            act = None
+            if number > logged:
+                act = (
+                    election.amendments[logged] if begun else _signed(folder, election, number, signed=signed)
+                )
+                before = replace(election, amendments=election.amendments[:logged])
+                _verify_appliable(private, before, act)
+                if not begun:  # an interrupted amendment may be finished at any time
+                    _verify_in_time(folder, before, act.change, now)
+            with locks.alone(private):  # a cast sees all of it, or nothing
+                if act is not None:
+                    data = record.write(layout.amendment_path(number), act)
+                    _note(Journal(private), act, actor, now)
+                    publish_events(record, Journal(private), log)
+                    log.append([(Entry.of(Kind.AMEND, data), b"")])
+                place_reference_key(private, record.election())
+        folder.clear(amendment_name(number))
+        return record.election().amendments[number - 1]
+
+
+def _signed(folder: ActsFolder, election: PublicElection, number: int, *, signed: bool) -> Amendment:
+    """Return the pending amendment if a quorum has signed it or, in TEST mode without `signed`, if nobody has."""
+    name = amendment_name(number)
+    folder.verify_not_withdrawn(name)
+    if election.manifest.mode == "REAL" or signed or folder.is_signed(name, election.keys):
+        folder.require(name, election.keys)
+    return folder.read(name, Amendment)
+
+
+def _verify_appliable(private: Path, before: PublicElection, act: Amendment) -> None:
+    """Verify an amendment (ACT-7, AMD-1 to AMD-3), its signatures (ACT-8) and the presence of any new key."""
+    amended = replace(before, amendments=(*before.amendments, act))
+    _ = amended.in_force
+    if act.change.what == "reference-key":
+        _verify_key_is_here(private, amended)
+
+
+def is_appliable(directory: Path, name: str, now: float) -> bool:
+    """Tell whether a signed, pending amendment can still be put into force. The caller holds the lock.
+
+    Spec: BOX-14
+    """
+    private, folder = ElectionFolder(directory).private, ActsFolder(directory)
+    election, act = folder.record.election(), folder.read(name, Amendment)
+    try:
+        _verify_amendable(private)
+        _verify_appliable(private, election, act)
+        _verify_in_time(folder, election, act.change, now)
+    except (StateError, VerificationError, EncodingError):
+        return False
+    return True
+
+
+def _note(journal: Journal, act: Amendment, actor: str, now: float) -> None:
+    digest = act.signed_bytes().hex()[:16]
+    detail = f"Amendment {act.number}: {_detail(act.change)}. Act {digest}."
+    journal.record("amended", actor=actor, now=now, reason=act.reason, detail=detail, once=True)
+
+
+def _detail(change: Change) -> str:
+    """Describe a change for the log of operations."""
+    match change:
+        case ReferenceKeyChange():
+            return f"reference key {change.cause}"
+        case HoursChange():
+            closes, grace_ends = (_utc(hour) for hour in (change.closes, change.grace_ends))
+            return f"closes {closes}, grace ends {grace_ends}"
+        case SoftwareChange():
+            return f"software {change.software.release} {change.software.digest.hex()[:16]}"
+        case SuspendChange() | ResumeChange():
+            named = ", ".join(change.contests) or "all"
+            return (
+                f"{change.what} {named if len(named) < _MOST_NAMED else f'{len(change.contests)} contests'}"
+            )
+
+
+def _utc(hour: int) -> str:
+    return f"{datetime.fromtimestamp(hour, tz=UTC):%Y-%m-%dT%H:%M:%SZ}"
+
+
+def _verify_key_is_here(private: Path, amended: PublicElection) -> None:
+    """Check that the service holds the reference key of the amended election."""
+    wanted = current_reference_key(amended)
+    for name in (NEW_KEY_FILE, REFERENCE_KEY):
+        if exists(private / name) and NoteSigner.load(private / name).note_key == wanted:
+            return
+    raise StateError(
+        "The new key is not in private/{file}; propose the amendment again.", file=NEW_KEY_FILE, check="ACT-7"
+    )
+
+
+def place_reference_key(private: Path, election: PublicElection) -> None:
+    """Replace the withdrawn reference key with the pending one, if a valid amendment names it (ACT-7).
+
+    Spec: BOX-14
+    """
+    waiting = private / NEW_KEY_FILE
+    if not exists(waiting) or NoteSigner.load(waiting).note_key != current_reference_key(election):
+        return
+    with storing(waiting):
+        waiting.replace(private / REFERENCE_KEY)
+        sync_folder(private)

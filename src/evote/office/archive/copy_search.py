@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Searching for an election's ballots in copies of its record, bundles, databases and archives.
+
+Spec: ARC-5
+"""
+
+from __future__ import annotations
+
+import bz2
+import gzip
+import lzma
+import os
+import re
+import stat
+import zipfile
+import zlib
+from collections.abc import Callable, Iterable, Iterator
+from enum import IntEnum
+from pathlib import Path
+from typing import IO, Final
+
+from evote.encoding import encode_base64url
+from evote.errors import StorageError
+from evote.storage.files import open_plain
+
+_CHUNK: Final = 1 << 20
+_Stream = IO[bytes] | gzip.GzipFile | bz2.BZ2File | lzma.LZMAFile
+_PACKED: Final[dict[bytes, Callable[[IO[bytes]], _Stream]]] = {
+    b"\x1f\x8b": lambda file: gzip.GzipFile(fileobj=file),
+    b"BZh": bz2.BZ2File,
+    b"\xfd7zXZ": lzma.LZMAFile,
+}
+_TAR_BLOCK: Final = 512
+_STILL_PACKED: Final = re.compile(
+    rb"PK\x03\x04|\x1f\x8b\x08|BZh[1-9]1AY&SY|\xfd7zXZ|\x28\xb5\x2f\xfd|\x04\x22\x4d\x18|7z\xbc\xaf|Rar!\x1a"
+)
+"""Magic bytes of zip, gzip, bzip2, xz, zstd, lz4, 7z and rar."""
+_UNREADABLE: Final = (
+    StorageError,
+    OSError,
+    EOFError,
+    RuntimeError,
+    zlib.error,
+    lzma.LZMAError,
+    zipfile.BadZipFile,
+)
+
+
+class _Found(IntEnum):
+    NOTHING = 0
+    UNREAD = 1
+    BALLOTS = 2
+
+
+def find_ballots(places: Iterable[Path], election: bytes) -> Iterator[tuple[Path, bool]]:
+    """Yield (path, True) for files with this election's ballots, and (path, False) for those not fully read.
+
+    Tar, zip, gzip, bzip2 and xz files are searched. Nested compression, zstd, lz4, 7z, rar and links leading out of
+    `places` are reported as unread. Data that is encrypted, or compressed by a database, is not detected.
+
+    Spec: ARC-5
+    """
+    needles = (encode_base64url(election).encode(), b'"evote/ballot"')
+    roots = {place: os.path.realpath(place) for place in places}
+    for place in roots:
+        unreadable: list[OSError] = []
+        for folder, folders, names in os.walk(place, onerror=unreadable.append):
+            for path in (Path(folder, name) for name in sorted(folders + names)):
+                if found := _look_at(path, needles, roots.values()):
+                    yield path, found == _Found.BALLOTS
+        yield from ((Path(error.filename), False) for error in unreadable)
+
+
+def _look_at(path: Path, needles: Iterable[bytes], roots: Iterable[str]) -> _Found:
+    try:
+        mode = path.lstat().st_mode
+        if stat.S_ISLNK(mode) and not any(map(Path(os.path.realpath(path)).is_relative_to, roots)):
+            return _Found.UNREAD
+        return _search_file(path, needles) if stat.S_ISREG(mode) else _Found.NOTHING
+    except _UNREADABLE:
+        return _Found.UNREAD
+
+
+def _search_file(path: Path, needles: Iterable[bytes]) -> _Found:
+    """Search a file, or the files packed in it, for all needles."""
+    with open_plain(path) as file:
+        start = file.read(6)
+        file.seek(0)
+        if start.startswith(b"PK\x03\x04"):
+            found = _Found.NOTHING
+            with zipfile.ZipFile(file) as archive:
+                for member in archive.infolist():
+                    found = max(found, _search(archive.open(member), needles))
+                    if found == _Found.BALLOTS:
+                        break
+            return found
+        unpack = next((unpack for magic, unpack in _PACKED.items() if start.startswith(magic)), None)
+        return _search(unpack(file) if unpack else file, needles)
+
+
+def _search(stream: _Stream, needles: Iterable[bytes]) -> _Found:
+    """Search for all needles, and for compressed data at every tar block boundary."""
+    missing, end, found = set(needles), b"", _Found.NOTHING
+    while missing and (data := stream.read(_CHUNK)):
+        if any(_STILL_PACKED.match(data, at) for at in range(0, len(data), _TAR_BLOCK)):
+            found = _Found.UNREAD
+        end += data
+        missing = {one for one in missing if one not in end}
+        end = end[-64:]
+    return found if missing else _Found.BALLOTS

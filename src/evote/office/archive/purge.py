@@ -1,0 +1,296 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tracking and destroying election data, due two years after the closing unless the election is contested.
+
+Only candidate lists, minutes and seats are kept.
+
+Spec: ARC-5
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Final
+
+from evote.board.draft_file import DRAFT_FILE
+from evote.board.record_folder import ElectionFolder
+from evote.errors import ParameterError, StateError, storage_error
+from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
+from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
+from evote.phrases import Phrase, printable
+from evote.record import layout
+from evote.record.acts import Closing, Seal
+from evote.record.archive import ARCHIVE_README, CONTENTS, Purge, PurgeEntry
+from evote.storage.files import (
+    entries_of,
+    is_file,
+    is_folder,
+    paths_in,
+    read_document,
+    remove_file,
+    walk_files,
+    write_durably,
+)
+from evote.storage.location import name_below
+from evote.verify.parallel.cache import certificates_folder
+
+YEARS: Final = 2
+_CERTIFICATES: Final = "certificates"
+_KEPT: Final = (
+    f"record/{layout.SEAL}",
+    f"record/{layout.MANIFEST}",
+    f"record/{layout.README}",
+    "record/professions/",
+    "record/lots/",
+    "record/seats/",
+    "record/minutes",  # the folder, and the bureau's act
+    "documents/",
+    "published/minutes",
+    "published/results",
+    CONTENTS,
+    ARCHIVE_README,
+    DRAFT_FILE,
+    FIRST_ROUND_FILE,
+    PURGE_FILE,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class PurgeItem:
+    """Something that must be destroyed.
+
+    Attributes:
+        id: Its name on the command line.
+        folders: The local subfolders that hold it.
+        who: Who destroys it, if it is stored elsewhere.
+    """
+
+    id: str
+    what: Phrase
+    folders: tuple[str, ...] = ()
+    who: Phrase | None = None
+
+
+_HERE: Final = (
+    PurgeItem(
+        "ballots",
+        Phrase("ballots, log and proof of the count, in this folder"),
+        ("record", layout.OPENED),
+    ),
+    PurgeItem("published", Phrase("the archive of the record that the voting site offers"), ("published",)),
+    PurgeItem("roll", Phrase("roll and attendance, sealed"), ("sealed",)),
+    PurgeItem(
+        "service",
+        Phrase("the service's private folder: its keys, its log, and register and box if they are files"),
+        ("private",),
+    ),
+    PurgeItem("operations", Phrase("log of operations"), ("operations",)),
+    PurgeItem("posts", Phrase("trustees' files and statements"), ("inbox", "acts", "statements")),
+    PurgeItem(
+        "set-up",
+        Phrase("files from before sealing: professions de foi, drawings of lots, the ceremony"),
+        ("ceremony", "professions", "election", "draws"),
+    ),
+    PurgeItem("superseded", Phrase("records that were sealed again"), ("superseded",)),
+    PurgeItem(_CERTIFICATES, Phrase("this user's verification certificates, with ballot digests")),
+)
+_OPERATOR: Final = Phrase("whoever runs the servers")
+_BUREAU: Final = Phrase("the bureau")
+_BY_HAND: Final = (
+    PurgeItem(
+        "share-media",
+        Phrase("key shares with their envelopes and codes, if any was kept"),
+        who=Phrase("each trustee"),
+    ),
+    PurgeItem(
+        "stores",
+        Phrase("register and box in database servers, with standby and write-ahead logs"),
+        who=_OPERATOR,
+    ),
+    PurgeItem(
+        "site",
+        Phrase("accounts, sessions and SECRET of the voting site: python -m django forget_voters"),
+        who=_OPERATOR,
+    ),
+    PurgeItem("web", Phrase("the record on other web servers and mirrors"), who=_OPERATOR),
+    PurgeItem("backups", Phrase("server and folder backups, and web server logs"), who=_OPERATOR),
+    PurgeItem("roll-files", Phrase("roll files, exported attendance lists, mail merges"), who=_BUREAU),
+    PurgeItem(
+        "copies",
+        Phrase(
+            "other copies of the record and bundle: archive media, evote export sticks, and state folders "
+            "of other verifiers"
+        ),
+        who=_BUREAU,
+    ),
+)
+ITEMS: Final = {one.id: one for one in (*_HERE, *_BY_HAND)}
+
+
+def two_years_after(moment: int) -> int:
+    """Return the same date and time two years later; 29 February becomes 1 March."""
+    then = datetime.fromtimestamp(moment, UTC)
+    try:
+        return int(then.replace(year=then.year + YEARS).timestamp())
+    except ValueError:
+        return int(then.replace(year=then.year + YEARS, month=3, day=1).timestamp())
+
+
+def read_purge(folder: Path) -> Purge:
+    """Read the purge schedule and history; raise `StateError` unless `folder` is a bundle or a closed election.
+
+    Spec: ARC-5
+    """
+    path = folder / PURGE_FILE
+    if is_file(path):
+        return read_document(path, Purge)
+    if is_file(folder) or is_file(folder / CONTENTS):
+        with open_bundle(folder) as bundle:
+            archive = read_contents(bundle)
+        election, closed = archive.election, archive.closed
+    else:
+        record = ElectionFolder(folder).record
+        if not record.has(layout.CLOSE):
+            raise StateError(
+                "{folder} is neither an archive bundle nor an election whose vote is closed.",
+                folder=printable(folder),
+                check="ARC-5",
+            )
+        election, closed = record.read(layout.SEAL, Seal).digest(), record.read(layout.CLOSE, Closing).time
+    return Purge.make(election=election, closed=closed, due=two_years_after(closed), hold="", done=())
+
+
+def items_left(folder: Path, purge: Purge) -> tuple[PurgeItem, ...]:
+    """Return the items still to be destroyed, both in this folder and by hand.
+
+    Spec: ARC-5
+    """
+    done = {one.item for one in purge.done}
+    here = [one for one in _HERE if any(True for _ in _files(folder, one, purge))]
+    return (*here, *(one for one in _BY_HAND if one.id not in done))
+
+
+def unknown_files(folder: Path, purge: Purge) -> list[str]:
+    """Return the names of stray files, which are neither kept nor part of a purge item.
+
+    Spec: ARC-5
+    """
+    known = {path for item in _HERE for path in _files(folder, item, purge)}
+    found = (entry.path for entry in walk_files(folder, leftovers=True))
+    names = (name_below(folder, path) for path in found if path not in known)
+    return sorted(name for name in names if not name.startswith(_KEPT))
+
+
+def note_destroyed(folder: Path, item: str, *, by: str, now: float, remark: str = "") -> Purge:
+    """Record that an item was destroyed by hand.
+
+    Raises:
+        ParameterError: The item is unknown.
+        StateError: The item is still in the folder, or `folder` is a tar file.
+
+    Spec: ARC-5
+    """
+    purge = _changeable(folder)
+    if item not in ITEMS:
+        raise ParameterError(
+            "There is no item {item}; choose from {items}.", item=item, items=", ".join(ITEMS), check="ARC-5"
+        )
+    if any(True for _ in _files(folder, ITEMS[item], purge)):
+        raise StateError(
+            "{item} is still in {folder}; destroy it with --delete.",
+            item=item,
+            folder=printable(folder),
+            check="ARC-5",
+        )
+    entry = PurgeEntry.make(item=item, time=int(now), by=by, how="by-hand", remark=remark)
+    return _save(folder, purge.replace(done=(*purge.done, entry)))
+
+
+def hold_purge(folder: Path, reason: str) -> Purge:
+    """Put the purge on hold while the election is contested; an empty `reason` lifts the hold.
+
+    Spec: ARC-5
+    """
+    return _save(folder, _changeable(folder).replace(hold=reason))
+
+
+def verify_due(folder: Path, now: float) -> Purge:
+    """Return the purge record; raise `StateError` if it is not yet due, is on hold, or `folder` is a tar file.
+
+    Spec: ARC-5
+    """
+    purge = _changeable(folder)
+    if purge.hold:
+        raise StateError("Nothing can be destroyed during a hold: {reason}", reason=purge.hold, check="ARC-5")
+    if now < purge.due:
+        day = datetime.fromtimestamp(purge.due, UTC).date()
+        raise StateError("Nothing is due before {day}.", day=day, check="ARC-5")
+    return purge
+
+
+def delete_due(folder: Path, *, by: str, now: float) -> Purge:
+    """Delete the local items, if `verify_due` allows, and record each deletion. Safe to repeat after a crash.
+
+    Spec: ARC-5
+    """
+    purge = _save(folder, verify_due(folder, now))  # save the dates before the closing is deleted
+    for item in _HERE:
+        if not any(True for _ in _files(folder, item, purge)):
+            continue
+        _delete(folder, item, purge)
+        entry = PurgeEntry.make(item=item.id, time=int(now), by=by, how="deleted", remark="")
+        purge = _save(folder, purge.replace(done=(*purge.done, entry)))
+    return purge
+
+
+def _changeable(folder: Path) -> Purge:
+    if is_file(folder):
+        raise StateError(
+            "A tar file is destroyed as a whole; to keep minutes and lists, unpack it first.", check="ARC-5"
+        )
+    return read_purge(folder)
+
+
+def _save(folder: Path, purge: Purge) -> Purge:
+    write_durably(folder / PURGE_FILE, purge.to_bytes())
+    return purge
+
+
+def _tops(folder: Path, item: PurgeItem, purge: Purge) -> list[Path]:
+    """Return an item's existing folders."""
+    tops = [folder / top for top in item.folders]
+    if item.id == "superseded":
+        tops += paths_in(folder, "record-????????")
+    if item.id == _CERTIFICATES and is_folder(folder):  # with a tar file nothing is deleted
+        tops.append(certificates_folder(purge.election))
+    return [top for top in tops if is_folder(top)]
+
+
+def _files(folder: Path, item: PurgeItem, purge: Purge) -> Iterator[Path]:
+    """Yield an item's remaining files, except those that must be kept."""
+    for top in _tops(folder, item, purge):
+        for entry in walk_files(top, leftovers=True):
+            path = entry.path
+            if not path.is_relative_to(folder) or not name_below(folder, path).startswith(_KEPT):
+                yield path
+
+
+def _delete(folder: Path, item: PurgeItem, purge: Purge) -> None:
+    """Remove an item's files, then any folders left empty."""
+    try:
+        for path in list(_files(folder, item, purge)):
+            remove_file(path)
+        for top in _tops(folder, item, purge):
+            _remove_empty(top)
+    except OSError as error:
+        raise storage_error(error, "Not everything could be removed: {reason}.", check="ARC-5") from None
+
+
+def _remove_empty(folder: Path) -> None:
+    for entry in entries_of(folder, leftovers=True):
+        if entry.kind == "folder":
+            _remove_empty(entry.path)
+    if not entries_of(folder, leftovers=True):
+        folder.rmdir()

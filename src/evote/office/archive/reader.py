@@ -1,0 +1,219 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reading an archive bundle: checking its files against the contents list, and opening the sealed roll.
+
+Spec: ARC-1 to ARC-3
+"""
+
+from __future__ import annotations
+
+import hashlib
+import tarfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import IO, Final, LiteralString, Protocol
+
+from evote.crypto.password_encryption import open_under, unseal
+from evote.crypto.signed_notes import NoteKey
+from evote.crypto.signing import verify_signature
+from evote.errors import REFUSALS, EvoteError, StateError, StorageError, VerificationError, WrongFile
+from evote.notices import leave_alone
+from evote.phrases import printable
+from evote.record import layout
+from evote.record.acts import Seal
+from evote.record.archive import CONTENTS, ROLL_DATA, ROLL_HEADER, Archive, ArchivedFile, SealedRoll
+from evote.record.attendance_list import MAX_LIST_BYTES
+from evote.storage.files import is_folder, open_plain, unreadable, walk_files
+from evote.storage.leftovers import is_leftover
+from evote.storage.location import name_below
+
+PURGE_FILE: Final = "purge.json"
+_CHUNK: Final = 1 << 20
+_MOST_MEMBERS: Final = 1_000_001
+_USTAR_TYPES: Final = (b"\0", b"0", b"1", b"2", b"3", b"4", b"5", b"6")
+_LONGEST: Final = 8**11
+
+
+class ArchiveBundle(Protocol):
+    """A bundle in a folder or tar file; its contents are untrusted."""
+
+    def names(self) -> set[str]:
+        """Return the paths of all files; raise `VerificationError` for a duplicate or non-regular file (ARC-1)."""
+        ...
+
+    def open(self, name: str) -> IO[bytes]:
+        """Open a file, or raise `StorageError`."""
+        ...
+
+
+class _FolderBundle:
+    def __init__(self, path: Path) -> None:
+        self._path = path
+
+    def names(self) -> set[str]:
+        found = set()
+        for entry in walk_files(self._path, leftovers=True):
+            name = name_below(self._path, entry.path)
+            if entry.kind != "file" and not is_leftover(name):
+                raise _wrong("{name} is not a plain file.", name)
+            if name != PURGE_FILE:
+                found.add(name)
+        return found
+
+    def open(self, name: str) -> IO[bytes]:
+        return open_plain(self._path / name)
+
+
+class _Member(tarfile.TarInfo):
+    """A plain ustar member. Extensions are refused because parsing them can use unbounded memory."""
+
+    def _proc_member(self, tar: tarfile.TarFile) -> tarfile.TarInfo:
+        if self.type not in _USTAR_TYPES or not 0 <= self.size < _LONGEST:
+            raise tarfile.ReadError
+        found: tarfile.TarInfo = super()._proc_member(tar)  # type: ignore[misc]
+        return found
+
+
+class _TarBundle:
+    def __init__(self, tar: tarfile.TarFile) -> None:
+        self._tar = tar
+        self._members: dict[str, tarfile.TarInfo] = {}
+        for count, member in enumerate(tar):
+            _, _, name = member.name.partition("/")
+            if count >= _MOST_MEMBERS or not name or name in self._members or not member.isreg():
+                raise _wrong("{name} is not a plain file, or appears twice.", printable(member.name))
+            self._members[name] = member
+
+    def names(self) -> set[str]:
+        return set(self._members)
+
+    def open(self, name: str) -> IO[bytes]:
+        found = self._tar.extractfile(self._members[name]) if name in self._members else None
+        if found is None:
+            raise WrongFile("{name} is not in the bundle.", name=printable(name), check="ARC-1")
+        return found
+
+
+def _wrong(sentence: LiteralString, name: str) -> VerificationError:
+    return VerificationError(sentence, name=printable(name), check="ARC-1", subject=printable(name))
+
+
+@contextmanager
+def open_bundle(path: Path) -> Iterator[ArchiveBundle]:
+    """Open an untrusted folder or uncompressed tar file for reading.
+
+    Raises:
+        StorageError: The path is missing or is not a bundle.
+        VerificationError: A tar member is a duplicate or not a regular file (ARC-1).
+    """
+    if is_folder(path):
+        yield _FolderBundle(path)
+        return
+    with open_plain(path) as file:
+        try:
+            bundle = _TarBundle(tarfile.open(fileobj=file, mode="r:", tarinfo=_Member))  # noqa: SIM115 - it opens nothing
+        except (EvoteError, MemoryError):
+            raise
+        except OSError as error:
+            raise unreadable(path, error) from None
+        except Exception:  # noqa: BLE001 - Python's reader has many for sizes and headers that cannot be
+            raise _damaged(path) from None
+        try:
+            yield bundle
+        except (tarfile.TarError, EOFError):
+            raise _damaged(path) from None
+
+
+def _damaged(path: Path) -> StorageError:
+    return WrongFile("{path} is not an archive bundle, or is damaged.", path=printable(path), check="ARC-1")
+
+
+def read_bundle_file(bundle: ArchiveBundle, name: str, limit: int) -> bytes:
+    """Read a file from a bundle; raise `StorageError` if it exceeds `limit` bytes."""
+    with bundle.open(name) as file:
+        data = file.read(limit + 1)
+    if len(data) > limit:
+        raise WrongFile("{name} exceeds the limit of {limit} bytes.", name=name, limit=limit, check="ARC-1")
+    return data
+
+
+def read_contents(bundle: ArchiveBundle) -> Archive:
+    """Read the contents list."""
+    return Archive.from_bytes(read_bundle_file(bundle, CONTENTS, Archive.max_bytes))
+
+
+def audit_bundle(bundle: ArchiveBundle) -> tuple[Archive, list[EvoteError]]:
+    """Compare every file of an untrusted bundle with its contents list, and the list with the sealed election.
+
+    Return the list and the problems found, or raise if the list is unreadable. The record itself is not verified.
+
+    Spec: ARC-1, ARC-3
+    """
+    archive = read_contents(bundle)
+    wrong: list[EvoteError] = []
+    listed = {one.path: one for one in archive.files}
+    names = bundle.names() - {CONTENTS}
+    left = set(filter(is_leftover, names - set(listed)))
+    leave_alone(map(printable, left))
+    names -= left
+    wrong += [_wrong("{name} is not in the contents list.", name) for name in sorted(names - set(listed))]
+    wrong += [_wrong("{name} is missing.", name) for name in sorted(set(listed) - names)]
+    if len(listed) != len(archive.files):
+        wrong.append(_wrong("The contents list names a file twice.", CONTENTS))
+    for name in sorted(names & set(listed)):
+        if _digest_of(bundle, listed[name]) != listed[name].digest:
+            wrong.append(_wrong("{name} is not the file that was archived.", name))
+    try:
+        _verify_origin(bundle, archive)
+    except REFUSALS as error:
+        wrong.append(error)
+    return archive, wrong
+
+
+def _digest_of(bundle: ArchiveBundle, listed: ArchivedFile) -> bytes:
+    """Return a file's digest, or b"" if its size is not as listed."""
+    digest, size = hashlib.sha256(), 0
+    with bundle.open(listed.path) as file:
+        while size <= listed.size and (data := file.read(_CHUNK)):
+            digest.update(data)
+            size += len(data)
+    return digest.digest() if size == listed.size else b""
+
+
+def _verify_origin(bundle: ArchiveBundle, archive: Archive) -> None:
+    seal = Seal.from_bytes(read_bundle_file(bundle, f"record/{layout.SEAL}", Seal.max_bytes))
+    if seal.digest() != archive.election:
+        raise VerificationError("The bundle and its record are from different elections.", check="ARC-3")
+    if archive.signer == "nobody":
+        return
+    text = seal.register_key if archive.signer == "register" else seal.log_key
+    key = NoteKey.from_text(text).public
+    verify_signature(key, archive.signed_bytes(), archive.signature, check="ARC-3", subject=CONTENTS)
+
+
+def open_sealed_roll(bundle: ArchiveBundle, code: str) -> bytes:
+    """Decrypt the attendance list (ATT-7) in an untrusted bundle with a holder's secret code.
+
+    Raises:
+        StateError: The code is wrong (KEY-9), or the list was altered (ARC-2).
+        StorageError: The roll was never archived, or was destroyed.
+
+    Spec: ARC-2
+    """
+    roll = SealedRoll.from_bytes(read_bundle_file(bundle, ROLL_HEADER, SealedRoll.max_bytes))
+    key = _open_lock(roll, code)
+    data = read_bundle_file(bundle, ROLL_DATA, MAX_LIST_BYTES + _CHUNK)
+    try:
+        return open_under(key, data, SealedRoll.associated(roll.election, "list"))
+    except StateError:
+        raise StateError("The sealed roll was altered.", check="ARC-2", subject=ROLL_DATA) from None
+
+
+def _open_lock(roll: SealedRoll, code: str) -> bytes:
+    associated = SealedRoll.associated(roll.election, "key")
+    for lock in roll.locks:
+        try:
+            return unseal(lock.sealed.box, code, associated)
+        except StateError:
+            continue
+    raise StateError("This code does not unlock the roll.", check="KEY-9", subject=ROLL_HEADER)

@@ -1,0 +1,307 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Creating the archive bundle: public files in the clear, the roll and attendance sealed separately.
+
+Spec: ARC-1 to ARC-4
+"""
+
+from __future__ import annotations
+
+import hashlib
+import io
+import os
+import secrets
+import tarfile
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from evote.board.draft_file import DRAFT_FILE
+from evote.board.log_state import LOG_KEY
+from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
+from evote.board.trustee_inbox import CHECKED, DESTROYED
+from evote.box.attendance import export_attendance
+from evote.box.context import Premises
+from evote.box.phase import Phase
+from evote.box.service_keys import REGISTER_KEY, load_service_key
+from evote.box.stores.locations import Places
+from evote.crypto.password_encryption import SealingCost, seal, seal_under
+from evote.crypto.signed_notes import NoteSigner
+from evote.errors import (
+    REFUSALS,
+    ParameterError,
+    StateError,
+    StorageError,
+    WrongFile,
+    storage_error,
+)
+from evote.office.ceremony.dealing import CEREMONY_FILES
+from evote.office.trustee_file_checks import PostedFiles
+from evote.phrases import printable
+from evote.record import layout
+from evote.record.acts import Closing
+from evote.record.archive import (
+    ARCHIVE_README,
+    CONTENTS,
+    ROLL_DATA,
+    ROLL_HEADER,
+    Archive,
+    ArchivedFile,
+    RollLock,
+    SealedRoll,
+)
+from evote.record.keys import SealedSecret
+from evote.storage.files import (
+    exists,
+    is_file,
+    is_folder,
+    make_folder,
+    paths_in,
+    read_bounded,
+    remove_file,
+    remove_tree,
+    walk_files,
+    write_durably,
+)
+from evote.storage.folder import sync_folder
+from evote.storage.location import name_below
+
+_KEY_BYTES: Final = 32
+_README: Final = """\
+This is what is kept of one election until two years after its closing.
+
+record/      the public record: anybody can verify it (evote verify record)
+documents/   the minutes as printed, if they were made
+statements/  what the trustees signed of their key shares
+operations/  the log of operations, with what came after the end of the record
+election/    the election's folder as people edited it, and the key ceremony
+sealed/      the roll with the attendance marks, under the codes of those whom sealed/roll.json names
+contents.json  SHA-256 of every file, signed
+
+evote archive verify BUNDLE compares every file with the list. evote purge BUNDLE says what must be destroyed when.
+
+Ceci est ce qui est conserv\u00e9 d'une \u00e9lection pendant deux ans apr\u00e8s sa cl\u00f4ture. evote archive verify
+compare chaque fichier \u00e0 la liste sign\u00e9e ; evote purge dit ce qui doit \u00eatre d\u00e9truit, et quand.
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Lock:
+    """A person who can open the sealed roll, and their secret code."""
+
+    holder: str
+    code: str
+
+    def __repr__(self) -> str:
+        return f"Lock({self.holder!r})"
+
+
+@dataclass(frozen=True, slots=True)
+class ArchiveOrder:
+    """The settings for creating a bundle.
+
+    Attributes:
+        reason: Why the roll and attendance are exported, for the log of operations.
+        locks: Any one of these opens the sealed roll.
+        cost: The cost of one guess at a code.
+        documents: Human-readable documents to include, by file name.
+    """
+
+    actor: str
+    reason: str
+    now: float
+    locks: tuple[Lock, ...]
+    cost: SealingCost
+    documents: Mapping[str, bytes]
+
+
+def make_archive(directory: Path, out: Path, order: ArchiveOrder, *, places: Places | None = None) -> Archive:
+    """Create the bundle of an ended election and return its contents list.
+
+    `out` is a new folder or `.tar` file. The only change to the election is an event in its log of operations.
+
+    Raises:
+        StateError: The election has not ended (ARC-4).
+        ParameterError: A code for the roll is missing or too short (KEY-9).
+
+    Spec: ARC-1 to ARC-4
+    """
+    if exists(out):
+        raise WrongFile("{path} already exists; choose another name.", path=printable(out), check="ARC-4")
+    if not order.locks:
+        raise ParameterError("Specify who can open the sealed roll.", check="ARC-2")
+    try:
+        make_folder(out.parent)
+    except OSError as error:
+        raise _cannot_write(error) from None
+    with Premises.enter(directory, places, lambda: order.now) as premises:
+        if not premises.record.has(layout.SEAL) or premises.phase != Phase.TALLIED:
+            raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
+        sealed = _seal_roll(premises, order)
+        closed = premises.record.read(layout.CLOSE, Closing).time
+        sink = _TarSink(out, out.stem, closed) if out.suffix == ".tar" else _FolderSink(out)
+        return _fill(premises, sink, {**_clear_files(premises, order), **sealed}, order)
+
+
+def pack_record(directory: Path, out: Path) -> None:
+    """Pack the public record of a closed vote into a tar file, replacing any earlier one.
+
+    The file reveals nothing about the machine: it names no user, and every timestamp is the closing time.
+
+    Spec: ARC-4
+    """
+    record = ElectionFolder(directory).record
+    closed = record.read(layout.CLOSE, Closing).time
+    sink = _TarSink(out, "record", closed)
+    with _whole_or_nothing(sink):
+        for name, path in sorted(_plain_files(record.path)):
+            sink.add(name, read_bounded(path, MAX_FILE_BYTES))
+        sink.finish()
+
+
+def _plain_files(top: Path) -> Iterator[tuple[str, Path]]:
+    """Yield the relative name and path of each regular file, skipping leftovers of interrupted writes."""
+    for entry in walk_files(top):
+        if not entry.name.startswith(".") and entry.kind == "file":
+            yield name_below(top, entry.path), entry.path
+
+
+def _seal_roll(premises: Premises, order: ArchiveOrder) -> dict[str, bytes]:
+    election, key = premises.election.id, secrets.token_bytes(_KEY_BYTES)
+    locks = []
+    for one in order.locks:
+        box = seal(key, one.code, SealedRoll.associated(election, "key"), cost=order.cost)
+        locks.append(RollLock.make(holder=one.holder, sealed=SealedSecret.of(box)))
+    roll = export_attendance(premises, actor=order.actor, reason=order.reason)
+    return {
+        ROLL_HEADER: SealedRoll.make(election=election, locks=tuple(locks)).to_bytes(),
+        ROLL_DATA: seal_under(key, roll, SealedRoll.associated(election, "list")),
+    }
+
+
+def _clear_files(premises: Premises, order: ArchiveOrder) -> dict[str, Path | bytes]:
+    """Return the unencrypted files, as source paths or bytes, by their path in the bundle."""
+    directory, found = premises.directory, dict[str, Path | bytes]()
+    tops = {"record": "record", "private/events": "operations"}
+    tops |= {path.name: f"superseded/{path.name}" for path in paths_in(directory, "record-????????")}
+    for top, name in tops.items():
+        if is_folder(directory / top):
+            found |= {f"{name}/{below}": path for below, path in _plain_files(directory / top)}
+    for name in (DRAFT_FILE, *(f"ceremony/{name}" for name in CEREMONY_FILES)):
+        if is_file(directory / name):
+            found[f"election/{name}"] = directory / name
+    files = PostedFiles.of(directory)
+    for trustee in premises.election.keys.trustees:
+        for name in (CHECKED, DESTROYED):
+            statement = files.posted(directory, trustee.id, name)
+            if statement is not None:
+                found[f"statements/{trustee.id}/{name}"] = statement.to_bytes()
+    found |= {f"documents/{name}": data for name, data in order.documents.items()}
+    found[ARCHIVE_README] = _README.encode()
+    return found
+
+
+def _signer(premises: Premises) -> tuple[str, NoteSigner | None]:
+    """Return the key that signs the contents list: the register's, else the log's, else none."""
+    origin = premises.manifest.origin
+    for name, file in (("register", REGISTER_KEY), ("log", LOG_KEY)):
+        try:
+            return name, load_service_key(premises.private, file, origin)
+        except REFUSALS:
+            continue  # lost with the server; the list is still usable unsigned
+    return "nobody", None
+
+
+class _FolderSink:
+    """Writes a bundle as a folder, renamed into place once complete."""
+
+    def __init__(self, out: Path) -> None:
+        self._out, self._part = out, out.with_name(f".{out.name}.part")
+        remove_tree(self._part)
+
+    def add(self, name: str, data: bytes) -> None:
+        write_durably(self._part / name, data)
+
+    def finish(self) -> None:
+        self._part.replace(self._out)
+        sync_folder(self._out.parent)
+
+    def abort(self) -> None:
+        remove_tree(self._part)
+
+
+class _TarSink:
+    """Writes a bundle as a reproducible tar file, renamed into place once complete."""
+
+    def __init__(self, out: Path, top: str, time: int) -> None:
+        self._out, self._part = out, out.with_name(f".{out.name}.part")
+        self._top, self._time = top, time
+        try:
+            make_folder(out.parent)
+            self._file = self._part.open("wb")
+        except OSError as error:
+            raise _cannot_write(error) from None
+        self._tar = tarfile.open(fileobj=self._file, mode="w", format=tarfile.USTAR_FORMAT)  # noqa: SIM115
+
+    def add(self, name: str, data: bytes) -> None:
+        member = tarfile.TarInfo(f"{self._top}/{name}")
+        member.size, member.mtime, member.mode = len(data), self._time, 0o644
+        self._tar.addfile(member, io.BytesIO(data))
+
+    def finish(self) -> None:
+        self._tar.close()
+        self._file.flush()
+        os.fsync(self._file.fileno())
+        self._file.close()
+        self._part.replace(self._out)
+        sync_folder(self._out.parent)
+
+    def abort(self) -> None:
+        self._file.close()
+        remove_file(self._part)
+
+
+def _fill(
+    premises: Premises,
+    sink: _FolderSink | _TarSink,
+    files: Mapping[str, Path | bytes],
+    order: ArchiveOrder,
+) -> Archive:
+    listed = []
+    with _whole_or_nothing(sink):
+        for name, source in sorted(files.items()):
+            data = read_bounded(source, MAX_FILE_BYTES) if isinstance(source, Path) else source
+            listed.append(ArchivedFile.make(path=name, size=len(data), digest=hashlib.sha256(data).digest()))
+            sink.add(name, data)
+        name, signer = _signer(premises)
+        archive = Archive.make(
+            election=premises.election.id,
+            closed=premises.record.read(layout.CLOSE, Closing).time,
+            made=int(order.now),
+            files=tuple(listed),
+            signer=name,
+            signature=b"",
+        )
+        if signer is not None:
+            archive = archive.replace(signature=signer.key.sign(archive.signed_bytes()))
+        sink.add(CONTENTS, archive.to_bytes())
+        sink.finish()
+    return archive
+
+
+@contextmanager
+def _whole_or_nothing(sink: _FolderSink | _TarSink) -> Iterator[None]:
+    """Remove the partial output if writing fails."""
+    try:
+        yield
+    except OSError as error:
+        sink.abort()
+        raise _cannot_write(error) from None
+    except BaseException:
+        sink.abort()
+        raise
+
+
+def _cannot_write(error: OSError) -> StorageError:
+    return storage_error(error, "The bundle cannot be written ({reason}); nothing was kept.", check="ARC-4")

@@ -1,0 +1,215 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Changing the code of a share file, or destroying the file. A crash loses nothing that is needed.
+
+Spec: KEY-11, KEY-12
+"""
+
+from __future__ import annotations
+
+import errno
+import hashlib
+import os
+import secrets
+from collections.abc import Sequence
+from glob import escape
+from pathlib import Path
+from typing import Final
+
+from evote.board.trustee_inbox import DESTROYED, inbox_folder, post
+from evote.crypto.password_encryption import seal, unseal
+from evote.errors import CouldNotCheck, StorageError, WrongFile, reason_of, storage_error
+from evote.notices import notice
+from evote.phrases import printable
+from evote.record.keys import KeyShareFile, SealedSecret
+from evote.record.share_statements import ShareDestruction
+from evote.storage.files import exists, is_file, is_link, paths_in, read_document, remove_file, write_durably
+from evote.storage.folder import create_file, sync_folder
+
+_DESTROYED: Final = ".destroyed"
+_TEMPORARY: Final = ".tmp"
+_OVERWRITES: Final = 2
+
+
+def recode_share_file(path: Path, file: KeyShareFile, old: str, new: str) -> None:
+    """Reseal a share file under a new secret code, keeping the old file until the new one has been opened.
+
+    Raises:
+        StateError: The old code is wrong, or the file was altered (KEY-9).
+        ParameterError: The new code is unusable (KEY-9).
+
+    Spec: KEY-11
+    """
+    header = file.header.to_bytes()
+    box = seal(unseal(file.sealed.box, old, header), new, header, cost=file.sealed.box.cost)
+    sealed = SealedSecret.of(box)
+    fresh = path.with_name(f".{path.name}.{secrets.token_hex(8)}{_TEMPORARY}")
+    try:
+        try:
+            create_file(fresh, file.replace(sealed=sealed).to_bytes(), mode=0o600)
+            written = read_document(fresh, KeyShareFile)
+            unseal(written.sealed.box, new, header)
+            fresh.replace(path)
+        finally:
+            fresh.unlink(missing_ok=True)
+        sync_folder(path.parent)
+    except OSError as error:
+        raise _cannot_write(path, error) from None
+
+
+def verify_can_destroy(path: Path) -> None:
+    """Raise `StorageError` unless the file can be overwritten in place (KEY-12)."""
+    try:
+        with path.open("r+b"):
+            pass
+        if not os.access(path.parent, os.W_OK):
+            raise PermissionError(errno.EACCES, os.strerror(errno.EACCES))
+    except OSError as error:
+        if error.errno != errno.EROFS and (not isinstance(error, PermissionError) or _is_writable(path)):
+            raise _cannot_write(path, error) from None
+        raise WrongFile(
+            "{path} cannot be overwritten ({reason}). Insert a writable medium, or destroy this one by hand "
+            "in front of the bureau and declare it with --by-hand.",
+            reason=reason_of(error),
+            path=printable(path),
+            check="KEY-12",
+        ) from None
+
+
+def _is_writable(path: Path) -> bool:
+    return os.access(path, os.W_OK) and os.access(path.parent, os.W_OK)
+
+
+def destroy_share_file(path: Path) -> int:
+    """Overwrite and remove a share file and its companion files; return how many were destroyed.
+
+    Each file is first renamed, so that a crash leaves nothing that looks like a share and the next run can finish.
+
+    Spec: KEY-12
+    """
+    destroyed = 0
+    try:
+        for one in sorted(_copies_of(path), key=path.__ne__):
+            doomed = one
+            if not one.name.endswith(_DESTROYED):
+                doomed = one.with_name(f".{path.name}.{secrets.token_hex(8)}{_DESTROYED}")
+                one.replace(doomed)
+                sync_folder(path.parent)
+            if one in (path, doomed) and is_file(_pending(path)):
+                _pending(path).replace(kept_statement(path))
+            _overwrite(doomed)
+            nameless = _nameless(path)
+            doomed.replace(nameless)
+            remove_file(nameless)
+            sync_folder(path.parent)
+            destroyed += 1
+    except OSError as error:
+        raise _cannot_write(path, error) from None
+    return destroyed
+
+
+def begin_destruction(path: Path, statement: ShareDestruction, directory: Path) -> None:
+    """Save the signed statement next to the share file, ready for `finish_destruction`.
+
+    Raises:
+        CouldNotCheck: The medium is missing or unwritable.
+
+    Spec: KEY-12
+    """
+    if not is_file(path):  # the mount point may outlive an unplugged medium
+        raise _gone(path)
+    verify_can_destroy(path)
+    trial = inbox_folder(directory, statement.trustee) / f".{DESTROYED}{_TEMPORARY}"
+    write_durably(trial, b"")  # destroy nothing unless the statement can be posted
+    remove_file(trial)
+    write_durably(_pending(path), statement.to_bytes())
+
+
+def _pending(path: Path) -> Path:
+    """Return the statement's path while the share is still intact."""
+    return path.with_name(f".{path.name}.pending")
+
+
+def finish_destruction(path: Path, directory: Path) -> Path:
+    """Destroy a share file, and only then post its saved statement; return the posted path.
+
+    Raises:
+        CouldNotCheck: The medium is missing or unwritable.
+
+    Spec: KEY-12
+    """
+    destroy_share_file(path)
+    if not is_file(kept_statement(path)) or exists(path):
+        raise _gone(path)
+    statement = read_document(kept_statement(path), ShareDestruction)
+    try:
+        posted = post(directory, statement.trustee, DESTROYED, statement)
+    except StorageError as error:
+        raise CouldNotCheck(
+            "The share is destroyed; run the command again to post its statement. {error}",
+            error=error,
+            check="KEY-12",
+        ) from None
+    for copy in paths_in(path.parent, f"{escape(path.stem)}[ (]*", leftovers=True):
+        notice("{path} may be a copy of this share; it was left alone.", path=printable(copy))
+    remove_file(kept_statement(path))
+    return posted
+
+
+def _gone(path: Path) -> CouldNotCheck:
+    return CouldNotCheck(
+        "The medium holding {path} is gone, so no statement was made; reinsert it and run the command again.",
+        path=printable(path),
+        check="KEY-12",
+    )
+
+
+def _nameless(path: Path) -> Path:
+    return path.with_name(f".{hashlib.sha256(os.fsencode(path.name)).hexdigest()[:16]}{_DESTROYED}")
+
+
+def _copies_of(path: Path) -> Sequence[Path]:
+    """Return the share file, its usage history, and any leftovers of interrupted commands."""
+    beside = paths_in(path.parent, leftovers=True)
+    return [
+        one
+        for one in beside
+        if not is_link(one)
+        and is_file(one)
+        and (
+            one in (path, _nameless(path))
+            or (one.name.startswith(f"{path.name}.") and one.name.endswith((".served", ".served.lock")))
+            or (one.name.startswith(f".{path.name}.") and one.name.endswith((_TEMPORARY, _DESTROYED)))
+        )
+    ]
+
+
+def kept_statement(path: Path) -> Path:
+    """Return the statement's path on the share's medium while destruction is under way."""
+    return path.with_name(f".{path.name}.statement")
+
+
+def is_half_destroyed(path: Path) -> bool:
+    """Tell whether a destruction of this file was interrupted after it had begun."""
+    if exists(path):
+        return False
+    return is_file(kept_statement(path)) or any(one.name.endswith(_DESTROYED) for one in _copies_of(path))
+
+
+def _overwrite(path: Path) -> None:
+    size = path.stat().st_size
+    with path.open("r+b", buffering=0) as file:
+        for _ in range(_OVERWRITES):
+            file.seek(0)
+            file.write(secrets.token_bytes(size))
+            os.fsync(file.fileno())
+        file.truncate(0)
+        os.fsync(file.fileno())
+
+
+def _cannot_write(path: Path, error: OSError) -> StorageError:
+    return storage_error(
+        error,
+        "{path} cannot be written ({reason}); insert a writable medium and run the command again.",
+        path=printable(path),
+        check="KEY-11",
+    )

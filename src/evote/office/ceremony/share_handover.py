@@ -1,0 +1,124 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tracking share files written to a common folder until each is handed to its trustee."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from pathlib import Path
+from typing import Final
+
+from evote.clock import Clock, system_clock
+from evote.errors import REFUSALS, CouldNotCheck, EvoteError, ParameterError, WrongFile
+from evote.manifest import Draft
+from evote.notices import notice
+from evote.office.ceremony.dealing import SealedDeal, ceremony_folder, is_key_dealt, keep_deal, read_keys
+from evote.office.ceremony.share_files import destroy_share_file
+from evote.phrases import printable
+from evote.record.keys import KeyShareFile
+from evote.storage.files import (
+    exists,
+    holds,
+    is_file,
+    is_folder,
+    make_folder,
+    paths_in,
+    read_bounded,
+    read_document,
+    remove_file,
+    write_durably,
+)
+from evote.storage.folder import create_file
+
+_NOTE: Final = "shares-folders"
+_MOST_BYTES: Final = 1 << 20
+
+
+def note_common_folder(directory: Path, folder: Path) -> None:
+    """Remember a folder into which all share files are about to be written."""
+    folders = {*common_folders(directory), folder.absolute()}
+    write_durably(ceremony_folder(directory) / _NOTE, b"\0".join(sorted(map(os.fsencode, folders))))
+
+
+def common_folders(directory: Path) -> list[Path]:
+    """Return the folders into which all share files of some deal were written."""
+    path = ceremony_folder(directory) / _NOTE
+    names = read_bounded(path, _MOST_BYTES).split(b"\0") if is_file(path) else []
+    return [Path(os.fsdecode(name)) for name in names if name]
+
+
+def share_files(folder: Path) -> Iterator[tuple[Path, KeyShareFile]]:
+    """Read the share files in a folder, skipping other files."""
+    for path in paths_in(folder, "*.share", leftovers=True):
+        with suppress(*REFUSALS):
+            yield path, read_document(path, KeyShareFile)
+
+
+def not_handed_over(directory: Path) -> dict[Path, KeyShareFile]:
+    """Return the current key's share files that are still in a common folder this user can read."""
+    found: dict[Path, KeyShareFile] = {}
+    for folder in common_folders(directory) if is_key_dealt(directory) else ():
+        try:
+            keys = read_keys(directory).digest()
+            found |= {path: file for path, file in share_files(folder) if file.header.keys == keys}
+        except EvoteError as error:  # another user's folder must not stop the election
+            notice("Could not check whether the share files are still in one folder: {reason}", reason=error)
+    return found
+
+
+def write_share(file: KeyShareFile, folder: Path) -> Path:
+    """Write a share file and read it back (KEY-9), without overwriting one from another deal."""
+    data, path = file.to_bytes(), folder / f"{file.header.trustee}.share"
+    if exists(path) and not holds(path, data):
+        path = folder / f"{file.header.trustee}-{file.header.keys.hex()[:8]}.share"
+    write_durably(path, data, mode=0o600)
+    if not holds(path, data):
+        raise CouldNotCheck(
+            "{path} did not read back correctly; use another stick.", path=printable(path), check="KEY-9"
+        )
+    return path
+
+
+def hand_over(source: Path, file: KeyShareFile, folder: Path, take: Callable[[Path], object] = str) -> Path:
+    """Move a share file to its trustee's folder; once `take` has returned, overwrite the one that is left behind.
+
+    Raises:
+        ParameterError: The destination is the source folder or is inside it (KEY-9).
+    """
+    if any(is_folder(one) and one.samefile(source.parent) for one in (folder, *folder.resolve().parents)):
+        raise ParameterError(
+            "This is the common folder; choose one on the trustee's own stick.", check="KEY-9"
+        )
+    path = write_share(file, folder)
+    take(path)
+    destroy_share_file(source)
+    return path
+
+
+def hand_out_together(
+    directory: Path, dealt: SealedDeal, shares: Path, actor: str, *, clock: Clock = system_clock
+) -> None:
+    """Write all share files, then save the deal. If it is not saved, the files are removed."""
+    make_folder(shares)
+    note_common_folder(directory, shares)
+    written = []
+    try:
+        for trustee, file in dealt.files.items():
+            create_file(shares / f"{trustee}.share", file.to_bytes(), mode=0o600)
+            written.append(shares / f"{trustee}.share")
+        keep_deal(directory, dealt.record, actor=actor, clock=clock)
+    except BaseException:
+        if not is_key_dealt(directory) or read_keys(directory) != dealt.record:
+            for path in written:
+                remove_file(path)
+        raise
+
+
+def verify_free(draft: Draft, shares: Path) -> None:
+    """Refuse a folder that holds share files: those of another key would be lost."""
+    for _, member in draft.policy.members:
+        if exists(path := shares / f"{member.id}.share"):
+            raise WrongFile(
+                "{path} exists and may be needed; choose an empty folder.", path=path, check="KEY-9"
+            )

@@ -1,0 +1,113 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A trustee states that their share opens, or that it is destroyed.
+
+Spec: KEY-10, KEY-12
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from typing import Literal
+
+from evote.board.pending_acts import MINUTES, ActsFolder
+from evote.board.record_folder import ElectionFolder
+from evote.errors import REFUSALS, StateError
+from evote.record import layout
+from evote.record.acts import MinutesAct
+from evote.record.election import PublicElection
+from evote.record.key_share import KeyShare, verify_own_share
+from evote.record.share_statements import ShareCheck, ShareDestruction, sign_statement
+from evote.record.signatures import verify_trustee_signature
+from evote.verify.audit import audit_record
+from evote.verify.log import Progress
+from evote.verify.options import Means
+
+
+def state_share_opens(election: PublicElection, share: KeyShare, now: float) -> ShareCheck:
+    """Sign a statement that a share, just opened and checked, works. It must belong to this election (KEY-8).
+
+    Spec: KEY-10
+    """
+    verify_own_share(election.keys, share)
+    bare = ShareCheck.make(election=election.id, trustee=share.trustee.id, time=int(now), signature=b"")
+    return sign_statement(bare, share.signing_key)
+
+
+def verify_not_needed(
+    directory: Path,
+    election: PublicElection,
+    share: KeyShare,
+    progress: Progress,
+    means: Means | None = None,
+) -> None:
+    """Raise `StateError` if a share may still be needed, or belongs to another election (KEY-8).
+
+    It is needed until its trustee or a lawful quorum has signed the minutes, or the record has ended and verifies.
+    `directory` is the trustee's untrusted copy.
+
+    Spec: KEY-12
+    """
+    verify_own_share(election.keys, share)
+    record = ElectionFolder(directory).record
+    if _has_adopted_minutes(ActsFolder(directory), election, share):
+        return
+    if record.has(layout.END) and audit_record(record.path, progress=progress, means=means).verified:
+        return
+    raise StateError(
+        "This share is still needed: the count is not finished, or the record here is not verified. Destroy "
+        "it when you have signed the minutes, or when the record is complete.",
+        check="KEY-12",
+        subject=share.trustee.id,
+    )
+
+
+def _has_adopted_minutes(folder: ActsFolder, election: PublicElection, share: KeyShare) -> bool:
+    """Tell whether the trustee, or a lawful quorum, has signed an act that adopts the minutes of this election.
+
+    Only the signatures are checked, since the signers have verified the figures.
+    """
+    for act in _minutes_acts(folder):
+        if act.election != election.id:
+            continue
+        signed = set(_signers(folder, election, act))
+        if share.trustee.id in signed or not election.keys.still_needed(signed):
+            return True
+    return False
+
+
+def _signers(folder: ActsFolder, election: PublicElection, act: MinutesAct) -> Iterator[str]:
+    """Yield the trustees whose valid signature is on the act or in the inbox."""
+    message = act.signed_bytes()
+    for one in act.signatures:
+        with suppress(*REFUSALS):
+            verify_trustee_signature(election.keys, message, one)
+            yield one.trustee
+    for trustee in election.keys.trustees:
+        with suppress(*REFUSALS):
+            if (posted := folder.posted(MINUTES, trustee.id)) is not None:
+                yield posted.verify(election.keys, act).trustee
+
+
+def _minutes_acts(folder: ActsFolder) -> Iterator[MinutesAct]:
+    """Yield the recorded and the pending act adopting the minutes, where readable."""
+    with suppress(*REFUSALS):
+        if folder.record.has(layout.MINUTES):
+            yield folder.record.read(layout.MINUTES, MinutesAct)
+    with suppress(*REFUSALS):
+        if folder.has(MINUTES):
+            yield folder.read(MINUTES, MinutesAct)
+
+
+def state_destruction(
+    election: PublicElection, share: KeyShare, now: float, method: Literal["overwritten", "by-hand"]
+) -> ShareDestruction:
+    """Sign the statement of destruction, after `verify_not_needed` and before the share is destroyed.
+
+    Spec: KEY-12
+    """
+    bare = ShareDestruction.make(
+        election=election.id, trustee=share.trustee.id, time=int(now), method=method, signature=b""
+    )
+    return sign_statement(bare, share.signing_key)

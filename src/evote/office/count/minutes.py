@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The act by which the bureau adopts the minutes and adds its remarks.
+
+Spec: MIN-2, ACT-8
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from evote.board.pending_acts import MINUTES, ActsFolder
+from evote.errors import StateError
+from evote.office.count.remarks import Remarks
+from evote.record import layout
+from evote.record.acts import MinutesAct
+from evote.verify.audit import VerifiedClosing
+from evote.verify.tally_files import expected_minutes, verify_minutes_act
+
+
+def adopt_minutes(
+    directory: Path, closing: VerifiedClosing, now: float, *, signed: bool = False, remarks: str | None = None
+) -> MinutesAct:
+    """Return the act adopting the published minutes, once a lawful quorum has signed it.
+
+    Args:
+        signed: Require signatures in TEST mode too.
+        remarks: None keeps those of the pending or withdrawn act.
+
+    Raises:
+        StateError: Signatures are missing (`subject` is "minutes"), or different minutes or remarks were signed.
+
+    Spec: MIN-2, ACT-8
+    """
+    folder, election = ActsFolder(directory), closing.election
+    if folder.record.has(layout.MINUTES):  # interrupted before the end
+        act = folder.record.read(layout.MINUTES, MinutesAct)
+        verify_minutes_act(folder.record, election, closing.closing, act)
+        return act
+    waiting = folder.read(MINUTES, MinutesAct) if folder.has(MINUTES) else None
+    remarks = Remarks(directory).proposed() if remarks is None else remarks
+    act = MinutesAct.make(
+        election=election.id,
+        time=max(int(now), closing.closing.time),
+        minutes=expected_minutes(folder.record, election),
+        remarks=remarks,
+        signatures=(),
+    )
+    act = folder.renew(MINUTES, lambda time: act.replace(time=time), act.time)
+    if election.manifest.mode != "REAL" and not signed and waiting is None:
+        return act
+    if waiting is None:
+        folder.propose(MINUTES, act)
+    elif waiting.replace(time=act.time, signatures=()) != act:
+        if folder.is_signed(MINUTES, election.keys):
+            raise StateError(
+                "Somebody has signed the minutes with different observations or figures. To change them, "
+                "withdraw them first: evote withdraw {directory} minutes",
+                directory=directory,
+                check="ACT-8",
+            )
+        folder.propose(MINUTES, act)
+    folder.require(MINUTES, election.keys)
+    return folder.read(MINUTES, MinutesAct)

@@ -1,0 +1,168 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeping observations and complaints safe until the bureau signs the minutes.
+
+Spec: MIN-2
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Final
+
+from evote.board.pending_acts import MINUTES, ActsFolder
+from evote.board.record_folder import ElectionFolder
+from evote.encoding.characters import is_visible
+from evote.encoding.text import text_of, without_marks
+from evote.errors import EncodingError, StateError
+from evote.phrases import printable
+from evote.record import layout
+from evote.record.acts import MinutesAct
+from evote.storage.files import (
+    holds,
+    is_file,
+    make_folder,
+    read_bounded,
+    remove_file,
+    try_lock,
+    write_durably,
+)
+
+MOST_CHARACTERS: Final = 100_000
+_MOST_BYTES: Final = 16 << 20
+
+
+def tidy_remarks(text: str) -> tuple[str, list[int]]:
+    """Replace unpublishable characters with spaces; return the text and the numbers of the lines affected."""
+    lines = without_marks(text).replace("\t", " ").splitlines()
+    faulty = [number for number, line in enumerate(lines, 1) if not is_visible(line)]
+    for number in faulty:
+        lines[number - 1] = "".join(one if is_visible(one) else " " for one in lines[number - 1])
+    return "\n".join(lines), faulty
+
+
+def publishable(text: str) -> str:
+    """Tidy remarks for publication; raise `EncodingError` for excess length or a control character (ENC-5)."""
+    tidy, faulty = tidy_remarks(text)
+    if faulty:
+        raise EncodingError(
+            "Line {line} of the observations holds a control character.", line=faulty[0], check="ENC-5"
+        )
+    if len(tidy) > MOST_CHARACTERS:
+        raise EncodingError(
+            "The observations have {number} characters (limit {most}); put the longest in a paper annex.",
+            number=len(tidy),
+            most=MOST_CHARACTERS,
+            check="ENC-5",
+        )
+    return tidy
+
+
+class Remarks:
+    """The remarks in the pending minutes and in `private/remarks/`.
+
+    Attributes:
+        file: The bureau's draft, including earlier remarks.
+        late: Remarks written after the minutes became final.
+    """
+
+    def __init__(self, directory: Path) -> None:
+        self._acts, self._folder = ActsFolder(directory), ElectionFolder(directory).private / "remarks"
+        self.file = self._folder / "observations.txt"
+        self.late = self._folder / "annex.txt"
+        self._known = self._folder / "known.txt"  # the minutes' remarks already merged into the draft
+        self._withdrawn = self._folder / "withdrawn.txt"
+
+    def proposed(self) -> str:
+        """Return the remarks of the adopted or pending minutes, or else of those last withdrawn."""
+        if self._acts.is_in_force(MINUTES):
+            return self._acts.record.read(layout.MINUTES, MinutesAct).remarks
+        if self._acts.has(MINUTES):
+            return self._acts.read(MINUTES, MinutesAct).remarks
+        return _read(self._withdrawn)
+
+    def are_final(self) -> bool:
+        """Tell whether the minutes are adopted, or a quorum has signed them."""
+        acts = self._acts
+        return acts.is_in_force(MINUTES) or (
+            acts.has(MINUTES) and not acts.look(MINUTES, acts.record.election().keys).need
+        )
+
+    def changed_to(self, text: str | None) -> str | None:
+        """Return the tidied remarks, or None if unchanged; raise `StateError` for a change to final minutes (ACT-8)."""
+        if text is None or publishable(text) == publishable(self.proposed()):
+            return None
+        if self.are_final():
+            raise StateError(
+                "The minutes are final. Write a late observation on the printed minutes or in an annex, and "
+                "sign it by hand.",
+                check="ACT-8",
+            )
+        return publishable(text)
+
+    def pass_on(self) -> None:
+        """Save the remarks of the pending minutes for the next proposal."""
+        _write(self._withdrawn, self.proposed())
+
+    def is_begun(self) -> bool:
+        """Tell whether the bureau has an unfinished draft."""
+        return is_file(self.file)
+
+    def verify_none_waits(self) -> None:
+        """Raise `StateError` if the bureau has typed remarks that are not yet in the minutes (MIN-2)."""
+        if self.is_begun():
+            raise StateError(
+                "Some observations are not in the minutes yet; first run: evote tally {directory}",
+                directory=self._acts.directory,
+                check="MIN-2",
+            )
+
+    @contextmanager
+    def writing(self) -> Iterator[None]:
+        """Lock the remarks for editing; raise `StateError` if somebody else is editing them (MIN-2)."""
+        make_folder(self._folder, mode=0o700)
+        with try_lock(self._folder / "writing.lock") as alone:
+            if not alone:
+                raise StateError(
+                    "Observations are being entered in another window; finish there, or close it.",
+                    check="MIN-2",
+                )
+            yield
+
+    def take_up(self) -> str:
+        """Return the bureau's draft, merged with any remarks added to the minutes from elsewhere."""
+        text = proposed = self.proposed()
+        if self.is_begun():
+            lines = _read(self.file).splitlines()
+            known = {*lines, *_read(self._known).splitlines()}
+            text = "\n".join([*lines, *(line for line in proposed.splitlines() if line not in known)])
+        self.keep(text)
+        _write(self._known, proposed)
+        return text
+
+    def keep(self, text: str) -> None:
+        """Save the bureau's draft."""
+        _write(self.file, text)
+
+    def set_aside(self) -> None:
+        """Move remarks that came too late for the minutes into the annex."""
+        known = set(_read(self._known).splitlines())
+        if lines := [line for line in _read(self.file).splitlines() if line not in known]:
+            _write(self.late, "\n".join([*_read(self.late).splitlines(), *lines]))
+        self.finish()
+
+    def finish(self) -> None:
+        """Remove the draft once the minutes contain it."""
+        remove_file(self.file)
+        remove_file(self._known)
+
+
+def _read(path: Path) -> str:
+    return text_of(read_bounded(path, _MOST_BYTES), printable(path), "MIN-2") if is_file(path) else ""
+
+
+def _write(path: Path, text: str) -> None:
+    if not holds(path, text.encode()):
+        make_folder(path.parent, mode=0o700)
+        write_durably(path, text.encode(), mode=0o600)

@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finding the drawing of lots that decides each tie in the count.
+
+Spec: SEA-6, SEA-12
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+
+from evote.errors import StateError
+from evote.manifest import Drawing, DrawingSubject
+from evote.office.lots.commit_reveal import DrawingTable, next_step
+from evote.office.lots.files import call_for_tie, called_tie
+from evote.phrases import Joined, Phrase
+from evote.protocol.counts import ContestCount
+from evote.protocol.outcome import counting_order, derive_outcome, find_ties
+from evote.record.election import PublicElection
+from evote.record.tally import AnyOutcome
+
+
+def decide_contests(
+    directory: Path, election: PublicElection, counts: Sequence[ContestCount]
+) -> tuple[dict[str, AnyOutcome], dict[str, Drawing]]:
+    """Return each contest's outcome and each tied question's drawing, and record which ties still need one.
+
+    A tie among substitutes is only known once their full members are.
+
+    Raises:
+        StateError: A drawing is missing (SEA-6); `subject` names the lists in the first such tie.
+        VerificationError: A drawing is invalid or has another subject (LOT).
+
+    Spec: SEA-6, SEA-12
+    """
+    found: dict[str, Drawing] = {}
+    waiting: list[DrawingTable] = []
+    outcomes: dict[str, AnyOutcome] = {}
+    for counted in counting_order(counts, outcomes):
+        ties = find_ties(election, counted, outcomes)
+        for name, subject in ties.items():
+            table = DrawingTable(directory, subject)
+            drawing = table.drawn()
+            if drawing is None:
+                call_for_tie(directory, subject)
+                waiting.append(table)
+            else:
+                found[name] = drawing
+        if ties.keys() <= found.keys():
+            outcomes[counted.contest.id] = derive_outcome(election, counted, found, outcomes)
+    if waiting:
+        raise _waiting(directory, waiting)
+    return {one.contest.id: outcomes[one.contest.id] for one in counts}, found
+
+
+def open_ties(directory: Path, election: PublicElection) -> tuple[DrawingTable, ...]:
+    """Return the unfinished drawings that block the count.
+
+    Spec: SEA-12, BOX-18
+    """
+    tables = [DrawingTable(directory, one) for one in ties_called(directory, election).values()]
+    return tuple(table for table in tables if table.drawn() is None)
+
+
+def ties_called(directory: Path, election: PublicElection) -> dict[str, DrawingSubject]:
+    """Return the subjects of the tie-break drawings, by the name of their question.
+
+    Spec: SEA-12
+    """
+    subjects = {name: called_tie(directory, name) for name in election.manifest.questions}
+    return {contest: one for contest, one in subjects.items() if one and one.election == election.id}
+
+
+def _waiting(directory: Path, ties: Sequence[DrawingTable]) -> StateError:
+    needs = [
+        Phrase("{lists} in {contest}", lists=", ".join(one.subject.items), contest=one.subject.contest)
+        for one in ties
+    ]
+    return StateError(
+        "Lists are tied, and lots must be drawn between them: {needs}. Next: {command}",
+        needs=Joined("; ", needs),
+        command=next_step(directory, ties[0]),
+        check="SEA-6",
+        subject=",".join(ties[0].subject.items),
+    )

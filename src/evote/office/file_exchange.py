@@ -1,0 +1,356 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Exporting public files to trustees on a removable medium, and collecting the files they post.
+
+The medium is hostile: nothing on it is trusted, followed or run, and it never causes the loss of valid data.
+
+Spec: EXC
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import nullcontext
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Final
+
+from evote.board.damage_check import damaged
+from evote.board.draft_file import DRAFT_FILE, read_draft
+from evote.board.operations_journal import SERVICE
+from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder
+from evote.board.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder
+from evote.box import locks
+from evote.clock import Clock, system_clock
+from evote.encoding import Document
+from evote.errors import REFUSALS, EvoteError, StateError, WrongFile
+from evote.notices import notice
+from evote.office.ceremony.dealing import (
+    CEREMONY_FILES,
+    CIRCLE_FILES,
+    ceremony_folder,
+    dealing,
+    keep_deal,
+    read_circle,
+    superseded_keys,
+)
+from evote.office.ceremony.share_handover import share_files
+from evote.office.lots.files import FOLDER as DRAWS
+from evote.office.trustee_file_checks import DEALT_KEYS, PostedFiles
+from evote.phrases import printable
+from evote.protocol.keys import verify_key_record
+from evote.record import layout
+from evote.record.acts import Seal
+from evote.record.keys import DrillContribution, KeyRecord
+from evote.record.tally import DecryptionShare
+from evote.storage.files import (
+    FolderEntry,
+    entries_of,
+    exists,
+    holds,
+    is_file,
+    is_folder,
+    is_link,
+    read_bounded,
+    remove_file,
+    walk_files,
+    write_durably,
+)
+from evote.storage.location import name_below
+
+_MIRRORED: Final = ("record", "acts")
+_ADDED: Final = ("ceremony", DRAWS, INBOX)
+_MOST_NAMES: Final = 10_000
+
+
+@dataclass(slots=True)
+class Collected:
+    """The result of collecting files from a medium; true only if none was refused.
+
+    Attributes:
+        brought: (trustee's name, file) for each imported file.
+        kept: The same for each file whose local copy is identical or equally good.
+        refused: (file, error) for each rejected file.
+    """
+
+    brought: list[tuple[str, str]] = field(default_factory=list)
+    kept: list[tuple[str, str]] = field(default_factory=list)
+    refused: list[tuple[str, EvoteError]] = field(default_factory=list)
+
+    def __bool__(self) -> bool:
+        return not self.refused
+
+
+@dataclass(frozen=True, slots=True)
+class Exported:
+    """The number of files exported, and how many of them were new or changed."""
+
+    files: int
+    written: int
+
+
+def collect_posts(
+    directory: Path, folder: Path, *, new_key: bool = False, actor: str = SERVICE, clock: Clock = system_clock
+) -> Collected:
+    """Import trustees' posted files, and any dealt key, from a medium.
+
+    Args:
+        folder: Written by `export_election` or by commands with `--out`; untrusted.
+        new_key: Let the medium's key replace the current one.
+        clock: Dates the import of a key.
+
+    Raises:
+        StateError: This is not an election folder (BOX-12), or the vote was opened with the current key (KEY-8).
+        StorageError: The medium holds no election files.
+
+    Spec: EXC-2, EXC-3, EXC-5
+    """
+    found = Collected()
+    _verify_is_election(directory)
+    _verify_holds_something(folder)
+    key = _look_for_key(directory, folder, found, new_key=new_key)
+    if key is not None:
+        with dealing(directory, again=True):
+            keep_deal(directory, key, actor=actor, beside=_circle_files(folder, key), clock=clock)
+        found.brought.append(("", DEALT_KEYS))
+    for path, document in _look(directory, folder, found):
+        write_durably(path, document.to_bytes())
+    return found
+
+
+def export_election(directory: Path, folder: Path) -> Exported:
+    """Copy the files that trustees need to `folder`, skipping unchanged ones. Nothing in `private/` is read.
+
+    Raises:
+        StateError: The target is an office's own folder, or holds another election or uncollected files (EXC-4).
+        StorageError: The target is unwritable or holds a symbolic link.
+
+    Spec: EXC-4
+    """
+    home = ElectionFolder(directory)
+    with locks.sequencing(home.private) if home.is_office else nullcontext():  # never during a publication
+        names = list(_exported_names(directory))
+        _verify_target(directory, folder)
+        _verify_no_damage(directory, folder, names)
+        if owners := sorted({file.header.name for _, file in share_files(folder)}):
+            notice(
+                "{folder} also holds the share of {names}: do not give this stick to anyone else.",
+                folder=printable(folder),
+                names=", ".join(owners),
+            )
+        written = sum(_copy(directory / name, folder / name) for name in names)
+        wanted = set(names)
+        for top in _MIRRORED:
+            for name in _names_below(folder, top):
+                if name not in wanted:
+                    remove_file(folder / name)
+        for name in _names_below(folder, INBOX):  # drill files for an earlier key
+            if name not in wanted and name.endswith((f"/{DRILL_CONTRIBUTION}", f"/{DRILL_SHARES}")):
+                remove_file(folder / name)
+    return Exported(len(names), written)
+
+
+def _names_below(folder: Path, top: str) -> list[str]:
+    return [name_below(folder, entry.path) for entry in walk_files(folder / top)]
+
+
+def _verify_is_election(directory: Path) -> None:
+    if not is_file(directory / DRAFT_FILE) and not ElectionFolder(directory).is_sealed:
+        read_draft(directory)  # raises: this is not an election folder
+
+
+def _exported_names(directory: Path) -> Iterator[str]:
+    _verify_is_election(directory)
+    if is_file(directory / DRAFT_FILE):
+        yield DRAFT_FILE
+    files = PostedFiles.of(directory)
+    for top in _MIRRORED:
+        yield from _names_below(directory, top)
+    known = {f"ceremony/{name}" for name in CEREMONY_FILES}
+    yield from (name for name in _names_below(directory, "ceremony") if name in known)
+    yield from (name for name in _names_below(directory, DRAWS) if name.endswith(".json"))
+    for trustee in files.trustees:
+        for name in _names_below(directory, f"{INBOX}/{trustee}"):
+            kind = files.kind(Path(name).name)
+            if kind not in (None, DecryptionShare):
+                yield name
+
+
+def _verify_target(directory: Path, folder: Path) -> None:
+    """Refuse a folder where an export would destroy data or follow a symbolic link."""
+    where, home = folder.resolve(), directory.resolve()
+    if where == home or home in where.parents or exists(ElectionFolder(folder).private):
+        raise StateError(
+            "{folder} is an office's own folder; choose a folder on the removable medium.",
+            folder=printable(folder),
+            check="EXC-4",
+        )
+    for top in (DRAFT_FILE, *_MIRRORED, *_ADDED):
+        path = folder / top
+        links = [entry.path for entry in walk_files(path) if is_link(entry.path)]
+        if is_link(path) or links:
+            raise WrongFile(
+                "{path} is a symbolic link; use another medium.",
+                path=printable(links[0] if links else path),
+                check="EXC-4",
+            )
+    if ElectionFolder(folder).is_sealed and not _is_of(directory, folder):
+        raise StateError(
+            "{folder} holds another election; choose an empty folder.",
+            folder=printable(folder),
+            check="EXC-4",
+        )
+    waiting = Collected()
+    key = _look_for_key(directory, folder, waiting, new_key=False) if is_folder(folder) else None
+    posts = list(_look(directory, folder, waiting)) if is_folder(folder) else []
+    if key is not None or posts or any(error.check == "EXC-5" for _, error in waiting.refused):
+        raise StateError(
+            "{folder} holds files not yet collected; first run: evote collect {directory} {folder}",
+            folder=printable(folder),
+            directory=printable(directory),
+            check="EXC-4",
+            subject=INBOX,
+        )
+
+
+def _verify_no_damage(directory: Path, folder: Path, names: list[str]) -> None:
+    """Refuse to copy a damaged record over what may be its last good copy.
+
+    Spec: ANS-4
+    """
+    if not ElectionFolder(folder).is_sealed:
+        return
+    for name in (one for one in names if one.startswith("record/")):
+        data = read_bounded(directory / name, MAX_FILE_BYTES)
+        there = read_bounded(folder / name, MAX_FILE_BYTES) if is_file(folder / name) else data
+        is_cut = (
+            data != there and there.startswith(data) and "checkpoint" not in name
+        )  # checkpoints may gain cosignatures
+        if is_cut or not data:
+            raise damaged(directory / name)
+    record = ElectionFolder(directory).record
+    record.log(record.election()).verify_log()
+
+
+def _is_of(directory: Path, folder: Path) -> bool:
+    """Tell whether a medium holds this election, or one that it superseded."""
+    try:
+        there = ElectionFolder(folder).record.read(layout.SEAL, Seal).digest()
+    except REFUSALS:  # a partial copy is indistinguishable from another election
+        return False
+    record = ElectionFolder(directory).record
+    here = record.has(layout.SEAL) and record.read(layout.SEAL, Seal).digest() == there
+    return here or is_folder(directory / f"record-{there.hex()[:8]}")
+
+
+def _copy(source: Path, target: Path) -> bool:
+    """Copy a file durably unless the target is identical; return whether it was written."""
+    data = read_bounded(source, MAX_FILE_BYTES)
+    if holds(target, data):
+        return False
+    write_durably(target, data)
+    return True
+
+
+def _verify_holds_something(folder: Path) -> None:
+    if not is_folder(folder / INBOX) and not is_file(folder / DEALT_KEYS):
+        raise WrongFile(
+            "{folder} holds nothing that trustees posted; is it the right folder, and is the medium plugged in?",
+            folder=printable(folder),
+            check="EXC-2",
+        )
+
+
+def _look_for_key(directory: Path, folder: Path, found: Collected, *, new_key: bool) -> KeyRecord | None:
+    """Return the key to import, if any; record a refused key in `found`."""
+    source, here = folder / DEALT_KEYS, directory / DEALT_KEYS
+    if not is_file(source) and not is_link(source):
+        return None
+    try:
+        if is_link(source) or is_link(source.parent):
+            raise WrongFile("It is a symbolic link.", check="EXC-2")
+        data = read_bounded(source, KeyRecord.max_bytes)
+        if holds(here, data):
+            return None
+        keys, draft = KeyRecord.from_bytes(data), read_draft(directory)
+        if not new_key and keys.digest().hex() in superseded_keys(directory):
+            return None  # it went out with an earlier export
+        verify_key_record(keys, draft)
+        _circle_files(folder, keys)
+        if is_file(here) and not new_key:
+            raise StateError(
+                "Another key is already here; if this one replaces it, add --new-key.", check="EXC-5"
+            )
+    except REFUSALS as error:
+        found.refused.append((DEALT_KEYS, error))
+        return None
+    return keys
+
+
+def _circle_files(folder: Path, keys: KeyRecord) -> dict[str, bytes]:
+    """Return what comes with a circle's key. Absent holders check for themselves what was sent to them."""
+    paths = [ceremony_folder(folder) / name for name in CIRCLE_FILES] if keys.is_distributed else []
+    if any(map(is_link, paths)):
+        raise WrongFile("It is a symbolic link.", check="EXC-2")
+    read_circle(folder, keys)
+    return {one.name: read_bounded(one, MAX_FILE_BYTES) for one in paths if is_file(one)}
+
+
+def _look(directory: Path, folder: Path, found: Collected) -> Iterator[tuple[Path, Document]]:
+    """Yield the destination and content of each file to import; record every file's outcome in `found`."""
+    files = PostedFiles.of(directory)
+    contributions: dict[str, DrillContribution] = {}
+    for trustee in files.trustees:
+        posted = files.posted(directory, trustee, DRILL_CONTRIBUTION)
+        if isinstance(posted, DrillContribution):
+            contributions[trustee] = posted
+    for trustee, name in _posts(files, folder, found):
+        shown, path = f"{INBOX}/{trustee}/{name}", inbox_folder(directory, trustee) / name
+        kind = files.kind(name)
+        if files.is_settled(name):
+            found.kept.append((files.trustees[trustee], name))
+            continue
+        try:
+            if kind is None:
+                raise StateError("Trustees post no file of this name.", check="EXC-2")
+            data = read_bounded(folder / shown, kind.max_bytes)
+            if holds(path, data):
+                found.kept.append((files.trustees[trustee], name))
+                continue
+            new = files.judge(trustee, name, data)
+        except REFUSALS as error:
+            found.refused.append((shown, error))
+            continue
+        old = files.posted(directory, trustee, name)
+        if old is not None and not files.prefers(new, old, contributions):
+            found.kept.append((files.trustees[trustee], name))
+            continue
+        if isinstance(new, DrillContribution):
+            contributions[trustee] = new
+        found.brought.append((files.trustees[trustee], name))
+        yield path, new
+
+
+def _posts(files: PostedFiles, folder: Path, found: Collected) -> list[tuple[str, str]]:
+    """Return (trustee, name) for each regular file posted on a medium, drill contributions first.
+
+    Dot files, left by operating systems and interrupted writes, are ignored.
+    """
+    posts = []
+    for trustee in _entries(folder / INBOX):
+        shown = f"{INBOX}/{printable(trustee.name)}"
+        if trustee.name not in files.trustees or trustee.kind != "folder":
+            found.refused.append((shown, StateError("It is not a trustee's folder.", check="EXC-2")))
+            continue
+        for entry in _entries(trustee.path):
+            if entry.kind == "file":
+                posts.append((trustee.name, entry.name))
+            else:
+                name = f"{shown}/{printable(entry.name)}"
+                found.refused.append((name, StateError("It is not a regular file.", check="EXC-2")))
+    return sorted(posts, key=lambda one: (one[1] != DRILL_CONTRIBUTION, one))
+
+
+def _entries(folder: Path) -> list[FolderEntry[Path]]:
+    """List a folder on the medium, up to a limit on the number of entries."""
+    found = [] if is_link(folder) else entries_of(folder, most=_MOST_NAMES)
+    return [one for one in found if not one.name.startswith(".")]

@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Drawing lots, for the order of the lists or to break a tie."""

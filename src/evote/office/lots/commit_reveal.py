@@ -1,0 +1,364 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Holding a drawing of lots: commit, announce, reveal, finish; every step can be repeated after a crash.
+
+A participant using their own machine works on a copy of the election folder and brings one file per step.
+
+Spec: LOT-6, LOT-7
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Sequence
+from pathlib import Path
+
+from evote.errors import ParameterError, StateError
+from evote.manifest import Drawing, DrawingSubject, drawn_by_hand, verify_drawing
+from evote.manifest.lots import (
+    MAX_ATTEMPTS,
+    MAX_PARTICIPANTS,
+    SALT_BYTES,
+    Attempt,
+    DrawingSecret,
+    Participant,
+    tidy_name,
+)
+from evote.office.lots.files import (
+    Announcement,
+    Attendees,
+    Commitment,
+    DrawingFiles,
+    KeptSalt,
+    Revelation,
+    parse_step,
+)
+from evote.phrases import Phrase
+
+
+class DrawingTable:
+    """A drawing of lots in progress. Salts are kept in the participant's `own` folder, or else in `private/`."""
+
+    def __init__(self, directory: Path, subject: DrawingSubject, own: Path | None = None) -> None:
+        self.subject = subject
+        self._files = DrawingFiles(directory, subject, own)
+
+    def state(self) -> Attendees:
+        """Return the participants in the current attempt."""
+        number = self._files.attempt()
+        announced = self._files.announcement(number)
+        committed = announced.participants if announced else self._files.commitments(number)
+        return Attendees(
+            attempt=number,
+            committed=tuple(one.name for one in committed),
+            announced=announced is not None,
+            revealed=tuple(self._files.revelations(number)),
+        )
+
+    def drawn(self) -> Drawing | None:
+        """Verify (LOT) and return the finished drawing, if any."""
+        found = self._files.drawing()
+        if found is not None:
+            verify_drawing(found, self.subject)
+        return found
+
+    def verify_open(self, name: str) -> None:
+        """Raise `StateError` unless this person can still commit (LOT-6)."""
+        self._verify_open(self._files.attempt(), tidy_name(name))
+
+    def commit(self, name: str, phrase: str) -> Path:
+        """Commit to a fresh salt and a phrase, if `verify_open` allows, and return the commitment's path.
+
+        The phrase is secret, may be empty, and must be typed again to reveal.
+
+        Spec: LOT-2, LOT-6
+        """
+        name = tidy_name(name)
+        with self._files.alone():
+            number = self._files.attempt()
+            self._verify_open(number, name)
+            salt = self._keep_salt(number, name)
+            secret = DrawingSecret.make(salt=salt, phrase=phrase)
+            commitment = self.subject.commitment(number, name, secret)
+            return self._files.put(
+                Commitment.make(subject=self.subject, attempt=number, name=name, commitment=commitment)
+            )
+
+    def announced(self) -> Announcement:
+        """Return the current announcement; raise `StateError` if it is missing (LOT-6) or has changed (LOT-7)."""
+        return self._announced(self._files.attempt())
+
+    def announce(self) -> tuple[Announcement, Path]:
+        """Close the commitments so that participants can reveal; return the announcement and its path.
+
+        Raises:
+            StateError: Fewer than two have committed, or the lots are drawn (LOT-6).
+
+        Spec: LOT-6, LOT-7
+        """
+        with self._files.alone():
+            self._verify_not_drawn()
+            number = self._files.attempt()
+            made = self._files.announcement(number) or self._gather_commitments(number)
+            self._files.keep_announcement(made)
+            return made, self._files.announce(made)
+
+    def reveal(self, name: str, phrase: str, heard: bytes = b"") -> Path:
+        """Reveal a participant's secret and return the path of its file.
+
+        Args:
+            phrase: The words they committed to, or "".
+            heard: The announcement digest they heard read aloud; required if the salt is in their own folder.
+
+        Raises:
+            StateError: The announcement, their commitment or their salt is missing (LOT-6), or the announcement differs
+                from `heard` or from an earlier one (LOT-7).
+            ParameterError: The secret does not match the commitment (LOT-3).
+
+        Spec: LOT-3, LOT-6, LOT-7
+        """
+        name = tidy_name(name)
+        with self._files.alone():
+            number = self._files.attempt()
+            kept = self._kept_salt(number, name)
+            if kept is None:
+                raise StateError(
+                    "The salt of {name} for attempt {number} is not here; if it is in their own folder, specify it.",
+                    name=name,
+                    number=number,
+                    check="LOT-6",
+                    subject=name,
+                )
+            announced = self._announced(number)
+            if self._files.own is not None and heard != announced.announced_digest():
+                raise StateError(
+                    "This is not the announcement that was read aloud: reveal nothing, and tell everybody.",
+                    check="LOT-7",
+                )
+            secret = DrawingSecret.make(salt=kept.salt, phrase=phrase)
+            step = Revelation.make(subject=self.subject, attempt=number, name=name, secret=secret)
+            self._verify_revelation(step)
+            self._files.keep_announcement(announced)
+            return self._files.put(step)
+
+    def accept(self, data: bytes) -> Commitment | Announcement | Revelation:
+        """Import a participant's file or, on a participant's machine, the bureau's announcement.
+
+        Raises:
+            ParameterError: The untrusted data is malformed, from another drawing, or opens no commitment (LOT-3).
+            StateError: It comes too early or too late (LOT-6).
+
+        Spec: LOT-6
+        """
+        step = parse_step(data)
+        with self._files.alone():
+            number = self._files.attempt()
+            if (step.subject, step.attempt) != (self.subject, number):
+                raise ParameterError("This file is from another drawing or attempt.", check="LOT-6")
+            if isinstance(step, Announcement):
+                self._accept_announcement(step)
+            elif isinstance(step, Revelation):
+                self._verify_revelation(step)
+                self._files.put(step)
+            elif step.name != tidy_name(step.name):
+                raise ParameterError(
+                    "The name in this file has non-standard spaces or accents.", check="LOT-6"
+                )
+            elif step not in self._files.commitments(number):
+                self._verify_open(number, step.name)
+                self._files.put(step)
+        return step
+
+    def finish(self) -> Drawing:
+        """Return the drawing, once everybody has revealed.
+
+        Raises:
+            StateError: Somebody has not revealed (LOT-6); `subject` names them.
+
+        Spec: LOT-4, LOT-6
+        """
+        with self._files.alone():
+            if drawing := self.drawn():
+                return drawing
+            number = self._files.attempt()
+            attempt = self._revealed(number)
+            if missing := _missing(attempt):
+                names = ", ".join(missing)
+                raise StateError(
+                    "Not revealed yet: {names}. If anyone will not reveal, declare the attempt void.",
+                    names=names,
+                    check="LOT-6",
+                    subject=names,
+                )
+            return self._end(
+                Drawing.make(
+                    version=self.subject.drawing_version,
+                    subject=self.subject,
+                    method="commit-reveal",
+                    attempts=(*self._files.void_attempts(), attempt),
+                    witnesses=(),
+                    remark="",
+                    order=self.subject.drawn_order(number, attempt.participants),
+                )
+            )
+
+    def declare_void(self) -> tuple[str, ...]:
+        """End an attempt in which somebody does not reveal; return their names, which stay in the drawing.
+
+        Raises:
+            StateError: Nothing is announced, all have revealed, or the lots are drawn (LOT-6).
+
+        Spec: LOT-3, LOT-6
+        """
+        with self._files.alone():
+            self._verify_not_drawn()
+            number = self._files.attempt()
+            attempt = self._revealed(number)
+            missing = _missing(attempt)
+            if not missing:
+                raise StateError("Everybody has revealed; the drawing is valid. Finish it.", check="LOT-6")
+            void = Announcement.make(subject=self.subject, attempt=number, participants=attempt.participants)
+            self._files.declare_void(void)
+            return missing
+
+    def draw_by_hand(self, order: Sequence[str], witnesses: Sequence[str], remark: str) -> Drawing:
+        """Record a drawing that the bureau made by hand, along with any void commit-reveal attempts.
+
+        Raises:
+            StateError: A different drawing exists, or commitments are announced (LOT-6).
+            InvalidProposal: The order does not name every list once (LOT-1), or there is no witness (LOT-5).
+
+        Spec: LOT-5, LOT-6
+        """
+        names = [tidy_name(name) for name in witnesses]
+        with self._files.alone():
+            void = tuple(self._files.void_attempts())
+            made = drawn_by_hand(self.subject, order, names, remark, void)
+            if self.drawn() == made:
+                return made
+            self._verify_not_drawn()
+            if self._files.announcement(self._files.attempt()):
+                raise StateError(
+                    "A drawing by secrets is announced: finish it, or declare it void.", check="LOT-6"
+                )
+            return self._end(made)
+
+    def _gather_commitments(self, number: int) -> Announcement:
+        found = self._files.commitments(number)
+        if len(found) < 2:
+            raise StateError("At least two people must commit first.", check="LOT-6")
+        people = tuple(
+            Participant.make(name=one.name, commitment=one.commitment, revealed=()) for one in found
+        )
+        return Announcement.make(subject=self.subject, attempt=number, participants=people)
+
+    def _end(self, drawing: Drawing) -> Drawing:
+        verify_drawing(drawing, self.subject)
+        self._files.finish(drawing)
+        return drawing
+
+    def _revealed(self, number: int) -> Attempt:
+        announced = self._announced(number)
+        found = self._files.revelations(number)
+        return Attempt.make(
+            participants=tuple(
+                one.replace(revealed=(found[one.name],) if one.name in found else ())
+                for one in announced.participants
+            )
+        )
+
+    def _announced(self, number: int) -> Announcement:
+        announced = self._files.announcement(number)
+        if announced is None:
+            raise StateError("The commitments are not announced yet.", check="LOT-6")
+        return announced
+
+    def _accept_announcement(self, step: Announcement) -> None:
+        """Accept the bureau's announcement if it is the only one and includes the local commitments (LOT-6)."""
+        if self._files.at_office:  # the bureau never imports a new announcement
+            self._announced(step.attempt)
+        known = self._files.announcement(step.attempt)
+        announced = {one.name: one.commitment for one in step.participants}
+        here = self._files.commitments(step.attempt)
+        if known not in (None, step) or any(announced.get(one.name) != one.commitment for one in here):
+            raise StateError(
+                "The commitment announced is not the one made here; do not reveal, and tell the bureau.",
+                check="LOT-6",
+            )
+        self._files.announce(step)
+
+    def _verify_revelation(self, step: Revelation) -> None:
+        """Check a secret against its participant's announced commitment (LOT-3)."""
+        announced = {one.name: one.commitment for one in self._announced(step.attempt).participants}
+        if step.name not in announced:
+            raise StateError("{name} has not committed in this attempt.", name=step.name, check="LOT-6")
+        if self.subject.commitment(step.attempt, step.name, step.secret) != announced[step.name]:
+            raise ParameterError(
+                "This is not the secret that {name} committed to, as announced; type the same words again.",
+                name=step.name,
+                check="LOT-3",
+                subject=step.name,
+            )
+
+    def _verify_open(self, number: int, name: str) -> None:
+        self._verify_not_drawn()
+        if number > MAX_ATTEMPTS:
+            raise StateError("There were too many void attempts; draw by hand.", check="LOT-6")
+        if self._files.announcement(number):
+            raise StateError("The commitments are announced; nobody else can join.", check="LOT-6")
+        committed = [one.name for one in self._files.commitments(number)]
+        if name in committed:
+            raise StateError(
+                "{name} has already committed, and that is final.", name=name, check="LOT-6", subject=name
+            )
+        if len(committed) >= MAX_PARTICIPANTS:
+            raise StateError("The drawing cannot take any more participants.", check="LOT-6")
+
+    def _verify_not_drawn(self) -> None:
+        if (drawn := self.drawn()) and drawn.method == "by-hand":
+            raise StateError(
+                'Lots for {contest} are already drawn. To correct them, add --correct "why" to: evote draw by-hand',
+                contest=self.subject.contest,
+                check="LOT-6",
+            )
+        if drawn:
+            raise StateError("{contest} is already drawn.", contest=self.subject.contest, check="LOT-6")
+
+    def _keep_salt(self, number: int, name: str) -> bytes:
+        """Return the salt saved by an interrupted run, or save a fresh one."""
+        kept = self._kept_salt(number, name)
+        if kept is None:
+            salt = secrets.token_bytes(SALT_BYTES)
+            kept = KeptSalt.make(subject=self.subject, attempt=number, name=name, salt=salt)
+            self._files.keep_salt(kept)
+        return kept.salt
+
+    def _kept_salt(self, number: int, name: str) -> KeptSalt | None:
+        kept = self._files.salt(number, name)
+        if kept and (kept.subject, kept.attempt, kept.name) == (self.subject, number, name):
+            return kept
+        return None
+
+
+def next_step(directory: Path, table: DrawingTable, one_of: int = 1) -> Phrase:
+    """Return the next command for an unfinished drawing.
+
+    `one_of` is the number of drawings held at once; with several, reveal and finish name no contest.
+
+    Spec: BOX-18
+    """
+    state, values = table.state(), {"directory": directory, "contest": table.subject.contest}
+    if not state.announced and len(state.committed) < 2:
+        return Phrase("evote draw commit {directory} --contest {contest} --participant NAME", **values)
+    if not state.announced:
+        return Phrase("evote draw announce {directory} --contest {contest}", **values)
+    if state.missing and one_of > 1:
+        return Phrase("evote draw reveal {directory} --participant NAME", directory=directory)
+    if state.missing:
+        return Phrase("evote draw reveal {directory} --contest {contest} --participant NAME", **values)
+    if one_of > 1:
+        return Phrase("evote draw finish {directory}", directory=directory)
+    return Phrase("evote draw finish {directory} --contest {contest}", **values)
+
+
+def _missing(attempt: Attempt) -> tuple[str, ...]:
+    return tuple(one.name for one in attempt.participants if not one.revealed)

@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Publicly correcting a drawing by hand that was entered wrongly.
+
+Spec: LOT-6
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Final
+
+from evote.board.pending_acts import MINUTES, ActsFolder
+from evote.errors import StateError
+from evote.languages import Language, say_in
+from evote.manifest import Drawing, DrawingSubject, drawn_by_hand
+from evote.office.act_withdrawal import withdraw_act
+from evote.office.count.remarks import Remarks
+from evote.office.lots.files import DrawingFiles
+from evote.office.setup.candidate_lists import apply_drawing, verify_lists_open
+from evote.phrases import Phrase
+from evote.verify.lots_summary import is_copy
+
+_LONGEST: Final = 1000
+
+
+def correct_drawing(
+    directory: Path,
+    subject: DrawingSubject,
+    order: Sequence[str],
+    reason: str,
+    *,
+    actor: str,
+    language: Language,
+) -> Drawing:
+    """Correct the order of a drawing by hand, withdrawing pending minutes or reordering the draft's lists.
+
+    A note in `language` publishes `reason` and the previous order.
+
+    Raises:
+        StateError: Nothing was drawn by hand (LOT-6), the vote was opened (BOX-3), or the minutes are signed (ACT-8).
+        VerificationError: The order does not name every list once (LOT-1).
+    """
+    files = DrawingFiles(directory, subject)
+    with files.alone():
+        before = files.drawing()
+        if before is None or before.method != "by-hand" or is_copy(before):
+            raise StateError("Only lots that were drawn by hand can be corrected.", check="LOT-6")
+        made = before
+        if before.order != tuple(order):
+            told = Phrase(
+                "Corrected to {now}; entered before: {order} ({reason}).",
+                now=", ".join(order),
+                order=", ".join(before.order),
+                reason=reason,
+            )
+            note = _shortened(say_in(language, told))
+            remark = _shortened(f"{note} {before.remark}".strip())
+            made = drawn_by_hand(subject, order, before.witnesses, remark, before.attempts)
+            if subject.purpose == "lists":
+                verify_lists_open(directory)
+            else:
+                _take_minutes_back(directory, actor, note)
+            files.finish(made)
+        apply_drawing(directory, made)
+    return made
+
+
+def _take_minutes_back(directory: Path, actor: str, reason: str) -> None:
+    if Remarks(directory).are_final():
+        raise StateError("The minutes are adopted; their lots can no longer be corrected.", check="ACT-8")
+    if ActsFolder(directory).has(MINUTES):
+        withdraw_act(directory, MINUTES, actor=actor, reason=reason)
+
+
+def _shortened(text: str) -> str:
+    return text if len(text) <= _LONGEST else text[: _LONGEST - 1] + "…"

@@ -1,0 +1,151 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Converting candidates' ages to age ranks; dates of birth never leave this module.
+
+Spec: MAN-16
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import date
+from itertools import count
+
+from evote.clock import Clock, system_clock
+from evote.manifest import Option, Question
+from evote.manifest.candidate_checks import person
+from evote.notices import notice
+from evote.phrases import Phrase
+from evote.tables import BadLine, Faults, whole_number
+from evote.tables.dates import date_of_birth
+
+Age = int | date | None
+
+
+class Ages:
+    """The age column of one file, by line number. All its dates are read in the same format."""
+
+    def __init__(self, cells: Mapping[int, str], faults: Faults, clock: Clock = system_clock) -> None:
+        self._faults = faults
+        french = {line: date_of_birth(cell, clock=clock) for line, cell in cells.items()}
+        american = {line: date_of_birth(cell, month_first=True, clock=clock) for line, cell in cells.items()}
+        day_first = [line for line in cells if french[line] and not american[line]]
+        month_first = [line for line in cells if american[line] and not french[line]]
+        if day_first and month_first:
+            faults.add(
+                month_first[0],
+                BadLine(
+                    "this date has the month first, but line {line} has the day first; use one format",
+                    line=day_first[0],
+                ),
+            )
+        elif not day_first and _ranked(french) != _ranked(american):
+            notice(
+                "Dates were read as {form}. If that is wrong, write them like 1964-05-31 and import them again.",
+                form=Phrase("month/day/year") if month_first else Phrase("day/month/year"),
+            )
+        dates = american if month_first else french
+        self._ages: dict[int, Age] = {
+            line: dates[line] or french[line] or whole_number(cell) for line, cell in cells.items()
+        }
+        for line, cell in cells.items():
+            if cell and not self._ages[line]:
+                faults.add(
+                    line,
+                    BadLine(
+                        "{age!r} is neither an age rank (1 is the oldest) nor a date of birth like "
+                        "1964-05-31 or 31/05/1964",
+                        age=cell,
+                    ),
+                )
+
+    def given_ranks(self, lines: Iterable[int]) -> dict[int, int]:
+        """Return the ranks that the file gives on these lines, if it gives ranks and not dates."""
+        return {line: age for line in lines if isinstance(age := self._ages[line], int)}
+
+    def ranks(self, name: str, question: Question, lines: Sequence[int], others: int = 0) -> dict[int, int]:
+        """Return, by line, the age ranks among the file's candidates of a question, which has `others` besides.
+
+        Raises:
+            ParameterError: Ranks and dates are mixed, a rank is invalid, or the ages cannot break a tie as required.
+        """
+        ages, matters = (
+            {line: self._ages[line] for line in sorted(lines)},
+            "oldest-candidate" in question.tie_rule,
+        )
+        first, seen = min(lines), dict[Age, int]()
+        if matters and not any(ages.values()):
+            self._faults.add(
+                first, BadLine("the tie rule of {contest} needs ages, but none are given", contest=name)
+            )
+        for line, age in ages.items():
+            if isinstance(age, int) and age > len(ages) + others:
+                fault = BadLine(
+                    "{age} is not an age rank among {number} candidates; give ranks (1 is the oldest) or "
+                    "full dates of birth",
+                    age=str(age),
+                    number=len(ages) + others,
+                )
+            elif type(age) is not type(ages[first]):
+                fault = BadLine(
+                    "give all candidates of {contest} an age rank, or all a date of birth, as on line {line}",
+                    contest=name,
+                    line=first,
+                )
+            elif age and seen.setdefault(age, line) != line and (matters or isinstance(age, int)):
+                fault = BadLine("the same age as on line {line}; give distinct age ranks", line=seen[age])
+            else:
+                continue
+            self._faults.add(line, fault)
+        self._faults.refuse_if_any()
+        return _ranked(ages)
+
+
+def rank_together(
+    name: str,
+    question: Question,
+    kept: Sequence[Option],
+    people: Mapping[int, str],
+    ranks: Mapping[int, int],
+    given: Mapping[int, int],
+) -> tuple[dict[int, int], list[Option]]:
+    """Rank a file's candidates among those of the lists that stay, whose dates of birth were not kept.
+
+    Args:
+        people: The file's candidates, by line.
+        ranks: Their ranks among themselves.
+        given: Their ranks among all candidates, if the file gives these.
+
+    Returns:
+        Their ranks among all candidates, and the kept lists with their new ranks.
+    """
+    before = {person(each.name): each.age_rank for one in question.options for each in one.candidates}
+    staying = sorted(each.age_rank for one in kept for each in one.candidates)
+    found = dict(given)
+    if not given:
+        # Who stood before keeps their place; a newcomer goes just before the next younger of those, or last.
+        place = max(before.values(), default=0) + 1
+        for line in sorted(ranks, key=ranks.__getitem__, reverse=True):
+            place = min(place, before.get(person(people[line]), place))
+            found[line] = ranks[line] + sum(rank < place for rank in staying)
+    new = [who for who in people.values() if person(who) not in before]
+    if "oldest-candidate" in question.tie_rule and new:
+        notice(
+            "In {contest} a tie goes to the oldest, but the dates of birth of the lists that stay were not kept. "
+            "Age ranks among all {number} candidates (1 is the oldest) are now: {ranks}. If that is wrong, import "
+            "these candidates again with their true ranks, or all lists with dates of birth.",
+            contest=name,
+            number=len(staying) + len(people),
+            ranks=", ".join(f"{who} {found[line]}" for line, who in people.items()),
+        )
+    taken = set(found.values())
+    free = dict(zip(staying, (rank for rank in count(1) if rank not in taken), strict=False))
+    return found, [
+        one.replace(candidates=[each.replace(age_rank=free[each.age_rank]) for each in one.candidates])
+        for one in kept
+    ]
+
+
+def _ranked(ages: Mapping[int, Age]) -> dict[int, int]:
+    """Rank lines from oldest to youngest; equal ages keep their order in the file."""
+    days = {line: age.toordinal() if isinstance(age, date) else age or 0 for line, age in ages.items()}
+    return {line: rank for rank, line in enumerate(sorted(days, key=days.__getitem__), 1)}

@@ -1,0 +1,189 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lists of a draft: the order drawn by lot, professions de foi, and the texts of questions.
+
+Spec: MAN-14, REC-4
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Final
+
+from evote.board.draft_file import read_draft, write_draft
+from evote.board.record_folder import ElectionFolder
+from evote.errors import ParameterError, StateError
+from evote.manifest import Draft, Drawing, DrawingSubject, Option, Profession, Question, verify_election
+from evote.manifest.contests import AnyContest
+from evote.office.count.ties import ties_called
+from evote.office.lots.commit_reveal import DrawingTable
+from evote.record import layout
+from evote.storage.files import read_bounded, write_durably
+
+MAX_PROFESSION_BYTES: Final = 64 << 20
+_SUFFIX: Final = re.compile(r"\.[a-z0-9]{1,8}", re.ASCII)
+
+
+def verify_lists_open(directory: Path) -> None:
+    """Raise `StateError` if the vote was opened, which freezes the lists (BOX-3)."""
+    if ElectionFolder(directory).record.has(layout.OPEN):
+        raise StateError(
+            "The vote has been opened; its lists can no longer change.", check="BOX-3", subject="lists"
+        )
+
+
+def lists_to_draw(directory: Path, contests: Sequence[str]) -> list[DrawingSubject]:
+    """Return the subjects of the list order drawings for `contests` or, if empty, for all that still need one.
+
+    Raises:
+        StateError: The vote was opened (BOX-3).
+        ParameterError: A contest is unknown or has only one list (MAN-1, MAN-14).
+
+    Spec: MAN-14
+    """
+    verify_lists_open(directory)
+    draft = read_draft(directory)
+    chosen = dict(map(draft.question, contests))
+    for name, question in chosen.items():
+        if len(question.options) < 2:
+            raise ParameterError(
+                "{contest} has only one list; there is nothing to draw.", contest=name, check="MAN-14"
+            )
+    chosen = chosen or {
+        name: one for name, one in draft.questions.items() if one.needs_drawing and not one.drawing
+    }
+    return [question.order_drawing(draft.origin, name) for name, question in chosen.items()]
+
+
+def put_in_drawn_order(directory: Path, drawing: Drawing) -> AnyContest:
+    """Save a finished drawing in the draft and reorder its contest's lists.
+
+    Raises:
+        StateError: The vote was opened (BOX-3).
+        ParameterError: The resulting draft is invalid (MAN).
+
+    Spec: MAN-14
+    """
+    verify_lists_open(directory)
+    draft = read_draft(directory)
+    name, question = draft.question(drawing.subject.contest)
+    changed = draft.with_question(name, in_drawn_order(question, drawing))
+    verify_election(changed)
+    write_draft(directory, changed)
+    return changed.contest(name.partition(".")[0])
+
+
+def apply_drawing(directory: Path, drawing: Drawing) -> None:
+    """Reorder the draft if lists were drawn; the next count reads a tie's drawing by itself."""
+    if drawing.subject.purpose == "lists":
+        put_in_drawn_order(directory, drawing)
+
+
+def in_drawn_order(question: Question, drawing: Drawing) -> Question:
+    """Return the question with its options in drawn order; the drawing must cover exactly these."""
+    by_id = {one.id: one for one in question.options}
+    return question.replace(options=tuple(by_id[name] for name in drawing.order), drawing=(drawing,))
+
+
+def bind_profession(directory: Path | str, contest_id: str, list_id: str, file: Path | str) -> Profession:
+    """Copy a list's profession de foi (untrusted, at most 64 MiB) into the folder and add its digest to the draft.
+
+    Raises:
+        StateError: The vote was opened (BOX-3).
+        ParameterError: The contest or list is unknown (MAN-1).
+
+    Spec: REC-4
+    """
+    directory, file = Path(directory), Path(file)
+    verify_lists_open(directory)
+    draft = read_draft(directory)
+    asked, question = draft.question(contest_id)
+    if list_id not in question.ids:
+        raise ParameterError("{contest} has no list {list}.", contest=contest_id, list=list_id, check="MAN-1")
+    profession = _copied(directory, list_id, file)
+
+    def bound(one: Option) -> Option:
+        return one.replace(professions=(profession,)) if one.id == list_id else one
+
+    write_draft(
+        directory, draft.with_question(asked, question.replace(options=tuple(map(bound, question.options))))
+    )
+    return profession
+
+
+def attach_text(
+    directory: Path | str,
+    question: str,
+    file: Path | str | None = None,
+    *,
+    details: Sequence[str] | None = None,
+) -> Question:
+    """Give a question the text that is voted on, and return the question. The seal covers both forms.
+
+    Args:
+        question: `contest.question`, or the id of a contest that has only one.
+        file: The full text, to which the ballot links; untrusted, at most 64 MiB. None keeps the one attached before.
+        details: Paragraphs to show on the ballot. None keeps those given before.
+
+    Raises:
+        StateError: The vote was opened (BOX-3).
+        ParameterError: The question is unknown, or is a contest of lists (MAN-1).
+
+    Spec: REC-4
+    """
+    directory = Path(directory)
+    verify_lists_open(directory)
+    draft = read_draft(directory)
+    name, asked = draft.question(question)
+    if "." not in name:
+        raise ParameterError(
+            "{contest} is a contest of lists; attach a profession de foi to each list instead.",
+            contest=name,
+            check="MAN-1",
+        )
+    if details is not None:
+        asked = asked.replace(details=((details,) if isinstance(details, str) else tuple(details)) or None)
+    if file is not None:
+        asked = asked.replace(attachment=_copied(directory, asked.id, Path(file)))
+    write_draft(directory, draft.with_question(name, asked))
+    return asked
+
+
+def _copied(directory: Path, stem: str, file: Path) -> Profession:
+    """Copy a file among those to be sealed, under a name that depends on its content."""
+    data = read_bounded(file, MAX_PROFESSION_BYTES)
+    digest = hashlib.sha256(data).digest()
+    suffix = file.suffix.lower()
+    name = f"{stem}-{digest.hex()[:8]}{suffix if _SUFFIX.fullmatch(suffix) else ''}"
+    write_durably(ElectionFolder(directory).professions / name, data)
+    return Profession.make(file=name, digest=digest)
+
+
+def profession_files(directory: Path, draft: Draft) -> dict[str, bytes]:
+    """Return the professions de foi and attached texts that a draft names, from an election folder, by file name."""
+    folder = ElectionFolder(directory).professions
+    return {one.file: read_bounded(folder / one.file, MAX_PROFESSION_BYTES) for one in draft.attachments}
+
+
+def drawing_tables(directory: Path, contests: Sequence[str], own: Path | None = None) -> list[DrawingTable]:
+    """Return the drawings that are due: list orders before the vote, ties after it."""
+    record = ElectionFolder(directory).record
+    if not record.has(layout.CLOSE):
+        subjects = lists_to_draw(directory, contests)
+    else:
+        election = record.election()
+        calls = ties_called(directory, election)
+        contests = [election.manifest.question(one)[0] for one in contests]
+        for contest in contests:
+            if contest not in calls:
+                raise StateError(
+                    "No tie in {contest} is waiting for lots; evote tally finish says where one is.",
+                    contest=contest,
+                    check="LOT-6",
+                )
+        subjects = [one for contest, one in calls.items() if contest in (contests or calls)]
+    if not subjects:
+        raise StateError("There is nothing to draw.", check="LOT-6")
+    return [DrawingTable(directory, one, own) for one in subjects]

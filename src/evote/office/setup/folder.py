@@ -1,0 +1,177 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Setting up an election's folder, stores and roll.
+
+Spec: BOX-12
+"""
+
+from __future__ import annotations
+
+import csv
+import io
+import secrets
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+from typing import Final
+
+from evote.board.draft_file import DRAFT_FILE, read_draft, write_draft
+from evote.board.operations_journal import SERVICE
+from evote.board.record_folder import ElectionFolder
+from evote.box import locks
+from evote.box.context import Premises
+from evote.box.operations_log import note_operation
+from evote.box.phase import Phase, log_phase, phase_of
+from evote.box.service_keys import create_service_keys
+from evote.box.stores.locations import Places, places_configured
+from evote.box.stores.network_disk_check import warn_if_remote
+from evote.box.stores.roll import Roll
+from evote.clock import Clock, system_clock
+from evote.errors import ParameterError, StateError
+from evote.manifest import Draft, RollCommitment
+from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
+from evote.office.setup.sealing import verify_not_opened
+from evote.office.setup.validation import (
+    plan_with_roll,
+    verify_two_roles,
+)
+from evote.phrases import printable
+from evote.record.log_entry import LogPhase
+from evote.storage.files import exists, is_file, make_folder, read_bounded, storing, write_durably
+
+Table = Path | str | bytes | Iterable[Mapping[str, object]]
+_SALT_BYTES: Final = 32
+
+
+def create_election_folder(
+    directory: Path | str, draft: Draft, professions: Mapping[str, bytes] | None = None
+) -> None:
+    """Create an election folder with its draft, service keys and professions de foi (given by file name).
+
+    Raises:
+        StateError: The folder already holds an election (BOX-12).
+
+    Spec: BOX-12
+    """
+    directory = Path(directory)
+    if exists(directory / DRAFT_FILE):
+        raise StateError(
+            "{directory} already holds an election.",
+            directory=printable(directory),
+            check="BOX-12",
+            subject=DRAFT_FILE,
+        )
+    with storing(directory):
+        make_folder(ElectionFolder(directory).professions)
+        make_folder(ElectionFolder(directory).private, mode=0o700)
+    warn_if_remote(directory)
+    create_service_keys(ElectionFolder(directory).private, draft.origin)
+    for name, data in (professions or {}).items():
+        write_durably(ElectionFolder(directory).professions / name, data)
+    write_draft(directory, draft)  # last, because it marks the folder as an election
+
+
+def configure_stores(directory: Path | str, register: str, box: str, spare: str) -> None:
+    """Check that the register and the box can be opened, and save their locations.
+
+    Args:
+        register: Database URL, or "" for the default; secret if it holds a password.
+        box: Likewise.
+        spare: Folder for a second copy of the slot key, or "".
+
+    Raises:
+        StateError: The election is missing (BOX-12) or already sealed (ACT-1).
+        ParameterError: A URL is unsupported, or both name the same database (BOX-2).
+        StorageError: A database is unreachable or holds another store (BOX-2).
+
+    Spec: BOX-2
+    """
+    directory = Path(directory)
+    from evote.box.stores.connect import save_places
+
+    read_draft(directory)
+    private = ElectionFolder(directory).private
+    if log_phase(private) != LogPhase.EMPTY:
+        raise StateError("The election is sealed; its stores cannot be moved.", check="ACT-1")
+    places = Places(register, box, spare)
+    with Premises.enter(directory, places) as premises:
+        verify_two_roles(premises)
+    save_places(private, register, box, spare)
+
+
+def import_roll(
+    directory: Path | str,
+    data: Table,
+    *,
+    places: Places | None = None,
+    actor: str = SERVICE,
+    clock: Clock = system_clock,
+) -> Roll:
+    """Import the electoral roll, replacing any previous one.
+
+    Args:
+        directory: The election folder.
+        data: CSV or `.xlsx` as bytes or a path, multi-line text, or rows as dictionaries; untrusted.
+        places: Overrides the store locations set in the folder.
+        actor: Who imports it; published in the log of operations.
+        clock: Dates the operation.
+
+    Raises:
+        ParameterError: There are bad lines, which the message names; nothing is imported (BOX-1).
+        StateError: The vote was opened (BOX-3).
+
+    Spec: BOX-1, BOX-3
+    """
+    directory = Path(directory)
+    roll = parse_roll(table_bytes(data, MAX_ROLL_BYTES), read_draft(directory))
+    with Premises.enter(directory, places, clock) as premises, locks.exclusive(premises.private):
+        verify_not_opened(premises)
+        detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
+        note_operation(premises, "roll-imported", actor=actor, detail=detail)
+        premises.register.import_roll(roll.entries, secrets.token_bytes(_SALT_BYTES))
+    return roll
+
+
+def count_roll(directory: Path) -> int:
+    """Return the number of voters on the roll, or 0 if there is no roll."""
+    return len(voter_ids(directory))
+
+
+def voter_ids(directory: Path) -> list[str]:
+    """Return the ids of all voters on the roll, if there is one."""
+    if not is_file(ElectionFolder(directory).private / "register.db") and not places_configured(
+        ElectionFolder(directory).private
+    ):
+        return []
+    with Premises.enter(directory) as premises:
+        return [voter.id for voter in premises.register.voters()]
+
+
+def roll_commitments(directory: Path, *, places: Places | None = None) -> tuple[RollCommitment, ...]:
+    """Return each unit's voters, weight and root, as they would be sealed now or, after the opening, as sealed.
+
+    Raises:
+        StateError: There is no roll yet (BOX-1).
+
+    Spec: ATT-2
+    """
+    with Premises.enter(directory, places) as premises:
+        if phase_of(directory) in (Phase.DRAFT, Phase.SEALED):  # it can still be sealed again
+            return plan_with_roll(premises)[1]
+        manifest = premises.manifest
+        return premises.roll(manifest).commitments(manifest, premises.register.roll_salt())
+
+
+def table_bytes(table: Table, limit: int) -> bytes:
+    """Return the bytes of a table given as bytes, a path, multi-line text or rows."""
+    if isinstance(table, bytes | bytearray):
+        return table
+    if isinstance(table, str) and "\n" in table:
+        return table.encode()
+    if isinstance(table, str | Path):
+        return read_bounded(table, limit)
+    rows, text = list(table), io.StringIO()
+    if not all(isinstance(row, Mapping) for row in rows):
+        raise ParameterError("Give each row as a dictionary whose keys name the columns.")
+    writer = csv.DictWriter(text, list(dict.fromkeys(key for row in rows for key in row)))
+    writer.writeheader()
+    writer.writerows(rows)
+    return text.getvalue().encode()

@@ -1,0 +1,374 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Importing candidate lists from a spreadsheet. Bad lines are reported and prevent the whole import.
+
+Spec: MAN-16
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Final
+
+from evote.board.draft_file import read_draft, write_draft
+from evote.clock import Clock, system_clock
+from evote.documents.fonts import missing_fonts, printed_texts
+from evote.errors import EncodingError, ParameterError
+from evote.manifest import (
+    Candidate,
+    CandidateList,
+    Draft,
+    Option,
+    Partner,
+    Question,
+    SeatsRule,
+    verify_election,
+)
+from evote.manifest.candidate_checks import (
+    is_stand_in,
+    namesakes,
+    person,
+    say_too_long,
+    taken_off,
+    too_long,
+    with_options,
+    without_candidates,
+)
+from evote.manifest.lists import MAX_PARTS
+from evote.notices import notice
+from evote.office.setup.age_ranks import Ages, rank_together
+from evote.office.setup.candidate_lists import in_drawn_order, verify_lists_open
+from evote.office.setup.first_round_winners import already_elected, follows_first_round
+from evote.office.setup.roll_import import id_from
+from evote.phrases import Joined, Phrase
+from evote.tables import FIRST_NAME, BadLine, Column, Faults, UnknownName, read_rows, whole_number
+from evote.tables.dates import date_of_birth, holds_a_date
+
+MAX_LISTS_BYTES: Final = 16 << 20
+COLUMNS: Final = (
+    Column("contest", ("scrutin",), filled=True),
+    Column("list", ("liste",), filled=True),
+    Column("name", ("list name", "nom de la liste"), optional=True),
+    Column("affiliation", ("appartenance",), optional=True),
+    Column("unions", ("syndicats",), optional=True),
+    Column("candidate", ("last name", "nom", "candidat"), filled=True),
+    FIRST_NAME,
+    Column("position", ("rank", "order", "ordre", "rang"), optional=True, filled=True),
+    Column("age", ("age rank", "rang d'âge"), optional=True),
+    Column(
+        "born", ("date of birth", "birth date", "naissance", "né(e) le", "date de naissance"), optional=True
+    ),
+)
+_OF_A_LIST: Final = ("list", "name", "affiliation", "unions")
+_MOST_NAMED: Final = 10
+Removing = Callable[[Phrase], bool]
+
+
+@dataclass(slots=True)
+class _Entered:
+    """A list as entered: its first line number, its fields, and its candidates by line number."""
+
+    line: int
+    texts: dict[str, str]
+    people: dict[int, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class ImportedLists:
+    """The result of importing lists.
+
+    Attributes:
+        contests: Contest id, or name of a question -> its lists, in their current order.
+        to_draw: Contests whose list order must be drawn or redrawn.
+        removed: Contest id, or name of a question -> who was taken off its ballot, if anybody.
+        kept: Likewise, the names of the lists that stay although the file does not have them.
+    """
+
+    contests: Mapping[str, tuple[Option, ...]]
+    to_draw: tuple[str, ...]
+    removed: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
+    kept: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
+
+
+def import_lists(
+    directory: Path | str,
+    data: bytes,
+    *,
+    two_people: Callable[[Phrase], bool] = lambda _: False,
+    removing: Removing | None = None,
+    add: bool | None = None,
+    clock: Clock = system_clock,
+) -> ImportedLists:
+    """Import the lists of the contests that a file names.
+
+    Lists keep their professions de foi and, if the list ids are unchanged, their drawn order.
+
+    Args:
+        data: CSV or `.xlsx` with the columns of `COLUMNS`, at most 16 MiB; untrusted.
+        two_people: Called for a name that appears twice in a contest; returns whether these are different people.
+        removing: Called with a sentence that names who would be taken off a ballot; returns whether to go on. Without
+            it they are taken off, and named in a notice.
+        add: Whether the lists that the file does not have stay. By default they do in a second round only, where the
+            first round's lists are deemed maintained. A template's invented lists never stay in a first round.
+            When adding, lines for an existing list are appended to it, unless they repeat one of its names.
+        clock: Dates of birth lie before its time.
+
+    Raises:
+        ParameterError: There are bad lines, of which up to ten are named (MAN-16), `removing` said no (MAN-16), or
+            the resulting draft is invalid (MAN); nothing is imported.
+        StateError: The vote was opened (BOX-3).
+
+    Spec: MAN-16
+    """
+    directory = Path(directory)
+    verify_lists_open(directory)
+    draft = read_draft(directory)
+    faults = Faults("The lists were not imported: {reason}.", "MAN-16", "lists")
+    entered, ages = _read(data, draft, faults, clock)
+    second_round = follows_first_round(directory, draft)
+    add = second_round if add is None else add
+    changed, contests, kept = draft, {}, {}
+    for name, lists in entered.items():
+        question = draft.questions[name]
+        staying = [one for one in question.options if add and not is_stand_in(one, second_round=second_round)]
+        contests[name], untouched = _merged(name, question, staying, lists, ages, faults)
+        if untouched:
+            kept[name] = untouched
+        faults.refuse_if_any()
+    for name, question in contests.items():
+        changed = changed.with_question(name, question)
+    verify_election(changed)
+    if twice := [one for one in namesakes(contests) if not two_people(one)]:
+        named = Joined("; ", twice[:_MOST_NAMED])
+        raise faults.error(Phrase("{named}; if these are different people, add --namesakes", named=named))
+    doubts = [*already_elected(directory, changed), *missing_fonts(printed_texts(changed))]
+    removed = _save(directory, draft, changed, contests, removing)
+    for doubt in doubts:
+        notice("{doubt}.", doubt=doubt)
+    undrawn = tuple(name for name, one in contests.items() if one.needs_drawing and not one.drawing)
+    return ImportedLists({name: one.options for name, one in contests.items()}, undrawn, removed, kept)
+
+
+def _merged(
+    name: str,
+    question: Question,
+    staying: list[Option],
+    lists: dict[str, _Entered],
+    ages: Ages,
+    faults: Faults,
+) -> tuple[Question, tuple[str, ...]]:
+    """Return a question with the file's lists beside those that stay, and the names of the lists left as they were."""
+    rows = {one.id: found for one in staying if (found := _id_in_file(one, lists))}
+    growing = {
+        one.id: rows[one.id]
+        for one in staying
+        if one.id in rows and _grows(question, one, lists[rows[one.id]])
+    }
+    others = [one for one in staying if one.id in growing or one.id not in rows]
+    people = {line: who for one in lists.values() for line, who in one.people.items()}
+    ranks = ages.ranks(name, question, list(people), sum(len(one.candidates) for one in others))
+    untouched = tuple(one.name for one in others if one.id not in growing)
+    if others:
+        ranks, others = rank_together(name, question, others, people, ranks, ages.given_ranks(people))
+    built = {one.id: one for one in _built(question, lists, ranks, faults)}
+    others = [
+        _grown(one, more, lists[more.id]) if (more := built.pop(growing.get(one.id, ""), None)) else one
+        for one in others
+    ]
+    merged = _replaced(question, (*others, *built.values()))
+    for one in too_long(merged):
+        if given := lists.get(growing.get(one.id, one.id)):
+            faults.add(given.line, BadLine("{fault}", fault=say_too_long(name, question, one)))
+    return merged, untouched
+
+
+def declare_no_candidates(
+    directory: Path | str, contest: str, *, removing: Removing | None = None
+) -> tuple[str, ...]:
+    """Record that nobody stands in a contest (carence), and return who was taken off its ballot.
+
+    The contest keeps its roll and takes no ballot; its seats stay vacant. Importing lists undoes this. `removing` is
+    as for `import_lists`.
+
+    Raises:
+        ParameterError: The contest is unknown (MAN-1); it has several questions or no seats, or `removing` said no
+            (MAN-16).
+        StateError: The vote was opened (BOX-3).
+
+    Spec: MAN-16
+    """
+    directory = Path(directory)
+    verify_lists_open(directory)
+    draft = read_draft(directory)
+    empty = without_candidates(draft.contest(contest))
+    changed = draft.replace(contests=[empty if one.id == contest else one for one in draft.contests])
+    verify_election(changed)
+    return _save(directory, draft, changed, {contest: empty.questions[0]}, removing).get(contest, ())
+
+
+def _save(
+    directory: Path,
+    draft: Draft,
+    changed: Draft,
+    questions: Mapping[str, Question],
+    removing: Removing | None,
+) -> dict[str, tuple[str, ...]]:
+    """Write the changed draft once its removals are accepted; return them by the name of their question."""
+    second_round = follows_first_round(directory, draft)
+    removed = {
+        name: gone
+        for name, question in questions.items()
+        if (gone := taken_off(draft.question(name)[1], question, invented=second_round))
+    }
+    who = Joined(
+        "; ",
+        (
+            Phrase("{names} ({contest})", names=", ".join(gone), contest=name)
+            for name, gone in removed.items()
+        ),
+    )
+    if removed and removing and not removing(Phrase("This takes off the ballot: {who}.", who=who)):
+        raise ParameterError("Nothing was changed. Still on the ballot: {who}.", who=who, check="MAN-16")
+    write_draft(directory, changed)
+    if removed and not removing:
+        notice("Taken off the ballot: {who}.", who=who)
+    return removed
+
+
+def _id_in_file(option: Option, lists: Mapping[str, _Entered]) -> str:
+    """Return the id under which the file has this list, found by its id or its name; "" if it has not."""
+    named = (key for key, one in lists.items() if one.texts["name"].casefold() == option.name.casefold())
+    return option.id if option.id in lists else next(named, "")
+
+
+def _grows(question: Question, option: Option, entered: _Entered) -> bool:
+    """Tell whether the lines only add to a list; lines that repeat one of its names restate it."""
+    standing = {person(one.name) for one in option.candidates}
+    return isinstance(question.result, SeatsRule) and standing.isdisjoint(
+        map(person, entered.people.values())
+    )
+
+
+def _grown(option: Option, more: Option, entered: _Entered) -> Option:
+    """Return a list with further candidates at its end, and with the affiliation or unions that the file gives."""
+    given = {field: getattr(more, field) for field in ("affiliation", "unions") if entered.texts[field]}
+    return option.replace(candidates=[*option.candidates, *more.candidates], **given)
+
+
+def _read(
+    data: bytes, draft: Draft, faults: Faults, clock: Clock
+) -> tuple[dict[str, dict[str, _Entered]], Ages]:
+    """Return the lists by contest id and list id, in file order, and the candidates' ages."""
+    found: dict[str, dict[str, _Entered]] = {}
+    cells = {}
+    alone = {name for name, one in draft.questions.items() if not isinstance(one.result, SeatsRule)}
+    columns = [
+        replace(one, optional=True, filled=False) if alone and one is COLUMNS[1] else one for one in COLUMNS
+    ]
+    for line, row in read_rows(data, columns, faults, MAX_LISTS_BYTES):
+        try:
+            name = _find_question(draft, row["contest"])
+            if name in alone and not row["list"]:  # a candidate who stands alone
+                row["list"] = f"{row['first_name']} {row['candidate']}".strip()
+            _enter(found.setdefault(name, {}), line, row, clock)
+            cells[line] = row["born"] or row["age"]
+        except BadLine as fault:
+            faults.add(line, fault)
+    ages = Ages(cells, faults, clock)
+    faults.refuse_if_any()
+    if not found:
+        raise faults.error(Phrase("it names no candidate"))
+    return found, ages
+
+
+def _find_question(draft: Draft, cell: str) -> str:
+    """Return the name of the question that a cell means: `contest.question`, or a contest that has only one."""
+    contest, dot, question = cell.rpartition(".")
+    if dot and (name := f"{id_from(contest)}.{id_from(question)}") in draft.questions:
+        return name
+    with suppress(ParameterError):
+        return draft.question(id_from(cell))[0]
+    for one in draft.contests:
+        if one.id == id_from(contest or cell) and len(one.questions) > 1:
+            raise BadLine(
+                "{cell!r} names no single question; write one of {names}",
+                cell=cell.strip(),
+                names=", ".join(one.by_name),
+            )
+    raise UnknownName(Phrase("contest"), cell.strip(), list(draft.questions))
+
+
+def _enter(lists: dict[str, _Entered], line: int, row: dict[str, str], clock: Clock) -> None:
+    row.setdefault("name", row["list"])
+    list_id, name = id_from(row["list"]), f"{row['first_name']} {row['candidate']}".strip()
+    one = lists.setdefault(list_id, _Entered(line, {column: row[column] for column in _OF_A_LIST}))
+    for column, before in one.texts.items():
+        if row[column].casefold() not in ("", before.casefold()):
+            raise BadLine(
+                "the {column} of list {list} differs from line {line}",
+                column=column,
+                list=list_id,
+                line=one.line,
+            )
+    if holds_a_date(name, clock) or any(
+        date_of_birth(row[column], clock=clock) for column in ("candidate", "affiliation", "unions")
+    ):
+        raise BadLine("a name contains a date, which would be published; dates belong in the age column")
+    one.people[line] = name
+    if row["position"] and whole_number(row["position"]) != len(one.people):
+        raise BadLine(
+            "this is candidate {place} of list {list}, but its position says {position!r}; sort the lines by position",
+            place=len(one.people),
+            list=list_id,
+            position=row["position"],
+        )
+
+
+def _built(
+    question: Question, lists: Mapping[str, _Entered], ranks: Mapping[int, int], faults: Faults
+) -> Iterator[CandidateList]:
+    professions = {one.id: one.professions for one in question.options}
+    for list_id, one in lists.items():
+        _, name, affiliation, unions = one.texts.values()
+        try:
+            yield CandidateList.make(
+                id=list_id,
+                name=name,
+                affiliation=affiliation or name,
+                unions=_unions(unions),
+                candidates=tuple(
+                    Candidate.make(name=who, age_rank=ranks[line]) for line, who in one.people.items()
+                ),
+                professions=professions.get(list_id, ()),
+            )
+        except EncodingError as error:
+            faults.add(one.line, BadLine("list {list}: {problem}", list=list_id, problem=error))
+        except BadLine as fault:
+            faults.add(one.line, fault)
+
+
+def _unions(text: str) -> tuple[Partner, ...]:
+    """Read `name[:parts]` items separated by semicolons; without parts they share equally."""
+    if not text:
+        return ()
+    found = []
+    for item in filter(str.strip, text.split(";")):
+        name, colon, parts = item.strip().rpartition(":")
+        digits = parts.strip()
+        if not colon:
+            name, digits = digits, "1"
+        if not (digits.isascii() and digits.isdigit() and 1 <= int(digits[:9]) <= MAX_PARTS):
+            raise BadLine("{item!r} is not in the form union:parts", item=item.strip())
+        found.append(Partner.make(name=name.strip(), parts=int(digits)))
+    return tuple(found)
+
+
+def _replaced(question: Question, lists: Sequence[Option]) -> Question:
+    """Return the question with these lists, keeping the drawn order if their ids are unchanged."""
+    changed = with_options(question, tuple(lists))
+    for drawing in question.drawing:
+        if sorted(one.id for one in lists) == list(drawing.subject.items):
+            return in_drawn_order(changed, drawing)
+    return changed

@@ -1,0 +1,257 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Sealing an election. Every step is safe to repeat after an interruption.
+
+Spec: BOX-12, ACT-1, ACT-8
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import cast
+
+from evote.board import Entry, Kind, LogWriter, write_durably
+from evote.board.operations_journal import SERVICE, Journal, publish_events
+from evote.board.pending_acts import SEAL, ActsFolder
+from evote.board.record_folder import RecordFolder
+from evote.box import locks
+from evote.box.context import Premises
+from evote.box.operations_log import name_election, publish_operations
+from evote.box.phase import log_phase
+from evote.box.roll_proofs import keep_trees
+from evote.box.service_keys import ServiceKeys, create_service_keys
+from evote.box.stores.locations import Places
+from evote.clock import Clock, system_clock
+from evote.encoding import Document
+from evote.errors import StateError, StorageError
+from evote.manifest import Manifest
+from evote.office.ceremony.dealing import read_circle
+from evote.office.ceremony.trustee_check import verify_same_holders
+from evote.office.setup.resealing import (
+    PROPOSED_KEYS,
+    RESEALING_FILE,
+    Resealing,
+    pending_resealing,
+    place_proposed_keys,
+    set_aside,
+)
+from evote.office.setup.validation import (
+    build_manifest,
+    read_ceremony,
+    read_professions,
+    verify_hours,
+    verify_two_roles,
+    verify_untouched,
+)
+from evote.protocol.drill import verify_drill
+from evote.protocol.keys import verify_key_record
+from evote.record import layout
+from evote.record.acts import Seal
+from evote.record.election import PublicElection
+from evote.record.keys import CircleRecord, Drill, KeyRecord
+from evote.record.log_entry import LogPhase
+from evote.storage.files import is_folder, remove_file
+
+
+@dataclass(frozen=True, slots=True)
+class Prepared:
+    """The verified set-up to seal; `professions` is keyed by path in the record."""
+
+    manifest: Manifest
+    keys: KeyRecord
+    drill: Drill
+    professions: dict[str, bytes]
+    circle: CircleRecord | None
+
+    @property
+    def documents(self) -> dict[str, Document]:
+        """The files that the seal binds, by name."""
+        found = dict[str, Document](
+            zip(layout.SET_UP_FILES, (self.manifest, self.keys, self.drill), strict=True)
+        )
+        return found | ({layout.CIRCLE: self.circle} if self.circle else {})
+
+    @property
+    def digests(self) -> dict[str, bytes]:
+        """Their digests, by field of the seal."""
+        return {name.removesuffix(".json"): one.digest() for name, one in self.documents.items()}
+
+
+def seal_election(
+    directory: Path | str,
+    *,
+    reason: str = "",
+    places: Places | None = None,
+    actor: str = SERVICE,
+    signed: bool = False,
+    clock: Clock = system_clock,
+) -> PublicElection:
+    """Check the set-up and the empty box, and seal the election.
+
+    In REAL mode, or with `signed`, the seal is only proposed: call again once a lawful quorum has signed it. An
+    unchanged proposal keeps its signatures.
+
+    Args:
+        directory: The election folder, with a roll, `ceremony/keys.json` and `ceremony/drill.json`.
+        reason: Why an election is being resealed; published in the new seal.
+        places: Overrides the store locations set in the folder.
+        actor: Who seals it; published in the log of operations.
+        signed: Require the bureau's signatures in TEST mode too.
+        clock: Dates the operation; a real election must close later.
+
+    Returns:
+        The sealed election, with its existing seal if nothing has changed.
+
+    Raises:
+        StateError: The vote was opened, a part is missing, the box or attendance list is not empty, or a resealing has
+            no reason (ACT-1); or signatures are missing (ACT-8).
+        ParameterError: The manifest breaks a rule (MAN).
+        VerificationError: The keys or drill are invalid for this manifest (KEY, MOD, DKG-9, DRL).
+
+    Spec: ACT-1, ACT-8, BOX-12
+    """
+    directory = Path(directory)
+    with Premises.enter(directory, places, clock) as premises:
+        with locks.exclusive(premises.private):
+            verify_not_opened(premises)
+            election = _seal(premises, reason, actor, signed=signed)
+        with suppress(StorageError):  # otherwise they are built on demand
+            keep_trees(premises)
+        return election
+
+
+def verify_not_opened(premises: Premises) -> None:
+    """Raise `StateError` if the vote was opened, which makes the seal final (ACT-1)."""
+    opened = log_phase(premises.private) not in (LogPhase.EMPTY, LogPhase.SEALED)
+    if opened or premises.record.has(layout.OPEN):
+        raise StateError("The vote has been opened; the seal can no longer change.", check="ACT-1")
+
+
+def _prepare(premises: Premises) -> Prepared:
+    directory, manifest = premises.directory, build_manifest(premises)
+    keys = read_ceremony(directory, "keys.json", KeyRecord)
+    drill = read_ceremony(directory, "drill.json", Drill)
+    verify_same_holders(directory, keys, manifest)
+    verify_key_record(keys, manifest)
+    verify_drill(keys, drill, trusting=True)
+    professions = read_professions(directory, manifest)
+    verify_untouched(premises)
+    verify_two_roles(premises)
+    verify_hours(premises, manifest)
+    return Prepared(manifest, keys, drill, professions, read_circle(directory, keys))
+
+
+def _seal(premises: Premises, reason: str, actor: str, *, signed: bool) -> PublicElection:
+    directory, private, record = premises.directory, premises.private, premises.record
+    prepared, folder = _prepare(premises), ActsFolder(directory)
+    resealing, home = pending_resealing(private, record), private
+    if resealing is not None:  # interrupted
+        _replace_history(premises, resealing)
+    elif log_phase(private) == LogPhase.SEALED:
+        present = record.election()
+        if _same_seal(present.seal, prepared):
+            _finish_sealed(premises)
+            return present
+        resealing = _resealing(present, folder, reason)
+        home = private / PROPOSED_KEYS  # a key never signs two histories
+    signers = create_service_keys(home, prepared.manifest.origin)
+    seal = _make_seal(signers, prepared, resealing)
+    if prepared.manifest.mode == "REAL" or signed or folder.has(SEAL):
+        seal = _signed_by_bureau(premises, folder, seal, prepared)
+    if resealing is not None and home != private:
+        write_durably(private / RESEALING_FILE, resealing.to_bytes(), mode=0o600)
+        _replace_history(premises, resealing)
+    _write(record, prepared)
+    premises.register.assign_units(prepared.manifest.counting.units)
+    if resealing is not None:
+        premises.urn.begin_anew()
+    _start_log(premises, signers, record.write(layout.SEAL, seal), actor)
+    remove_file(private / RESEALING_FILE)
+    folder.clear(SEAL)
+    return record.election()
+
+
+def _replace_history(premises: Premises, resealing: Resealing) -> None:
+    set_aside(premises.directory, resealing.election)
+    place_proposed_keys(premises.private)
+
+
+def _finish_sealed(premises: Premises) -> None:
+    """Finish a sealing that was interrupted after its seal came into force."""
+    publish_operations(premises)
+    if not premises.acts.has(SEAL) or premises.acts.is_in_force(SEAL):
+        premises.acts.clear(SEAL)
+
+
+def _resealing(present: PublicElection, folder: ActsFolder, reason: str) -> Resealing:
+    """Return the resealing marker, with the given reason or else that of the pending seal."""
+    if not reason and folder.has(SEAL):
+        waiting = folder.read(SEAL, Seal)
+        if waiting.supersedes == (present.id,):
+            reason = waiting.reason
+    if not reason:
+        raise StateError(
+            'Already sealed as {id}, but something has changed since; to seal again, add --reason "why".',
+            id=present.id.hex()[:8],
+            check="ACT-1",
+        )
+    return Resealing.make(election=present.id, reason=reason)
+
+
+def _signed_by_bureau(premises: Premises, folder: ActsFolder, seal: Seal, prepared: Prepared) -> Seal:
+    """Propose a seal unless it is already pending, and return it once a lawful quorum has signed it.
+
+    Spec: ACT-8
+    """
+    if not folder.has(SEAL) or folder.read(SEAL, Seal).replace(signatures=()) != seal:
+        if log_phase(premises.private) == LogPhase.EMPTY:
+            remove_file(premises.record.path / layout.SEAL)  # never in force: a sealing was interrupted
+        folder.propose(SEAL, seal, prepared.documents)
+    return cast("Seal", folder.require(SEAL, prepared.keys))
+
+
+def _write(record: RecordFolder, prepared: Prepared) -> None:
+    """Write all of the set-up but the seal."""
+    _clear_professions(record, prepared.professions)
+    for name, data in prepared.professions.items():
+        write_durably(record.path / name, data)
+    write_durably(record.path / layout.README, layout.README_TEXT)
+    for name, document in prepared.documents.items():
+        record.write(name, document)
+    if not prepared.circle:
+        remove_file(record.path / layout.CIRCLE)  # of an interrupted sealing with another key
+
+
+def _clear_professions(record: RecordFolder, professions: dict[str, bytes]) -> None:
+    """Remove outdated professions de foi left by an interrupted sealing."""
+    if is_folder(record.path / "professions"):
+        for name in record.names_in("professions"):
+            if name not in professions:
+                remove_file(record.path / name)
+
+
+def _make_seal(signers: ServiceKeys, prepared: Prepared, resealing: Resealing | None) -> Seal:
+    return Seal.make(
+        version=3 if prepared.circle else 1,
+        **prepared.digests,
+        log_key=signers.log.note_key.to_text(),
+        reference_key=signers.reference.note_key.to_text(),
+        register_key=signers.register.note_key.to_text(),
+        supersedes=() if resealing is None else (resealing.election,),
+        reason="" if resealing is None else resealing.reason,
+        signatures=(),
+    )
+
+
+def _same_seal(seal: Seal, prepared: Prepared) -> bool:
+    return all(getattr(seal, name) == digest for name, digest in prepared.digests.items())
+
+
+def _start_log(premises: Premises, signers: ServiceKeys, seal: bytes, actor: str = SERVICE) -> None:
+    journal, document = Journal(premises.private), Seal.from_bytes(seal)
+    detail, reason = name_election(document.digest()), document.reason
+    journal.record("sealed", actor=actor, now=premises.clock(), reason=reason, detail=detail, once=True)
+    with LogWriter.create(premises.record.path, premises.private, signers.log) as log:
+        log.append([(Entry.of(Kind.SEAL, seal), b"")], at=0)
+        publish_events(premises.record, journal, log)

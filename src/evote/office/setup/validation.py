@@ -1,0 +1,124 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reading and checking each part of the set-up before sealing.
+
+Spec: BOX-12, ACT-1
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter
+from pathlib import Path
+
+from evote.board import read_bounded
+from evote.board.draft_file import read_draft
+from evote.board.record_folder import ElectionFolder
+from evote.box.context import Premises
+from evote.encoding import encode_base64url
+from evote.errors import StateError
+from evote.manifest import Draft, Election, Manifest, RollCommitment, verify_manifest
+from evote.manifest.candidate_checks import verify_candidates
+from evote.manifest.counting_plan import join_small_rolls
+from evote.manifest.draft_completion import complete_draft, format_version
+from evote.office.ceremony.dealing import ceremony_folder
+from evote.office.setup.candidate_lists import MAX_PROFESSION_BYTES
+from evote.office.setup.first_round_winners import verify_none_barred
+from evote.record import layout
+from evote.software import software
+from evote.storage.files import AnyDocument, is_file, read_document
+
+
+def build_manifest(premises: Premises, *, check_candidates: bool = True) -> Manifest:
+    """Complete the draft, add the roll's commitments and the software's digest, and check the whole."""
+    planned, roll = plan_with_roll(premises)
+    draft = complete_draft(planned)
+    if check_candidates:
+        verify_candidates(draft)
+        verify_none_barred(premises.directory, draft)
+    fields = {
+        name: getattr(draft, name) for name in type(draft).model_fields if name not in ("type", "version")
+    }
+    made = Manifest.make(**fields, version=format_version(draft), roll=roll, software=software())
+    manifest = Manifest.from_bytes(made.to_bytes())
+    verify_manifest(manifest)
+    return manifest
+
+
+def plan_with_roll(premises: Premises) -> tuple[Draft, tuple[RollCommitment, ...]]:
+    """Return the draft with its final counting plan, and the roll's commitments. Requires a roll (BOX-1).
+
+    Spec: ATT-2, WGT-7
+    """
+    draft, salt = read_draft(premises.directory), premises.register.roll_salt()
+    if not salt:
+        raise StateError("There is no roll yet; import it first.", check="BOX-1", subject="roll")
+    roll = premises.roll(draft)
+    voters = Counter(slot.unit for voter in roll.entries for slot in voter.slots)
+    planned = draft.replace(counting=join_small_rolls(draft, voters))
+    return planned, roll.commitments(planned, salt)
+
+
+def read_ceremony(directory: Path, name: str, kind: type[AnyDocument]) -> AnyDocument:
+    """Read a ceremony document; raise `StateError` if it is missing.
+
+    Spec: ACT-1
+    """
+    path = ceremony_folder(directory) / name
+    if not is_file(path):
+        raise StateError(
+            "There is no ceremony/{name}; hold the key ceremony first.",
+            name=name,
+            check="ACT-1",
+            subject=name,
+        )
+    return read_document(path, kind)
+
+
+def read_professions(directory: Path, manifest: Election) -> dict[str, bytes]:
+    """Return the professions de foi and attached texts by their path in the record, checked by their digests."""
+    found: dict[str, bytes] = {}
+    for profession in manifest.attachments:
+        data = read_bounded(ElectionFolder(directory).professions / profession.file, MAX_PROFESSION_BYTES)
+        digest = hashlib.sha256(data).digest()
+        if digest != profession.digest:
+            raise StateError(
+                "professions/{file} is not the file that manifest.json names; its digest is {digest}.",
+                file=profession.file,
+                digest=encode_base64url(digest),
+                check="REC-4",
+                subject=profession.file,
+            )
+        found[layout.profession_path(profession.file)] = data
+    return found
+
+
+def verify_two_roles(premises: Premises) -> None:
+    """Raise `StateError` if the register and the box share a database user.
+
+    Spec: BOX-2
+    """
+    role = premises.register.role()
+    if role and role == premises.urn.store.role():
+        raise StateError(
+            "The register and the box share one database user, {role}: give each its own role.",
+            role=role,
+            check="BOX-2",
+        )
+
+
+def verify_untouched(premises: Premises) -> None:
+    """Raise `StateError` unless the box and the attendance list are empty.
+
+    Spec: ACT-1
+    """
+    if not premises.register.untouched() or premises.urn.store.count():
+        raise StateError("The box and attendance list are not empty.", check="ACT-1")
+
+
+def verify_hours(premises: Premises, election: Election) -> None:
+    """Raise `StateError` if a real election's closing time has already passed.
+
+    Spec: ACT-1
+    """
+    if election.mode == "REAL" and election.timetable.closes <= premises.clock():
+        raise StateError("The closing time has passed; set future times.", check="ACT-1", subject="timetable")

@@ -1,0 +1,205 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Validating the files that trustees post: their author, key, election and content.
+
+Spec: EXC-2, EXC-3
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from evote.board.pending_acts import SEAL, ActsFolder, act_of_signature
+from evote.board.record_folder import ElectionFolder
+from evote.board.trustee_inbox import (
+    CHECKED,
+    DESTROYED,
+    DRILL_CONTRIBUTION,
+    DRILL_SHARES,
+    inbox_folder,
+    share_name,
+)
+from evote.crypto.signing import verify_signature
+from evote.encoding import Document
+from evote.errors import REFUSALS, StateError, VerificationError
+from evote.protocol.drill import drill_contexts, drill_seed, verify_drill_shares
+from evote.protocol.sums import find_invalid_shares
+from evote.record import layout
+from evote.record.election import PublicElection
+from evote.record.keys import DrillContribution, DrillShares, KeyRecord
+from evote.record.share_statements import ShareCheck, ShareDestruction, verify_statement
+from evote.record.signatures import ActSignature
+from evote.record.tally import DecryptionShare, Sum
+from evote.storage.files import is_file, read_bounded, read_document
+from evote.verify.claims.share_availability import Availability, share_availability
+
+DEALT_KEYS: Final = "ceremony/keys.json"
+_FIXED: Final[Mapping[str, type[Document]]] = {
+    DRILL_CONTRIBUTION: DrillContribution,
+    DRILL_SHARES: DrillShares,
+    CHECKED: ShareCheck,
+    DESTROYED: ShareDestruction,
+}
+
+
+@dataclass(frozen=True)
+class PostedFiles:
+    """The election state against which posted files are checked.
+
+    Attributes:
+        keys: The dealt key, or None before the deal.
+        election: The sealed election, or None.
+        sums: The office's own sums by unit; empty until they are computed.
+    """
+
+    keys: KeyRecord | None
+    election: PublicElection | None
+    sums: Mapping[str, Sum]
+    acts: ActsFolder
+
+    @classmethod
+    def of(cls, directory: Path) -> PostedFiles:
+        """Read the current state of an election folder."""
+        path, record = directory / DEALT_KEYS, ElectionFolder(directory).record
+        keys = read_document(path, KeyRecord) if is_file(path) else None
+        election = record.election() if record.has(layout.SEAL) else None
+        sums = {}
+        for name in election.sum_names if election else ():
+            if record.has(layout.sum_path(name)):
+                sums[name] = record.read(layout.sum_path(name), Sum)
+        return cls(keys, election, sums, ActsFolder(directory))
+
+    @property
+    def trustees(self) -> dict[str, str]:
+        """Id -> name of everybody who may post."""
+        records = [self.keys, self.election.keys if self.election else None]
+        return {one.id: one.name for keys in records if keys for one in keys.trustees}
+
+    def kind(self, name: str) -> type[Document] | None:
+        """Return the document type for a posted file's name, or None if the name is unknown."""
+        if self.election and name in map(share_name, self.election.sum_names):
+            return DecryptionShare
+        return ActSignature if act_of_signature(name) else _FIXED.get(name)
+
+    def judge(self, trustee: str, name: str, data: bytes) -> Document:
+        """Parse and verify an untrusted file from a trustee's inbox folder; raise `EvoteError` if it is invalid.
+
+        Spec: EXC-2
+        """
+        kind = self.kind(name)
+        if kind is None:
+            raise StateError("Trustees post no file of this name.", check="EXC-2", subject=name)
+        document = kind.from_bytes(data)
+        match document:
+            case DrillContribution():
+                self._verify_position(trustee, document)
+            case DrillShares():
+                keys = self._verify_position(trustee, document)
+                contexts = drill_contexts(keys, document.seed)
+                verify_drill_shares(keys, document.seed, contexts, [document])
+            case DecryptionShare():
+                self._verify_share(trustee, name, document)
+            case ActSignature():
+                self._verify_owner(trustee, document.trustee)
+                self._verify_signature(act_of_signature(name), document)
+            case ShareCheck() | ShareDestruction():
+                self._verify_owner(trustee, document.trustee)
+                check = "KEY-10" if isinstance(document, ShareCheck) else "KEY-12"
+                election = self.sealed()
+                verify_statement(election.keys, election.id, document, check=check)
+        return document
+
+    def is_settled(self, name: str) -> bool:
+        """Tell whether this file name denotes a signature for an act that is not pending."""
+        act = act_of_signature(name)
+        return bool(act) and not self.acts.has(act)
+
+    def posted(self, directory: Path, trustee: str, name: str) -> Document | None:
+        """Return a trustee's posted document, or None if it is missing or invalid."""
+        kind, path = self.kind(name), inbox_folder(directory, trustee) / name
+        if kind is None or not is_file(path):
+            return None
+        try:
+            return self.judge(trustee, name, read_bounded(path, kind.max_bytes))
+        except REFUSALS:
+            return None
+
+    def sealed(self) -> PublicElection:
+        """Return the sealed election, or raise `StateError` (ACT-1)."""
+        if self.election is None:
+            raise StateError("The election is not sealed here.", check="ACT-1")
+        return self.election
+
+    def _verify_owner(self, trustee: str, named: str) -> None:
+        if trustee != named:
+            raise VerificationError(
+                "It is filed under {trustee} but comes from {named}.",
+                trustee=trustee,
+                named=named,
+                check="EXC-2",
+            )
+
+    def _verify_signature(self, act: str, posted: ActSignature) -> None:
+        keys = self.acts.proposed_election()[0].keys if act == SEAL else self.sealed().keys
+        posted.verify(keys, self.acts.read_any(act))
+
+    def _verify_position(self, trustee: str, posted: DrillContribution | DrillShares) -> KeyRecord:
+        if self.keys is None:
+            raise StateError("No key has been dealt here yet.", check="KEY-8")
+        position, _ = self.keys.trustee(trustee)
+        made_for = (posted.keys, posted.group, posted.member)
+        if made_for != (self.keys.digest(), position.group, position.member):
+            raise VerificationError(
+                "It was made for another key or position.", check="KEY-8", subject=trustee
+            )
+        return self.keys
+
+    def _verify_share(self, trustee: str, name: str, share: DecryptionShare) -> None:
+        election = self.sealed()
+        self._verify_owner(trustee, share.trustee)
+        if share.election != election.id or share_name(share.unit) != name:
+            raise VerificationError("The share was made for another sum.", check="SHR-1", subject=trustee)
+        _, holder = election.keys.trustee(trustee)
+        verify_signature(holder.key, share.signed_bytes(), share.signature, check="SHR-3", subject=holder.id)
+        if self.sums:  # else its proof is verified when the sums are known
+            for failure in find_invalid_shares(election, self.sums, [share]).values():
+                raise failure
+
+    def prefers(self, new: Document, old: Document, contributions: Mapping[str, DrillContribution]) -> bool:
+        """Tell whether a valid incoming file should replace the valid one already posted under its name.
+
+        Spec: EXC-3
+        """
+        if isinstance(new, ShareCheck) and isinstance(old, ShareCheck):
+            return new.time > old.time
+        if isinstance(new, DrillShares) and isinstance(old, DrillShares) and self.keys is not None:
+            by_place = {(one.group, one.member): one for one in contributions.values()}
+            try:
+                seed = drill_seed(self.keys, [by_place[place] for place in sorted(by_place)])
+            except REFUSALS:
+                return False
+            return new.seed == seed != old.seed
+        return False
+
+
+def read_statements(directory: Path) -> tuple[PublicElection, Availability]:
+    """Return the election and the availability of its shares, according to the trustees' valid statements.
+
+    Raises:
+        StateError: The election is not sealed (ACT-1).
+
+    Spec: KEY-10, KEY-12
+    """
+    files = PostedFiles.of(directory)
+    election = files.sealed()
+    checked, destroyed = {}, set()
+    for trustee in election.keys.trustees:
+        for name in (CHECKED, DESTROYED):
+            found = files.posted(directory, trustee.id, name)
+            if isinstance(found, ShareCheck):
+                checked[trustee.id] = found.time
+            elif isinstance(found, ShareDestruction):
+                destroyed.add(trustee.id)
+    return election, share_availability(election.keys, checked, destroyed)

@@ -1,0 +1,183 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Sums, decryption shares and results, recomputed from the ballots.
+
+Spec: SUM, SHR, RES
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+from evote.crypto.signing import verify_signature
+from evote.errors import REFUSALS, InvalidProof, ParameterError, TallyMismatch, VerificationError, concerning
+from evote.manifest import Manifest, Unit, merge_small_units
+from evote.proofs.decryption import DecryptionContext, DecryptionItem, find_invalid_decryptions, tally_context
+from evote.proofs.opening import OpeningStatement, verify_opening
+from evote.record.election import PublicElection
+from evote.record.tally import DecryptionShare, Result, Sum
+from evote.verify.parallel.ballots import UnitTally
+
+
+@dataclass(frozen=True, slots=True)
+class ClosingPoint:
+    """The log's size, root and number of amendments just after `close`."""
+
+    size: int
+    root: bytes
+    amendments: int
+
+
+def opened_groups(
+    manifest: Manifest, contest: str, tallies: Mapping[str, UnitTally]
+) -> tuple[tuple[Unit, ...], ...]:
+    """Return the groups of units whose sums are opened; none if the contest is withheld.
+
+    Spec: SUM-2, WGT-6
+    """
+    found = {unit.id: tallies[unit.id] for unit in manifest.units_of(contest)}
+    if manifest.seals_weights:
+        return merge_small_units(manifest, contest, {unit: one.weights for unit, one in found.items()})
+    return merge_small_units(manifest, contest, {unit: one.ballots for unit, one in found.items()})
+
+
+def expected_sums(
+    election: PublicElection, closing: ClosingPoint, tallies: Mapping[str, UnitTally]
+) -> dict[str, Sum]:
+    """Return the sums of verified ballots that the sealed plan opens, by name.
+
+    Spec: SUM-1, SUM-2
+    """
+    key = election.key
+    sums = {}
+    for contest in election.manifest.contests:
+        for group in opened_groups(election.manifest, contest.id, tallies):
+            plan, whole = election.plan(contest.id), UnitTally()
+            for unit in group:
+                whole.add(tallies[unit.id], key.square)
+            for name, planned in plan.sums_of(group[0].id).items():
+                sums[name] = Sum.make(
+                    version=plan.version,
+                    election=election.id,
+                    closing_size=closing.size,
+                    closing_root=closing.root,
+                    contest=contest.id,
+                    unit=name,
+                    units=tuple(unit.id for unit in group),
+                    ballots=whole.ballots,
+                    weight=whole.weight,
+                    ciphertext=key.ciphertext_bytes(whole.encrypted(planned.form, key.square)),
+                )
+    return sums
+
+
+def sum_context(election: PublicElection, total: Sum) -> DecryptionContext:
+    """Return the decryption context of a sum (FS-4)."""
+    key = election.key
+    ciphertext = key.read_ciphertext(total.ciphertext)
+    return tally_context(key, election.id, total.closing_size, total.closing_root, total.unit, ciphertext)
+
+
+def needs_opening(total: Sum) -> bool:
+    """Tell whether a sum holds any ballot; an empty one opens to 0 with nonce 1 by itself."""
+    return total.ballots > 0
+
+
+def share_item(election: PublicElection, total: Sum, posted: DecryptionShare) -> DecryptionItem:
+    """Check an untrusted share except for its proof, and return the statement and proof to verify.
+
+    Raises:
+        VerificationError: SHR-1 another election, closing or sum; SHR-2 an unknown trustee.
+        InvalidSignature: The trustee's signature does not verify (SHR-3).
+        EncodingError: A number has the wrong width (PAR-3).
+
+    Spec: SHR-1 to SHR-3
+    """
+    made_for = (posted.election, posted.closing_size, posted.closing_root, posted.unit, posted.version)
+    if made_for != (election.id, total.closing_size, total.closing_root, total.unit, total.version):
+        raise VerificationError("The share was made for another sum.", check="SHR-1", subject=posted.trustee)
+    try:
+        position, trustee = election.keys.trustee(posted.trustee)
+    except ParameterError:
+        raise VerificationError(
+            "The share is not from a trustee.", check="SHR-2", subject=posted.trustee
+        ) from None
+    verify_signature(
+        trustee.key, posted.signed_bytes(), posted.signature, check="SHR-3", subject=posted.trustee
+    )
+    return posted.proven.item(election.keys, position, sum_context(election, total))
+
+
+def find_invalid_shares(
+    election: PublicElection, sums: Mapping[str, Sum], posted: Iterable[DecryptionShare]
+) -> dict[tuple[str, str], VerificationError]:
+    """Verify untrusted shares and return (unit, trustee) -> error for the invalid ones.
+
+    Spec: SHR-1 to SHR-4, DEC-5
+    """
+    invalid: dict[tuple[str, str], VerificationError] = {}
+    names: list[tuple[str, str]] = []
+    items: list[DecryptionItem] = []
+    for share in posted:
+        name = (share.unit, share.trustee)
+        try:
+            if share.unit not in sums or not needs_opening(sums[share.unit]):
+                raise VerificationError("The share is for a sum that is not to be opened.", check="SHR-1")
+            items.append(share_item(election, sums[share.unit], share))
+            names.append(name)
+        except VerificationError as error:
+            invalid[name] = error
+        except REFUSALS as error:
+            invalid[name] = VerificationError(error.phrase, check=error.check or "SHR-1")
+    unproved = find_invalid_decryptions(items)
+    invalid |= {names[index]: error for index, error in unproved.items()}
+    # Only valid shares count as duplicates, so an invalid one cannot displace another.
+    taken: dict[tuple[str, int, int], str] = {}
+    for index, ((unit, trustee), (statement, _)) in enumerate(zip(names, items, strict=True)):
+        if index in unproved:
+            continue
+        place = (unit, statement.position.group, statement.position.member)
+        if place in taken:
+            invalid[unit, trustee] = VerificationError(
+                "{trustee} and {other} hold the same share: it counts once.",
+                trustee=trustee,
+                other=taken[place],
+                check="SHR-4",
+            )
+        taken.setdefault(place, trustee)
+    for (unit, trustee), failure in invalid.items():
+        failure.subject = f"{unit}/{trustee}"
+    return invalid
+
+
+def opening_statement(election: PublicElection, total: Sum) -> OpeningStatement:
+    """Return what an opening of a sum must prove."""
+    plan = election.plan(total.contest)
+    return OpeningStatement(
+        election.key,
+        election.key.read_ciphertext(total.ciphertext),
+        len(plan.sums_of(total.units[0])[total.unit].labels),
+        plan.clauses.digit_bits,
+        total.weight if plan.version == 1 else None,
+    )
+
+
+def verify_result(election: PublicElection, total: Sum, result: Result) -> None:
+    """Check an untrusted opening and its counts against the sum.
+
+    Raises:
+        TallyMismatch: Another sum (RES-1), or counts other than the opening's (RES-2).
+        InvalidProof: OPN-1 to OPN-4.
+
+    Spec: RES-1, RES-2, OPN
+    """
+    made_for = (result.election, result.contest, result.unit, result.version)
+    if made_for != (election.id, total.contest, total.unit, total.version):
+        raise TallyMismatch("The result is for another sum.", check="RES-1", subject=total.unit)
+    key = election.key
+    with concerning(total.unit, InvalidProof):
+        counts = verify_opening(
+            opening_statement(election, total), key.read_number(result.value), key.read_number(result.nonce)
+        )
+    if counts != result.counts:
+        raise TallyMismatch("The counts do not match the opening.", check="RES-2", subject=total.unit)

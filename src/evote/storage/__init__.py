@@ -1,0 +1,27 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where an election's files are kept: a folder, memory, or a storage of your own.
+
+Spec: STO
+"""
+
+from __future__ import annotations
+
+from evote.storage.folder import FolderStorage
+from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
+from evote.storage.location import Location, LocationLike, StoragePath
+from evote.storage.memory import MemoryStorage
+from evote.storage.transfer import copy_files, read_files
+
+__all__ = [
+    "AcquireLock",
+    "FileInfo",
+    "FileKind",
+    "FolderStorage",
+    "Location",
+    "LocationLike",
+    "MemoryStorage",
+    "Storage",
+    "StoragePath",
+    "copy_files",
+    "read_files",
+]

@@ -1,0 +1,325 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reading, writing, listing and locking files in any storage.
+
+Only "no such file" counts as absent: every function raises `CouldNotCheck` if the storage itself fails.
+
+Spec: ANS-1, ANS-3, BRD-16
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager, suppress
+from errno import EISDIR
+from fnmatch import fnmatchcase
+from io import SEEK_END
+from itertools import islice
+from typing import BinaryIO, Final, Generic, LiteralString, NamedTuple, TypeVar, cast
+
+from evote.encoding import Document
+from evote.errors import EncodingError, StorageError, WrongFile, concerning, is_about_the_file, storage_error
+from evote.notices import leave_alone
+from evote.phrases import printable
+from evote.storage.interface import AcquireLock, FileInfo, FileKind
+from evote.storage.leftovers import is_leftover
+from evote.storage.location import Location, LocationLike, as_location, locate
+
+_TEMPORARY: Final = re.compile(r"\.(?!_).*\.tmp")
+AnyDocument = TypeVar("AnyDocument", bound=Document)
+AnyLocation = TypeVar("AnyLocation", bound=Location)
+
+
+class FolderEntry(NamedTuple, Generic[AnyLocation]):
+    """Something in a folder. A link is not followed: its kind is "link"."""
+
+    path: AnyLocation
+    name: str
+    kind: FileKind
+
+
+def _refuse(path: Location, sentence: LiteralString, /, **values: object) -> StorageError:
+    return WrongFile(sentence, path=printable(path), check="", subject=printable(path), **values)
+
+
+def _failed(path: Location, error: OSError | ValueError, sentence: LiteralString, /) -> StorageError:
+    if isinstance(error, OSError):
+        return storage_error(error, sentence, path=printable(path), subject=printable(path))
+    return _refuse(path, sentence, reason="bad name")
+
+
+def unreadable(path: Location | str, error: OSError) -> StorageError:
+    """Return the error for a path that could not be read."""
+    name = printable(path)
+    return storage_error(error, "{path}: cannot be read ({reason}).", path=name, subject=name)
+
+
+@contextmanager
+def storing(path: Location | str) -> Iterator[None]:
+    """Convert an `OSError` into a `StorageError` that names the path."""
+    try:
+        yield
+    except OSError as error:
+        raise storage_error(
+            error, "{path}: {reason}.", path=printable(path), subject=printable(path)
+        ) from None
+
+
+def file_info(path: Location, *, follow_links: bool = True) -> FileInfo | None:
+    """Return the kind and size of a file or folder, or None if it does not exist."""
+    try:
+        storage, name = locate(path)
+        return storage.stat(name, follow_links=follow_links)
+    except ValueError:  # a name that no file can have
+        return None
+    except OSError as error:
+        if is_about_the_file(error):
+            return None
+        raise unreadable(path, error) from None
+
+
+def exists(path: Location) -> bool:
+    """Tell whether a path exists, even as a broken link."""
+    return file_info(path, follow_links=False) is not None
+
+
+def is_file(path: Location) -> bool:
+    """Tell whether a path is a regular file."""
+    return (info := file_info(path)) is not None and info.kind == "file"
+
+
+def is_folder(path: Location) -> bool:
+    """Tell whether a path is a folder."""
+    return (info := file_info(path)) is not None and info.kind == "folder"
+
+
+def is_link(path: Location) -> bool:
+    """Tell whether a path is a symbolic link."""
+    return (info := file_info(path, follow_links=False)) is not None and info.kind == "link"
+
+
+def entries_of(
+    folder: AnyLocation, *, leftovers: bool = False, most: int | None = None
+) -> list[FolderEntry[AnyLocation]]:
+    """Return up to `most` entries of an untrusted folder, sorted by name; none if it does not exist.
+
+    Leftover files are skipped with a notice, unless `leftovers` is set.
+    """
+    storage, key = locate(folder)
+    try:
+        listing = sorted(islice(storage.list(key), most))
+    except (FileNotFoundError, NotADirectoryError):
+        return []
+    except OSError as error:
+        raise unreadable(folder, error) from None
+    skipped = set() if leftovers else {name for name, _ in listing if is_leftover(name)}
+    leave_alone(printable(folder / name) for name in skipped)
+    return [
+        FolderEntry(cast("AnyLocation", folder / name), name, kind)
+        for name, kind in listing
+        if name not in skipped
+    ]
+
+
+def paths_in(folder: AnyLocation, pattern: str = "*", *, leftovers: bool = False) -> list[AnyLocation]:
+    """Return the paths in a folder whose names match a shell pattern; see `entries_of`."""
+    return [
+        entry.path for entry in entries_of(folder, leftovers=leftovers) if fnmatchcase(entry.name, pattern)
+    ]
+
+
+def walk_files(folder: AnyLocation, *, leftovers: bool = False) -> Iterator[FolderEntry[AnyLocation]]:
+    """Yield everything under a folder that is not a folder itself; see `entries_of`."""
+    waiting = [folder]
+    while waiting:
+        for entry in entries_of(waiting.pop(), leftovers=leftovers):
+            if entry.kind == "folder":
+                waiting.append(entry.path)
+            else:
+                yield entry
+
+
+def open_plain(path: Location) -> BinaryIO:
+    """Open a regular file for reading, or raise `WrongFile`; never blocks on a pipe or device."""
+    try:
+        storage, name = locate(path)
+        return storage.read(name)
+    except (OSError, ValueError) as error:
+        if getattr(error, "errno", 0) == EISDIR:
+            raise _refuse(path, "{path}: is not a regular file.") from None
+        raise _failed(path, error, "{path}: cannot be read ({reason}).") from None
+
+
+def read_bounded(path: Location | str, limit: int) -> bytes:
+    """Read a whole file of at most `limit` bytes.
+
+    Args:
+        path: The file; its content is not trusted.
+        limit: Maximum size in bytes; no more than this is ever held in memory.
+
+    Raises:
+        WrongFile: Missing, not a plain file, or longer than `limit`.
+        CouldNotCheck: It cannot be read.
+    """
+    path = as_location(path)
+    with open_plain(path) as file:
+        try:
+            expected = min(_size_of(file), limit)  # read() allocates the size requested
+            data = file.read(expected + 1)
+            if len(data) > expected:
+                data += file.read(limit - expected)
+        except OSError as error:
+            raise _failed(path, error, "{path}: cannot be read ({reason}).") from None
+    if len(data) > limit:
+        raise _refuse(path, "{path}: exceeds the limit of {limit} bytes.", limit=limit)
+    return data
+
+
+def _size_of(file: BinaryIO) -> int:
+    size = 0
+    with suppress(OSError):  # only a hint: the files of /proc have no end to seek
+        size = file.seek(0, SEEK_END)
+    file.seek(0)
+    return size
+
+
+def read_document(path: Location, kind: type[AnyDocument]) -> AnyDocument:
+    """Read a document; raise `EncodingError`, with the file as subject, if it is not canonical (ENC)."""
+    with concerning(printable(path), EncodingError):
+        return kind.from_bytes(read_bounded(path, kind.max_bytes))
+
+
+def holds(path: Location, data: bytes) -> bool:
+    """Tell whether a file exists and contains exactly these bytes."""
+    try:
+        return read_bounded(path, len(data)) == data
+    except WrongFile:
+        return False
+
+
+def write_durably(path: LocationLike, data: bytes, *, mode: int = 0o644) -> None:
+    """Replace a file atomically: after a crash it contains either the old bytes or the new ones.
+
+    Creates missing folders. On a disk, a crash can leave a temporary file next to `path`.
+
+    Args:
+        path: The file; overwritten if it exists.
+        data: The new contents.
+        mode: Permissions; use 0o600 for private files.
+
+    Raises:
+        StorageError: The file cannot be written; the old one is still there.
+
+    Spec: BRD-16
+    """
+    path = as_location(path)
+    try:
+        storage, name = locate(path)
+        storage.write(name, data, mode=mode)
+    except (OSError, ValueError) as error:
+        raise _failed(path, error, "{path}: cannot be written ({reason}).") from None
+
+
+def overwrite(path: Location, data: bytes, *, sync: bool) -> None:
+    """Replace a secret file in place; see `Storage.overwrite`."""
+    storage, name = locate(path)
+    with storing(path):
+        storage.overwrite(name, data, sync=sync)
+
+
+def make_folder(folder: Location, *, mode: int = 0o755) -> None:
+    """Create a folder and its parents durably if they are missing; raises a plain `OSError`."""
+    storage, name = locate(folder)
+    storage.make_folder(name, mode=mode)
+
+
+def move(source: Location, target: Location) -> None:
+    """Rename a file or folder within its storage, atomically and durably; raises a plain `OSError`."""
+    storage, name = locate(source)
+    storage.move(name, locate(target)[1])
+
+
+def remove_file(path: Location) -> None:
+    """Remove a file or an empty folder, if it exists."""
+    storage, name = locate(path)
+    try:
+        with suppress(FileNotFoundError):
+            storage.remove(name)
+    except OSError as error:
+        raise _failed(path, error, "{path}: cannot be removed ({reason}).") from None
+
+
+def remove_tree(folder: Location) -> None:
+    """Remove a folder and its contents if it exists; a symbolic link is left alone."""
+    info = file_info(folder, follow_links=False)
+    folders = [folder] if info and info.kind == "folder" else []
+    for parent in folders:  # grows, so that each folder comes after its parent
+        for entry in entries_of(parent, leftovers=True):
+            if entry.kind == "folder":
+                folders.append(entry.path)
+            else:
+                remove_file(entry.path)
+    for emptied in reversed(folders):
+        remove_file(emptied)
+
+
+def remove_temporary_files(folder: Location) -> None:
+    """Remove what interrupted calls of `write_durably` left under a folder.
+
+    The caller holds the lock under which the folder is written.
+    """
+    waiting = [folder]
+    while waiting:
+        for entry in entries_of(waiting.pop(), leftovers=True):
+            if entry.kind == "folder":
+                waiting += [] if is_leftover(entry.name) else [entry.path]
+            elif _TEMPORARY.fullmatch(entry.name):
+                remove_file(entry.path)
+
+
+@contextmanager
+def lock_file(path: Location) -> Iterator[AcquireLock]:
+    """Yield the function that acquires a lock; see `Storage.lock`."""
+
+    def acquire(*, shared: bool = False, wait: bool = True) -> bool:
+        with storing(path):
+            return acquire_in_storage(shared=shared, wait=wait)
+
+    storage, name = locate(path)
+    with ExitStack() as stack:
+        try:
+            acquire_in_storage = stack.enter_context(storage.lock(name))
+        except OSError as error:
+            raise _failed(path, error, "{path}: cannot be opened ({reason}).") from None
+        yield acquire
+
+
+@contextmanager
+def hold_lock(path: Location) -> Iterator[None]:
+    """Hold an exclusive lock, waiting for it if necessary."""
+    with lock_file(path) as acquire:
+        acquire()
+        yield
+
+
+@contextmanager
+def try_lock(path: Location) -> Iterator[bool]:
+    """Try to acquire an exclusive lock without waiting, and yield whether it was acquired."""
+    with lock_file(path) as acquire:
+        yield acquire(wait=False)
+
+
+@contextmanager
+def checkpoint_lock(private: Location) -> Iterator[None]:
+    """Hold the lock for replacing a record's checkpoint, waiting for it if necessary.
+
+    Args:
+        private: The private folder next to the record. Without one nobody writes the log, so no lock is taken.
+
+    Spec: WIT-8
+    """
+    if not is_folder(private):
+        yield
+        return
+    with hold_lock(private / "checkpoint.lock"):
+        yield

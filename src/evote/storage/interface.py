@@ -1,0 +1,82 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The interface through which the workflows reach an election's files.
+
+Spec: STO-1
+"""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Iterator
+from contextlib import AbstractContextManager
+from typing import BinaryIO, Literal, NamedTuple, Protocol
+
+FileKind = Literal["file", "folder", "link", "other"]
+"""What a name stands for. Only a file system has links and other things, such as pipes."""
+
+
+class FileInfo(NamedTuple):
+    """The kind of a stored item, and its size in bytes if it is a file."""
+
+    kind: FileKind
+    size: int = 0
+
+
+class AcquireLock(Protocol):
+    """The function that `Storage.lock` yields."""
+
+    def __call__(self, *, shared: bool = False, wait: bool = True) -> bool:
+        """Acquire the lock; without `wait`, return False at once if somebody else holds it."""
+
+
+class Storage(ABC):
+    """A tree of named files. Subclass it to keep elections elsewhere, and run `evote.testing.StorageSuite`.
+
+    A name is relative, has `/` between its parts, and is "" for the root. Methods are called from several threads.
+    They fail with an `OSError` that has an `errno`: `ENOENT`, `ENOTDIR` and `EISDIR` are facts about a name, and can
+    make a record invalid; any other means that nothing could be checked. `mode` gives POSIX permissions: what has
+    0o600 or 0o700 is secret.
+    """
+
+    @abstractmethod
+    def read(self, name: str) -> BinaryIO:
+        """Open a file as a seekable stream, which a later `write` does not affect."""
+
+    @abstractmethod
+    def write(self, name: str, data: bytes, *, mode: int = 0o644) -> None:
+        """Create or replace a file atomically and durably, and create the folders that lead to it."""
+
+    @abstractmethod
+    def stat(self, name: str, *, follow_links: bool = True) -> FileInfo:
+        """Return the kind and size of a file or folder."""
+
+    @abstractmethod
+    def list(self, name: str) -> Iterator[tuple[str, FileKind]]:
+        """Yield the name and kind of everything directly in a folder, in any order."""
+
+    @abstractmethod
+    def make_folder(self, name: str, *, mode: int = 0o755) -> None:
+        """Create a folder and its parents durably, unless they exist."""
+
+    @abstractmethod
+    def move(self, source: str, target: str) -> None:
+        """Rename a file or folder atomically and durably. The target's folder exists; a file there is replaced."""
+
+    @abstractmethod
+    def remove(self, name: str) -> None:
+        """Remove a file or an empty folder."""
+
+    @abstractmethod
+    def lock(self, name: str) -> AbstractContextManager[AcquireLock]:
+        """Yield a function that acquires a readers-writer lock, which is released when the block or the process ends.
+
+        The lock is not reentrant, and its folder must exist. It may leave an empty file of that name.
+        """
+
+    def overwrite(self, name: str, data: bytes, *, sync: bool) -> None:
+        """Replace a secret file with data of the same size, leaving no old copy; with `sync`, durably.
+
+        It erases keys and updates counters, and need not be atomic.
+        """
+        del sync
+        self.write(name, data, mode=0o600)

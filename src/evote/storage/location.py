@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where a file or folder is: a `Path` on this machine, or a name in another storage.
+
+Spec: STO-1
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from pathlib import Path, PurePosixPath
+from typing import Final, overload
+
+from evote.errors import ParameterError
+from evote.storage.folder import FolderStorage
+from evote.storage.interface import Storage
+from evote.storage.memory import MemoryStorage
+
+_FILE_SYSTEM: Final = FolderStorage("")  # an empty root leaves paths as they are, relative or absolute
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class StoragePath:
+    """A name in a storage. It is joined with `/` like a `Path`, but the operating system cannot open it.
+
+    Attributes:
+        storage: Where the file is kept.
+        key: Its name there.
+    """
+
+    storage: Storage
+    key: PurePosixPath = field(default_factory=PurePosixPath)
+
+    def __truediv__(self, name: str) -> StoragePath:
+        return StoragePath(self.storage, self.key / name)
+
+    def __str__(self) -> str:
+        return "/".join((str(self.storage), *self.key.parts))
+
+    @property
+    def name(self) -> str:
+        """The last part."""
+        return self.key.name
+
+    @property
+    def parent(self) -> StoragePath:
+        """The folder that holds this; the root is its own parent."""
+        return StoragePath(self.storage, self.key.parent)
+
+    def with_name(self, name: str) -> StoragePath:
+        """Return a sibling."""
+        return self.parent / name
+
+
+Location = Path | StoragePath
+"""A file or folder in any storage."""
+LocationLike = Location | Storage | str
+"""A location as callers give it; a storage stands for its root."""
+
+
+@overload
+def as_location(where: Path | str) -> Path: ...
+@overload
+def as_location(where: LocationLike | Mapping[str, bytes]) -> Location: ...
+def as_location(where: LocationLike | Mapping[str, bytes]) -> Location:
+    """Convert an argument to a location. A mapping of names to contents is copied into memory."""
+    if isinstance(where, Path | StoragePath):
+        return where
+    if type(where) is FolderStorage:
+        return where.root
+    if isinstance(where, Mapping):
+        return StoragePath(MemoryStorage(where))
+    return StoragePath(where) if isinstance(where, Storage) else Path(where)
+
+
+def locate(path: Location) -> tuple[Storage, str]:
+    """Return a location's storage and its name there; raises `ValueError` for a name outside the storage."""
+    if not isinstance(path, StoragePath):
+        return _FILE_SYSTEM, os.fspath(path)
+    if path.key.is_absolute() or ".." in path.key.parts:
+        raise ValueError(path.key)
+    return path.storage, "/".join(path.key.parts)
+
+
+def name_below(folder: Location, file: Location) -> str:
+    """Return a file's name relative to a folder that holds it, with slashes on every system."""
+    inner, outer = (path.key if isinstance(path, StoragePath) else path for path in (file, folder))
+    return inner.relative_to(outer).as_posix()
+
+
+def local_path(where: LocationLike) -> Path:
+    """Return a path on this machine, for what only a file system can do; raise `ParameterError` otherwise."""
+    if not isinstance(path := as_location(where), Path):
+        raise ParameterError("This needs a folder on a disk, and {path} is not one.", path=str(path))
+    return path

@@ -1,0 +1,136 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Storage in this process's memory, for tests, notebooks and records that arrive as bytes.
+
+Spec: STO-3
+"""
+
+from __future__ import annotations
+
+import os
+import threading
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from errno import EISDIR, ENOENT, ENOTDIR, ENOTEMPTY
+from io import BytesIO
+from typing import BinaryIO
+
+from evote.storage.interface import AcquireLock, FileInfo, FileKind, Storage
+
+_Folder = dict[str, "bytes | _Folder"]
+
+
+def _error(number: int) -> OSError:
+    return OSError(number, os.strerror(number))
+
+
+class MemoryStorage(Storage):
+    """Files that last as long as this object. Threads can share it, processes cannot."""
+
+    def __init__(self, files: Mapping[str, bytes] | None = None) -> None:
+        """Start empty, or with a copy of `files`: name -> contents."""
+        self._root: _Folder = {}
+        self._holders: defaultdict[str, dict[object, bool]] = defaultdict(dict)  # lock -> holder -> shared
+        self._guard = threading.Condition()
+        for name, data in (files or {}).items():
+            self.write(name, data)
+
+    def __str__(self) -> str:
+        return "<memory>"
+
+    def _find(self, name: str) -> bytes | _Folder:
+        if not name:
+            return self._root
+        folder, leaf = self._parent(name)
+        if (found := folder.get(leaf)) is None:
+            raise _error(ENOENT)
+        return found
+
+    def _folder(self, name: str, *, create: bool = False) -> _Folder:
+        folder = self._root
+        for part in name.split("/") if name else ():
+            found = folder.setdefault(part, {}) if create else folder.get(part)
+            if not isinstance(found, dict):
+                raise _error(ENOENT if found is None else ENOTDIR)
+            folder = found
+        return folder
+
+    def _parent(self, name: str, *, create: bool = False) -> tuple[_Folder, str]:
+        parent, _, leaf = name.rpartition("/")
+        return self._folder(parent, create=create), leaf
+
+    def read(self, name: str) -> BinaryIO:
+        """Open a file."""
+        with self._guard:
+            if isinstance(found := self._find(name), dict):
+                raise _error(EISDIR)
+            return BytesIO(found)
+
+    def write(self, name: str, data: bytes, *, mode: int = 0o644) -> None:  # noqa: ARG002 - nobody else can read
+        """Create or replace a file."""
+        with self._guard:
+            folder, leaf = self._parent(name, create=True)
+            if not leaf or isinstance(folder.get(leaf), dict):
+                raise _error(EISDIR)
+            folder[leaf] = bytes(data)
+
+    def stat(self, name: str, *, follow_links: bool = True) -> FileInfo:  # noqa: ARG002 - there are no links
+        """Return the kind and size of a file or folder."""
+        with self._guard:
+            found = self._find(name)
+        return FileInfo("folder") if isinstance(found, dict) else FileInfo("file", len(found))
+
+    def list(self, name: str) -> Iterator[tuple[str, FileKind]]:
+        """Yield a folder's entries as they were at the call."""
+        with self._guard:
+            entries = dict(self._folder(name))
+        return ((leaf, "folder" if isinstance(found, dict) else "file") for leaf, found in entries.items())
+
+    def make_folder(self, name: str, *, mode: int = 0o755) -> None:  # noqa: ARG002
+        """Create a folder and its parents."""
+        with self._guard:
+            self._folder(name, create=True)
+
+    def move(self, source: str, target: str) -> None:
+        """Rename a file or folder."""
+        with self._guard:
+            moved, (old, old_leaf), (new, new_leaf) = (
+                self._find(source),
+                self._parent(source),
+                self._parent(target),
+            )
+            if isinstance(replaced := new.get(new_leaf), dict) and replaced:
+                raise _error(ENOTEMPTY)
+            del old[old_leaf]
+            new[new_leaf] = moved
+
+    def remove(self, name: str) -> None:
+        """Remove a file or an empty folder."""
+        with self._guard:
+            if isinstance(found := self._find(name), dict) and found:
+                raise _error(ENOTEMPTY)
+            folder, leaf = self._parent(name)
+            folder.pop(leaf, None)  # the root stays
+
+    @contextmanager
+    def lock(self, name: str) -> Iterator[AcquireLock]:
+        """Lock a name among the threads of this process."""
+
+        def acquire(*, shared: bool = False, wait: bool = True) -> bool:
+            def is_free() -> bool:
+                return all(holder is me or (shared and shares) for holder, shares in holders.items())
+
+            with self._guard:
+                if acquired := self._guard.wait_for(is_free, None if wait else 0):
+                    holders[me] = shared
+                return acquired
+
+        with self._guard:
+            self._parent(name)
+            me, holders = object(), self._holders[name]
+        try:
+            yield acquire
+        finally:
+            with self._guard:
+                holders.pop(me, None)
+                self._guard.notify_all()

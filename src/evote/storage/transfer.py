@@ -1,0 +1,33 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reading all files of a folder, and copying them from one storage to another."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Final
+
+from evote.errors import WrongFile
+from evote.phrases import printable
+from evote.storage.files import is_folder, read_bounded, walk_files, write_durably
+from evote.storage.location import LocationLike, as_location, name_below
+
+_MAX_FILE_BYTES: Final = 1 << 30
+
+
+def _files_under(folder: LocationLike | Mapping[str, bytes]) -> Iterator[tuple[str, bytes]]:
+    top = as_location(folder)
+    if not is_folder(top):
+        raise WrongFile("{folder} does not exist.", folder=printable(top))
+    for entry in walk_files(top):
+        yield name_below(top, entry.path), read_bounded(entry.path, _MAX_FILE_BYTES)
+
+
+def read_files(folder: LocationLike) -> dict[str, bytes]:
+    """Return the contents of every file under a folder, by relative name."""
+    return dict(_files_under(folder))
+
+
+def copy_files(source: LocationLike | Mapping[str, bytes], target: LocationLike) -> None:
+    """Copy public files, such as a record, into a folder of any storage; files of the same name are replaced."""
+    for name, data in _files_under(source):
+        write_durably(as_location(target) / name, data)

@@ -1,0 +1,164 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks that a trustee runs before signing a proposed act, against the record it will enter.
+
+Spec: ACT-8
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from evote.errors import StateError, VerificationError
+from evote.manifest import verify_manifest
+from evote.notices import notice
+from evote.protocol.drill import verify_drill
+from evote.protocol.keys import verify_key_record
+from evote.record.acts import Closing, MinutesAct, Opening
+from evote.record.election import PublicElection
+from evote.record.keys import CircleRecord, Drill
+from evote.record.log_entry import Kind
+from evote.verify.acts import verify_closing_act, verify_opening_act, verify_seal
+from evote.verify.audit import audit_count, examine
+from evote.verify.dkg import verify_sealed_circle
+from evote.verify.file_inventory import verify_entries
+from evote.verify.log import Progress
+from evote.verify.options import AuditState, Means
+from evote.verify.report import Report, Stage, raise_first, silent
+from evote.verify.tally_files import verify_minutes_act
+
+
+def verify_proposed_seal(election: PublicElection, drill: Drill, circle: CircleRecord | None = None) -> None:
+    """Check a proposed seal with its manifest, keys, drill and circle.
+
+    Args:
+        election: Untrusted.
+        drill: Untrusted.
+        circle: Untrusted. Give it if a circle made the key: without it, a notice says that this was not checked.
+
+    Raises:
+        ParameterError: The manifest breaks a rule (MAN).
+        VerificationError: Manifest, keys, drill or circle are invalid or not bound by the seal (ACT-1, KEY, MOD, DRL,
+            DKG-9); or the manifest is version 1, which has no rules on weights and small rolls (ACT-1).
+
+    Spec: ACT-1, ACT-8
+    """
+    verify_seal(election, signed=False)
+    if not election.manifest.seals_weights:
+        raise VerificationError(
+            "This seal does not fix the voters' weights (version 1 manifest), so the service could tell "
+            "votes apart. The office must propose it again with this release: evote seal DIR",
+            check="ACT-1",
+        )
+    verify_manifest(election.manifest)
+    verify_key_record(election.keys, election.manifest)
+    if circle is None and election.keys.is_distributed:
+        notice(
+            "circle.json was not given, so who made the key could not be checked; do not sign before it is."
+        )
+    else:
+        verify_sealed_circle(election, circle)
+    if election.keys.is_distributed and election.seal.circle is None:
+        raise VerificationError(
+            "This seal does not fix who made the key, so that could be rewritten afterwards. The office must "
+            "propose it again with this release: evote seal DIR",
+            check="ACT-1",
+        )
+    if drill.digest() != election.seal.drill:
+        raise VerificationError("The seal names another drill.", check="ACT-1")
+    verify_drill(election.keys, drill)
+
+
+def _established(
+    path: Path | str, until: Stage, missing: Kind, means: Means | None, progress: Progress
+) -> tuple[Report, AuditState]:
+    """Verify a record up to a stage, and that its log does not hold the act yet."""
+    report, state = examine(path, until, means or Means(), progress)
+    raise_first(report)
+    if state is None or missing in state.kinds():
+        raise StateError("The act is already in force; there is nothing to sign.", check="ACT-8")
+    state.verify_one_history()
+    return report, state
+
+
+def verify_proposed_opening(
+    path: Path | str, act: Opening, *, means: Means | None = None, progress: Progress = silent
+) -> PublicElection:
+    """Verify a sealed record, and check that a proposed opening is valid for it.
+
+    Args:
+        path: The record's folder; untrusted.
+        act: Untrusted; its signatures are not checked.
+        means: As in `audit_record`.
+        progress: Likewise.
+
+    Returns:
+        The election.
+
+    Raises:
+        VerificationError: The first finding; another election or a wrong time (ACT-2).
+        StateError: The vote is open already (ACT-8).
+
+    Spec: ACT-2, ACT-8
+    """
+    _, state = _established(path, "sealed", Kind.OPEN, means, progress)
+    verify_opening_act(state.election, act, signed=False)
+    return state.election
+
+
+def verify_proposed_closing(
+    path: Path | str, act: Closing, *, means: Means | None = None, progress: Progress = silent
+) -> PublicElection:
+    """Verify a record with all its ballots, and check that a proposed closing matches them.
+
+    Args:
+        path: The record's folder; untrusted.
+        act: Untrusted; its signatures are not checked.
+        means: As in `audit_record`; what is verified here need not be verified again before the decryption.
+        progress: Likewise.
+
+    Returns:
+        The election.
+
+    Raises:
+        VerificationError: The first finding; another election, or an invalid time, form (ACT-3) or turnout (ACT-9).
+        BoardInconsistency: The log's ballots do not match the closing (ACT-10).
+        TallyMismatch: Ballots and marks of a unit differ (ACT-4).
+        StateError: The vote is closed already (ACT-8).
+
+    Spec: ACT-3, ACT-4, ACT-8 to ACT-10
+    """
+    _, state = _established(path, "open", Kind.CLOSE, means, progress)
+    verify_closing_act(state.election, state.opening, act, state.ballots, state.tallies, signed=False)
+    return state.election
+
+
+def verify_proposed_minutes(
+    path: Path | str, act: MinutesAct, *, means: Means | None = None, progress: Progress = silent
+) -> PublicElection:
+    """Verify a record with its whole count, and check that a proposed act adopts exactly its minutes.
+
+    Args:
+        path: The record's folder; untrusted.
+        act: Untrusted; its signatures are not checked.
+        means: As in `audit_record`.
+        progress: Likewise.
+
+    Returns:
+        The election.
+
+    Raises:
+        VerificationError: The first finding; another election or time (MIN-2).
+        TallyMismatch: The act names other minutes (MIN-2).
+        StateError: The record is ended (ACT-8), or the vote is not closed (END-1).
+
+    Spec: MIN-2, ACT-8
+    """
+    report, state = _established(path, "closed", Kind.END, means, progress)
+    if state.closing is None:
+        raise StateError("The vote is not closed.", check="END-1")
+    with report.step("Every file of the count is committed", "REC-3") as step:
+        verify_entries(state.folder, state.entries, step, whole=True)
+    audit_count(report, state)
+    raise_first(report)
+    verify_minutes_act(state.folder, state.election, state.closing, act, signed=False)
+    return state.election

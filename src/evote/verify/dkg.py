@@ -1,0 +1,66 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The circle behind a sealed key: the seal binds its file, and readers are told who took part.
+
+Spec: ACT-1, DKG-9, REC-6
+"""
+
+from __future__ import annotations
+
+from evote.errors import VerificationError
+from evote.phrases import Phrase
+from evote.protocol.keys import verify_circle
+from evote.record import layout
+from evote.record.election import PublicElection
+from evote.record.keys import CircleRecord, KeyRecord
+from evote.verify.options import AuditState
+from evote.verify.report import Report, Step
+
+
+def verify_sealed_circle(election: PublicElection, circle: CircleRecord | None) -> None:
+    """Check an untrusted `circle.json`, or its absence, against the seal and the verified key.
+
+    Raises:
+        VerificationError: The seal binds another file, or binds one to a dealer's key (ACT-1); the file is missing or
+            does not vouch for the key (DKG-9).
+    """
+    bound = election.seal.circle
+    if not election.keys.is_distributed:
+        if bound is not None:
+            raise VerificationError("The seal names a circle, but a dealer made the key.", check="ACT-1")
+        return
+    if circle is None:
+        raise VerificationError("The key was made by a circle, but circle.json is missing.", check="DKG-9")
+    if bound not in (None, circle.digest()):
+        raise VerificationError("The seal names another circle.json.", check="ACT-1")
+    verify_circle(election.keys, circle)
+
+
+def audit_circle(report: Report, state: AuditState, step: Step) -> None:
+    """Check the circle of a record, if it has one, and note who vouches; nobody can prove that there was no dealer."""
+    election = state.election
+    with step.finding(layout.CIRCLE):
+        circle = state.folder.read(layout.CIRCLE, CircleRecord) if election.keys.is_distributed else None
+        verify_sealed_circle(election, circle)
+        if circle is None:
+            return
+        report.note(
+            "The participants state that they made the key together, by a protocol not yet reviewed from "
+            "outside. {who}",
+            who=describe_circle(election.keys, circle),
+        )
+        if election.seal.circle is None:
+            report.note(
+                "The seal does not bind circle.json (version 1), so the trustees who took part could have changed "
+                "the observers since."
+            )
+
+
+def describe_circle(keys: KeyRecord, circle: CircleRecord) -> Phrase:
+    """Name the trustees who took part, the observers and the absent trustees of a verified circle, each apart."""
+    nobody = Phrase("nobody")
+    return Phrase(
+        "Trustees who took part: {trustees}. Observers, without a share: {observers}. Absent trustees: {absent}.",
+        trustees=", ".join(one.name for one in circle.participants if one.trustee),
+        observers=", ".join(one.name for one in circle.participants if not one.trustee) or nobody,
+        absent=", ".join(keys.trustee(one.trustee)[1].name for one in circle.absent) or nobody,
+    )

@@ -1,0 +1,182 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Both sides of a check's equation, for one example from a record.
+
+The example is the ballot, share or file that failed the check, or else the first one.
+
+Spec: REC-6
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Final
+
+from evote.crypto.ciphertext_group import verification_base
+from evote.crypto.fixed_base import plain_power
+from evote.crypto.integers import mpz, power
+from evote.crypto.merkle import leaf_hash, root_of
+from evote.errors import REFUSALS
+from evote.proofs.decryption import DecryptionProof, DecryptionStatement, decryption_challenge
+from evote.proofs.opening import decode_counts
+from evote.proofs.selection import SelectionProof, SelectionStatement, selection_challenge
+from evote.protocol.sums import expected_sums, needs_opening, opening_statement, share_item
+from evote.record import layout
+from evote.record.ballot import Ballot
+from evote.record.tally import DecryptionShare, Result, Sum
+from evote.verify.file_inventory import file_digest
+from evote.verify.options import AuditState
+from evote.verify.report import Report
+
+NamedValue = tuple[str, object]
+"""A label in the specification's notation, and a number, digest or text."""
+
+
+def values_seen(rule: str, report: Report, state: AuditState) -> Iterator[NamedValue]:
+    """Yield the values, if any, that a rule such as `SEL-4` compares; raise EvoteError if they are unreadable.
+
+    Spec: REC-6
+    """
+    subject = next((one.subject for one in report.failures if one.check == rule), "")
+    if rule in _SEEN:
+        yield from _SEEN[rule](state, subject)
+
+
+def _seal(state: AuditState, _subject: str) -> Iterator[NamedValue]:
+    seal = state.election.seal
+    yield "SHA-256 of seal.json, the election id", state.election.id
+    digests = dict(zip(layout.SET_UP_FILES, (seal.manifest, seal.keys, seal.drill), strict=True))
+    for name, sealed in (digests | ({layout.CIRCLE: seal.circle} if seal.circle else {})).items():
+        yield f"{name}, as sealed", sealed
+        yield f"SHA-256 of {name}", file_digest(state.folder, name)
+
+
+def _root(state: AuditState, _subject: str) -> Iterator[NamedValue]:
+    log = state.folder.log(state.election)
+    yield "size of the checkpoint", log.checkpoint.size
+    yield "root of the checkpoint", log.checkpoint.root
+    yield "root over the entries", root_of([leaf_hash(entry.to_bytes()) for _, entry in log.entries()])
+
+
+def _marks(state: AuditState, _subject: str) -> Iterator[NamedValue]:
+    for marks in state.closing.marks if state.closing else ():
+        tally = state.tallies[marks.unit]
+        yield f"{marks.unit}: marks, their weight", f"{marks.voters}, {marks.weight}"
+        yield f"{marks.unit}: ballots, their weight", f"{tally.ballots}, {tally.weight}"
+
+
+def _ballot(
+    state: AuditState, subject: str
+) -> Iterator[tuple[SelectionStatement, SelectionProof, NamedValue]]:
+    """Yield the one ballot to be shown, and its name."""
+    items = (one for one in state.folder.log(state.election).items() if one.ballot)
+    item = next((one for one in items if subject in ("", f"ballot {one.index}")), None)
+    if item is not None:
+        statement, proof = state.election.selection_item(Ballot.from_bytes(item.ballot))
+        where = f"entry {item.index} of the log, contest {statement.contest}, unit {statement.unit}"
+        yield statement, proof, ("ballot", where)
+
+
+def _challenge(state: AuditState, subject: str) -> Iterator[NamedValue]:
+    for statement, proof, name in _ballot(state, subject):
+        yield name
+        modulus = mpz(1) << statement.key.parameters.challenge_bits
+        for span in statement.clauses.spans:
+            yield "Σ e_i mod 2^256", sum(proof.challenges[span]) % modulus
+        yield "H(evote/v1/selection, …)", selection_challenge(statement, proof.commitments)
+
+
+def _selection(state: AuditState, subject: str) -> Iterator[NamedValue]:
+    for statement, proof, name in _ballot(state, subject):
+        yield name
+        yield from ((f"c_{k}", one) for k, one in enumerate(statement.ciphertexts, 1))
+        square, powers = statement.key.square, plain_power(statement.key)
+        moves = proof.commitments, proof.challenges, proof.responses
+        for i, (form, a, e, z) in enumerate(zip(statement.clauses.forms, *moves, strict=True)):
+            yield f"(H^z_{i})²", power(powers(z), mpz(2), square)
+            yield (
+                f"(a_{i}·F_{i}^e_{i})²",
+                power(a * power(statement.encrypted(form), e, square), mpz(2), square),
+            )
+
+
+def _sums(state: AuditState) -> dict[str, Sum]:
+    return expected_sums(state.election, state.point, state.tallies) if state.point else {}
+
+
+def _sum(state: AuditState, _subject: str) -> Iterator[NamedValue]:
+    for unit, total in _sums(state).items():
+        yield f"{unit}: units, ballots, weight", f"{', '.join(total.units)}; {total.ballots}; {total.weight}"
+        yield f"C_{unit}, recomputed", total.ciphertext
+        yield f"C_{unit}, published", state.folder.read(layout.sum_path(unit), Sum).ciphertext
+
+
+def _share(
+    state: AuditState, subject: str
+) -> Iterator[tuple[DecryptionStatement, DecryptionProof, NamedValue]]:
+    """Yield the one decryption share to be shown, and its name."""
+    names = [one for one in state.folder.names_in("shares") if subject in one] if state.point else []
+    if names:
+        share = state.folder.read(names[0], DecryptionShare)
+        if total := _sums(state).get(share.unit):
+            yield *share_item(state.election, total, share), ("share", names[0])
+
+
+def _decryption(state: AuditState, subject: str) -> Iterator[NamedValue]:
+    for statement, proof, name in _share(state, subject):
+        n, two = statement.key.n, mpz(2)
+        e = decryption_challenge(statement, proof.value_commitment, proof.key_commitment)
+        left = power(statement.context.value, 4 * statement.clearing * proof.response, n)
+        yield name
+        yield "((X^4Δ)^z)²", power(left, two, n)
+        yield "(t₁·(X_gi²)^e)²", power(proof.value_commitment * power(statement.share, 2 * e, n), two, n)
+
+
+def _holder(state: AuditState, subject: str) -> Iterator[NamedValue]:
+    for statement, proof, name in _share(state, subject):
+        n, two, key = statement.key.n, mpz(2), statement.position.verification_key
+        e = decryption_challenge(statement, proof.value_commitment, proof.key_commitment)
+        yield name
+        yield "(v^z)²", power(verification_base(statement.key, statement.clearing), 2 * proof.response, n)
+        yield "(t₂·v_gi^e)²", power(proof.key_commitment * power(key, e, n), two, n)
+
+
+def _opened(state: AuditState) -> Iterator[tuple[str, Sum, Result]]:
+    for unit, total in _sums(state).items():
+        if needs_opening(total):
+            yield unit, total, state.folder.read(layout.result_path(unit), Result)
+
+
+def _openings(state: AuditState, _subject: str) -> Iterator[NamedValue]:
+    key = state.election.key
+    for unit, total, result in _opened(state):
+        value, root = key.read_number(result.value), key.read_number(result.nonce)
+        opened = key.message_power(value) * power(root, key.n, key.square) % key.square
+        yield f"{unit}: (1 + mn)·R^n mod n²", opened
+        yield f"C_{unit}", opening_statement(state.election, total).ciphertext
+
+
+def _counts(state: AuditState, _subject: str) -> Iterator[NamedValue]:
+    for unit, total, result in _opened(state):
+        value = state.election.key.read_number(result.value)
+        try:
+            digits = ", ".join(map(str, decode_counts(opening_statement(state.election, total), value)))
+        except REFUSALS as error:
+            digits = str(error)
+        yield f"{unit}: digits of m", digits
+        yield f"{unit}: counts, as published", ", ".join(map(str, result.counts))
+        yield f"{unit}: weight of its ballots", total.weight
+
+
+_SEEN: Final[dict[str, Callable[[AuditState, str], Iterator[NamedValue]]]] = {
+    "ACT-1": _seal,
+    "ACT-4": _marks,
+    "BRD-13": _root,
+    "DEC-3": _decryption,
+    "DEC-4": _holder,
+    "OPN-2": _openings,
+    "OPN-4": _counts,
+    "RES-2": _counts,
+    "SEL-3": _challenge,
+    "SEL-4": _selection,
+    "SUM-3": _sum,
+}

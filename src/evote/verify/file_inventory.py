@@ -1,0 +1,128 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Every file of a record is known, and committed by exactly one entry, by the seal, or by the end.
+
+Spec: REC
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter
+from collections.abc import Iterator, Sequence
+
+from evote.board.record_folder import RecordFolder
+from evote.errors import BoardInconsistency, VerificationError
+from evote.record import layout
+from evote.record.election import PublicElection
+from evote.record.log_entry import Kind
+from evote.record.log_tiles import CHECKPOINT, is_log_name
+from evote.storage.files import walk_files
+from evote.storage.location import name_below
+from evote.verify.report import Step
+
+_SINGLE_FILES = {
+    Kind.SEAL: layout.SEAL,
+    Kind.OPEN: layout.OPEN,
+    Kind.CLOSE: layout.CLOSE,
+    Kind.END: layout.END,
+}
+_TALLY_FOLDERS = {Kind.SUM: "sums", Kind.SHARE: "shares", Kind.RESULT: "results"}
+_FOLDERS = {**_TALLY_FOLDERS, Kind.EVENT: layout.EVENTS, Kind.AMEND: layout.AMENDMENTS}
+
+
+def file_digest(folder: RecordFolder, name: str) -> bytes:
+    """Return the SHA-256 of a file of the record; raises as `RecordFolder.bytes_of`."""
+    return hashlib.sha256(folder.bytes_of(name)).digest()
+
+
+def verify_known_files(folder: RecordFolder, election: PublicElection, step: Step) -> None:
+    """Report every file that does not belong in this record; `LogReader` checks the log's files.
+
+    Spec: REC-1
+    """
+    known = {CHECKPOINT, *_possible_files(election)}
+    for entry in walk_files(folder.path):
+        name = name_below(folder.path, entry.path)
+        of_log = name.startswith(("tile/", "ballots/"))
+        possible = of_log or name in known or layout.is_numbered_path(name)
+        if not possible or entry.kind != "file":
+            with step.finding(name):
+                raise VerificationError(
+                    "This file does not belong in a record; if a copy or a crash left it here, remove it.",
+                    check="REC-1",
+                )
+
+
+def is_known_file(election: PublicElection, name: str) -> bool:
+    """Tell whether an untrusted file name can occur in this election's record, at any log size.
+
+    Spec: REC-1
+    """
+    known = name == CHECKPOINT or is_log_name(name) or layout.is_numbered_path(name)
+    return known or name in _possible_files(election)
+
+
+def _possible_files(election: PublicElection) -> Iterator[str]:
+    manifest = election.manifest
+    yield from (layout.SEAL, *layout.SET_UP_FILES, layout.README, layout.OPEN, layout.CLOSE, layout.END)
+    yield from (layout.CLOSING_CHECKPOINT, layout.MINUTES, *[layout.CIRCLE] * election.keys.is_distributed)
+    yield from (layout.destruction_path(trustee.id) for trustee in election.keys.trustees)
+    for contest in manifest.contests:
+        yield layout.seats_path(contest.id)
+        yield layout.minutes_path(contest.id)
+    yield from map(layout.lots_path, manifest.questions)
+    yield from (layout.profession_path(file.file) for file in manifest.attachments)
+    for name in election.sum_names:
+        yield layout.sum_path(name)
+        yield layout.result_path(name)
+        yield from (layout.share_path(name, trustee.id) for trustee in election.keys.trustees)
+
+
+def verify_entries(
+    folder: RecordFolder, entries: Sequence[tuple[Kind, bytes]], step: Step, *, whole: bool
+) -> None:
+    """Check that non-ballot entries and files match one to one; `whole` includes the tally and the end.
+
+    Spec: REC-3
+    """
+    strange = {one.subject for one in step.failures if one.check == "REC-1"}
+    for kind in Kind:
+        if kind == Kind.BALLOT or (not whole and kind in (*_TALLY_FOLDERS, Kind.END)):
+            continue
+        named = Counter(digest for entry_kind, digest in entries if entry_kind == kind)
+        for name in sorted(_files_of(folder, kind), key=strange.__contains__):  # blame a copy, not its source
+            with step.finding(name):
+                digest = file_digest(folder, name)
+                if named[digest] != 1:
+                    raise BoardInconsistency("No single entry of the log names this file.", check="REC-3")
+                del named[digest]
+        if named:
+            with step.finding(kind.value):
+                raise BoardInconsistency(
+                    "A log entry '{kind}' names a missing file.", kind=kind.value, check="REC-3"
+                )
+
+
+def _files_of(folder: RecordFolder, kind: Kind) -> list[str]:
+    if kind in _FOLDERS:
+        return folder.names_in(_FOLDERS[kind])
+    name = _SINGLE_FILES.get(kind, "")
+    return [name] if name and folder.has(name) else []
+
+
+def verify_professions(folder: RecordFolder, election: PublicElection, step: Step) -> None:
+    """Check the professions de foi against the manifest, and the note to the reader.
+
+    Spec: REC-4, REC-5
+    """
+    professions = {
+        layout.profession_path(profession.file): profession.digest
+        for profession in election.manifest.attachments
+    }
+    for name, digest in professions.items():
+        with step.finding(name):
+            if file_digest(folder, name) != digest:
+                raise VerificationError("The file is not the one that was sealed.", check="REC-4")
+    with step.finding(layout.README):
+        if folder.bytes_of(layout.README) != layout.README_TEXT:
+            raise VerificationError("The note to the reader was altered.", check="REC-5")

@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Incremental verification of a record against an older copy.
+
+Spec: REC-8
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+
+from evote.board.record_folder import RecordFolder
+from evote.errors import REFUSALS, CouldNotCheck, StateError
+from evote.record.checkpoint import Checkpoint
+from evote.verify.audit import audit_record
+from evote.verify.log import Progress
+from evote.verify.options import Means
+from evote.verify.report import Report, Stage, silent
+
+
+def audit_since(
+    path: Path | str,
+    older: Path | str,
+    *,
+    means: Means,
+    until: Stage = "end",
+    election: bytes | str = b"",
+    progress: Progress = silent,
+) -> Report:
+    """Verify what was added to a record since an older copy, and that nothing else changed.
+
+    Only parts of the older copy that this user has verified with this software are trusted; the rest is verified now.
+
+    Args:
+        path: The newer record's folder; untrusted.
+        older: The older copy's folder; untrusted.
+        means: Must include certificates.
+        until: As in `audit_record`, for the newer record.
+        election: Likewise.
+        progress: Called as ballots are verified.
+
+    Returns:
+        The report on the newer record. A log that did not grow from the older one is a finding (BRD-15).
+
+    Raises:
+        StateError: `means` has no certificates.
+        CouldNotCheck: The older copy cannot be read, or extends the newer one.
+
+    Spec: REC-8, BRD-15
+    """
+    if means.certificates is None:
+        raise StateError("Certificates are needed to know what was verified before.", check="REC-8")
+    means = replace(means, trusting=True, earlier=_checkpoint(RecordFolder(older), RecordFolder(path)))
+    return audit_record(path, until=until, election=election, progress=progress, means=means)
+
+
+def _checkpoint(older: RecordFolder, newer: RecordFolder) -> Checkpoint:
+    """Return the older copy's checkpoint; a fault in that copy is never blamed on the newer one."""
+    head = None
+    with suppress(*REFUSALS):  # the audit reports it
+        head = newer.log(newer.election()).checkpoint
+    try:
+        log = older.log(older.election())
+        is_stale = (
+            head is not None and head.size < log.checkpoint.size and log.root_at(head.size) == head.root
+        )
+    except REFUSALS as error:
+        raise CouldNotCheck(
+            "The older copy cannot be compared: {earlier}", earlier=error, check="REC-8"
+        ) from None
+    if is_stale:
+        raise CouldNotCheck(
+            "The copy given as older extends the other one: swap them, or get the latest record.",
+            check="REC-8",
+        )
+    return log.checkpoint

@@ -1,0 +1,45 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Verification with local worker processes and this user's certificates."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from evote.crypto.thread_pool import free_cores, thread_limit
+from evote.verify.options import Means
+from evote.verify.parallel.cache import Certificates
+from evote.verify.parallel.engine import Engine
+from evote.verify.parallel.process_pool import Processes
+
+_WORTH_WORKERS = 1000  # entries; fewer take less time than starting a worker
+
+
+@contextmanager
+def local_engine(workers: int | None) -> Iterator[Engine]:
+    """Start worker processes, none for a single worker, and use no more threads than workers in the block."""
+    with thread_limit(workers), _processes(workers or free_cores()) as engine:
+        yield engine
+
+
+@contextmanager
+def _processes(count: int) -> Iterator[Engine]:
+    if count == 1:
+        yield Engine()
+        return
+    try:
+        pool = Processes(count)
+    except (OSError, ImportError):  # no semaphores on this machine: use one process
+        yield Engine()
+        return
+    try:
+        yield Engine(pool, count, least=_WORTH_WORKERS)
+    finally:
+        pool.shutdown(cancel_futures=True)
+
+
+@contextmanager
+def trusting_means(workers: int | None = 1) -> Iterator[Means]:
+    """Verify with local workers, and skip what this user has verified before."""
+    with local_engine(workers) as engine:
+        yield Means(engine, Certificates.of_user(), trusting=True)

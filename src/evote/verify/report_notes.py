@@ -1,0 +1,150 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Notes in a report: things the reader should know that are not failures.
+
+Spec: REC-6, LOT-8, QST-11
+"""
+
+from __future__ import annotations
+
+from itertools import pairwise
+from typing import Final
+
+from evote.manifest import Manifest
+from evote.manifest.anonymity import FEW, name_exposed
+from evote.params import LEGACY_PARAMETERS
+from evote.phrases import Phrase, printable, utc
+from evote.record import layout
+from evote.record.incidents import Incident, incidents
+from evote.record.tally import Result
+from evote.verify.lots_summary import tell_drawings
+from evote.verify.options import AuditState
+from evote.verify.report import Report
+from evote.verify.rule_notes import rule_notes
+
+_INCIDENTS: Final = {
+    "resealed": Phrase("The seal replaces an earlier one. Reason: {reason}"),
+    "reference-key": Phrase("Amendment {amendment}: the ballot reference key was {cause}. Reason: {reason}"),
+    "hours": Phrase(
+        "Amendment {amendment}: the vote closes at {after} instead of {before}. Reason: {reason}"
+    ),
+    "software": Phrase("Amendment {amendment}: other software. Reason: {reason}"),
+    "suspend": Phrase("Amendment {amendment}: suspended {contests}. Reason: {reason}"),
+    "resume": Phrase("Amendment {amendment}: resumed {contests}. Reason: {reason}"),
+}
+
+
+def add_notes(report: Report, state: AuditState) -> None:
+    """Note test settings, weak protection and departures from the plan; manifest and keys must be verified.
+
+    Spec: REC-6, LOT-8
+    """
+    election, opening, closing = state.election, state.opening, state.closing
+    manifest = election.manifest
+    if manifest.mode == "TEST":
+        report.note("This is a test election: it binds nobody.")
+    if manifest.parameters in LEGACY_PARAMETERS:
+        report.note("{parameters} is not recommended beyond 2030.", parameters=manifest.parameters)
+    if manifest.sizes.toy:
+        report.note("{parameters} protects nothing: for tests only.", parameters=manifest.parameters)
+    if any(act is not None and act.early for act in (opening, closing)):
+        report.note("The vote was opened or closed before the sealed time (mode TEST).")
+    acts = (election.seal, opening, closing, state.minutes)
+    if any(act is not None and not act.signatures for act in acts):
+        report.note("Acts of this test election are not signed by the bureau (mode TEST).")
+    if closing is not None and closing.time > election.timetable.grace_ends:
+        report.note("The vote was closed after the grace period; no ballot was accepted after it ended.")
+    if state.destroyed:
+        report.note("Declared destroyed: the key shares of {names}.", names=", ".join(state.destroyed))
+    report.remarks += map(_describe_incident, incidents(election))
+    _note_clocks(report, state)
+    if state.point is not None:
+        _note_small_contests(report, state)
+    if report.stage == "end" and not report.failures:
+        _note_stray_strike_outs(report, state)
+    _note_company(report, manifest)
+    report.remarks += rule_notes(manifest, state.outcomes)
+    for drawings in (manifest.drawings, state.ties):
+        report.remarks += tell_drawings(drawings)
+
+
+def _note_company(report: Report, manifest: Manifest) -> None:
+    """Note groups so small that published results could reveal their votes.
+
+    Spec: WGT
+    """
+    if manifest.counting.minimum < FEW:
+        report.note(
+            Phrase(
+                "A result of {number} ballot may be opened: it can reveal how people voted.",
+                "A result of {number} ballots may be opened: it can reveal how people voted.",
+                manifest.counting.minimum,
+            )
+        )
+    if few := name_exposed(manifest):
+        report.note("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
+    if not manifest.seals_weights and any(one.weight > one.voters for one in manifest.roll):
+        report.note(
+            "Some or all voters have a weight above 1, and the seal does not say how many have which "
+            "weight: whoever ran the service could tell votes apart by assigning unique weights."
+        )
+
+
+def _note_stray_strike_outs(report: Report, state: AuditState) -> None:
+    """Note counters that count nothing and are not zero; the results must be verified.
+
+    Spec: QST-11
+    """
+    election = state.election
+    for contest in election.manifest.contests:
+        stray = 0
+        for unit in election.manifest.units_of(contest.id):
+            for name, planned in election.plan(contest.id).sums_of(unit.id).items():
+                if () in planned.labels and state.folder.has(path := layout.result_path(name)):
+                    counters = zip(planned.labels, state.folder.read(path, Result).counts, strict=True)
+                    stray += sum(count for label, count in counters if not label)
+        if stray:
+            report.note(
+                "{contest}: ballots struck out names that do not exist ({number} in all). This changes no "
+                "result, but only a modified client does it, and it can prove to somebody how one voted.",
+                contest=contest.id,
+                number=stray,
+            )
+
+
+def _note_clocks(report: Report, state: AuditState) -> None:
+    """Note amendments and closings whose times contradict their order in the log (ACT-12)."""
+    times = [one.time for one in state.election.amendments]
+    if state.point is not None and state.closing is not None:
+        times.insert(state.point.amendments, state.closing.time)
+    for stated, following in pairwise(times):
+        if stated > following:
+            report.note(
+                "An act dated {stated} is logged before one dated {following}: a clock was wrong, or a "
+                "closing waited for its signatures.",
+                stated=utc(stated),
+                following=utc(following),
+            )
+
+
+def _describe_incident(incident: Incident) -> Phrase:
+    return _INCIDENTS[incident.what].filled(
+        amendment=incident.number,
+        reason=printable(incident.reason),
+        contests=", ".join(incident.contests),
+        cause=Phrase("stolen") if incident.cause == "stolen" else Phrase("lost"),
+        before=utc(incident.hours_before.closes) if incident.hours_before else "",
+        after=utc(incident.hours_after.closes) if incident.hours_after else "",
+    )
+
+
+def _note_small_contests(report: Report, state: AuditState) -> None:
+    manifest = state.election.manifest
+    for contest in manifest.contests:
+        ballots = sum(state.tallies[unit.id].ballots for unit in manifest.units_of(contest.id))
+        if 0 < ballots < manifest.counting.minimum:
+            report.note(
+                "{contest}: only {ballots}. With fewer than {minimum}, a result can reveal how people voted.",
+                minimum=manifest.counting.minimum,
+                contest=contest.id,
+                ballots=Phrase("{number} ballot", "{number} ballots", ballots),
+            )

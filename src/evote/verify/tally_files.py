@@ -1,0 +1,187 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of the files published after the closing.
+
+Spec: SUM, SHR, RES, SEA, MIN, END
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from evote.board.record_folder import RecordFolder
+from evote.errors import TallyMismatch, VerificationError
+from evote.manifest import Drawing
+from evote.manifest.contests import AnyContest
+from evote.protocol.counts import ContestCount, count_contests, opened_in_full, verify_counters
+from evote.protocol.minutes import Course, derive_minutes, key_holders
+from evote.protocol.outcome import counting_order, derive_outcome
+from evote.protocol.sums import find_invalid_shares, needs_opening, verify_result
+from evote.record import layout
+from evote.record.acts import Closing, ContestMinutes, End, FileDigest, MinutesAct
+from evote.record.election import PublicElection
+from evote.record.log_tiles import CHECKPOINT
+from evote.record.minutes import KeyHolder, minutes_kind
+from evote.record.tally import AnyOutcome, DecryptionShare, Result, Sum
+from evote.verify.acts import verify_bureau
+from evote.verify.file_inventory import file_digest
+from evote.verify.report import Step
+
+
+def audit_sums(folder: RecordFolder, sums: Mapping[str, Sum], step: Step) -> None:
+    """Compare the published sums with the recomputed ones (SUM-3)."""
+    published = folder.names_in("sums")
+    expected = {layout.sum_path(unit): total for unit, total in sums.items()}
+    for name in sorted({*published, *expected}):
+        with step.finding(name):
+            if name not in expected:
+                raise TallyMismatch("The sealed plan has no such sum.", check="SUM-3")
+            if folder.read(name, Sum) != expected[name]:
+                raise TallyMismatch("The sum does not match the ballots.", check="SUM-3")
+
+
+def audit_shares(
+    folder: RecordFolder, election: PublicElection, sums: Mapping[str, Sum], step: Step
+) -> tuple[KeyHolder, ...]:
+    """Verify all published decryption shares in one batch and return the holders of the valid ones.
+
+    Every sum with ballots needs the shares of a lawful quorum, however it was opened.
+
+    Spec: SHR-1 to SHR-4, RES-3
+    """
+    shares: list[DecryptionShare] = []
+    for name in folder.names_in("shares"):
+        with step.finding(name):
+            share = folder.read(name, DecryptionShare)
+            if layout.share_path(share.unit, share.trustee) != name:
+                raise VerificationError("The share is filed under another name.", check="SHR-1")
+            shares.append(share)
+    invalid = find_invalid_shares(election, sums, shares)
+    for error in invalid.values():
+        step.fail(error)
+    right = [share for share in shares if (share.unit, share.trustee) not in invalid]
+    for unit, total in sums.items():
+        holders = [share.trustee for share in right if share.unit == unit]
+        with step.finding(layout.sum_path(unit)):
+            if needs_opening(total) and election.keys.still_needed(holders):
+                raise VerificationError("The sum was opened without a lawful quorum.", check="RES-3")
+    return key_holders(election, right)
+
+
+def audit_results(
+    folder: RecordFolder, election: PublicElection, sums: Mapping[str, Sum], step: Step
+) -> list[ContestCount]:
+    """Verify every opening; return the counts of each contest.
+
+    Spec: RES-1, RES-2, RES-4
+    """
+    results = {}
+    for unit, total in sums.items():
+        name = layout.result_path(unit)
+        with step.finding(name):
+            result = folder.read(name, Result)
+            verify_result(election, total, result)
+            results[unit] = result
+    for group in (one for one in opened_in_full(election, sums, results) if one.version > 1):
+        with step.finding(layout.result_path(group.unit)):
+            verify_counters(election, group, results)
+    for name in set(folder.names_in("results")) - {layout.result_path(unit) for unit in sums}:
+        with step.finding(name):
+            raise TallyMismatch("The result is for a sum that is not to be opened.", check="RES-1")
+    return count_contests(election, sums, results)
+
+
+def read_ties(folder: RecordFolder, contest: AnyContest) -> dict[str, Drawing]:
+    """Return the untrusted drawings that broke a contest's ties, by the name of their question."""
+    paths = {name: layout.lots_path(name) for name in contest.by_name}
+    return {name: folder.read(path, Drawing) for name, path in paths.items() if folder.has(path)}
+
+
+def audit_outcomes(
+    folder: RecordFolder,
+    election: PublicElection,
+    counts: Sequence[ContestCount],
+    course: Course,
+    step: Step,
+) -> tuple[dict[str, AnyOutcome], tuple[Drawing, ...]]:
+    """Derive seats and minutes again and compare; return the outcomes, and the drawings of lots that decided ties.
+
+    Spec: SEA-9, SEA-12, MIN-1
+    """
+    ties: dict[str, Drawing] = {}
+    outcomes: dict[str, AnyOutcome] = {}
+    for counted in counting_order(counts, outcomes):
+        contest, seats = counted.contest, None
+        with step.finding(layout.seats_path(contest.id)):
+            drawings = read_ties(folder, contest)
+            seats = outcomes[contest.id] = derive_outcome(election, counted, drawings, outcomes)
+            ties |= drawings
+            if folder.read(layout.seats_path(contest.id), type(seats)) != seats:
+                raise TallyMismatch("The seats do not match the counts.", check="SEA-9")
+        with step.finding(layout.minutes_path(contest.id)):
+            minutes = folder.read(layout.minutes_path(contest.id), minutes_kind(contest))
+            if seats is not None and minutes != derive_minutes(election, contest, course, seats):
+                raise TallyMismatch("The minutes do not match the record.", check="MIN-1")
+    # The digest that was read aloud for several drawings has them in the order of the contests (LOT-8).
+    return outcomes, tuple(ties[name] for name in election.manifest.questions if name in ties)
+
+
+def expected_minutes(folder: RecordFolder, election: PublicElection) -> tuple[ContestMinutes, ...]:
+    """Return the digest of each contest's minutes, in manifest order; the files must exist (REC-2).
+
+    Spec: MIN-2
+    """
+    return tuple(
+        ContestMinutes.make(contest=one.id, digest=file_digest(folder, layout.minutes_path(one.id)))
+        for one in election.manifest.contests
+    )
+
+
+def verify_minutes_act(
+    folder: RecordFolder, election: PublicElection, closing: Closing, act: MinutesAct, *, signed: bool = True
+) -> None:
+    """Check that an untrusted `minutes.json` adopts this record's minutes and does not predate the closing.
+
+    `signed` is False for a proposal.
+
+    Spec: MIN-2, ACT-8
+    """
+    if act.election != election.id or act.time < closing.time:
+        raise VerificationError(
+            "The act adopting the minutes is from another election, or is older than the closing.",
+            check="MIN-2",
+        )
+    if act.minutes != expected_minutes(folder, election):
+        raise TallyMismatch("The minutes that the act adopts differ from those in the record.", check="MIN-2")
+    if signed:
+        verify_bureau(election, act)
+
+
+def _is_of_log(name: str) -> bool:
+    return name in (CHECKPOINT, layout.END) or name.startswith(("tile/", "ballots/"))
+
+
+def committed_files(folder: RecordFolder) -> tuple[FileDigest, ...]:
+    """Return path and digest of every file that `end.json` commits to: all but itself and the log.
+
+    Spec: END-2
+    """
+    names = sorted(name for name in folder.files() if not _is_of_log(name))
+    return tuple(FileDigest.make(path=name, digest=file_digest(folder, name)) for name in names)
+
+
+def audit_end(folder: RecordFolder, election: PublicElection, step: Step) -> None:
+    """Check that the end of the record names every file.
+
+    Spec: END-2
+    """
+    with step.finding(layout.END):
+        end = folder.read(layout.END, End)
+        if end.election != election.id:
+            raise VerificationError("The record's end belongs to another election.", check="END-2")
+        if end.files != (found := committed_files(folder)):
+            strange = {one.path for one in found} - {one.path for one in end.files}
+            raise VerificationError(
+                "The files listed at the record's end do not match its contents.",
+                check="END-2",
+                subject=min(strange, default=""),
+            )

@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reporting a lack of file descriptors once, instead of asyncio's traceback per waiting connection.
+
+Spec: BOX-20
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterator
+from contextlib import contextmanager
+from errno import EMFILE, ENFILE
+from typing import Any
+
+from evote.box.stores.operator_log import tell_operator
+
+
+@contextmanager
+def told_once() -> Iterator[None]:
+    """Install the exception handler, unless the loop already has one or is not an asyncio loop."""
+    try:
+        loop = asyncio.get_running_loop()
+    except RuntimeError:
+        loop = None
+    if loop is None or loop.get_exception_handler() is not None:
+        yield
+        return
+    loop.set_exception_handler(_handle)
+    try:
+        yield
+    finally:
+        loop.set_exception_handler(None)
+
+
+def _handle(loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
+    error = context.get("exception")
+    if isinstance(error, OSError) and error.errno in (EMFILE, ENFILE):
+        tell_operator(
+            "No file descriptor is left, so voters wait. Raise the limit of the service (systemd: LimitNOFILE), "
+            "and limit connections in the proxy."
+        )
+    else:
+        loop.default_exception_handler(context)

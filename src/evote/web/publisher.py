@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Publication in the background of a web process.
+
+Spec: WEB-8, BOX-9
+"""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from typing import Final
+
+import anyio
+from anyio.to_thread import run_sync
+
+from evote.box import BallotBox
+from evote.box.stores.operator_log import ClockWatch, tell_operator, told_after
+from evote.errors import EvoteError, StorageError
+from evote.web.file_limit_logging import told_once
+
+log = logging.getLogger("evote.web")
+_SLOW_SECONDS: Final = 120.0
+
+
+@asynccontextmanager
+async def publishing(box: BallotBox, *, every: float = 10.0) -> AsyncIterator[None]:
+    """Publish due ballots in the background while the context is active; use it in an application's lifespan.
+
+    On exit it waits for a running publication. Several processes may use it at once.
+
+    Args:
+        box: The ballot box.
+        every: Seconds between checks, and so the longest delay after a sealed publication time.
+
+    Spec: WEB-8
+    """
+    with told_once():
+        async with anyio.create_task_group() as group:
+            group.start_soon(_publish, box, every)
+            try:
+                yield
+            finally:
+                group.cancel_scope.cancel()
+
+
+async def _publish(box: BallotBox, every: float) -> None:
+    """Publish due ballots in a loop, logging an error only when it appears or changes."""
+    said, clock = "", ClockWatch()
+    while True:
+        clock.look()
+        trouble = ""
+        try:
+            with told_after(_SLOW_SECONDS, "The box does not answer. Does a database hang, or a disk?"):
+                await run_sync(box.publish)
+                await run_sync(box.follow_log)
+        except EvoteError as error:  # logged, and tried again
+            trouble = f"{type(error).__name__} {error.check}".rstrip()
+            if isinstance(error, StorageError):
+                tell_operator(error)
+        except Exception as error:  # noqa: BLE001 - the service goes on; its text may hold anything
+            trouble = type(error).__name__
+        if trouble and trouble != said:
+            log.error("Nothing could be published: %s. It is tried again every %g s.", trouble, every)
+        elif said and not trouble:
+            log.warning("Publication is working again.")
+        said = trouble
+        await anyio.sleep(every)

@@ -1,0 +1,340 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The set-up of an election as a guided session, from the lists to the open vote.
+
+Progress is read from the folder alone, so the session resumes after any interruption.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from functools import partial
+
+from evote.board.draft_file import DRAFT_FILE, odd_hours
+from evote.documents.act_text import describe_doubts
+from evote.errors import FaultyTrustee, ProtocolError, StateError
+from evote.manifest import Draft
+from evote.manifest.anonymity import ballots_to_cast
+from evote.manifest.candidate_checks import verify_candidates
+from evote.manifest.draft_completion import complete_draft
+from evote.manifest.validation import undrawn
+from evote.office.agenda import Agenda, position_of
+from evote.office.ceremony.dealing import (
+    forget_drill_shares,
+    read_keys,
+    read_verified_keys,
+)
+from evote.office.ceremony.share_handover import common_folders, not_handed_over
+from evote.office.ceremony.trustee_check import changed_holders
+from evote.office.office import Office
+from evote.office.setup.candidate_lists import drawing_tables
+from evote.office.setup.checklist import candidate_doubts
+from evote.office.setup.first_round_winners import verify_none_barred
+from evote.office.setup.folder import roll_commitments
+from evote.office.trustee import Trustee
+from evote.phrases import Phrase
+from evote.record.keys import KeyRecord, TrusteeRecord
+from evote.record.quorum import names_at
+from evote.wizard.bureau_summary import quorum_in_words
+from evote.wizard.dealing import (
+    deal_guided,
+    hand_over_guided,
+    key_here,
+    remind_of_handover,
+    say_fingerprint,
+)
+from evote.wizard.draft_summary import describe_draft
+from evote.wizard.lots import hold_drawings
+from evote.wizard.manual_lots import corrections
+from evote.wizard.prompts import (
+    Way,
+    confirm,
+    offer,
+    read_out,
+    tell,
+    tell_in_terminal,
+    waiting,
+    worded,
+)
+from evote.wizard.runner import (
+    LATER,
+    GuidedStep,
+    Leave,
+    SessionPlan,
+    leave,
+    run_session,
+)
+from evote.wizard.sealing import Sealing
+from evote.wizard.share_operations import take_part
+from evote.wizard.share_prompt import Overtaken, Visitors
+from evote.wizard.signing import HERE, by_stick, turns
+from evote.wizard.ui import front
+
+
+@dataclass(slots=True)
+class CeremonySession:
+    """The bureau's ceremony session, with the state that the folder does not record."""
+
+    office: Office
+    visitors: Visitors
+    looked_at: bool = False
+    handing_over: bool = True
+    sealing: Sealing = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.sealing = Sealing(self.office, self.visitors, self._changes)
+
+    def run(self) -> None:
+        """Run the remaining steps."""
+        run_session(self.office, self.plan)
+        remind_of_handover(not_handed_over(self.office.folder))
+
+    def plan(self, agenda: Agenda) -> SessionPlan:
+        """Return the steps for this agenda."""
+        draft, done = self.office.draft, agenda.done
+        for wait in (one for one in agenda.waits if one.kind == "service"):
+            raise StateError("Still missing: {what}", what=wait.text)
+        if "opening" in done:
+            return draft, ()
+        keys, due = key_here(self.office.folder), agenda.missing("drill")
+        names = names_at(keys, sorted({position_of(keys, one) for one in due})) if keys and due else ""
+        return draft, (
+            self._look(draft, done=self.looked_at or "key" in done),
+            self._roll(draft, done="roll" in done),
+            *((self._order(draft, done="order" in done),) if _has_order(draft) else ()),
+            self._deal(draft, keys, done="key" in done),
+            *((self._hand_over(draft),) if common_folders(self.office.folder) else ()),
+            self._contribute(draft, due, names, done="contributions" in done),
+            self._post(draft, due, names, done="drill" in done),
+            *self.sealing.steps(draft, agenda),
+        )
+
+    def _look(self, draft: Draft, *, done: bool) -> GuidedStep:
+        def look() -> None:
+            describe_draft(draft)
+            folder = self.office.folder
+            read_out(describe_doubts([*odd_hours(folder), *candidate_doubts(folder, draft)]))
+            verify_candidates(complete_draft(draft))
+            verify_none_barred(folder, draft)
+            if not confirm("Is all of this correct?"):
+                tell_in_terminal(
+                    "Correct {path} with a text editor, then continue.", path=self.office.folder / DRAFT_FILE
+                )
+                raise Leave
+            self.looked_at = True
+
+        return GuidedStep(
+            title=Phrase("The election as it is set up"),
+            does=Phrase(
+                "Everybody reads what will be sealed: contests, lists, times, bureau and quorum. Correct "
+                "any mistake now; later it will take a new ceremony."
+            ),
+            done=done,
+            perform=look,
+            help=Phrase("Compare with the decision that organises the election."),
+        )
+
+    def _changes(self, draft: Draft) -> list[Way]:
+        """Return menu entries for the changes still possible before sealing."""
+        return [
+            (Phrase("Import another electoral roll"), self._import_roll),
+            (_NEW_KEY, partial(self._deal_anew, draft, key_here(self.office.folder))),
+            *corrections(self.office.folder, [one.subject for one in draft.drawings], self.office.actor),
+        ]
+
+    def _import_roll(self) -> None:
+        path = front().ask_path(Phrase("Electoral roll file (CSV or .xlsx):"), "roll")
+        counted = self.office.import_roll(path)
+        ballots = ballots_to_cast(self.office.draft, roll_commitments(self.office.folder))
+        tell("On the roll: {voters}, {ballots} to cast.",
+             voters=Phrase("{number} voter", "{number} voters", counted.voters),
+             ballots=Phrase("{number} ballot", "{number} ballots", ballots))  # fmt: skip
+
+    def _roll(self, draft: Draft, *, done: bool) -> GuidedStep:
+        return GuidedStep(
+            title=Phrase("The electoral roll"),
+            does=Phrase(
+                "The roll is read from a spreadsheet with the columns voter_id, name, contests. If a line "
+                "is invalid, it is reported and nothing is imported."
+            ),
+            done=done,
+            perform=self._import_roll,
+            help=Phrase(
+                "Check the file's name and location, and correct any lines reported. A roll begins like "
+                "this, with the contests in which each person votes:\n"
+                "    voter_id,name,contests\n"
+                "    1001,Ada Martin,{contests}",
+                contests=_entries_like(draft),
+            ),
+        )
+
+    def _order(self, draft: Draft, *, done: bool) -> GuidedStep:
+        waiting = undrawn(draft)
+
+        def draw() -> None:
+            hold_drawings(self.office.folder, drawing_tables(self.office.folder, list(waiting)))
+
+        return GuidedStep(
+            title=Phrase("The order of the lists is drawn by lot"),
+            does=Phrase(
+                "On every ballot the lists appear in an order drawn by lot in front of everyone. Each participant "
+                "types secret words; the order follows from all of them together, and anybody can check it later."
+            ),
+            missing=", ".join(one.title for one in waiting.values()),
+            done=done,
+            perform=draw,
+            help=Phrase("An interrupted drawing resumes where it stopped. It can also be made from a hat."),
+        )
+
+    def _deal(self, draft: Draft, keys: KeyRecord | None, *, done: bool) -> GuidedStep:
+        def deal() -> None:
+            if keys is None:
+                deal_guided(self.office.folder, draft, self.visitors, self.office.actor, None)
+                return
+            tell("{change} Every trustee needs a share of a new key.", change=changed_holders(keys, draft))
+            restored = worded(
+                terminal=Phrase("That was a mistake, and manifest.json is restored: check again"),
+                page=Phrase("That was a mistake, and the bureau is as before: check again"),
+            )
+            anew = partial(self._deal_anew, draft, keys)
+            offer("What now?", [(Phrase("Deal a new key"), anew), (restored, lambda: None), (LATER, leave)])
+
+        return GuidedStep(
+            title=Phrase("The key is created and handed out"),
+            does=Phrase(
+                "The election key is created and split among the trustees. If this machine deals it, turn its "
+                "network off first. Each trustee chooses an activation code and leaves with their own share file. "
+                "Opening the box will require: {quorum}.",
+                quorum=quorum_in_words(draft.policy),
+            ),
+            done=done,
+            perform=deal,
+            help=Phrase("An interrupted deal is void; the next one creates a new key and new shares."),
+        )
+
+    def _hand_over(self, draft: Draft) -> GuidedStep:
+        def hand_over() -> None:
+            self.handing_over = hand_over_guided(self.office.folder, draft, self.visitors)
+
+        left = not_handed_over(self.office.folder)
+        return GuidedStep(
+            title=Phrase("Each trustee takes their share"),
+            does=Phrase(
+                "The share files are all in one folder, where one person could copy or lose them all. Each "
+                "is copied to its trustee's USB stick, then overwritten in that folder."
+            ),
+            missing=", ".join(file.header.name for file in left.values()),
+            done=not (left and self.handing_over),
+            perform=hand_over,
+            help=Phrase("Use another stick, or choose a writable folder."),
+        )
+
+    def _contribute(
+        self, draft: Draft, missing: Sequence[str], names: Phrase | str, *, done: bool
+    ) -> GuidedStep:
+        return GuidedStep(
+            title=Phrase("Each share is checked: first round"),
+            does=Phrase(
+                "Each trustee opens their share once. It is compared with the key and provides a random number for the "
+                "drill, which tests the key before anybody votes. Any missing or faulty share shows up now."
+            ),
+            missing=names,
+            done=done,
+            perform=lambda: self._round(draft, missing),
+            help=_HELP_SHARES,
+        )
+
+    def _post(self, draft: Draft, missing: Sequence[str], names: Phrase | str, *, done: bool) -> GuidedStep:
+
+        return GuidedStep(
+            title=Phrase("Each share is checked: second round, and the drill"),
+            does=Phrase(
+                "Each trustee opens their share once more, for the drill: with every quorum that may be "
+                "needed, the key opens numbers that nobody chose. This proves that the box will open."
+            ),
+            missing=names,
+            done=done,
+            perform=lambda: self._round(draft, missing) if missing else self._open_drill(draft),
+            help=_HELP_SHARES,
+        )
+
+    def _round(self, draft: Draft, missing: Sequence[str]) -> None:
+        """Offer the next turn in the drill, an exchange by stick, or a new deal."""
+        keys = read_verified_keys(self.office.folder, draft)
+        due = [one for one in keys.trustees if one.id in missing]
+        spare = [one for one in keys.trustees if one.role == "substitute" and one not in due]
+        ways: list[Way] = [
+            *turns(HERE, due, partial(self._take_part, keys), _HELP_SHARES),
+            *turns(_TO_CHECK, spare, partial(self._open_share, keys), _HELP_SHARES),
+            by_stick(self.office.folder, Phrase("evote ceremony FOLDER"), _HELP_SHARES),
+            (_NEW_KEY, partial(self._deal_anew, draft, keys)),
+            (Phrase("A trustee is absent"), partial(tell, worded(terminal=_ABSENT, page=_ABSENT_ON_A_PAGE))),
+            (LATER, leave),
+        ]
+        try:
+            offer("Who is next?", ways)
+        except Overtaken:
+            tell("A key has been dealt in another window; the session continues with that one.")
+            self.visitors.places.clear()
+
+    def _take_part(self, keys: KeyRecord, trustee: TrusteeRecord) -> None:
+        take_part(self._open_share(keys, trustee))
+
+    def _open_share(self, keys: KeyRecord, trustee: TrusteeRecord) -> Trustee:
+        def verify_same_key() -> None:
+            if read_keys(self.office.folder) != keys:
+                raise Overtaken
+
+        return self.visitors.open_share(keys, trustee, verify_same_key)
+
+    def _open_drill(self, draft: Draft) -> None:
+        keys = read_keys(self.office.folder)
+        try:
+            with waiting("Opening the drill with every required quorum"):
+                self.office.drill()
+        except ProtocolError as error:
+            self._mend(draft, keys, error)
+            return
+        tell("The key opens with every required quorum.")
+        say_fingerprint(keys)
+
+    def _mend(self, draft: Draft, keys: KeyRecord, error: ProtocolError) -> None:
+        """After a failed drill, offer to redo the faulty drill shares or deal a new key."""
+        tell("The drill failed: {reason}", reason=error)
+        ways: list[Way] = [(Phrase("Deal a new key"), partial(self._deal_anew, draft, keys))]
+        if isinstance(error, FaultyTrustee):
+            forget = partial(forget_drill_shares, self.office.folder, keys, error.subject)
+            ways.append((Phrase("The trustee named redoes their drill shares"), forget))
+        offer("What now?", [*ways, (LATER, leave)])
+
+    def _deal_anew(self, draft: Draft, keys: KeyRecord | None) -> None:
+        if confirm("Deal a new key? All share files for the old one will become useless."):
+            self.looked_at = True
+            deal_guided(self.office.folder, draft, self.visitors, self.office.actor, keys)
+
+
+_TO_CHECK = Phrase("{who}, at this machine: only to check the share")
+_NEW_KEY = Phrase("A share or a code is lost or faulty: deal a new key")
+_ABSENT = Phrase(
+    "Every share must take part in the drill. The substitute can act for an absent trustee, or you can take them the "
+    "files on a USB stick. Otherwise, replace the trustee in manifest.json: this session then offers a new key."
+)
+_ABSENT_ON_A_PAGE = Phrase(
+    "Every share must take part in the drill. The substitute can act for an absent trustee, or you can take them the "
+    "files on a USB stick. Otherwise, pause the session and change the bureau: a new key is then offered."
+)
+_HELP_SHARES = Phrase(
+    "Is the USB stick plugged in, and is it this trustee's own? Type the code exactly as it was chosen: check Caps "
+    "Lock and the keyboard layout. If a share or code is lost, no harm is done yet: deal a new key."
+)
+
+
+def _has_order(draft: Draft) -> bool:
+    return draft.mode == "REAL" and any(one.needs_drawing for one in draft.questions.values())
+
+
+def _entries_like(draft: Draft) -> str:
+    """Return a sample `contests` cell for a voter in up to two contests."""
+    return ";".join(
+        f"{one.id}:{one.sections[0].id}" if len(one.sections) > 1 else one.id for one in draft.contests[:2]
+    )

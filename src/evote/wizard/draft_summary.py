@@ -1,0 +1,44 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read out a draft."""
+
+from __future__ import annotations
+
+from evote.documents.act_text import by_lists, describe_questions
+from evote.languages import hour_in_words
+from evote.manifest import Draft, QuestionContest
+from evote.phrases import Phrase
+from evote.wizard.bureau_summary import named, quorum_in_words
+from evote.wizard.prompts import tell, tell_each
+
+
+def describe_draft(draft: Draft) -> None:
+    """Say what will be sealed."""
+    same = draft.event == draft.title
+    tell(
+        Phrase("{text}", text=draft.event)
+        if same
+        else Phrase("{event}: {title}", event=draft.event, title=draft.title)
+    )
+    tell("Opens: {time}", time=hour_in_words(draft.timetable.opens))
+    tell("Closes: {time}", time=hour_in_words(draft.timetable.closes))
+    _describe_contests(draft)
+    tell("Trustees:")
+    tell_each(named(member) for _, member in draft.policy.members)
+    tell("Opening the box requires: {quorum}.", quorum=quorum_in_words(draft.policy))
+
+
+def _describe_contests(draft: Draft) -> None:
+    """Print the contests, showing shared lists and candidates only once."""
+    for contests, lists in by_lists(draft.contests):
+        tell("Contests:")
+        tell_each(
+            Phrase("{title}, {college}: {seats}", title=one.title, college=one.college,
+                   seats=Phrase("{number} seat", "{number} seats", one.seats))
+            for one in contests
+        )  # fmt: skip
+        tell("Their lists, in the order of the ballot:")
+        tell_each(lists)
+    for contest in draft.contests:
+        if isinstance(contest, QuestionContest):
+            tell("{title}, {college}", title=contest.title, college=contest.college)
+            tell_each(describe_questions(contest))

@@ -1,0 +1,161 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Drawing lots in a guided session, by commit and reveal or from a hat."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+
+from evote.manifest import Drawing, Election
+from evote.manifest.lots import announcements_digest, tidy_name
+from evote.office.lots.commit_reveal import DrawingTable
+from evote.office.lots.shared_order import leading, share_order
+from evote.office.setup.candidate_lists import apply_drawing
+from evote.phrases import Phrase
+from evote.verify.lots_summary import list_names, title_of
+from evote.wizard.manual_lots import ask_names, election_of, enter_by_hand, titles_of
+from evote.wizard.prompts import Way, ask, confirm, offer, read_aloud, tell, tell_each
+from evote.wizard.runner import LATER, leave
+from evote.wizard.ui import front
+
+
+def hold_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
+    """Run or resume drawings until all are finished. Contests with the same lists get one order (LOT-9)."""
+    if not tables:
+        return
+    election, ordering = election_of(directory, tables[0].subject), tables[0].subject.purpose == "lists"
+    for table in tables:
+        if table.drawn():
+            tell(
+                "Lots were already drawn between these same lists of {contest}; that order stands.",
+                contest=title_of(election, table.subject),
+            )
+    session = _Drawings(directory, election, together=ordering)
+    while True:
+        if session.together:
+            share_order(directory, [*election.drawings, *_finished(tables)])
+        if not (left := [table for table in tables if table.drawn() is None]):
+            break
+        session.go_on(left)
+    by_order: dict[tuple[str, ...], list[Drawing]] = {}
+    for drawing in _finished(tables):
+        apply_drawing(directory, drawing)
+        names = list_names(election, drawing.subject)
+        by_order.setdefault(tuple(names[one] for one in drawing.order), []).append(drawing)
+    for order, drawings in by_order.items():
+        titles = titles_of(election, (one.subject for one in drawings))
+        tell("The order drawn by lot for {contest}:", contest=titles)
+        tell_each(f"{place}. {name}" for place, name in enumerate(order, 1))
+
+
+def _finished(tables: Sequence[DrawingTable]) -> list[Drawing]:
+    return [drawing for table in tables if (drawing := table.drawn())]
+
+
+@dataclass(slots=True)
+class _Drawings:
+    """The drawings of a session; `together` says whether the same lists get one order."""
+
+    directory: Path
+    election: Election
+    together: bool
+
+    def go_on(self, left: Sequence[DrawingTable]) -> None:
+        """Take the next step of the first drawing, and of all that are in the same state."""
+        held = leading(self.election, left) if self.together else left
+        state = held[0].state()
+        tables = [table for table in held if table.state() == state]
+        self._say_subjects(left if self.together else tables)
+        if state.announced:
+            _reveal(tables, state.missing)
+            return
+        ways: list[Way] = [
+            (Phrase("Each participant types secret words, in turn"), partial(_in_turn, tables))
+        ]
+        if state.committed:
+            tell("Committed so far: {names}.", names=", ".join(state.committed))
+            ways = [(Phrase("Somebody commits to secret words"), partial(_commit_another, tables))]
+        if len(state.committed) > 1:
+            announce = Phrase("Everyone has committed: read the commitments aloud")
+            ways.append((announce, partial(_announce, tables)))
+        in_the_hat = [one for one in left if one in tables or one not in held]
+        by_hand = partial(enter_by_hand, self.directory, in_the_hat, together=self.together)
+        ways.append((Phrase("Lots were drawn by hand, from a hat: enter what was drawn"), by_hand))
+        if self.together and len(left) > 1 and not state.committed:
+            tell("One draw serves all ballots that have the same lists.")
+            ways.append((Phrase("Draw a separate order for each ballot instead"), self._separate))
+        offer("How are lots drawn?", [*ways, (LATER, leave)])
+
+    def _separate(self) -> None:
+        self.together = False
+
+    def _say_subjects(self, tables: Sequence[DrawingTable]) -> None:
+        by_lists: dict[str, list[DrawingTable]] = {}
+        for table in tables:
+            names = list_names(self.election, table.subject)
+            by_lists.setdefault(", ".join(names[one] for one in table.subject.items), []).append(table)
+        for items, found in by_lists.items():
+            titles = titles_of(self.election, (one.subject for one in found))
+            tell("Lots decide between: {items}, in {contest}.", items=items, contest=titles)
+
+
+def _in_turn(tables: Sequence[DrawingTable]) -> None:
+    """Hold a whole attempt without menus. After a mistake or an interruption, the menus take over."""
+    names = ask_names(Phrase("Who takes part (two names or more, separated by commas):"))
+    for name in names:
+        _commit(tables, name)
+    if len(names) > 1:
+        _announce(tables)
+        for name in names:
+            _reveal_one(tables, name)
+        _reveal(tables, ())
+
+
+def _commit_another(tables: Sequence[DrawingTable]) -> None:
+    _commit(tables, tidy_name(ask("Participant's name:")))
+
+
+def _commit(tables: Sequence[DrawingTable], name: str) -> None:
+    for table in tables:
+        table.verify_open(name)
+    words = front().ask_new_secret(
+        Phrase("Any words chosen by {name}, to be typed again later (hidden; may be empty):", name=name)
+    )
+    for table in tables:
+        table.commit(name, tidy_name(words))
+    tell("{name} has committed.", name=name)
+
+
+def _announce(tables: Sequence[DrawingTable]) -> None:
+    announced = [table.announce()[0].announced_digest() for table in tables]
+    read_aloud(
+        "All commitments together",
+        announcements_digest(announced),
+        "Everybody writes it down. From now on nobody can change their secret, and nobody knows the outcome.",
+    )
+
+
+def _reveal(tables: Sequence[DrawingTable], missing: Sequence[str]) -> None:
+    if not missing:
+        for table in tables:
+            table.finish()
+        return
+    never = Phrase("Somebody will not reveal: this attempt is void, and a new one begins")
+    ways = [(Phrase("{name} reveals", name=name), partial(_reveal_one, tables, name)) for name in missing]
+    offer("Who reveals next?", [*ways, (never, partial(_void, tables, ", ".join(missing))), (LATER, leave)])
+
+
+def _reveal_one(tables: Sequence[DrawingTable], name: str) -> None:
+    words = front().ask_hidden(Phrase("Secret words of {name} (hidden):", name=name))
+    for table in tables:
+        table.reveal(name, tidy_name(words))
+    tell("{name} has revealed their secret.", name=name)
+
+
+def _void(tables: Sequence[DrawingTable], names: str) -> None:
+    if confirm(Phrase("The record will say that {names} did not reveal. Void this attempt?", names=names)):
+        for table in tables:
+            table.declare_void()
+        tell("Void: {names} did not reveal. This stays on record.", names=names)

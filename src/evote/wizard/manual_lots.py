@@ -1,0 +1,170 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Entering and correcting lots that were drawn from a hat. One hat may serve several contests.
+
+Spec: LOT-5, LOT-9
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from evote.board.draft_file import read_draft
+from evote.board.record_folder import ElectionFolder
+from evote.manifest import Drawing, DrawingSubject, Election
+from evote.manifest.lots import tidy_name
+from evote.office.lots.commit_reveal import DrawingTable
+from evote.office.lots.corrections import correct_drawing
+from evote.phrases import Phrase, printable
+from evote.verify.lots_summary import is_copy, list_names, title_of
+from evote.wizard.prompts import BACK, Way, ask, choose, confirm, tell, tell_each
+from evote.wizard.ui import front
+
+
+def election_of(directory: Path, subject: DrawingSubject) -> Election:
+    """Return the draft while lists are ordered, and the manifest for a tie."""
+    if subject.purpose == "lists":
+        return read_draft(directory)
+    return ElectionFolder(directory).election().manifest
+
+
+def ask_names(question: Phrase) -> list[str]:
+    """Ask for one or more names on a line."""
+    while True:
+        typed = re.split("[,;]", ask(question))
+        if names := list(dict.fromkeys(filter(None, map(tidy_name, typed)))):
+            return names
+
+
+@dataclass(frozen=True, slots=True)
+class _Hat:
+    """The slips for one or more drawings. Lists of one name in different contests have one slip."""
+
+    election: Election
+    subjects: Sequence[DrawingSubject]
+
+    def slips_of(self, subject: DrawingSubject) -> dict[str, str]:
+        """Return each list's slip, by its id."""
+        names = list_names(self.election, subject)
+        is_clear = len({names[one].casefold() for one in subject.items}) == len(subject.items)
+        return {one: names[one].casefold() if is_clear else f"{names[one]} ({one})" for one in subject.items}
+
+    @property
+    def slips(self) -> dict[str, Phrase]:
+        """Every slip, and how it is shown."""
+        found: dict[str, Phrase] = {}
+        for subject in self.subjects:
+            for item, slip in self.slips_of(subject).items():
+                found.setdefault(slip, _shown(self.election, subject, item))
+        return found
+
+    def order_of(self, subject: DrawingSubject, drawn: Sequence[str]) -> list[str]:
+        """Return the ids of one contest's lists, given the slips as they came out."""
+        slips = self.slips_of(subject)
+        return sorted(slips, key=lambda one: drawn.index(slips[one]))
+
+    def ask_order(self) -> list[str]:
+        """Ask what came out, until the bureau confirms it. A slip keeps its number from question to question."""
+        slips = self.slips
+        while True:
+            order: list[str] = []
+            while len(order) < len(slips) - 1:
+                question = Phrase("Drawn in place {place}:", place=len(order) + 1)
+                slip = list(slips)[choose(question, list(slips.values()))]
+                if slip in order:
+                    tell("This list was already entered; start again.")
+                order = [] if slip in order else [*order, slip]
+            order += [slip for slip in slips if slip not in order]
+            if _confirm(self.election, self.subjects, [slips[one] for one in order]):
+                return order
+
+
+def _shown(election: Election, subject: DrawingSubject, item: str) -> Phrase:
+    """Return a list's name; its id too where commands take it, or where two lists have one name."""
+    names = list_names(election, subject)
+    name = names.get(item, "?")
+    with_id = front().is_terminal or list(names.values()).count(name) > 1
+    return Phrase("{text}", text=f"{name} ({printable(item)})" if with_id else name)
+
+
+def titles_of(election: Election, subjects: Iterable[DrawingSubject]) -> str:
+    """Return the titles of what is drawn."""
+    return ", ".join(title_of(election, one) for one in subjects)
+
+
+def _confirm(election: Election, subjects: Sequence[DrawingSubject], order: Sequence[Phrase]) -> bool:
+    tell("This order was entered for {contest}:", contest=titles_of(election, subjects))
+    tell_each(f"({place}) {name}" for place, name in enumerate(order, 1))
+    if subjects[0].purpose == "tie":
+        tell("Where lists are tied, the seat goes to the one drawn first.")
+    return confirm("Is this what came out of the hat?")
+
+
+def confirm_order(directory: Path, subject: DrawingSubject, order: Sequence[str]) -> bool:
+    """Show an order as it was entered, and ask whether it is the one that was drawn."""
+    election = election_of(directory, subject)
+    return _confirm(election, [subject], [_shown(election, subject, one) for one in order])
+
+
+def _hats(election: Election, subjects: Sequence[DrawingSubject], *, together: bool) -> list[_Hat]:
+    """Put into one hat the contests that have a list in common."""
+    hats: list[_Hat] = []
+    for subject in subjects:
+        own = _Hat(election, [subject])
+        joined = [one for one in hats if together and one.slips.keys() & own.slips.keys()]
+        members = [each for one in (*joined, own) for each in one.subjects]
+        hats = [*(one for one in hats if one not in joined), _Hat(election, members)]
+    return hats
+
+
+def enter_by_hand(directory: Path, tables: Sequence[DrawingTable], *, together: bool) -> None:
+    """Ask who drew and what came out, and record it for every contest."""
+    names = ask_names(Phrase("Who drew and who watched (names, separated by commas):"))
+    remark = ask("How it was done (published):")
+    subjects = [one.subject for one in tables]
+    hats = _hats(election_of(directory, subjects[0]), subjects, together=together)
+    for hat in hats:
+        if len(hats) > 1:
+            tell("The hat for {contest}:", contest=titles_of(hat.election, hat.subjects))
+        drawn = hat.ask_order()
+        for table in (one for one in tables if one.subject in hat.subjects):
+            table.draw_by_hand(hat.order_of(table.subject, drawn), names, remark)
+
+
+def _hats_used(election: Election, drawings: Sequence[Drawing]) -> list[_Hat]:
+    """Return the hats behind drawings: one where the same people found the same lists in the same order."""
+    by_subject = {one.subject: one for one in drawings}
+
+    def is_one_draw(hat: _Hat) -> bool:
+        orders = [[hat.slips_of(one)[item] for item in by_subject[one].order] for one in hat.subjects]
+        before = {(first, later) for one in orders for at, first in enumerate(one) for later in one[at + 1 :]}
+        witnesses = {by_subject[one].witnesses for one in hat.subjects}
+        return len(witnesses) == 1 and not any(pair[::-1] in before for pair in before)
+
+    hats = _hats(election, list(by_subject), together=drawings[0].subject.purpose == "lists")
+    return [
+        each
+        for hat in hats
+        for each in ([hat] if is_one_draw(hat) else _hats(election, hat.subjects, together=False))
+    ]
+
+
+def corrections(directory: Path, subjects: Iterable[DrawingSubject], actor: str) -> list[Way]:
+    """Return a menu entry for correcting a drawing by hand, if there is such a drawing."""
+    drawings = filter(None, (DrawingTable(directory, subject).drawn() for subject in subjects))
+    by_hand = [one for one in drawings if one.method == "by-hand" and not is_copy(one)]
+
+    def correct() -> None:
+        election = election_of(directory, by_hand[0].subject)
+        hats = _hats_used(election, by_hand)
+        entered = [Phrase("{text}", text=titles_of(election, one.subjects)) for one in hats]
+        if (chosen := choose("Which one?", [*entered, BACK])) < len(hats):
+            reason = ask("Reason for the correction (published, with the previous order):")
+            drawn = hats[chosen].ask_order()
+            for subject in hats[chosen].subjects:
+                order = hats[chosen].order_of(subject, drawn)
+                correct_drawing(directory, subject, order, reason, actor=actor, language=front().language)
+
+    return [(Phrase("A draw from a hat was entered wrongly: correct it"), correct)] if by_hand else []

@@ -1,0 +1,275 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The last steps of the tally: the result, the minutes and their signatures, the shares' destruction, the end."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import partial
+from typing import Final
+
+from evote.board.pending_acts import MINUTES, ActsFolder
+from evote.board.trustee_inbox import DESTROYED, inbox_folder
+from evote.errors import StateError
+from evote.languages import say_in
+from evote.office.count.pipeline import Outcome
+from evote.office.count.remarks import Remarks
+from evote.office.count.share_destruction import read_destructions
+from evote.office.count.ties import open_ties, ties_called
+from evote.office.office import Office
+from evote.phrases import Phrase
+from evote.record.election import PublicElection
+from evote.record.keys import TrusteeRecord
+from evote.storage.files import is_file
+from evote.wizard.bureau_summary import all_named
+from evote.wizard.lots import hold_drawings
+from evote.wizard.manual_lots import corrections
+from evote.wizard.prompts import (
+    Way,
+    confirm,
+    offer,
+    progress_bar,
+    tell,
+)
+from evote.wizard.results_summary import say_results
+from evote.wizard.runner import LATER, GuidedStep, leave
+from evote.wizard.share_operations import destroy_share
+from evote.wizard.share_prompt import Visitors
+from evote.wizard.share_retention import KEEP, keeps_shares
+from evote.wizard.signing import HELP_SHARES, HERE, by_stick, sign_in_turn, turns
+from evote.wizard.ui import front
+
+_HELP_DESTROY: Final = Phrase("A read-only stick must be destroyed by hand: evote share destroy --help")
+
+
+@dataclass(slots=True)
+class Counted:
+    """The steps from the opening of the counts to the verified end.
+
+    Attributes:
+        shown: The result shown in this session.
+        asked: Whether this session has asked for observations.
+        destroyed: Whether the bureau has finished destroying shares for now.
+        expert_agrees: Whether the bureau says that a works council's shares may be destroyed.
+        verified: Whether this session has verified the finished record.
+    """
+
+    office: Office
+    election: PublicElection
+    visitors: Visitors
+    shown: Outcome | None = None
+    asked: bool = False
+    destroyed: bool = False
+    expert_agrees: bool = False
+    verified: bool = False
+
+    def steps(self, *, ended: bool) -> tuple[GuidedStep, ...]:
+        """Return the steps for the folder's current state."""
+        keeps = keeps_shares(self.election.manifest) and not self.expert_agrees and self._undestroyed()
+        return (
+            self._open(),
+            self._sign(ended=ended),
+            self._keep(ended=ended) if keeps else self._destroy(ended=ended),
+            self._end(ended=ended),
+            self._verify(),
+        )
+
+    def _finish(self, remarks: str | None = None) -> Outcome:
+        with progress_bar("Opening the counts") as progress:
+            return self.office.count(remarks=remarks, progress=progress)
+
+    def _finish_with_lots(self) -> Outcome:
+        """Open the counts, first drawing lots for any ties."""
+        while True:
+            try:
+                return self._finish()
+            except StateError as error:
+                ties = open_ties(self.office.folder, self.election) if error.check == "SEA-6" else ()
+                if not ties:
+                    raise
+                tell("Some lists are tied for a seat. Lots are drawn first; then the whole result is shown.")
+            hold_drawings(self.office.folder, ties)
+
+    def _open(self) -> GuidedStep:
+        def open_box() -> None:
+            outcome = self._finish_with_lots()
+            for sentence in outcome.refused:
+                tell("Refused: {sentence}", sentence=sentence)
+            tell("The box is open. This is the result:")
+            say_results(self.election.manifest, outcome, self.office.folder)
+            self.shown = outcome
+
+        return GuidedStep(
+            title=Phrase("The box is opened: the result"),
+            does=Phrase(
+                "A quorum's parts are combined, each count is opened, and the seats are computed. The "
+                "president reads the result aloud."
+            ),
+            done=self.shown is not None
+            or Remarks(self.office.folder).are_final(),  # to open it again would end the log
+            perform=open_box,
+            help=HELP_SHARES,
+        )
+
+    def _sign(self, *, ended: bool) -> GuidedStep:
+        folder, keys = ActsFolder(self.office.folder), self.election.keys
+        waits = folder.has(MINUTES) and not ended
+        missing = folder.look(MINUTES, keys).need if waits else None
+
+        def sign() -> None:
+            if folder.has(MINUTES) and folder.is_withdrawn(MINUTES):  # the withdrawal was interrupted
+                folder.clear(MINUTES)
+            if not folder.has(MINUTES):
+                self._finish()
+            ask = not self.asked and not folder.is_signed(MINUTES, keys)
+            if Remarks(self.office.folder).is_begun() or (
+                ask and confirm("Are there observations or complaints to enter in the minutes?")
+            ):
+                self._enter_remarks()
+            self.asked = True
+            if Remarks(self.office.folder).are_final():
+                return
+            tell("Raise any objection now: once a quorum has signed, the minutes are final.")
+            again = Phrase("Add or correct observations; anyone who has signed must sign again")
+            ties = ties_called(self.office.folder, self.election).values()
+            changes = [
+                (again, self._enter_remarks),
+                *corrections(self.office.folder, ties, self.office.actor),
+            ]
+            sign_in_turn(self.office.folder, MINUTES, self.visitors, changes)
+
+        return GuidedStep(
+            title=Phrase("The minutes are signed"),
+            does=Phrase(
+                "The minutes of every contest hold the figures, the seats with every average, incidents, and the "
+                "trustees. The bureau enters its observations and the complaints that it received, and signs."
+            ),
+            missing=missing or "",
+            done=ended or (waits and not missing),
+            perform=sign,
+            help=HELP_SHARES,
+        )
+
+    def _enter_remarks(self) -> None:
+        """Let the bureau write its observations, and propose minutes that hold them."""
+        folder, remarks = ActsFolder(self.office.folder), Remarks(self.office.folder)
+        with remarks.writing():
+            text = front().ask_observations(remarks)
+            if remarks.are_final() or any(read_destructions(self.office.folder, self.election)):
+                remarks.set_aside()
+                self.say_late_remarks()
+                return
+            if text != remarks.proposed():
+                if folder.has(MINUTES) and folder.is_signed(MINUTES, self.election.keys):
+                    reason = say_in(front().language, Phrase("The observations are corrected."))
+                    self.office.withdraw(MINUTES, reason=reason)
+                self._finish(remarks=text)
+            remarks.finish()
+
+    def say_late_remarks(self) -> None:
+        """Say where observations are that the minutes could not take."""
+        remarks = Remarks(self.office.folder)
+        for file in filter(is_file, (remarks.late, remarks.file)):
+            tell(
+                "The observations in {file} came too late: a quorum had signed, or a signer had destroyed their "
+                "share. Print them, sign them by hand, and attach them to the minutes.",
+                file=file,
+            )
+
+    def _undestroyed(self) -> list[TrusteeRecord]:
+        trustees = self.election.keys.trustees
+        return [one for one in trustees if not is_file(inbox_folder(self.office.folder, one.id) / DESTROYED)]
+
+    def _keep(self, *, ended: bool) -> GuidedStep:
+        def keep() -> None:
+            self.destroyed = confirm("The public log will now be ended for good. Continue?")
+
+        def destroy() -> None:
+            self.expert_agrees = True
+
+        ways: list[Way] = [
+            (Phrase("Each trustee keeps their share under seal (recommended)"), keep),
+            (Phrase("The expert has agreed: destroy the shares"), destroy),
+            (LATER, leave),
+        ]
+        return GuidedStep(
+            title=Phrase("The key shares are kept under seal"),
+            does=KEEP,
+            done=ended or self.destroyed,
+            perform=lambda: offer("What becomes of the shares?", ways),
+            help=KEEP,
+        )
+
+    def _destroy(self, *, ended: bool) -> GuidedStep:
+        def destroy() -> None:
+            left = self._undestroyed()
+            enough = Phrase("Destroy no more shares now; later ones are entered in the archive")
+            ways: list[Way] = [
+                *turns(HERE, left, self._destroy_here, _HELP_DESTROY),
+                by_stick(
+                    self.office.folder, Phrase("evote share destroy FOLDER --share FILE"), _HELP_DESTROY
+                ),
+                (enough, partial(self._agree_to_end, left)),
+                (LATER, leave),
+            ]
+            offer("Whose share is to be destroyed?", ways)
+
+        return GuidedStep(
+            title=Phrase("The key shares are destroyed"),
+            does=Phrase(
+                "The result can be verified without the key. Each trustee destroys their share in front of the bureau "
+                "and signs a statement for the record. Any share not destroyed is kept under seal by its trustee."
+            ),
+            done=ended or self.destroyed or not self._undestroyed(),
+            perform=destroy,
+            help=_HELP_DESTROY,
+        )
+
+    def _destroy_here(self, trustee: TrusteeRecord) -> None:
+        if confirm(Phrase("Destroy the share of {name} for good?", name=trustee.name)):
+            holder = self.visitors.open_share(self.election.keys, trustee)
+            destroy_share(holder, by_hand=front().is_copy(holder.file))
+
+    def _agree_to_end(self, left: Sequence[TrusteeRecord]) -> None:
+        if left:
+            tell("Shares not yet destroyed: {who}.", who=all_named(left))
+        self.destroyed = not left or confirm("The public log will now be ended for good. Continue?")
+
+    def _end(self, *, ended: bool) -> GuidedStep:
+        def end() -> None:
+            outcome = self._finish()
+            if not outcome.ended and outcome.unsigned is None:
+                raise StateError(
+                    "The log's key is not here: the result stands, but the log is not ended.", check="END-1"
+                )
+
+        return GuidedStep(
+            title=Phrase("The log is ended"),
+            does=Phrase(
+                "The signed minutes are added to the record, and its last entry is written. Nothing can follow it."
+            ),
+            done=ended,
+            perform=end,
+            help=Phrase("The step resumes where it was interrupted: try again."),
+        )
+
+    def _verify(self) -> GuidedStep:
+        def verify() -> None:
+            with progress_bar("Verifying the finished record") as progress:
+                report = self.office.verify(progress=progress)
+            front().show_report(report)
+            if not report.verified:
+                raise StateError(
+                    "The record does not verify; keep it as it is and call the experts.", check="END-1"
+                )
+            self.verified = True
+
+        return GuidedStep(
+            title=Phrase("Everything is verified once more"),
+            does=Phrase(
+                "The record is verified from its files alone, as anyone can do. The result must be VERIFIED."
+            ),
+            done=self.verified,
+            perform=verify,
+            help=Phrase("The report lists the failed checks."),
+        )

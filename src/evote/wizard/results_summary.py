@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Results in lines that can be read aloud."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from evote.documents.outcome_text import tell_outcome
+from evote.documents.works_council import audience_title, tell_audience, tell_mandates
+from evote.manifest import Manifest
+from evote.manifest.contests import AnyContest
+from evote.office.count.pipeline import Outcome
+from evote.office.setup.first_round_winners import NO_FURTHER_ROUND, follows_first_round
+from evote.phrases import Phrase
+from evote.record.tally import AnyOutcome, SeatsRecord
+from evote.wizard.prompts import (
+    tell,
+    tell_each,
+    tell_in_terminal,
+)
+
+
+def say_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
+    """Say the votes and seats of every contest, and the unions' audience if it is measured."""
+    for contest in manifest.contests:
+        say_result(manifest, contest, outcome.seats[contest.id])
+        for sentence in tell_mandates(manifest, outcome.seats, contest.id):
+            tell("  {line}", line=sentence)
+    if audience := list(tell_audience(manifest, outcome.seats)):
+        tell_in_terminal("")
+        tell(audience_title())
+        tell_each(audience)
+    tell_in_terminal("")
+    records = [one for one in outcome.seats.values() if not isinstance(one, SeatsRecord)]
+    vacant = any(each.vacant for one in records for each in one.questions)
+    if vacant and follows_first_round(directory, manifest):
+        tell_in_terminal(NO_FURTHER_ROUND)
+    elif vacant:
+        tell_in_terminal(
+            "For the vacant seats, a second round can be prepared: evote new {folder} --second-round {directory}",
+            folder=f"{directory if directory.name not in ('', '..') else directory.resolve()}-2",
+            directory=directory,
+        )
+    if any(one.strike for one in manifest.questions.values()):
+        tell_in_terminal(
+            "The figures for the State's form: evote results {directory} --cerfa", directory=directory
+        )
+
+
+def say_result(manifest: Manifest, contest: AnyContest, seats: AnyOutcome) -> None:
+    """Say a contest's totals, then each list's votes, seats and elected candidates."""
+    tell_in_terminal("")
+    tell(Phrase("{text}", text=", ".join(dict.fromkeys((contest.title, contest.college)))))
+    if seats.withheld and contest.has_candidates:
+        tell("  Too few ballots to open, overall or of one weight, under the sealed plan.")
+        return
+    if not isinstance(seats, SeatsRecord):
+        for question, outcome in zip(contest.questions, seats.questions, strict=True):
+            if question.title != contest.title:
+                tell("  {line}", line=question.title)
+            tell_each(tell_outcome(question, outcome, manifest.weight_of(contest.id)))
+        return
+    tell("  Valid votes: {cast}. Blank: {blank}.", cast=seats.votes_cast, blank=seats.blank)
+    for party, one in zip(contest.questions[0].options, seats.lists, strict=True):
+        tell(
+            "  {list}: {votes}, {seats}",
+            list=party.name,
+            votes=Phrase("{number} vote", "{number} votes", one.votes),
+            seats=Phrase("{number} seat", "{number} seats", one.seats),
+        )
+        tell_each(one.elected)
+    if seats.vacant:
+        tell("  Vacant: {seats}", seats=Phrase("{number} seat", "{number} seats", seats.vacant))

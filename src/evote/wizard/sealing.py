@@ -1,0 +1,161 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The last steps of the ceremony: check list, sealing and opening."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
+from functools import partial
+
+from evote.board.pending_acts import SEAL, ActsFolder
+from evote.box.phase import Phase
+from evote.documents.act_text import describe_doubts
+from evote.languages import hour_in_words
+from evote.manifest import Draft
+from evote.office.agenda import Agenda
+from evote.office.office import Office
+from evote.office.setup.checklist import CheckItem
+from evote.phrases import Phrase
+from evote.record.election import PublicElection
+from evote.wizard.prompts import (
+    BACK,
+    Way,
+    ask,
+    confirm,
+    offer,
+    read_aloud,
+    read_out,
+    tell,
+    worded,
+)
+from evote.wizard.runner import LATER, GuidedStep, leave
+from evote.wizard.share_prompt import Visitors
+from evote.wizard.signing import with_signatures
+from evote.wizard.ui import front
+
+
+def say_check_list(items: Iterable[CheckItem]) -> None:
+    """Print each item of the check list with its outcome."""
+    for item in items:
+        if item.failure is None:
+            front().show_check(item.name, item.found, right=True)
+        else:
+            front().show_check(item.name, item.failure, right=False)
+        read_out(describe_doubts(item.doubts))
+
+
+@dataclass(slots=True)
+class Sealing:
+    """The steps from the check list to the open vote.
+
+    Attributes:
+        changes: Returns menu entries for the changes still possible.
+        listed: Whether the bureau has approved the check list in this session.
+    """
+
+    office: Office
+    visitors: Visitors
+    changes: Callable[[Draft], Sequence[Way]]
+    listed: bool = False
+
+    def steps(self, draft: Draft, agenda: Agenda) -> tuple[GuidedStep, ...]:
+        """Return the steps for the folder's current state."""
+        sealed = "seal" in agenda.done
+        due = draft.mode == "TEST" or time.time() >= draft.timetable.opens
+        proposed = ActsFolder(self.office.folder).has(SEAL)
+        return (
+            self._list(draft, done=sealed or self.listed or proposed),
+            self._seal(draft, again=agenda.phase == Phase.SEALED, done=sealed),
+            self._open(draft, done=sealed and not due),
+        )
+
+    def _list(self, draft: Draft, *, done: bool) -> GuidedStep:
+        def go_through() -> None:
+            items = self.office.check_list()
+            say_check_list(items)
+            if not all(item.right for item in items):
+                tell("Some checks failed; the election is not sealed.")
+            elif confirm("Does the bureau agree to seal this?"):
+                self.listed = True
+                return
+            again = worded(
+                terminal=Phrase("Something was corrected in manifest.json: check again"),
+                page=Phrase("Something was corrected: check again"),
+            )
+            offer("What now?", [(again, lambda: None), *self.changes(draft), (LATER, leave)])
+
+        return GuidedStep(
+            title=Phrase("The sealing checklist"),
+            does=Phrase(
+                "The president reads every item aloud: lists, roll, times, key, drill, counting plan, "
+                "software, empty box. Nothing is sealed until they are all correct."
+            ),
+            done=done,
+            perform=go_through,
+            help=Phrase("Fix the items marked as wrong, then check the list again."),
+        )
+
+    def _seal(self, draft: Draft, *, again: bool, done: bool) -> GuidedStep:
+        def seal() -> None:
+            reason, folder = "", ActsFolder(self.office.folder)
+            if again and SEAL not in folder.proposed():
+                tell(
+                    "The manifest, roll, key or software has changed since sealing. A new seal gives a new election id."
+                )
+                reason = ask("Reason for sealing again (published):")
+            with_signatures(
+                self.office.folder, self.visitors, partial(self._seal_signed, reason), self.changes(draft)
+            )
+
+        return GuidedStep(
+            title=Phrase("The sealing"),
+            does=Phrase(
+                "The lists, roll, times, key and counting plan get one fingerprint, the election id. It is "
+                "signed by as many trustees as it takes to open the box. From now on none of them can change "
+                "without everybody seeing it."
+            ),
+            done=done,
+            perform=seal,
+            help=Phrase("Either nothing is sealed yet, or sealing will resume where it stopped: try again."),
+        )
+
+    def _seal_signed(self, reason: str) -> None:
+        say_election_id(self.office.seal(reason=reason))
+
+    def _open_signed(self) -> None:
+        act = self.office.open_vote()
+        tell(
+            "The vote has been open since {time}: 0 ballots, 0 attendance marks.",
+            time=hour_in_words(act.time),
+        )
+
+    def _open(self, draft: Draft, *, done: bool) -> GuidedStep:
+        def open_vote() -> None:
+            if not confirm("Open the vote now?"):
+                self.listed = False
+                offer("What now?", [(LATER, leave), *self.changes(draft), (BACK, lambda: None)])
+                return
+            with_signatures(self.office.folder, self.visitors, self._open_signed)
+
+        return GuidedStep(
+            title=Phrase("The opening of the vote"),
+            does=Phrase(
+                "The box and the attendance list are empty; the bureau signs to confirm it. Voters can then "
+                "vote until {time}.",
+                time=hour_in_words(draft.timetable.closes),
+            ),
+            done=done,
+            perform=open_vote,
+            help=Phrase("In a real election the vote opens at the sealed time, not before."),
+        )
+
+
+def say_election_id(election: PublicElection) -> None:
+    """Show the election id for comparison."""
+    read_aloud(
+        "Election id",
+        election.id,
+        "Everybody writes it down. Each voter's receipt and every copy of the record carry it: a different "
+        "id means a different election.",
+    )

@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A trustee's operations on their share, used by both commands and sessions."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from evote.office.trustee import Proposal, Trustee
+from evote.phrases import Phrase
+from evote.wizard.bureau_summary import named
+from evote.wizard.prompts import progress_bar, read_out, tell, tell_in_terminal, waiting
+
+
+def read_out_act(
+    directory: Path, name: str, workers: int | None, introduction: Phrase | None = None
+) -> Proposal:
+    """Verify and show a pending act."""
+    with progress_bar("Verifying the acts to sign") as progress:
+        proposal = Proposal.read(directory, name, workers=workers, progress=progress)
+    if introduction:
+        tell(introduction)
+    read_out(proposal.lines)
+    return proposal
+
+
+def take_part(holder: Trustee) -> None:
+    """Run and report the trustee's next step in the drill."""
+    with waiting("Processing the share"):
+        contributed, posted = holder.drill()
+    if contributed:
+        tell("{who} has contributed to the drill.", who=named(holder.person))
+    if posted:
+        tell("{who} has posted the drill shares.", who=named(holder.person))
+
+
+def destroy_share(holder: Trustee, workers: int | None = None, *, by_hand: bool = False) -> None:
+    """Destroy a share, and say what is left for its trustee to do."""
+    with progress_bar("Verifying the record first") as progress:
+        path = holder.destroy(by_hand=by_hand, workers=workers, progress=progress)
+    if by_hand:
+        tell("Destroy the medium now, in front of the bureau: the statement says that it is destroyed.")
+    else:
+        tell("The share of {name} has been overwritten and removed.", name=holder.person.name)
+    tell_in_terminal(
+        "The statement is in {path}; evote collect brings it over from a trustee's machine.", path=path
+    )
+    tell(
+        "USB sticks and solid-state disks may keep old copies of overwritten data, still protected by the activation "
+        "code: destroy the stick itself, and the envelope with the code. Destroy other copies of the file too."
+    )

@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A works council's key shares, which are kept after the count (code du travail, R2314-17)."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from evote.manifest import Election
+from evote.phrases import Phrase
+from evote.wizard.prompts import tell
+
+KEEP: Final = Phrase(
+    "A works council's count must remain repeatable until any dispute is settled (code du travail, R2314-17). Each "
+    "trustee keeps their share and activation code under seal. Ask the independent expert before destroying any."
+)
+
+
+def keeps_shares(election: Election) -> bool:
+    """Tell whether this elects a works council, the one kind of election in which names are struck out."""
+    return any(one.strike for one in election.questions.values())
+
+
+def warn_before_destroying(election: Election) -> None:
+    """Say that the shares should be kept, if they should."""
+    if keeps_shares(election):
+        tell(KEEP)

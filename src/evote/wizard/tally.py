@@ -1,0 +1,239 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""From the closing to the verified result as a guided session.
+
+Progress is read from the folder alone, so the session resumes after any interruption.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from functools import partial
+
+from evote.board.record_folder import RecordFolder
+from evote.board.witness.quorum import count_cosignatures
+from evote.errors import StateError
+from evote.languages import hour_in_words
+from evote.office.agenda import Agenda
+from evote.office.count.decryption_shares import trustees_with_right_shares
+from evote.office.office import Office
+from evote.phrases import Phrase
+from evote.protocol.sums import needs_opening
+from evote.record import layout
+from evote.record.election import PublicElection
+from evote.record.keys import TrusteeRecord
+from evote.record.quorum import describe_need, describe_replacements, is_wanted
+from evote.verify import VerifiedClosing
+from evote.wizard.bureau_summary import named
+from evote.wizard.prompts import (
+    BACK,
+    Way,
+    choose,
+    confirm,
+    offer,
+    progress_bar,
+    read_aloud,
+    tell,
+    tell_in_terminal,
+    waiting,
+)
+from evote.wizard.result_steps import Counted
+from evote.wizard.runner import (
+    LATER,
+    GuidedStep,
+    Leave,
+    SessionPlan,
+    attempt,
+    leave,
+    run_session,
+)
+from evote.wizard.share_prompt import Visitors
+from evote.wizard.signing import HELP_SHARES, HERE, OTHER, by_stick, with_signatures
+from evote.wizard.ui import front
+
+
+@dataclass(slots=True)
+class TallySession:
+    """The bureau's tally session, with the state that the folder does not record.
+
+    Attributes:
+        closing: Set once this session has verified it.
+        common: Whether the bureau chose to decrypt on this machine.
+        lost: Trustees whose share or code was reported lost.
+    """
+
+    office: Office
+    election: PublicElection
+    visitors: Visitors
+    closing: VerifiedClosing | None = None
+    common: bool = False
+    lost: set[str] = field(default_factory=set)
+    counted: Counted = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.counted = Counted(self.office, self.election, self.visitors)
+
+    def run(self) -> None:
+        """Run the remaining steps."""
+        run_session(self.office, self.plan)
+        tell("Done: the count is finished and verified.")
+        self.counted.say_late_remarks()
+
+    def plan(self, agenda: Agenda) -> SessionPlan:
+        """Return the steps for this agenda."""
+        manifest, done = self.election.manifest, agenda.done
+        return manifest, (
+            self._close(done="closing" in done),
+            *((self._ask_witnesses(done="witnesses" in done),) if manifest.witness_quorum else ()),
+            self._start(done=self.closing is not None or "end" in done),
+            self._decrypt(counted="decryption" in done),
+            *self.counted.steps(ended="end" in done),
+        )
+
+    def _close(self, *, done: bool) -> GuidedStep:
+        def close() -> None:
+            early = self.election.manifest.mode == "TEST" and time.time() < self.election.timetable.closes
+            if early and not confirm(
+                "This test election has not reached its closing time. Close the vote for good?"
+            ):
+                raise Leave
+            with_signatures(self.office.folder, self.visitors, self._close_vote)
+
+        return GuidedStep(
+            title=Phrase("The closing of the vote"),
+            does=Phrase(
+                "The box accepts no more ballots. Every ballot is published, and in every counting unit "
+                "there must be as many ballots as attendance marks. The sealed time is {time}.",
+                time=hour_in_words(self.election.timetable.closes),
+            ),
+            done=done,
+            perform=close,
+            help=Phrase("In a real election the vote is closed at the sealed time, not before."),
+        )
+
+    def _close_vote(self) -> None:
+        with waiting("Closing"):
+            act = self.office.close_vote()
+        voters = sum(one.voters for one in act.marks)
+        tell("Closed {time}: {ballots}, {marks}.", time=hour_in_words(act.time),
+             ballots=Phrase("{number} ballot", "{number} ballots", voters),
+             marks=Phrase("{number} attendance mark", "{number} attendance marks", voters))  # fmt: skip
+
+    def _ask_witnesses(self, *, done: bool) -> GuidedStep:
+        def say_how() -> None:
+            front().show_command(Phrase("evote board cosign {directory} FILE", directory=self.office.folder))
+            tell("Type this in another terminal, then come back and ask again.")
+
+        ways: list[Way] = [
+            (Phrase("Ask them again now"), self._close_vote),
+            (Phrase("Show how to import cosignatures from a file"), say_how),
+            (LATER, leave),
+        ]
+        found = count_cosignatures(
+            RecordFolder(self.office.record), self.election.manifest, layout.CLOSING_CHECKPOINT
+        )
+        return GuidedStep(
+            title=Phrase("The witnesses of the closing"),
+            does=Phrase(
+                "Independent witnesses certify that they have seen the whole log. The trustees' tools wait for them."
+            ),
+            missing="" if found.complete else found.phrase,
+            done=done,
+            perform=partial(offer, "What now?", ways),
+            help=Phrase("Is the network up, and are the witnesses running? They can also cosign by file."),
+        )
+
+    def _start(self, *, done: bool) -> GuidedStep:
+        def start() -> None:
+            with progress_bar("Verifying the record") as progress:
+                self.closing = self.office.start_count(progress=progress)
+            tell(
+                "The record is valid up to the closing, {time}.",
+                time=hour_in_words(self.closing.closing.time),
+            )
+            read_aloud(
+                "Closing root",
+                self.closing.root,
+                "Each trustee compares it with what their own machine shows before they decrypt.",
+            )
+
+        return GuidedStep(
+            title=Phrase("The record is verified, and the ballots are added up"),
+            does=Phrase(
+                "Everything that was published is verified once more, ballot by ballot. Then the encrypted ballots of "
+                "each counting unit are multiplied: the product is the encrypted count. No ballot is ever opened."
+            ),
+            done=done,
+            perform=start,
+            help=Phrase("The failed checks are listed; nothing can be counted until they are resolved."),
+        )
+
+    def _decrypt(self, *, counted: bool) -> GuidedStep:
+        given: tuple[str, ...] = ()
+        need: Phrase | str = ""
+        if self.closing is not None and not counted:
+            given, refused = trustees_with_right_shares(self.office.folder, self.closing)
+            for sentence in refused:
+                tell("Refused: {sentence}", sentence=sentence)
+            if any(map(needs_opening, self.closing.sums.values())):
+                need = describe_need(self.election.keys, given, self.lost)
+        return GuidedStep(
+            title=Phrase("The trustees decrypt the counts"),
+            does=Phrase(
+                "Each trustee verifies the record, adds up the ballots, and decrypts their part of each "
+                "count, on their own machine. Nobody can open anything alone."
+            ),
+            missing=need,
+            done=counted or (self.closing is not None and not need),
+            perform=lambda: self._next_trustee(given),
+            help=HELP_SHARES,
+        )
+
+    def _next_trustee(self, given: Sequence[str]) -> None:
+        keys = self.election.keys
+        left = [one for one in keys.trustees if one.id not in given]
+        due = sorted(left, key=lambda one: not is_wanted(keys, one, given)) if self.common else []
+        here = Phrase("Trustees work at this machine: a common machine, which the minutes will record")
+        lost = Phrase("A share or a code is lost or faulty: who can act instead?")
+        ways: list[Way] = [
+            *((HERE.filled(who=named(one)), partial(self._visit, one, given)) for one in due),
+            by_stick(self.office.folder, Phrase("evote tally FOLDER")),
+            *(() if self.common else ((here, self._choose_this_machine),)),
+            (lost, partial(self._declare_lost, [one for one in left if one.id not in self.lost], given)),
+            (LATER, leave),
+        ]
+        offer("Who is next?", ways)
+
+    def _choose_this_machine(self) -> None:
+        self.common = confirm(
+            "A common machine could record what is typed into it. Does the bureau want everyone to use this one?"
+        )
+
+    def _visit(self, trustee: TrusteeRecord, given: Sequence[str]) -> None:
+        instead = describe_replacements(self.election.keys, trustee.id, given, self.lost)
+        attempt(partial(self._decrypt_here, trustee), help_text=HELP_SHARES, other=OTHER, instead=instead)
+
+    def _declare_lost(self, holders: Sequence[TrusteeRecord], given: Sequence[str]) -> None:
+        """Ask whose share is lost, and say who can act instead, or that no quorum is left."""
+        keys = self.election.keys
+        ways = [*map(named, holders), BACK]
+        if ways[chosen := choose("Whose share or code?", ways)] is BACK:
+            return
+        self.lost.add(holders[chosen].id)
+        tell(describe_replacements(keys, holders[chosen].id, given, self.lost))
+        if keys.still_needed({*given, *(one.id for one in keys.trustees if one.id not in self.lost)}):
+            tell(
+                "No lawful quorum is left: as it stands, nobody can open the box. Do not end anything now. Look for "
+                "every copy of every share and code first; a share that is found can still be used here. Further "
+                "steps are in the manual that comes with the sources, in docs/how-to/lost-shares.md."
+            )
+
+    def _decrypt_here(self, trustee: TrusteeRecord) -> None:
+        if self.closing is None:
+            raise StateError("The record is not verified yet.", check="SUM-1")
+        holder = self.visitors.open_share(self.election.keys, trustee)
+        tell_in_terminal("Decrypting.")
+        with waiting("Decrypting"):
+            holder.decrypt(self.closing, common_machine=True)
+        tell("{who} has decrypted their part.", who=named(trustee))

@@ -1,0 +1,166 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A trustee's session on their own machine, covering all their current tasks.
+
+Everything is verified and shown before the code is asked for.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+
+from evote.board.draft_file import read_draft
+from evote.board.pending_acts import SEAL, ActsFolder
+from evote.board.record_folder import ElectionFolder
+from evote.errors import StateError
+from evote.keys.share_encryption import read_share_file
+from evote.office.ceremony.dealing import SENT_FILE, ceremony_folder, is_key_dealt, read_keys
+from evote.office.ceremony.share_handover import share_files
+from evote.office.count.decryption_shares import posted_trustees
+from evote.office.trustee import Duty, Proposal, Trustee, duties_of, keys_of_share, read_verified_closing
+from evote.phrases import Phrase, printable
+from evote.record import layout
+from evote.record.keys import KeyRecord, KeyShareFile, TrusteeRecord
+from evote.storage.files import is_file, is_folder
+from evote.verify.audit import VerifiedClosing
+from evote.wizard.bureau_summary import named
+from evote.wizard.dealing import say_fingerprint
+from evote.wizard.dkg import circle_ways, fetch_guided
+from evote.wizard.dkg_steps import say_circle
+from evote.wizard.prompts import (
+    Way,
+    confirm,
+    offer,
+    progress_bar,
+    read_aloud,
+    tell,
+    tell_each,
+    waiting,
+)
+from evote.wizard.runner import Leave, attempt
+from evote.wizard.share_operations import destroy_share, read_out_act, take_part
+from evote.wizard.share_prompt import open_with_code
+from evote.wizard.share_retention import warn_before_destroying
+from evote.wizard.signing import HELP_SHARES
+from evote.wizard.ui import front
+
+Work = Callable[[Trustee], None]
+
+
+def hold_trustee_session(directory: Path) -> None:
+    """Run a trustee's tasks in an exported election folder (BOX-12)."""
+    record = ElectionFolder(directory).record
+    sealed = record.has(layout.SEAL)
+    mode = record.election().manifest.mode if sealed else read_draft(directory).mode
+    does = Phrase(
+        "On this machine you carry out your own tasks, alone with your share and your code. Everything "
+        "is verified before the code is asked for."
+    )
+    front().begin(Phrase("A trustee's session"), does, mode, ())
+    known: Path | None = None
+
+    def serve() -> None:
+        nonlocal known
+        path = _ask_share_file(directory, known)
+        file = read_share_file(path)
+        known = path
+        _serve(directory, path, file)
+
+    def choose_a_task() -> None:
+        ways: list[Way] = [(Phrase("Open my share, and do what is due"), serve)] * is_key_dealt(directory)
+        ways += [
+            (Phrase("I was absent from the circle: fetch my share"), partial(fetch_guided, directory))
+        ] * is_file(ceremony_folder(directory) / SENT_FILE)
+        if not ways:
+            tell("This copy has no key yet. If the circle has already met, ask the office for a new copy.")
+        offer("What do you want to do?", [*ways, *circle_ways(directory, read_draft(directory))])
+
+    by_a_dealer = is_key_dealt(directory) and not read_keys(directory).is_distributed
+    attempt(
+        serve if sealed or by_a_dealer or ActsFolder(directory).has(SEAL) else choose_a_task,
+        help_text=HELP_SHARES,
+    )
+    tell("You have finished. Take the bureau's files back to it, and keep your share with you.")
+
+
+def _serve(directory: Path, path: Path, file: KeyShareFile) -> None:
+    keys = keys_of_share(directory, file)
+    _, trustee = keys.trustee(file.header.trustee)
+    duties = list(duties_of(directory, keys, trustee.id))
+    if not duties:
+        tell("Nothing for {who} to do now.", who=named(trustee))
+        return
+    tell("Tasks for {who}:", who=named(trustee))
+    tell_each(one.text for one in duties)
+    work = [_prepare(directory, keys, trustee, one) for one in duties]
+    if not confirm("Do you agree?"):
+        raise Leave
+    holder = open_with_code(directory, path, keys, trustee)
+    for one in work:
+        one(holder)
+
+
+def _ask_share_file(directory: Path, known: Path | None) -> Path:
+    """Ask for a share file, or a folder that holds exactly one for this election."""
+    path = front().ask_share(Phrase("Your share file:"), known, lambda _: None)
+    right = []
+    for one, file in share_files(path) if is_folder(path) else ():
+        try:
+            keys_of_share(directory, file)
+        except StateError as error:
+            if error.check != "KEY-8":  # the fault is the copy's, not the share's
+                raise
+        else:
+            right.append(one)
+    if is_folder(path) and not right:
+        raise StateError(
+            "{folder} holds no share of this election. Plug in your own stick, not the bureau's.",
+            folder=printable(path),
+            check="KEY-8",
+        )
+    if len(right) > 1:
+        raise StateError(
+            "{folder} holds {number} share files of this election; is it your own stick? If not, specify "
+            "the file itself.",
+            folder=printable(path),
+            number=len(right),
+            check="KEY-8",
+        )
+    return right[0] if right else path
+
+
+def _prepare(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, duty: Duty) -> Work:
+    """Verify and show a duty; return the action to run once the share is open."""
+    match duty.step:
+        case "drill":
+            say_circle(directory, keys)
+            say_fingerprint(keys)
+            return take_part
+        case "sign":
+            return partial(_sign, read_out_act(directory, duty.act, None))
+        case "destroy":
+            return _destroy
+    with progress_bar("Verifying the record") as progress:
+        closing = read_verified_closing(directory, None, progress)
+    read_aloud("Closing root", closing.root, "It must be the one that the bureau has read aloud.")
+    if trustee.id in posted_trustees(directory, closing):
+        tell("Your part was already posted; it will be redone.")
+    return partial(_decrypt, closing)
+
+
+def _sign(proposal: Proposal, holder: Trustee) -> None:
+    holder.sign(proposal)
+    tell("Signed by {who}.", who=named(holder.person))
+
+
+def _decrypt(closing: VerifiedClosing, holder: Trustee) -> None:
+    with waiting("Decrypting"):
+        counts = Phrase("{number} count", "{number} counts", holder.decrypt(closing))
+    tell("{who} has decrypted their part of {counts}.", who=named(holder.person), counts=counts)
+
+
+def _destroy(holder: Trustee) -> None:
+    warn_before_destroying(ElectionFolder(holder.folder).election().manifest)
+    if confirm("Destroy your share for good?"):
+        destroy_share(holder, by_hand=front().is_copy(holder.file))

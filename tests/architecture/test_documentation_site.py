@@ -1,0 +1,164 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The documentation site builds without warnings, dead links or third-party requests."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+import sys
+from functools import cache
+from html.parser import HTMLParser
+from pathlib import Path
+from urllib.parse import unquote, urlsplit
+
+import pytest
+
+import evote
+
+ROOT = Path(__file__).parents[2]
+sys.path.insert(0, str(ROOT / "scripts" / "site"))
+
+from equations import to_mathml  # noqa: E402
+
+
+class Page(HTMLParser):
+    """What a page leads to, what it loads, and where it can be entered."""
+
+    def __init__(self, path: Path) -> None:
+        super().__init__()
+        self.links: list[str] = []
+        self.loads: list[str] = []
+        self.anchors = {""}
+        self.feed(path.read_text(encoding="utf-8"))
+
+    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
+        given = {name: value or "" for name, value in attrs}
+        self.anchors.add(given.get("id", ""))
+        if "href" in given:
+            (self.links if tag == "a" else self.loads).append(given["href"])
+        if "src" in given:
+            self.loads.append(given["src"])
+
+
+def faults(site: Path) -> list[str]:
+    """Return every link that leads nowhere and everything that is loaded from elsewhere."""
+    pages = {path: Page(path) for path in site.rglob("*.html")}
+    found = []
+    for path, page in pages.items():
+        for address in page.links + page.loads:
+            parts = urlsplit(address)
+            target = (path.parent / unquote(parts.path)).resolve() if parts.path else path
+            if parts.scheme or parts.netloc:
+                wrong = address in page.loads and parts.scheme != "data"
+            elif target in pages:
+                wrong = address in page.links and unquote(parts.fragment) not in pages[target].anchors
+            else:
+                wrong = not target.is_file()
+            if wrong:
+                found.append(f"{path.relative_to(site)}: {address}")
+    for sheet in site.rglob("*.css"):
+        found += re.findall(
+            r"(?:url\(|@import)\s*[\"']?(?:https?:)?//[^\s)]*", sheet.read_text(encoding="utf-8")
+        )
+    return found
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    folder = tmp_path_factory.mktemp("documentation")
+    command = [sys.executable, "-m", "sphinx", "-q", "-E", "-W", "--keep-going", "-c", "scripts/site"]
+    run = subprocess.run(
+        [*command, "-d", folder / "doctrees", ".", folder / "site"],
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert run.returncode == 0, f"{run.stderr}\nA new page belongs into scripts/site/navigation.py."
+    assert not run.stderr
+    return folder / "site"
+
+
+def test_markdown_links_and_anchors_resolve() -> None:
+    """As a code host shows them."""
+
+    def prose(page: Path) -> str:
+        return re.sub(r"(?s)```.*?```", "", page.read_text(encoding="utf-8"))
+
+    @cache
+    def anchors(page: Path) -> set[str]:
+        return {
+            re.sub(r"[^\w -]", "", one.lower()).replace(" ", "-")
+            for one in re.findall(r"(?m)^#+ (.*)", prose(page))
+        }
+
+    dead = []
+    for page in (*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("tests/**/README.md")):
+        for path, anchor in re.findall(r"\]\(([^):#\s]*)(?:#([^)\s]*))?\)", prose(page)):
+            target = (page.parent / path).resolve() if path else page
+            if not target.exists() or (anchor and unquote(anchor) not in anchors(target)):
+                dead.append(f"{page.relative_to(ROOT)}: {path}#{anchor}")
+    assert not dead, "\n".join(dead)
+
+
+@pytest.mark.exhaustive
+def test_documentation_site_builds_with_all_pages_and_no_dead_links(site: Path) -> None:
+    assert faults(site) == []
+
+    read = {
+        path.relative_to(site).as_posix(): path.read_text(encoding="utf-8") for path in site.rglob("*.html")
+    }
+    assert {f"{page.relative_to(ROOT).with_suffix('')}.html" for page in ROOT.glob("docs/**/*.md")} <= set(
+        read
+    )
+    assert read["index.html"] == read["README.html"]
+    assert '<html class="no-js" lang="fr"' in read["docs/fr/actes.html"]
+    assert '<html class="no-js" lang="en"' in read["docs/how-to/acts.html"]
+    assert all(
+        f'href="#{name.lower().replace("_", "-")}"' in read["docs/reference/python.html"]
+        for name in evote.__all__
+    )
+    assert 'id="evote-tally-finish"' in read["docs/reference/commands.html"]
+    assert "<munder><mo>∏</mo><mi>b</mi></munder>" in read["docs/spec/tally.html"]
+    assert 'href="../spec/box.html#box-7"' in read["docs/reference/python.html"]
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        ('href="b.html#there"', 'href="c.html#there"'),
+        ('href="b.html#there"', 'href="b.html#gone"'),
+        ('src="a.js"', 'src="https://cdn.example/a.js"'),
+        ('src="a.js"', 'src="//cdn.example/a.js"'),
+        ("url(a.png)", "url(https://fonts.example/a.png)"),
+    ],
+)
+def test_documentation_checker_detects_dead_links_and_third_party_resources(
+    tmp_path: Path, before: str, after: str
+) -> None:
+    files = {
+        "a.html": '<a href="b.html#there">b</a> <a href="https://example.org">x</a> <script src="a.js"></script>',
+        "b.html": '<h1 id="there">b</h1>',
+        "a.js": "",
+        "a.css": "body { background: url(a.png) }",
+    }
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+    assert faults(tmp_path) == []
+
+    for name, text in files.items():
+        (tmp_path / name).write_text(text.replace(before, after))
+    assert len(faults(tmp_path)) == 1
+
+
+def test_equation_is_converted_to_mathml() -> None:
+    assert to_mathml("R^{−n} = (a + 1) / n") == (
+        '<math display="block"><mrow><msup><mi>R</mi><mrow><mo form="prefix">−</mo><mi>n</mi></mrow></msup><mo>=</mo>'
+        "<mfrac><mrow><mi>a</mi><mo>+</mo><mn>1</mn></mrow><mi>n</mi></mfrac></mrow></math>"
+    )
+
+
+@pytest.mark.parametrize("wrong", ["C_u = (a", "C_u = a)", "C_u = a^", "C_u ⊕ a"])
+def test_mathml_conversion_rejects_malformed_equation(wrong: str) -> None:
+    with pytest.raises(ValueError, match="equation"):
+        to_mathml(wrong)

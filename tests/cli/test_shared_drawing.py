@@ -1,0 +1,130 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One draw for all contests that have the same lists (LOT-9), in the session and by command."""
+
+from __future__ import annotations
+
+from itertools import count
+from pathlib import Path
+
+import pytest
+
+from evote.board.draft_file import read_draft
+from evote.errors import StateError
+from evote.office.lots.corrections import correct_drawing
+from evote.office.setup.candidate_lists import drawing_tables
+from evote.office.setup.folder import create_election_folder
+from evote.verify.lots_summary import tell_drawings
+from evote.wizard.lots import hold_drawings
+from evote.wizard.manual_lots import corrections
+from evote.wizard.runner import Leave
+from support.simulator import contest, draft
+
+from .conftest import succeed
+from .scripted_answers import answering
+
+SECRETS = ("Each participant", "Anne, Samir", "x", "x", "y", "y", "x", "y")
+HAT = ("Lots were drawn", "Anne", "A hat.")
+
+
+@pytest.fixture
+def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Contests of three, five and five lists. The salts are fixed, and so are the orders."""
+    salts = count()
+    monkeypatch.setattr("evote.office.lots.commit_reveal.DrawingTable._keep_salt", _fixed_salt(salts))
+    contests = (contest("one", 3), contest("two", 5), contest("three", 5))
+    create_election_folder(tmp_path / "e", draft(contests))
+    return tmp_path / "e"
+
+
+def _fixed_salt(salts: count):
+    from evote.office.lots.files import KeptSalt
+
+    def keep(table, number: int, name: str) -> bytes:
+        salt = next(salts).to_bytes(32)
+        table._files.keep_salt(KeptSalt.make(subject=table.subject, attempt=number, name=name, salt=salt))
+        return salt
+
+    return keep
+
+
+def orders(folder: Path) -> list[str]:
+    return ["".join(one.ids) for one in read_draft(folder).questions.values()]
+
+
+def assert_one_order(folder: Path) -> None:
+    few, first, second = orders(folder)
+    assert (second, few) == (first, first.replace("d", "").replace("e", ""))
+    assert len(read_draft(folder).drawings) == 3
+
+
+def hold(folder: Path, *answers: str) -> str:
+    with answering(*answers) as seen:
+        hold_drawings(folder, drawing_tables(folder, ()))
+    return seen.text
+
+
+def test_one_drawing_orders_all_contests_with_same_lists_and_informs_signers(folder: Path) -> None:
+    assert "List a, List b, List c, in " in hold(folder, *SECRETS)
+    assert_one_order(folder)
+    few, source, copy = drawings = read_draft(folder).drawings
+    assert [one.method for one in drawings] == ["by-hand", "commit-reveal", "by-hand"]
+    told = " ".join(map(str, tell_drawings(drawings)))
+    assert "The lists of three are in the order drawn for two" in told
+    assert "by hand" not in told
+    for forged in ([few, copy], [source, copy.replace(order=copy.order[::-1])]):
+        assert "no drawing here gives that order" in " ".join(map(str, tell_drawings(forged)))
+    assert corrections(folder, [one.subject for one in drawings], "bea") == []
+    with pytest.raises(StateError) as refusal:
+        correct_drawing(folder, copy.subject, copy.order[::-1], "Why not.", actor="bea", language="en")
+    assert refusal.value.check == "LOT-6"
+
+
+def test_correcting_shared_hand_drawing_reorders_all_contests(folder: Path) -> None:
+    hold(folder, *HAT, "List e", "List c", "List a", "List d", "yes")
+    assert orders(folder) == ["cab", "ecadb", "ecadb"]
+    ((_, correct),) = corrections(folder, [one.subject for one in read_draft(folder).drawings], "bea")
+    with answering("1", "Misread.", "List b", "List c", "List d", "List e", "yes"):
+        correct()
+    assert orders(folder) == ["bca", "bcdea", "bcdea"]
+
+
+def test_wizard_can_draw_list_order_separately_per_contest(folder: Path) -> None:
+    hold(folder, "Draw a separate order", *SECRETS)
+    assert [one.method for one in read_draft(folder).drawings] == 3 * ["commit-reveal"]
+
+
+def test_shared_list_order_drawing_resumes_after_pause(folder: Path) -> None:
+    with pytest.raises(Leave):
+        hold(folder, "Each participant", "Anne", "x", "x", "Later")
+    others = ("Somebody commits", "Samir", "y", "y", "Everyone has")
+    hold(folder, *others, "Anne reveals", "x", "Samir reveals", "y")
+    assert_one_order(folder)
+
+
+def test_draw_same_order_skips_contest_with_drawing_in_progress(folder: Path) -> None:
+    (words := folder / "words").write_text("")
+    for name in ("Anne", "Samir"):
+        succeed("draw", "commit", folder, "--contest", "two", "--participant", name, "--phrase-file", words)
+    succeed("draw", "announce", folder)
+    for name in ("Anne", "Samir"):
+        succeed("draw", "reveal", folder, "--participant", name)
+    drawing_tables(folder, ["one"])[0].commit("Anne", "")
+    succeed("draw", "finish", folder, "--contest", "two", "--same-order")
+    two, three = read_draft(folder).drawings
+    assert (two.order, three.subject.contest) == (three.order, "three")
+
+
+def test_draw_by_hand_same_order_applies_to_contests_with_same_lists(folder: Path) -> None:
+    succeed(
+        "draw",
+        "by-hand",
+        folder,
+        "--contest",
+        "two",
+        "--order",
+        "e,c,a,d,b",
+        "--witness",
+        "A",
+        "--same-order",
+    )
+    assert orders(folder) == ["cab", "ecadb", "ecadb"]

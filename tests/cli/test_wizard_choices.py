@@ -1,0 +1,421 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each wizard prompt in isolation: the effect of every answer, and that "no" changes nothing."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Sequence
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+import time_machine
+
+from evote.board.draft_file import read_draft
+from evote.board.trustee_inbox import inbox_folder
+from evote.errors import ParameterError, StateError
+from evote.keys.dkg.invitation import Invitation
+from evote.office.ceremony.dealing import read_keys
+from evote.office.ceremony.share_handover import not_handed_over, note_common_folder
+from evote.office.lots.commit_reveal import DrawingTable
+from evote.office.office import Office
+from evote.office.setup.candidate_lists import lists_to_draw
+from evote.office.setup.folder import create_election_folder
+from evote.phrases import Phrase
+from evote.record.share_statements import ShareDestruction
+from evote.wizard import dkg, dkg_steps
+from evote.wizard.ceremony import CeremonySession
+from evote.wizard.dealing import deal_guided, hand_over_guided
+from evote.wizard.draft_summary import describe_draft
+from evote.wizard.file_transfer import carry, export_to_stick
+from evote.wizard.lots import hold_drawings
+from evote.wizard.manual_lots import corrections
+from evote.wizard.results_summary import say_result
+from evote.wizard.runner import GuidedStep, Leave
+from evote.wizard.share_prompt import Overtaken, Visitors
+from evote.wizard.tally import TallySession
+from evote.wizard.trustee import hold_trustee_session
+from evote.wizard.ui import Back
+from support.honest_server import ROLL
+from support.simulator import contest, draft
+
+from .conftest import code_of, contents, share_options, succeed
+from .scripted_answers import answering
+
+COMMAND = Phrase("evote tally FOLDER")
+
+
+def titled(steps: Sequence[GuidedStep], words: str) -> GuidedStep:
+    return next(one for one in steps if words in str(one.title))
+
+
+def step(session: CeremonySession | TallySession, words: str) -> GuidedStep:
+    return titled(session.plan(session.office.agenda())[1], words)
+
+
+def ceremony_of(folder: Path) -> CeremonySession:
+    return CeremonySession(Office(folder, "bea", signed=True), Visitors(folder))
+
+
+def tally_of(folder: Path) -> TallySession:
+    office = Office(folder, "bea", signed=True, workers=1)
+    return TallySession(office, office.election, Visitors(folder))
+
+
+def share(folder: Path, trustee: str = "moreau") -> Path:
+    return folder / "shares" / f"{trustee}.share"
+
+
+@pytest.fixture
+def stick(tmp_path: Path) -> Path:
+    (tmp_path / "stick").mkdir()
+    return tmp_path / "stick"
+
+
+def test_export_to_usb_drive_holding_key_share_requires_confirmation(at, stick) -> None:
+    folder = at("sealed")
+    shutil.copy(share(folder), stick)
+    with answering(stick, "no") as seen, pytest.raises(Back):
+        export_to_stick(folder, COMMAND)
+    assert "also holds the share of Philippe Moreau" in seen.text
+    assert list(contents(stick)) == ["moreau.share"]
+    with answering(stick, "yes") as seen:
+        export_to_stick(folder, COMMAND)
+    assert (stick / "record" / "seal.json").is_file()
+    assert "    evote tally FOLDER\n" in seen.text
+
+
+@pytest.mark.parametrize("way", ["Write the files", "Collect what they posted"])
+def test_wizard_collects_from_usb_drive_only_on_request(at, stick, way: str) -> None:
+    folder = at("sealed")
+    posted = inbox_folder(folder, "moreau") / "checked.json"
+    with answering("Write the files", stick):
+        carry(folder, COMMAND)
+    succeed("share", "check", stick, *share_options(folder, "moreau"))
+    before = contents(stick)
+    with answering("Write the files", stick, "no"), pytest.raises(Back):
+        carry(folder, COMMAND)
+    assert (posted.exists(), contents(stick)) == (False, before)
+    with answering(way, stick, *["yes"] * way.startswith("Write")) as seen:
+        carry(folder, COMMAND)
+    assert posted.exists()
+    assert "from Philippe Moreau." in seen.text
+    assert "Nothing new" not in seen.text
+    assert ("None of them is secret" in seen.text) == way.startswith("Write")
+    with answering("Collect what they posted", stick) as seen:
+        carry(folder, COMMAND)
+    assert "Nothing new to collect." in seen.text
+
+
+def test_draft_summary_shows_hours_seats_and_quorum() -> None:
+    plan = draft((contest("one", seats=3),))
+    hours = plan.timetable.replace(opens=1_718_089_200, closes=1_718_089_200 + 86_400)
+    with answering() as seen:
+        describe_draft(plan.replace(timetable=hours))
+    lines = {line.partition(":")[0].strip(): line for line in seen.text.splitlines()}
+    assert ("11" in lines["Opens"], "12" in lines["Closes"]) == (True, True)
+    assert lines["Contest one, College 2"].endswith(": 3 seats")
+    assert "1 of 2 in" in lines["Opening the box requires"]
+    assert "2 of 4 in" in lines["Opening the box requires"]
+
+
+def test_result_summary_shows_votes_and_seats_per_list(at) -> None:
+    office = Office(at("ended"), workers=1)
+    one, seats = office.election.manifest.contest("one"), office.count().seats["one"]
+    with answering() as seen:
+        say_result(office.election.manifest, one, seats)
+    assert "Valid votes: 2. Blank: 0." in seen.text
+    assert "List c: 0 votes, 0 seats" in seen.text
+    assert "Vacant" not in seen.text
+    for name, found in zip("ab", seats.lists, strict=False):
+        elected = "".join(f"    {person}\n" for person in found.elected)
+        assert f"List {name}: 1 vote, {len(found.elected)} seats\n{elected}" in seen.text
+
+
+def test_declining_draft_exits_ceremony_wizard(at) -> None:
+    folder = at("ready")
+    shutil.rmtree(folder / "ceremony")
+    session = ceremony_of(folder)
+    with answering("no"), pytest.raises(Leave):
+        step(session, "as it is set up").perform()
+    assert not step(session, "as it is set up").done
+    with answering("yes"):
+        step(session, "as it is set up").perform()
+    assert step(session, "as it is set up").done
+
+
+def test_checklist_step_completes_only_when_passing_and_approved(at) -> None:
+    folder = at("ready")
+    session, before = ceremony_of(folder), read_keys(folder)
+    checklist = step(session, "checklist")
+    with answering("no", "deal a new key", "no"):
+        checklist.perform()
+    assert (step(session, "checklist").done, read_keys(folder)) == (False, before)
+    with answering("yes"):
+        checklist.perform()
+    assert step(session, "checklist").done
+    session = ceremony_of(folder)
+    (folder / "professions" / "a.txt").write_text("another")
+    with answering("check again") as seen:
+        step(session, "checklist").perform()
+    assert "Some checks failed" in seen.text
+    assert not step(session, "checklist").done
+
+
+def test_declining_to_open_vote_changes_nothing(at) -> None:
+    folder = at("sealed")
+    opening, before = step(ceremony_of(folder), "opening of the vote"), contents(folder)
+    with answering("no", "Back"):
+        opening.perform()
+    assert contents(folder) == before
+
+
+@pytest.mark.parametrize(
+    ("mode", "offset", "due"), [("REAL", -1, False), ("REAL", 0, True), ("TEST", -1, True)]
+)
+def test_wizard_offers_to_open_real_vote_only_from_sealed_time(at, mode, offset, due) -> None:
+    session = ceremony_of(at("sealed"))
+    plan, agenda = session.office.draft.replace(mode=mode), session.office.agenda()
+    with time_machine.travel(plan.timetable.opens + offset, tick=False):
+        assert titled(session.sealing.steps(plan, agenda), "opening of the vote").done != due
+
+
+def test_wizard_does_not_replace_key_dealt_in_another_window(at) -> None:
+    folder = at("ready")
+    before = read_keys(folder)
+    with answering() as seen:
+        deal_guided(folder, read_draft(folder), Visitors(folder), "bea", None)
+    assert "dealt in another window" in seen.text
+    assert read_keys(folder) == before
+
+
+def test_second_key_share_on_same_usb_drive_requires_confirmation(at, stick, tmp_path) -> None:
+    folder, own = at("ready"), tmp_path / "own"
+    own.mkdir()
+    note_common_folder(folder, folder / "shares")
+    plan, visitors = read_draft(folder), Visitors(folder)
+    with answering("Not now"):
+        assert not hand_over_guided(folder, plan, visitors)
+    for answers in (
+        ("Philippe Moreau", "", stick),
+        ("Claire Petit", "", stick, "no", own),
+        ("Samir Roux", "", stick, "yes"),
+    ):
+        with answering(*answers) as seen:
+            assert hand_over_guided(folder, plan, visitors)
+        assert "Every trustee has their share" not in seen.text
+    assert (sorted(contents(stick)), list(contents(own))) == (["moreau.share", "roux.share"], ["petit.share"])
+    left = {file.header.trustee for file in not_handed_over(folder).values()}
+    assert left == {"lefevre", "garnier", "fontaine"}
+
+
+def test_declining_early_closing_changes_nothing(at) -> None:
+    folder = at("voted")
+    closing, before = step(tally_of(folder), "closing of the vote"), contents(folder)
+    with answering("no"), pytest.raises(Leave):
+        closing.perform()
+    assert contents(folder) == before
+
+
+def test_decrypting_on_common_machine_requires_confirmation(at) -> None:
+    session = tally_of(at("closed"))
+    for answer in ("no", "yes"):
+        with answering("Trustees work at this machine", answer) as seen:
+            step(session, "trustees decrypt").perform()
+        assert "(delegate), at this machine" not in seen.text
+        assert session.common == (answer == "yes")
+
+
+def test_declining_key_share_destruction_changes_nothing(at) -> None:
+    folder = at("ended")
+    counted, before = tally_of(folder).counted, contents(folder)
+    with answering("Philippe Moreau", "no"):
+        titled(counted.steps(ended=True), "destroyed").perform()
+    assert contents(folder) == before
+
+
+@pytest.mark.parametrize(
+    ("words", "office"),
+    [
+        ("log is ended", SimpleNamespace(count=lambda **_: SimpleNamespace(ended=False, unsigned=None))),
+        ("verified once more", SimpleNamespace(verify=lambda **_: SimpleNamespace(verified=False))),
+    ],
+)
+def test_tally_wizard_fails_on_unended_log_or_unverified_record(at, monkeypatch, words, office) -> None:
+    counted = tally_of(at("ended")).counted
+    last = titled(counted.steps(ended=True), words)
+    counted.office = office
+    monkeypatch.setattr("evote.cli.terminal.report_format.print_report", str)
+    with answering(), pytest.raises(StateError) as refused:
+        last.perform()
+    assert (refused.value.check, counted.verified) == ("END-1", False)
+
+
+def test_destruction_step_is_done_once_all_key_shares_are_destroyed(at) -> None:
+    session = tally_of(folder := at("ended"))
+    for one in session.election.keys.trustees:
+        assert not titled(session.counted.steps(ended=False), "destroyed").done
+        inbox_folder(folder, one.id).mkdir(parents=True, exist_ok=True)
+        (inbox_folder(folder, one.id) / "destroyed.json").touch()
+    assert titled(session.counted.steps(ended=False), "destroyed").done
+
+
+def test_wizard_offers_works_council_key_share_destruction_after_expert_agrees(at, monkeypatch) -> None:
+    monkeypatch.setattr("evote.wizard.result_steps.keeps_shares", lambda _: True)
+    counted = tally_of(at("ended")).counted
+    for answers in (("Each trustee keeps", "no"), ("The expert has agreed",)):
+        with answering(*answers):
+            titled(counted.steps(ended=False), "kept under seal").perform()
+    assert not titled(counted.steps(ended=False), "destroyed").done
+
+
+def test_trustee_wizard_destroys_key_share_only_after_two_confirmations(at, stick) -> None:
+    folder = at("ended")
+    succeed("export", folder, stick)
+    file, before = share(folder), contents(stick)
+    with answering(file, "no"), pytest.raises(Leave):
+        hold_trustee_session(stick)
+    with answering(file, "yes", code_of("moreau"), "no"):
+        hold_trustee_session(stick)
+    assert (file.exists(), contents(stick)) == (True, before)
+    with answering(file, "yes", code_of("moreau"), "yes"):
+        hold_trustee_session(stick)
+    statement = ShareDestruction.from_bytes((inbox_folder(stick, "moreau") / "destroyed.json").read_bytes())
+    assert (file.exists(), statement.method) == (False, "overwritten")
+
+
+def test_trustee_wizard_requires_exactly_one_key_share_in_folder(at, stick, tmp_path) -> None:
+    folder, own = at("opened"), tmp_path / "own"
+    succeed("export", folder, stick)
+    own.mkdir()
+    with answering(own, "Later") as seen, pytest.raises(Leave):
+        hold_trustee_session(stick)
+    assert "holds no share of this election" in seen.text
+    shutil.copy(share(folder), own)
+    with answering(own) as seen:
+        hold_trustee_session(stick)
+    assert "Nothing for Philippe Moreau (delegate) to do now." in seen.text
+    shutil.copy(share(folder, "petit"), own)
+    with answering(own, "Later") as seen, pytest.raises(Leave):
+        hold_trustee_session(stick)
+    assert "holds 2 share files" in seen.text
+
+
+def test_key_share_prompt_rejects_other_trustees_file_and_changed_task(at) -> None:
+    folder = at("sealed")
+    keys, visitors = read_keys(folder), Visitors(folder)
+    moreau = keys.trustee("moreau")[1]
+    with answering(share(folder, "petit")), pytest.raises(ParameterError, match="of Claire Petit, not of"):
+        visitors.open_share(keys, moreau)
+    with answering(share(folder), ""), pytest.raises(Back):
+        visitors.open_share(keys, moreau)
+
+    def changed_meanwhile() -> None:
+        if not seen.left:
+            raise Overtaken
+
+    with answering(share(folder), code_of("moreau")) as seen, pytest.raises(Overtaken):
+        visitors.open_share(keys, moreau, changed_meanwhile)
+    with answering(folder / "shares", code_of("moreau")):
+        assert visitors.open_share(keys, moreau).person == moreau
+    with answering(""):
+        assert visitors.ask_share_file(keys, keys.trustee("petit")[1]) == share(folder, "petit")
+
+
+def test_opening_dkg_key_share_at_office_requires_confirmation(stages, monkeypatch) -> None:
+    keys, visitors = read_keys(stages["sealed"]), Visitors(stages["sealed"])
+    monkeypatch.setattr(type(keys), "is_distributed", True)
+    for answers in (["no"], ["no"], ["yes", "0"], ["0"]):
+        with answering(*answers), pytest.raises(Back):
+            visitors.open_share(keys, keys.trustees[0])
+
+
+@pytest.fixture
+def table(tmp_path: Path) -> DrawingTable:
+    create_election_folder(tmp_path / "e", draft((contest("one"),)))
+    return DrawingTable(tmp_path / "e", *lists_to_draw(tmp_path / "e", ()))
+
+
+def test_drawing_needs_two_commitments_and_confirmation_to_void(table, tmp_path) -> None:
+    commit = ("Each participant", "Anne", "x", "x")
+    with answering(*commit, "Later") as seen, pytest.raises(Leave):
+        hold_drawings(tmp_path / "e", [table])
+    assert "Everyone has committed" not in seen.text
+    table.commit("Samir", "y")
+    table.announce()
+    for answer in ("no", "yes"):
+        with answering("Somebody will not reveal", answer, "Later"), pytest.raises(Leave):
+            hold_drawings(tmp_path / "e", [table])
+        assert bool(table.state().announced) == (answer == "no")
+
+
+def test_hand_drawn_order_is_asked_until_confirmed_and_can_be_corrected(table, tmp_path) -> None:
+    folder = tmp_path / "e"
+    assert corrections(folder, [table.subject], "bea") == []
+    twice, denied, confirmed = ("List a", "List a"), ("List a", "List b", "no"), ("List c", "List a", "yes")
+    with answering("Lots were drawn", "Anne; Samir, Anne", "A hat.", *twice, *denied, *confirmed) as seen:
+        hold_drawings(folder, [table])
+    assert [one.id for one in read_draft(folder).contest("one").lists] == ["c", "a", "b"]
+    assert "    1. List c\n    2. List a\n    3. List b\n" in seen.text
+    assert "the seat goes to" not in seen.text
+    ((_, correct),) = corrections(folder, [table.subject], "bea")
+    with answering("Back"):
+        correct()
+    with answering("1", "Misread.", "List b", "List c", "yes"):
+        correct()
+    assert list(table.drawn().order) == ["b", "c", "a"]
+
+
+def test_dkg_starts_after_confirmation_with_chosen_participants(stick, tmp_path, monkeypatch) -> None:
+    plan, hosted = draft((contest("one"),)), []
+    monkeypatch.setattr(dkg_steps, "host_by_stick", lambda _, invitation, *__: hosted.append(invitation))
+    monkeypatch.setattr(dkg_steps, "host_by_relay", lambda *_: pytest.fail("The bureau chose the stick."))
+    forming = (
+        "Invite an observer",
+        "Olga",
+        "Invite an observer",
+        "Otto",
+        "Choose who counts",
+        "Claire Petit",
+    )
+    with answering(*forming, "Begin, with one USB", "no", "Begin, with one USB", "yes", stick) as seen:
+        dkg.hold_circle(tmp_path, plan, "bea")
+    (invitation,) = hosted
+    formed = Invitation.of(
+        plan, observers=["Olga", "Otto"], first="petit", by_stick=True, accepts_unreviewed=True
+    )
+    assert invitation.participants == formed.participants
+    assert "Olga (observer, without a share)" in seen.text
+    assert "Claire Petit (observer" not in seen.text
+
+
+def test_dkg_aborts_when_fingerprints_differ() -> None:
+    with answering("yes"):
+        dkg.agree_on_attempt()
+    with answering("no"), pytest.raises(StateError, match="Begin a new attempt"):
+        dkg.agree_on_attempt()
+
+
+def test_joining_dkg_requires_consent_and_matching_election(stick, tmp_path, monkeypatch) -> None:
+    plan = draft((contest("one"),))
+    invitation = Invitation.of(plan, by_stick=True, accepts_unreviewed=True)
+    monkeypatch.setattr(dkg, "await_invitation", lambda *_: invitation)
+    with answering(stick, "no"), pytest.raises(Back):
+        dkg.circle_ways(tmp_path, plan)[1][1]()
+    other_bureau = plan.policy.replace(groups=plan.policy.groups[:1])
+    for change in ({"mode": "REAL"}, {"parameters": "other"}, {"policy": other_bureau}):
+        with answering(stick), pytest.raises(ParameterError, match="another bureau or election"):
+            dkg.circle_ways(tmp_path, plan.model_copy(update=change))[1][1]()
+
+
+def test_wizard_resealing_asks_for_reason_and_logs_it(at, tmp_path) -> None:
+    folder, roll = at("sealed"), tmp_path / "roll.csv"
+    roll.write_text(ROLL + "eve,Eve,one\n")
+    succeed("roll", "import", folder, roll)
+    session = CeremonySession(Office(folder, "bea"), Visitors(folder))
+    before = Office(folder).election.id
+    with answering("Eve was forgotten.") as seen:
+        titled(session.plan(session.office.agenda())[1][-2:], "The sealing").perform()
+    assert before != Office(folder).election.id
+    assert Office(folder).election.id.hex() in "".join(seen.text.split())
+    assert "Eve was forgotten." in succeed("events", folder)

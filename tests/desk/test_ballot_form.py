@@ -1,0 +1,201 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Conversions between a candidate spreadsheet, the ballot form and the draft manifest."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from evote.errors import EvoteError
+from evote.manifest import Draft
+from evote.manifest.question_templates import KINDS
+from evote.manifest.templates import made_up, small
+from support.desk_client import NOW
+from voting_site.desk import ballot_form
+from voting_site.desk.attachments import keep_statement
+from voting_site.desk.ballot_draft import with_ballots
+from voting_site.desk.ballot_form import Asked, Ballot, Entry
+from voting_site.desk.candidates_table import fill_from_table
+from voting_site.desk.election_templates import EXAMPLES
+from voting_site.desk.form_errors import Wrong
+
+pytestmark = pytest.mark.usefixtures("english")
+
+
+def page_of(draft: Draft) -> list[Ballot]:
+    return ballot_form.numbered(ballot_form.from_draft(draft))
+
+
+def read(ballots: list[Ballot], *rows: str) -> int:
+    """Read a table into a template's page, whose candidates give way."""
+    invented = {one.name for one in made_up(1, 30)}
+    return len(fill_from_table(ballots, "\n".join(rows).encode(), invented).names)
+
+
+def lists_of(ballot: Ballot) -> list[tuple[str, list[str]]]:
+    return [(one.name, one.people.splitlines()) for one in ballot.parts[0].parts]
+
+
+def test_imported_candidates_are_ordered_by_position_column() -> None:
+    page = page_of(small(NOW))
+    rows = ("Z;Abel;10", "A;Duc;2", "Z;Roy;1", "Z;Lys;2", "A;Val;1")
+    assert read(page, "Liste;Nom;Position", *rows) == 5
+    assert lists_of(page[0]) == [("Z", ["Roy", "Lys", "Abel"]), ("A", ["Val", "Duc"])]
+
+
+def test_imported_candidates_keep_row_order_without_position_column() -> None:
+    page = page_of(small(NOW))
+    read(page, "Liste;Nom;Prénom;Rang d'âge", "Z;Roy;Zoé;2", "z;Abel;Ada;1")
+    assert lists_of(page[0]) == [("Z", ["Zoé Roy ; 2", "Ada Abel ; 1"])]
+
+
+def test_reimported_candidate_list_keeps_id_and_statement() -> None:
+    page = page_of(small(NOW))
+    page[0].parts[0].parts[1].statement = "b.pdf"
+    read(page, "Liste;Nom de la liste;Nom", "b;LISTE B;Roy", "c;Liste C;Duc")
+    assert page[0].parts[0].parts == [
+        Entry(key="b0-0-1", was="liste-b", name="LISTE B", people="Roy", statement="b.pdf"),
+        Entry(name="Liste C", people="Duc"),
+    ]
+
+
+def test_imported_candidates_are_grouped_only_by_list_column() -> None:
+    page = page_of(KINDS["order"](NOW))
+    read(page, "Nom;Prénom", "Roy;Ada", "Duc;Bo")
+    assert page[0].parts[0].lines == "Ada Roy\nBo Duc"
+    page[0].parts[0].lines = ""
+    read(page, "Liste;Nom", "1;Roy", "2;Lys", "1;Duc", "2;Val")
+    assert page[0].parts[0].lines == "Roy + Duc\nLys + Val"
+
+
+def test_candidate_import_changes_only_named_contest() -> None:
+    page, before = page_of(draft := KINDS["works-council"](NOW)), page_of(draft)
+    read(page, "Scrutin;Liste;Nom", "suppléants;A;Roy")
+    assert (page[0], lists_of(page[1])) == (before[0], [("A", ["Roy"])])
+
+
+@pytest.mark.parametrize("contest", ["Membres", "Trésorier", "Titulaires cadres"])
+def test_candidate_import_with_ambiguous_or_unknown_contest_changes_nothing(contest: str) -> None:
+    page = page_of(draft := KINDS["works-council"](NOW))
+    with pytest.raises(EvoteError, match="line 3"):
+        read(page, "Scrutin;Liste;Nom", "Titulaires;A;Roy", f"{contest};A;Duc")
+    assert page == page_of(draft)
+
+
+def test_candidate_import_prefers_exact_contest_title_match() -> None:
+    page = [Ballot(title=one, parts=[Asked(kind="lists")]) for one in ("Non cadres", "Cadres")]
+    read(page, "Scrutin;Liste;Nom", "Cadres;A;Roy")
+    assert list(map(lists_of, page)) == [[], [("A", ["Roy"])]]
+
+
+def test_candidate_import_into_referendum_is_rejected() -> None:
+    with pytest.raises(Wrong, match="No question here has candidates"):
+        read(page_of(KINDS["referendum"](NOW)), "Liste;Nom", "A;Roy")
+
+
+@pytest.mark.parametrize(
+    ("line", "people"),
+    [
+        ("Roy\tAda\t31/05/1964", [("Roy Ada", "31/05/1964")]),
+        ("Ada Roy 31/05/1964 + Bo, 1970-01-02", [("Ada Roy", "31/05/1964"), ("Bo", "1970-01-02")]),
+        ("Roy ; Ada", [("Roy Ada", "")]),
+        ("Ada ; 2 + Bo ; 1", [("Ada", "2"), ("Bo", "1")]),
+        ("3 Suisses", [("3 Suisses", "")]),
+        (" ; ", []),
+    ],
+)
+def test_candidate_line_is_parsed_into_names_and_ages(line: str, people: list[tuple[str, str]]) -> None:
+    assert ballot_form.candidates_in(line) == people
+
+
+def test_ballot_form_never_removes_last_contest_question_or_list() -> None:
+    page = page_of(KINDS["works-council"](NOW))
+    assert ballot_form.rearrange(page, "remove b1-0-1") == "b1-0"
+    assert [len(lists_of(one)) for one in page] == [3, 2]
+    for key in ("b0", "b1", "b1-0", "b1-0-0", "b1-0-2"):
+        ballot_form.rearrange(page, f"remove {key}")
+    assert [(one.was, [name for name, _ in lists_of(one)]) for one in page] == [
+        ("suppleants", ["Syndicat C"])
+    ]
+
+
+def test_only_added_motion_defaults_to_majority_requirement() -> None:
+    page = page_of(KINDS["board"](NOW))
+    assert [ballot_form.rearrange(page, f"{one} b0") for one in ("answers", "names")] == ["b0-1", "b0-2"]
+    assert [(one.majority, one.quorum) for one in page[0].parts[1:]] == [("1/2", "0/1"), ("0/1", "0/1")]
+
+
+def test_default_tie_rule_is_age_only_for_works_council() -> None:
+    for kind, example in EXAMPLES.items():
+        ties = {
+            each.tie for one in ballot_form.from_example(example.template(NOW), example) for each in one.parts
+        }
+        assert ties == {ballot_form.OLDEST if kind == "works-council" else "lot"}, kind
+
+
+def test_renaming_contest_or_list_keeps_ids_and_updates_derived_names(tmp_path: Path) -> None:
+    page = page_of(draft := small(NOW))
+    page[0].title, page[0].college, page[0].parts[0].parts[0].name = "Conseil", "Cadres", "Avenir"
+    page[0].parts[0].parts += [
+        Entry(name="Liste A", people="Ada Roy"),
+        Entry(name="Blank", people="Bo"),
+        Entry(),
+    ]
+    page[0].parts[0].tie = "lot"
+    changed = with_ballots(tmp_path, draft, page)
+    (contest,) = changed.contests
+    assert (contest.id, contest.title, contest.body, contest.college) == (
+        "comite",
+        "Conseil",
+        "Conseil",
+        "Cadres",
+    )
+    assert [one.id for one in changed.options] == ["liste-a", "liste-b", "liste-a-2", "blank-2"]
+    assert [one.affiliation for one in changed.options] == ["Avenir", "Liste B", "Liste A", "Blank"]
+    assert changed.counting == draft.counting
+
+
+def test_renaming_contest_keeps_custom_name_of_elected_body(tmp_path: Path) -> None:
+    page = page_of(draft := KINDS["works-council"](NOW))
+    page[0].title = "Cadres"
+    contest = with_ballots(tmp_path, draft, page).contests[0]
+    assert (contest.body, contest.questions[0].title) == ("Comité social et économique", "Cadres")
+
+
+@pytest.mark.parametrize(
+    ("seats", "typed", "most"), [("2", "", 2), ("9", "", 5), ("3", "1", 1), ("1", "5", 5)]
+)
+def test_selection_limit_defaults_to_number_of_seats(
+    tmp_path: Path, seats: str, typed: str, most: int
+) -> None:
+    page = page_of(draft := KINDS["association"](NOW))
+    page[0].parts[2].seats, page[0].parts[2].most = seats, typed
+    question = with_ballots(tmp_path, draft, page).contests[0].questions[2]
+    assert (question.seats, question.least, question.most) == (int(seats), 1, most)
+    assert ballot_form.shown(question).most == typed
+
+
+def test_invalid_birth_date_error_names_first_affected_candidate(tmp_path: Path) -> None:
+    page = page_of(draft := KINDS["board"](NOW))
+    page[0].parts[0].lines = "Ada ; 13/1/1970\nBo ; 31/02/1964\nCy ; 32/01/1964"
+    with pytest.raises(Wrong, match=r"^Bo: "):
+        with_ballots(tmp_path, draft, page)
+
+
+def test_ballot_form_with_changed_question_kind_is_rejected(tmp_path: Path) -> None:
+    page = page_of(draft := KINDS["referendum"](NOW))
+    page[0].parts[0].kind = "grades"
+    with pytest.raises(Wrong, match="changed elsewhere"):
+        with_ballots(tmp_path, draft, page)
+
+
+def test_new_list_statement_replaces_previous_statement(tmp_path: Path) -> None:
+    draft = small(NOW)
+    (tmp_path / "professions").mkdir()
+    for data in (b"%PDF-1", b"\n%PDF-2"):
+        page = page_of(draft)
+        page[0].parts[0].parts[0].statement = keep_statement(tmp_path, data, "")
+        draft = with_ballots(tmp_path, draft, page)
+        (statement,) = draft.options[0].professions
+        assert (tmp_path / "professions" / statement.file).read_bytes() == data

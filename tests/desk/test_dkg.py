@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Distributed key generation (DKG) over a relay run by the bureau's desk."""
+
+from __future__ import annotations
+
+import re
+import shutil
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from dkg.trustee_processes import Room
+from evote.keys.share_encryption import read_share_file
+from evote.office.ceremony.dealing import read_keys
+from evote.wizard import dkg_steps
+from support.desk_client import Laptop
+from support.desk_data import HOLDERS
+from support.dkg import bureau_of
+from support.waiting import DEADLINE, wait_until
+
+
+@pytest.mark.e2e
+def test_dkg_completes_over_desk_relay_with_desk_and_cli_trustees(
+    at: Laptop, tmp_path: Path, monkeypatch
+) -> None:
+    """The bureau's pages are the relay, one holder uses the pages of their copy, and two use commands."""
+    from voting_site.desk import wizard_thread
+
+    serving = dkg_steps.serving  # its usual port may be taken
+    monkeypatch.setattr(dkg_steps, "serving", lambda relay, *_: serving(relay, "127.0.0.1", 0))
+    with closing(Room(tmp_path, bureau_of(3))) as room:
+        shutil.copytree(room.office.folder, at.folder / "bureau")
+        shutil.copytree(room.base / "h1" / "election", at.folder / "own")
+        assert (
+            "In a circle no machine ever has it"
+            in at.go("elections/bureau/").press("Start the").press("Yes").text
+        )
+        at.press("Do without a dealer").press("Begin, over the local network")
+        assert "could take the key unseen" in at.text
+        assert "Holder 1, Holder 2" in at.text
+        with monkeypatch.context() as patch:  # the relay asks nothing until the others have joined
+            patch.setattr(wizard_thread, "_PATIENCE", 0)
+            at.press("Yes")
+        address = wait_until(lambda: re.search(r"joins with this address: (\S+)", at.visit(at.path).text))[1]
+        joined = [room.join(one, "--relay", address) for one in ("h2", "h3")]
+
+        at.go("elections/own/").press("See what is due").press("Join the circle over the local network")
+        at.reply(".button", text=address).press("Yes").press("Holder 1")
+        at.reply(".button", **dict.fromkeys(("secret", "again"), HOLDERS["Anne Lefèvre"]))
+        assert "Fingerprint of this attempt" in at.text
+        assert "Switch this machine off" in at.press("Yes").fill(path=tmp_path / "h1").press_enter().text
+        at.press("Continue")
+        assert [one.wait(DEADLINE) for one in joined] == [0, 0]
+    assert "Fingerprint of the public key" in at.go("elections/bureau/session/").wait().text
+    at.press("Pause the session")
+    assert read_share_file(tmp_path / "h1" / "h1.share").header.keys == read_keys(at.office.folder).digest()
+    assert not list(at.office.folder.rglob("*.share"))

@@ -1,0 +1,170 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The desk's election folders: names, notes, secrets, and which copy is kept after a transfer."""
+
+from __future__ import annotations
+
+import re
+import shutil
+from io import BytesIO
+
+import pytest
+from django.test import override_settings
+
+from evote.errors import WrongFile
+from evote.manifest.templates import small
+from evote.storage.files import try_lock
+from support.desk_client import NOW, Laptop
+from voting_site.desk import elections, local_test_site, transfer_file
+from voting_site.desk.elections import Dossier, Notes
+from voting_site.desk.form_errors import Wrong
+from voting_site.desk.usb_drives import sticks
+
+pytestmark = pytest.mark.usefixtures("english")
+DRAFT = small(NOW).replace(parameters="toy-512")
+
+
+def noted(at: Laptop, name: str, **notes: object) -> Dossier:
+    (dossier := Dossier(at.folder / name)).note(**notes)
+    return dossier
+
+
+def test_election_title_yields_unused_folder_name_without_rehearsal_suffix(at: Laptop) -> None:
+    for name in ("ete", "ete-2"):
+        (at.folder / name).mkdir()
+    names = {"Été !": "ete-3", "Club rehearsal": "club", "選挙": "election", "a" * 39 + " bc": "a" * 39}
+    assert {title: elections.free_folder(title).name for title in names} == names
+
+
+def test_election_url_uses_hash_for_unusual_or_external_folder(at: Laptop) -> None:
+    folders = (at.folder / "club", at.folder / "Mon club", at.sticks / "club")
+    plain, *others = (Dossier(one).name for one in folders)
+    assert (plain, len(set(others))) == ("club", 2)
+    assert all(re.fullmatch("_[0-9a-f]{12}", one) for one in others)
+
+
+def test_desk_notes_file_is_private_ordered_and_validated_on_read(at: Laptop) -> None:
+    dossier = noted(at, "one", to_do=["hours", "review"])
+    for step, done in (("bureau", False), ("ballots", False), ("hours", True)):
+        dossier.mark(step, done=done)
+    file = dossier.own("notes.json")
+    assert (dossier.notes.to_do, file.stat().st_mode & 0o777) == (["ballots", "bureau", "review"], 0o600)
+    file.write_text('{"journey": true, "away": "yes", "zone": "UTC", "later": 1}')
+    assert dossier.notes == Notes(zone="UTC")
+    file.write_text("{")
+    with pytest.raises(WrongFile, match="is damaged"):
+        dossier.note(away=False)
+
+
+def test_desk_secrets_differ_by_election_and_purpose(at: Laptop) -> None:
+    one, other = elections.create(DRAFT), elections.create(DRAFT)
+    assert len({each.secret(purpose) for each in (one, other) for purpose in ("parcel", "identifiers")}) == 4
+    assert one.notes.id != other.notes.id
+    assert re.fullmatch(" ".join(5 * ["[A-HJ-NP-Z2-9]{4}"]), transfer_file.password_of(one))
+
+
+def test_usb_drives_are_listed_by_name_on_laptop_only(at: Laptop) -> None:
+    at.plug_in("B", ".hidden", "A", "C")
+    (at.sticks / "file").touch()
+    assert [one.label for one in sticks()] == ["A", "B", "C"]
+    with override_settings(DESK_IS_LOCAL=False):
+        assert sticks() == []
+
+
+def test_election_backup_on_usb_drive_is_not_listed(at: Laptop) -> None:
+    dossier = elections.create(DRAFT)
+    shutil.copytree(dossier.folder, at.sticks / "BACKUP" / "one")
+    assert elections.dossiers() == [dossier]
+
+
+def test_desk_started_on_election_folder_opens_that_election(at: Laptop) -> None:
+    dossier = elections.create(DRAFT)
+    with override_settings(DESK=dossier.folder):
+        assert at.go().page.h1.text == DRAFT.event
+        assert "Delete this draft" not in at.text
+
+
+def test_transfer_file_is_accepted_only_if_newer_than_every_local_copy(at: Laptop) -> None:
+    """A copy that is not away was taken back, which counted its journey down; only the laptop can do that."""
+    earlier = noted(at, "earlier", journey=1, away=True)
+
+    def is_taken(known: list[Dossier], journey: int) -> bool:
+        try:
+            transfer_file._verify_later(known, journey)
+        except Wrong:
+            return False
+        return True
+
+    for local, away, taken in (
+        (True, True, [4, 5]),
+        (False, True, [4, 5]),
+        (True, False, [5]),
+        (False, False, []),
+    ):
+        known = [earlier, noted(at, "latest", journey=3, away=away)]
+        with override_settings(DESK_IS_LOCAL=local):
+            assert [one for one in range(1, 6) if is_taken(known, one)] == taken, (local, away)
+
+
+def test_superseded_election_copy_is_deleted_unless_edited_or_holding_key_share(at: Laptop) -> None:
+    latest = noted(at, "latest", id="a", journey=4)
+    left, with_share = (noted(at, name, id="a", journey=3, away=True) for name in ("left", "share"))
+    worked_on = noted(at, "worked", id="a", journey=2)
+    others = [noted(at, "other", id="b", journey=1, away=True), noted(at, "x"), noted(at, "y", journey=1)]
+    (with_share.folder / "private" / "a.share").touch()
+    found = transfer_file.superseded([latest, left, with_share, worked_on, *others])
+    assert found == [left, with_share, worked_on]
+    for one in found:
+        transfer_file.remove_superseded(one)
+    assert at.elections == ["latest", "other", "share", "worked", "x", "y"]
+
+
+def test_transfer_keeps_large_and_empty_files_and_omits_local_files(at: Laptop) -> None:
+    dossier, staying = elections.create(DRAFT), ("a.share", "a.lock", "a.db-wal", "a.db-journal", ".hidden")
+    travelling = {"large": bytes(range(251)) * 9000, "empty": b""}
+    for name, data in (travelling | dict.fromkeys(staying, b"x")).items():
+        (dossier.folder / name).write_bytes(data)
+    (dossier.folder / "link").symlink_to(dossier.folder / "large")
+    transfer_file.send_away(dossier)
+    data, password = b"".join(transfer_file.pack(dossier)), transfer_file.password_of(dossier)
+    transfer_file.discard(dossier.folder)
+    with (
+        try_lock(elections.desk_file("arriving.lock")),
+        pytest.raises(Wrong, match="Another election is arriving"),
+    ):
+        transfer_file.receive(BytesIO(data), password)
+    (stale := elections.desk_file("arriving")).mkdir()
+    (stale / "empty").write_text("left by an interrupted arrival")
+    arrived = transfer_file.receive(BytesIO(data), password.replace(" ", "-"))
+    assert {name: (arrived.folder / name).read_bytes() for name in travelling} == travelling
+    assert not [name for name in (*staying, "link") if (arrived.folder / name).exists()]
+    assert (arrived.notes.journey, arrived.notes.away) == (1, False)
+
+
+def test_election_stored_in_postgresql_cannot_be_transferred(at: Laptop, monkeypatch) -> None:
+    monkeypatch.setattr(transfer_file, "places_configured", lambda _: True)
+    with pytest.raises(Wrong, match="cannot travel"):
+        transfer_file.send_away(dossier := noted(at, "one"))
+    assert dossier.notes == Notes()
+
+
+def test_starting_trial_site_stops_previous_trial_site(at: Laptop) -> None:
+    one, other = Dossier(at.folder / "one"), Dossier(at.folder / "other")
+    local_test_site.start(one)
+    first = local_test_site.site_of(one)
+    local_test_site.start(other)
+    local_test_site.stop(one)
+    second = local_test_site.site_of(other)
+    assert (first.is_running, local_test_site.site_of(one), second.is_running) == (False, None, True)
+    second.stop()
+    assert local_test_site.site_of(other) is None
+
+
+def test_trial_site_inherits_no_settings_from_environment(at: Laptop) -> None:
+    inherited = dict.fromkeys(local_test_site.NAMES, "inherited")
+    with pytest.MonkeyPatch.context() as patch:
+        for name, value in inherited.items():
+            patch.setenv(name, value)
+        assert (
+            "inherited"
+            not in local_test_site._environment(noted(at, "one"), "localhost:1", at.machine).values()
+        )

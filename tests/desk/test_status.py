@@ -1,0 +1,194 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The next step and the allowed actions at each stage of an election, on the laptop and the server."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+import time_machine
+from django.test import override_settings
+
+from evote.box import Phase
+from evote.manifest.templates import small
+from support.desk_client import NOW
+from voting_site.desk import status, wizard_views
+from voting_site.desk.elections import Notes
+
+DRAFT = small(NOW)
+
+
+@pytest.fixture
+def judged(english: None, monkeypatch: pytest.MonkeyPatch):
+    """Return a function that describes an election by words, such as «server open real», without a folder."""
+
+    def judge(description: str, now: int = NOW - 1) -> SimpleNamespace:
+        words = set(description.split())
+        phase = next((one for one in Phase if one in words), Phase.DRAFT)
+        election = DRAFT.replace(mode="REAL" if "real" in words else "TEST")
+        notes = Notes(
+            to_do=[one for one in ("ballots", "hours") if one in words],
+            zone="UTC",
+            journey=2 * ("back" in words),
+            away="away" in words,
+            rehearsal="rehearsal" in words,
+        )
+        dossier = SimpleNamespace(
+            folder=Path("desk" if "whole" in words else "desk/one"),
+            notes=notes,
+            election=election,
+            is_copy="copy" in words,
+            was_opened=phase not in (Phase.DRAFT, Phase.SEALED),
+            has_votes_in_progress="voting" in words,
+            rehearsal=SimpleNamespace(exists="tried" in words),
+            office=SimpleNamespace(
+                election=election, agenda=lambda: SimpleNamespace(phase=phase, done=words)
+            ),
+        )
+        monkeypatch.setattr(status, "running", lambda _: "running" in words)
+        monkeypatch.setattr(status, "is_published", lambda _: "published" in words)
+        monkeypatch.setattr(status, "online", lambda: {"folder": "one" if "online" in words else "other"})
+        with (
+            override_settings(DESK=Path("desk"), DESK_IS_LOCAL="server" not in words),
+            time_machine.travel(now, tick=False),
+        ):
+            one = status.Standing(dossier)
+            rights = ("may_change", "may_be_deleted", "may_come_back", "is_untried")
+            return SimpleNamespace(
+                state=one.state,
+                marks=[mark for mark, _ in one.stages],
+                next=one.next.deed or one.next.page,
+                text=one.next.text,
+                button=one.next.button,
+                hours=one.hours,
+                rights={name for name in rights if getattr(one, name)},
+                deeds=wizard_views._allowed(one) - {""},
+            )
+
+    return judge
+
+
+@pytest.mark.parametrize(
+    ("election", "state", "stage"),
+    [
+        ("hours", "In preparation", 0),
+        ("draft", "Ready for the bureau", 1),
+        ("sealed", "Ready for the bureau", 1),
+        ("sealed seal", "Sealed", 2),
+        ("open hours", "Vote open", 3),
+        ("grace", "Voting over", 4),
+        ("closing", "Voting over", 4),
+        ("closed", "Voting over", 4),
+        ("tallied", "Count finished", 5),
+    ],
+)
+def test_desk_progress_marks_match_election_stage(judged, election: str, state: str, stage: int) -> None:
+    found = judged(election)
+    assert (found.state, found.marks) == (state, [*stage * ["done"], "now", *(5 - stage) * [""]])
+
+
+@pytest.mark.parametrize(
+    ("election", "step", "deeds"),
+    [
+        ("ballots hours", "ballots", ""),
+        ("hours", "hours", "rehearse"),
+        ("draft", "ceremony", "ceremony rehearse hand-over"),
+        ("away", "receive", ""),
+        ("copy", "trustee", "trustee"),
+        ("sealed seal", "ceremony", "ceremony rehearse serve hand-over"),
+        ("sealed seal real", "hand-over", "ceremony rehearse hand-over"),
+        ("sealed seal real back", "", "ceremony rehearse hand-over"),
+        ("open", "tally", "tally serve hand-over"),
+        ("open real", "hand-over", "hand-over"),
+        ("open rehearsal", "count-rehearsal", "count-rehearsal serve"),
+        ("grace rehearsal", "count-rehearsal", "count-rehearsal serve"),
+        ("closing real", "tally", "tally hand-over"),
+        ("tallied real", "minutes", "minutes hand-over"),
+        ("tallied real published", "", "hand-over"),
+    ],
+)
+def test_laptop_desk_offers_next_step_and_allows_only_due_actions(
+    judged, election: str, step: str, deeds: str
+) -> None:
+    found = judged(election)
+    assert (found.next, found.deeds) == (step, set(deeds.split()))
+
+
+@pytest.mark.parametrize(
+    ("election", "step", "words"),
+    [
+        ("draft", "hand-over", "creates the key"),
+        ("away", "receive", "The bureau has this election"),
+        ("sealed seal", "put-online", "cannot see"),
+        ("sealed seal online", "hand-over", "opens the vote on"),
+        ("open", "put-online", "cannot see"),
+        ("open online", "", "until the vote closes"),
+        ("grace", "hand-over", "Voting is over"),
+        ("grace online", "hand-over", "Voting is over"),
+        ("tallied", "hand-over", "yet to prepare the minutes"),
+        ("tallied published", "put-online", "cannot see"),
+        ("tallied published online", "", "Print the minutes"),
+    ],
+)
+def test_server_desk_offers_next_step_for_each_stage(judged, election: str, step: str, words: str) -> None:
+    found = judged(f"server real {election}")
+    assert found.next == step
+    assert words in found.text
+
+
+@pytest.mark.parametrize(
+    ("election", "rights"),
+    [
+        ("hours", "may_change may_be_deleted"),
+        ("draft", "may_change may_be_deleted is_untried"),
+        ("tried", "may_change may_be_deleted"),
+        ("whole", "may_change is_untried"),
+        ("server", "may_change may_be_deleted"),
+        ("key", "may_change"),
+        ("sealed seal", "may_change"),
+        ("server sealed seal online", ""),
+        ("copy", ""),
+        ("rehearsal", ""),
+        ("open", ""),
+        ("away real", "may_come_back"),
+        ("away open", "may_come_back"),
+        ("away open real", ""),
+        ("away server", ""),
+    ],
+)
+def test_desk_allows_edit_delete_and_take_back_only_at_safe_stages(
+    judged, election: str, rights: str
+) -> None:
+    assert judged(election).rights == set(rights.split())
+
+
+def test_open_vote_button_appears_only_from_opening_time(judged) -> None:
+    assert [judged("sealed seal real back", now).button for now in (NOW - 1, NOW)] == ["", "Open the vote"]
+
+
+@pytest.mark.parametrize("desk", ["laptop", "server online"])
+def test_desk_delays_tally_during_grace_period_while_voters_remain(judged, desk: str) -> None:
+    hours = DRAFT.timetable
+    waiting = judged(f"{desk} real grace voting", hours.closes + 1)
+    assert (waiting.button, waiting.state) == ("", "Last votes")
+    assert "The count can start at 17:20." in waiting.text
+    assert judged(f"{desk} real grace voting", hours.grace_ends).button
+    assert judged(f"{desk} real grace", hours.closes + 1).button
+
+
+def test_running_wizard_takes_priority_as_next_step(judged) -> None:
+    assert judged("running copy").next == judged("running open").next == "session"
+
+
+def test_desk_status_shows_times_and_date_of_one_day_vote(judged) -> None:
+    hours = judged("draft").hours
+    for name, time in {
+        "opens": "09:00",
+        "first": "09:00",
+        "closes": "17:00",
+        "last": "17:00",
+        "grace_ends": "17:20",
+    }.items():
+        assert time in hours[name]
+    assert hours["day"].split() == ["Thursday", "1", "January", "2099"]

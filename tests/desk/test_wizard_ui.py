@@ -1,0 +1,157 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The wizard's browser interface: how form answers are read and how output is displayed."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+
+from evote.errors import StateError
+from evote.manifest.templates import small
+from evote.phrases import Phrase
+from evote.wizard.runner import Leave
+from evote.wizard.ui import Back
+from support.desk_client import NOW, Laptop
+from voting_site.desk.elections import Dossier
+from voting_site.desk.wizard_thread import Conversation, Line
+from voting_site.desk.wizard_ui import Pages
+
+ASKED = Phrase("Asked")
+pytestmark = pytest.mark.usefixtures("english")
+
+
+@pytest.fixture
+def talk(at: Laptop) -> Conversation:
+    return Conversation(Dossier(at.folder / "one"), "en", "Title", small(NOW))
+
+
+def answering(talk: Conversation, *answers: dict[str, object]) -> list[str]:
+    """Answer the next questions at once; return a list that fills with their kinds."""
+    left, kinds = list(answers), []
+    talk.ask = lambda kind, *_, **__: kinds.append(kind) or left.pop(0)
+    return kinds
+
+
+def test_wizard_menu_accepts_only_offered_choices(talk: Conversation) -> None:
+    answering(talk, {}, {"way": "2"}, {"way": "1"}, {"way": "0"}, {"way": "-1"}, {"way": "2"})
+    pages = Pages(talk)
+    assert (pages.confirm(ASKED), pages.confirm(ASKED), pages.choose(ASKED, 3 * [ASKED])) == (False, True, 2)
+
+
+def test_wizard_back_button_discards_typed_secret(talk: Conversation) -> None:
+    answering(talk, {"secret": " a b "}, {"secret": "a", "back": ""})
+    assert [Pages(talk).ask_hidden(ASKED) for _ in range(2)] == [" a b ", ""]
+
+
+@pytest.mark.parametrize("shape", ["digest", "list", "right", "wrong", "text"])
+def test_wizard_waits_for_confirmation_of_read_aloud_output_before_next_step(
+    talk: Conversation, shape: str
+) -> None:
+    kinds = answering(talk, {})
+    talk.say(shape, "")
+    Pages(talk).begin("b", ASKED, "TEST", ["a", "b", "c"])
+    assert kinds == ["continue"] * (shape != "text")
+    assert talk.way == [("done", "a"), ("now", "b"), ("", "c")]
+
+
+def test_wizard_shows_full_digest_in_groups_of_four(talk: Conversation) -> None:
+    Pages(talk).show_digest(digest := bytes(range(32)))
+    assert talk.lines == [Line("digest", [digest.hex()[at : at + 4] for at in range(0, 64, 4)])]
+
+
+@pytest.mark.parametrize(
+    ("failures", "shape", "verdict"), [([], "right", "VERIFIED"), (["x"], "wrong", "NOT VERIFIED")]
+)
+def test_wizard_report_marks_each_step_and_ends_with_verdict(
+    talk: Conversation, failures: list[str], shape: str, verdict: str
+) -> None:
+    step = SimpleNamespace(
+        title="Step", failures=failures, shortened=[SimpleNamespace(phrase=one) for one in failures]
+    )
+    Pages(talk).show_report(SimpleNamespace(steps=[step], remarks=["few"], verified=not failures))
+    assert [one.shape for one in talk.lines] == [shape, *["list"] * len(failures), "text", "text"]
+    assert [str(one.content) for one in talk.lines[-2:]] == ["Note: few", verdict]
+
+
+def test_wizard_path_prompt_allows_download_only_for_key_share(at: Laptop, talk: Conversation) -> None:
+    pages = Pages(talk)
+    answering(
+        talk, {"download": ""}, {"path": "x"}, {"typed": "", "path": "a\0"}, {"typed": "", "path": " '~/b' "}
+    )
+    assert pages.ask_path(ASKED, "folder") == at.machine / "b"
+    answering(talk, {"download": ""}, {"back": ""})
+    passing = pages.ask_path(ASKED, "home of a share")
+    assert (passing.stat().st_mode & 0o777, pages.is_copy(passing / "a"), pages.is_copy(at.machine)) == (
+        0o700,
+        True,
+        False,
+    )
+    with pytest.raises(Back):
+        pages.ask_path(ASKED, "home of a share")
+
+
+def test_uploaded_key_share_is_private_and_deleted_at_next_menu(talk: Conversation) -> None:
+    answering(talk, {"file": b"sealed"}, {"way": "0"})
+    share = (pages := Pages(talk)).ask_share(ASKED, None, lambda _: None)
+    assert (share.read_bytes(), share.stat().st_mode & 0o777) == (b"sealed", 0o600)
+    pages.choose(ASKED, [ASKED])
+    assert not share.exists()
+
+
+def test_downloaded_key_share_is_deleted_once_trustee_continues(talk: Conversation) -> None:
+    kinds, pages = answering(talk, {"download": ""}, {}), Pages(talk)
+    (share := pages.ask_path(ASKED, "home of a share") / "a.share").touch()
+    pages.hand_over(ASKED, share)
+    assert (kinds, share.exists()) == (["place", "download"], False)
+
+
+def test_wizard_asks_for_known_key_share_file_only_after_failure(at: Laptop, talk: Conversation) -> None:
+    (known := at.machine / "known.share").touch()
+    answering(talk, {"secret": "code"}, {"typed": "", "path": "other.share"})
+    pages = Pages(talk)
+
+    def share() -> Path:
+        return pages.ask_share(ASKED, known, lambda _: None)
+
+    pages.show_failure(ASKED)
+    pages.ask_hidden(ASKED)
+    assert share() == known
+    pages.show_failure(ASKED)
+    assert (share(), share()) == (at.machine / "other.share", known)
+
+
+def test_wizard_strips_blank_lines_from_observations(talk: Conversation) -> None:
+    kept = []
+    answering(talk, {"text": "Un\r\n \r\nDeux"})
+    assert (
+        Pages(talk).ask_observations(SimpleNamespace(keep=kept.append, take_up=lambda: kept[-1]))
+        == "Un\nDeux"
+    )
+
+
+def test_paused_wizard_interrupts_wait_with_leave_exception(talk: Conversation) -> None:
+    talk.rest(0)
+    talk.ended = True
+    talk.leave()
+    with pytest.raises(Leave):
+        talk.rest(0)
+
+
+@pytest.mark.parametrize(
+    ("end", "shapes"),
+    [(Leave(), []), (Leave(ASKED), ["text"]), (StateError("Refused.", check="ACT-8"), ["failure"])],
+)
+def test_stopped_wizard_shows_reason_unless_paused(
+    talk: Conversation, end: BaseException, shapes: list[str]
+) -> None:
+    def session() -> None:
+        raise end
+
+    talk.start(session)
+    assert ([one.shape for one in talk.lines], talk.ended) == (shapes, not shapes)
+    talk.answer("another serial", {})
+    assert talk.ended == (not shapes)
+    talk.leave()
+    assert talk.ended

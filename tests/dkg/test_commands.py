@@ -1,0 +1,226 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The DKG commands, run in this process; simulated participants act whenever a command waits."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack
+from itertools import count
+from pathlib import Path
+
+import pytest
+
+from dkg.simulated_participants import advance, falsify, invitation_on
+from dkg.trustee_processes import code_of, office_of
+from evote.cli.terminal.wizard_ui import Terminal
+from evote.errors import StateError
+from evote.keys.dkg.invitation import Invitation
+from evote.keys.dkg.messages import OPENING
+from evote.keys.dkg.participant import Seat
+from evote.manifest import Draft
+from evote.office.ceremony.dealing import is_key_dealt, keep_deal, read_circle, read_keys
+from evote.office.ceremony.dkg_relay import Relay, serving
+from evote.office.ceremony.dkg_runner import Refused
+from evote.office.ceremony.dkg_transport import Carrier, RelayClient, Stick, name_of
+from evote.office.file_exchange import export_election
+from fault_injection.scenario import command, working_in
+from support.dkg import Attempt, bureau_of, invited
+from support.ports import reserved_port
+from support.seeding import seed_secrets
+
+WAYS = ["stick", pytest.param("relay", marks=pytest.mark.smoke)]
+OFFICE, COPY = Path("office"), Path("copy")
+OWN = "--out safe --code-file code"
+JOIN = f"ceremony join copy --as h1 {OWN} --yes"
+NAMED = "Named: Holder 2, whose machine signed a wrong message in the round 'first pieces'."
+
+
+class Others:
+    """The participants with these numbers; `liar` falsifies their first pieces."""
+
+    def __init__(self, carrier: Carrier, numbers: tuple[int, ...], liar: int) -> None:
+        self._carrier, self._numbers, self._liar = carrier, numbers, liar
+        self._turns, self._refused = count(), set[int]()
+        self.seats: list[Seat] = []
+
+    def take_turn(self) -> None:
+        assert next(self._turns) < 200, "the command waits for ever"
+        self.seats = self.seats or [
+            one for one in Attempt(invitation_on(self._carrier)).seats if one.me in self._numbers
+        ]
+        for seat in (one for one in self.seats if one.me not in self._refused):
+            try:
+                if seat.me != self._liar:
+                    advance(self._carrier, seat)
+                elif advance(self._carrier, seat, "first pieces"):
+                    falsify(seat)
+                    self._liar = 0
+            except Refused:
+                self._refused.add(seat.me)
+
+
+@pytest.fixture(autouse=True)
+def folders(tmp_path: Path, monkeypatch, state_home) -> Iterator[None]:
+    seed_secrets("commands", monkeypatch.setattr)
+    monkeypatch.setattr("evote.office.ceremony.dkg_relay._QUIET", 0)
+    with working_in(tmp_path):
+        Path("stick").mkdir()
+        Path("code").write_text(code_of("mine"))
+        yield
+
+
+@pytest.fixture
+def others(monkeypatch) -> Callable[..., Others]:
+    def seat(carrier: Carrier, *numbers: int, liar: int = 0) -> Others:
+        seated = Others(carrier, numbers, liar)
+        monkeypatch.setattr(Terminal, "rest", lambda *_: seated.take_turn())
+        return seated
+
+    return seat
+
+
+def prepare(holders: int) -> Draft:
+    """Make the office's folder, and a holder's copy."""
+    draft = office_of(OFFICE, bureau_of(holders)).draft
+    export_election(OFFICE, COPY)
+    return draft
+
+
+def invite(draft: Draft) -> Stick:
+    (stick := Stick(Path("stick"))).invite(Invitation.of(draft))
+    return stick
+
+
+def said(line: str, status: int = 0) -> str:
+    ending = command(line)
+    assert ending.status == status, ending
+    return " ".join((ending.out + ending.err).split())
+
+
+def files_in(folder: str) -> list[str]:
+    return sorted(one.name for one in Path(folder).iterdir())
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_dkg_stores_public_key_and_absent_trustee_fetches_key_share(others, way: str) -> None:
+    prepare(4)
+    said(f"ceremony expect copy --as h4 {OWN}")
+    (expected,) = Path("safe").iterdir()
+    fetch = f"ceremony fetch copy --expected {expected} --code-file code"
+    assert "older than the circle" in said(fetch, 1)
+    if way == "relay":
+        port = reserved_port()
+        carrier, options = RelayClient(f"127.0.0.1:{port}"), f"--listen 127.0.0.1 --port {port}"
+    else:
+        carrier, options = Stick(Path("stick")), "--medium stick"
+    present = others(carrier, 1, 2, 3)
+    assert "Holder 4 is absent" in said(relay := f"ceremony relay office --absent copy {options}")
+    keys = read_keys(OFFICE)
+    assert keys == present.seats[2].finished.keys
+    assert [one.trustee for one in read_circle(OFFICE, keys).participants] == ["h1", "h2", "h3"]
+
+    export_election(OFFICE, COPY)
+    assert (
+        "took part: Holder 1, Holder 2, Holder 3. Observers, without a share: nobody. Absent trustees: Holder 4."
+        in said(fetch)
+    )
+    assert files_in("safe") == ["h4.share"]
+    said("ceremony check copy --share safe/h4.share --code-file code")
+    assert "they must prepare new ones" in said(f"{relay} --again", 1)
+    assert read_keys(OFFICE) == keys
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_trustee_joins_dkg_only_once_and_saves_key_share(others, way: str) -> None:
+    draft = prepare(3)
+    with ExitStack() as stack:
+        if way == "relay":
+            carrier = Relay(Invitation.of(draft))
+            options = f"--relay {stack.enter_context(serving(carrier, '127.0.0.1', 0))}"
+        else:
+            carrier, options = invite(draft), "--medium stick"
+        present = others(carrier, 2, 3)
+        assert "Fingerprint of this attempt" in said(f"{JOIN} {options}")
+        assert "already joined as Holder 1" in said(f"{JOIN} {options}", 1)
+    present.take_turn()
+    assert files_in("safe") == ["h1.share"]
+    assert is_key_dealt(COPY) == (way == "relay")  # with a stick, the key comes back through the office
+    keep_deal(
+        OFFICE, (made := present.seats[0].finished).keys, beside={"circle.json": made.circle.to_bytes()}
+    )
+    said("ceremony check office --share safe/h1.share --code-file code")
+
+
+def test_cheating_in_dkg_saves_no_key_share_and_names_cheater(others) -> None:
+    others(invite(prepare(3)), 2, 3, liar=2)
+    assert "no refused attempt" in said("ceremony open office --medium stick", 1)
+    assert NAMED in said(f"{JOIN} --medium stick", 1)
+    assert NAMED in said("ceremony open copy", 1)
+    assert NAMED in said("ceremony open office --medium stick", 1)
+    assert (files_in("safe"), is_key_dealt(COPY)) == ([], False)
+
+
+def test_dkg_blame_recovers_lost_reveal_message_from_senders_copy(others) -> None:
+    others(invite(prepare(3)), 2, 3, liar=2)
+    said(f"{JOIN} --medium stick", 1)
+    Path("stick/circle/0-1.message").unlink()
+    unopened = said("ceremony open office --medium stick", 1)
+    assert "Not opened on the machine of Holder 1" in unopened
+    assert "whoever is present and will not open is left out" in unopened
+    assert NAMED in said("ceremony open office --medium stick --copy copy", 1)
+    assert "holds no refused attempt" in said("ceremony open copy --copy office", 1)
+
+
+def test_dkg_blame_rejects_reveal_messages_of_another_attempt() -> None:
+    first, second = (Attempt(invited(3), seed).run("parts").opened() for seed in (0, 1))
+    with pytest.raises(StateError, match="another attempt"):
+        first.completed_by(second)
+
+
+@pytest.mark.parametrize(
+    ("line", "until", "words"),
+    [
+        ("ceremony relay office --medium stick", "keys", "This attempt is over"),
+        (f"{JOIN} --medium stick", "parts", "This attempt is over"),
+        (f"{JOIN} --medium stick", "joined", "Keep safe/h1.share until the office says"),
+    ],
+)
+def test_ctrl_c_during_dkg_does_not_suggest_resuming(line: str, until: str, words: str, monkeypatch) -> None:
+    draft = prepare(3)
+    stick = invite(draft) if "join" in line else Stick(Path("stick"))
+    seats = Attempt(invitation_on(stick)).seats[1:] if "join" in line else []
+
+    def rest(*_: object) -> None:
+        reached = [advance(stick, one, until) for one in seats]
+        if all(reached) and (until != "joined" or files_in("safe")):
+            raise KeyboardInterrupt
+
+    monkeypatch.setattr(Terminal, "rest", rest)
+    ending = said(line, 3)
+    assert ending.count(words) == 1
+    assert "resume" not in ending
+
+
+def test_dkg_blame_names_nobody_in_honest_attempt() -> None:
+    stick = invite(prepare(3))
+    attempt = Attempt(invitation_on(stick)).run("products")
+    for seat, first in zip(attempt.seats, attempt.rounds[0][1], strict=True):
+        stick.post(name_of(attempt.invitation), 1, seat.me, first)
+        stick.post(name_of(attempt.invitation), OPENING, seat.me, seat.opening())
+    assert "No signed message is wrong" in said("ceremony open office --medium stick")
+
+
+@pytest.mark.parametrize(
+    ("holders", "line", "words"),
+    [
+        (3, JOIN, "either --relay or --medium"),
+        (3, f"ceremony join copy --as h1 {OWN} --medium stick", "add --yes"),
+        (3, "ceremony join copy --as h1 --medium stick --yes", "Say with --out"),
+        (4, f"{JOIN} --medium stick", "another bureau or election"),
+    ],
+)
+def test_rejected_dkg_join_command_posts_no_message(holders: int, line: str, words: str) -> None:
+    prepare(3)
+    invite(bureau_of(holders))
+    assert words in said(line, 1)
+    assert files_in("stick/circle") == ["invitation.json"]

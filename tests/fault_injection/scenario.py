@@ -1,0 +1,304 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A whole toy election, step by step: three holders, a witness, lots, amendments, minutes, an archive.
+
+A step is a command, or a call of the public interface. All paths are relative, so that it runs in any copy of its folder.
+"""
+
+from __future__ import annotations
+
+import shlex
+import shutil
+from collections.abc import Callable, Iterator
+from contextlib import chdir, contextmanager
+from dataclasses import dataclass
+from io import FileIO
+from pathlib import Path
+
+import pytest
+import time_machine
+from click.testing import CliRunner
+
+import evote
+from evote.board.draft_file import read_draft, write_draft
+from evote.cli import main
+from evote.errors import REFUSALS
+from evote.keys.dkg.invitation import Invitation
+from evote.manifest import Publication, Timetable
+from evote.manifest.templates import small
+from evote.office.ceremony.dealing import keep_deal
+from evote.wizard.dkg_steps import read_expected
+from support.dkg import Attempt
+from support.seeding import seed_secrets
+from support.simulator import PROFESSION, contest, draft
+from support.witnesses import name_witnesses
+
+NOW = 1_900_000_800
+_BUREAU = small(NOW).policy.groups[0]
+POLICY = small(NOW).policy.replace(groups=(_BUREAU.replace(threshold=2, members=_BUREAU.members[:3]),))
+HOLDERS = [member.id for _, member in POLICY.members]
+
+
+@dataclass(frozen=True)
+class Ending:
+    status: int
+    out: str = ""
+    err: str = ""
+
+
+@dataclass(frozen=True)
+class Step:
+    """`name` is the command unless there is a `call`; `then` is what people do afterwards."""
+
+    name: str
+    status: int = 0
+    call: Callable[[], object] | None = None
+    then: Callable[[Ending], object] = id
+    at: int = NOW
+
+    def run(self) -> Ending:
+        with time_machine.travel(self.at, tick=False):
+            return self._call() if self.call else command(self.name)
+
+    def _call(self) -> Ending:
+        try:
+            return Ending(0, str(self.call()))
+        except (evote.CouldNotCheck, MemoryError, KeyboardInterrupt) as error:
+            return Ending(3, err=f"evote: {error}\n")
+        except REFUSALS as error:
+            return Ending(1, err=f"evote: {error}\n")
+
+
+def command(line: str) -> Ending:
+    """Run a command in this process; `@name` stands for what somebody has noted."""
+    words = [noted(word[1:]).decode() if word.startswith("@") else word for word in shlex.split(line)]
+    result = CliRunner().invoke(main, words, catch_exceptions=False)
+    return Ending(result.exit_code, result.stdout, result.stderr)
+
+
+def noted(name: str) -> bytes:
+    """Read a file as a person does: no fault is made here."""
+    with FileIO(name) as file:
+        return file.read()
+
+
+@contextmanager
+def working_in(folder: Path) -> Iterator[None]:
+    with chdir(folder), pytest.MonkeyPatch.context() as patch:
+        patch.setenv("EVOTE_STATE_HOME", "state")
+        patch.setenv("LANGUAGE", "en")
+        yield
+
+
+def _prepare(_: Ending) -> None:
+    plan = draft(
+        (contest("one", 2, seats=1).replace(tie_rule=("lot",)),),
+        origin=small(NOW).origin,
+        policy=POLICY,
+        timetable=Timetable.make(opens=NOW - 60, closes=NOW + 7200, grace_ends=NOW + 7800),
+        publication=Publication.make(times=(NOW + 3600,), audience="bureau", delay=600),
+        witnesses=name_witnesses(Path(), [""]),
+        witness_quorum=1,
+    )
+    write_draft(Path("e"), plan)
+    Path("copy").mkdir()
+    write_draft(Path("copy"), plan)
+    Path("e/professions/a.txt").write_bytes(PROFESSION)
+    texts = {
+        "roll.csv": "voter_id,name,contests\n"
+        + "".join(f"{one},{one},one\n" for one in ("ada", "bea", "cyd")),
+        "lists.csv": "contest,list,name,affiliation,unions,candidate,age\none,a,A,,,Anne A,1\none,b,B,,,Bob B,2\n",
+        "codes": "".join(f"{one}\thidden words number {n}\n" for n, one in enumerate(HOLDERS)),
+        "b.pdf": "%PDF-1.4\n%%EOF\n",
+        "words": "some words of my own\n",
+        **{f"{one}.code": f"hidden words number {n}\n" for n, one in enumerate(HOLDERS)},
+    }
+    for name, text in texts.items():
+        Path(name).write_text(text)
+
+
+def _keep_receipt(ending: Ending) -> None:
+    for name in ("Code", "Reference"):
+        Path(name.lower()).write_text(ending.out.partition(f"{name}:")[2].split()[0])
+
+
+def _encrypt(_: Ending) -> None:
+    with evote.BallotBox.open("e", clock=lambda: NOW) as box:
+        ballot = evote.encrypt_ballot(box.public, box.slot("bea", "one"), evote.Choice("b"))
+    Path("bea.ballot").write_bytes(ballot.to_bytes())
+
+
+def share(holder: str) -> str:
+    return f"--share shares/{holder}.share --code-file {holder}.code"
+
+
+def _each(line: str, holders: list[str] = HOLDERS) -> list[Step]:
+    return [Step(f"{line} {share(one)}") for one in holders]
+
+
+def _box(name: str, call: Callable[[evote.BallotBox], object], **options) -> Step:
+    def opened() -> object:
+        with evote.BallotBox.open("e") as box:
+            return call(box)
+
+    return Step(f"BallotBox.{name}", call=opened, **options)
+
+
+def _read_log() -> object:
+    record = evote.RecordFolder("e/record")
+    log = record.log(record.election())
+    return (
+        log.verify_log(),
+        log.root_at(1).hex(),
+        len(log.inclusion_proof(0)),
+        log.verify_extends(log.checkpoint),
+    )
+
+
+def _people(step: str) -> list[Step]:
+    return [
+        Step(f"draw {step} e --contest one --participant {one} --phrase-file words") for one in ("Ada", "Bea")
+    ]
+
+
+def _hold_circles(_: Ending) -> None:
+    """Make a key in the copy, without its first holder, and leave the openings of another attempt."""
+    folder = Path("copy")
+    shutil.rmtree("away")
+    with pytest.MonkeyPatch.context() as patch:  # the search depends on the absent holder's keys too
+        seed_secrets("course", patch.setattr)
+        command(EXPECT)
+        invitation = Invitation.of(read_draft(folder), absent=read_expected(folder), observers=["Ada"])
+    made = Attempt(invitation).run().seats[0].finished
+    keep_deal(
+        folder, made.keys, beside={"circle.json": made.circle.to_bytes(), "sent.json": made.sent.to_bytes()}
+    )
+    (folder / "ceremony" / "opened.json").write_bytes(Attempt(invitation).run("products").opened().to_bytes())
+    next(Path("away").iterdir()).rename("away/mine.expected")
+
+
+FIRST = HOLDERS[0]
+EXPECT = f"ceremony expect copy --as {FIRST} --out away --code-file {FIRST}.code"
+STEPS = [
+    Step("new e --template small", then=_prepare),
+    Step("new rehearsal --from e"),
+    Step(EXPECT, then=_hold_circles),
+    Step(f"ceremony fetch copy --expected away/mine.expected --code-file {FIRST}.code"),
+    Step("ceremony open copy"),
+    Step("stores rehearsal --register sqlite:///r.db --box sqlite:///b.db"),
+    Step("witness new w --name witness.example/w"),
+    Step("lists none rehearsal one"),
+    Step("lists text rehearsal one b.pdf"),
+    Step("lists import e lists.csv"),
+    Step("lists profession e one b b.pdf"),
+    *_people("commit"),
+    Step("draw announce e"),
+    Step("draw void e"),
+    Step("draw by-hand e --contest one --order b,a --witness Ada"),
+    Step("roll import e roll.csv"),
+    Step("roll show e"),
+    Step("ceremony deal e --out shares --codes codes"),
+    Step(f"share show shares/{FIRST}.share"),
+    *_each("ceremony check e"),
+    Step("status e"),
+    *_each("ceremony check e", HOLDERS[:2]),
+    Step("ceremony drill e"),
+    Step("seal e --check"),
+    Step("seal e --signed", 1),
+    *_each("sign e", HOLDERS[:2]),
+    Step("seal e"),
+    Step("lists print e --out lists --html"),
+    _box("assert_empty, propose_opening", lambda box: (box.assert_empty(), box.propose_opening().time)),
+    Step("withdraw e open"),
+    Step("open e", then=lambda _: shutil.copytree("e/record", "older")),
+    Step("board monitor e/record --saved saved"),
+    Step("vote e --voter ada --contest one --choice a --ballot ada.ballot", then=_keep_receipt),
+    Step("check @reference --record e/record"),
+    _box("slot, status", lambda box: (box.slot("bea", "one").unit, box.status("bea")), then=_encrypt),
+    Step("suspend e --reason why"),
+    Step("amend apply e"),
+    _box("cast, suspended", lambda box: box.cast("bea", noted("bea.ballot")), status=1),
+    Step("resume e --reason why"),
+    Step("amend apply e"),
+    _box("cast", lambda box: box.cast("bea", noted("bea.ballot")).code),
+    _box(
+        "receipt, attendance_proof",
+        lambda box: (box.receipt(noted("bea.ballot")).code, box.attendance_proof("bea", "one")),
+    ),
+    Step("amend hours e --closes 2030-03-17T23:00+00:00 --reason why"),
+    Step("withdraw e amend-3"),
+    Step("amend software e --reason why", 1),
+    Step("amend reference-key e --cause lost --reason why"),
+    Step("amend apply e"),
+    Step("publish e --now"),
+    Step("witness cosign w0 e/record --out cosigned"),
+    Step("board cosign e cosigned"),
+    Step("integrity e"),
+    _box(
+        "check_reference, find",
+        lambda box: (box.check_reference(noted("reference").decode()), box.find(noted("code").decode())),
+    ),
+    _box("turnout, publish", lambda box: (box.phase, box.turnout(), box.turnout_by_hour(), box.publish())),
+    Step(f"share check e {share(FIRST)}"),
+    Step("share status e"),
+    Step("status e --json"),
+    Step("board monitor e/record --saved saved"),
+    Step("verify e/record --until open --since older --workers 1"),
+    Step("close e"),
+    Step("witness cosign w0 e/record --out cosigned"),
+    Step("board cosign e cosigned"),
+    Step("check @code --record e/record"),
+    Step("check @reference --record e/record --ballot ada.ballot --complain dispute"),
+    Step("check --record e/record --dispute dispute"),
+    Step("attendance prove e --voter ada --contest one --out proof"),
+    Step("attendance check proof --record e/record"),
+    Step("attendance export e --reason why --out attendance"),
+    Step("attendance check-list attendance --record e/record"),
+    Step("tally start e --workers 1"),
+    Step("export e stick"),
+    *_each("tally decrypt stick --workers 1", HOLDERS[1:]),
+    Step("collect e stick"),
+    Step("status e"),
+    Step("tally finish e --workers 1", 1),
+    *_people("commit"),
+    Step(
+        "draw announce e",
+        then=lambda _: shutil.copy(next(Path("e/draws").glob("tie*/1/announced.json")), "announced"),
+    ),
+    Step("draw accept e announced"),
+    *_people("reveal"),
+    Step("draw finish e"),
+    Step("tally finish e --signed --remarks-file words --workers 1", 1),
+    *_each("sign e --workers 1", [FIRST]),
+    Step(f"share destroy e --workers 1 {share(FIRST)}"),
+    Step("withdraw e minutes", 1),
+    *_each("sign e --workers 1", HOLDERS[2:]),
+    Step("tally finish e --workers 1"),
+    Step("verify e/record --json --workers 1"),
+    Step("audit_record", call=lambda: evote.audit_record("e/record").verified),
+    Step("RecordFolder, LogReader", call=_read_log),
+    Step("events e"),
+    Step("inspect e/record/seal.json"),
+    Step("minutes e --out minutes --html --workers 1"),
+    Step("results e --csv --workers 1"),
+    Step(f"share recode shares/{HOLDERS[1]}.share --code-file {HOLDERS[1]}.code --new-code-file words"),
+    Step("archive e --out bundle.tar --codes codes --workers 1"),
+    Step("archive verify bundle.tar"),
+    Step(f"archive open-roll bundle.tar --out roll --code-file {FIRST}.code"),
+    Step("purge e --delete --yes", at=NOW + 10**8),
+]
+
+
+def hold(base: Path) -> None:
+    """Hold the election, and keep the folder as it was before each step under that step's number."""
+    (base / "now").mkdir(parents=True)
+    with working_in(base / "now"):
+        for number, step in enumerate(STEPS):
+            shutil.copytree(".", base / str(number))
+            ending = step.run()
+            assert ending.status == step.status, (step.name, ending)
+            step.then(ending)
+
+
+def number_of(beginning: str, which: int = 0) -> int:
+    """Return the place of the first step whose name begins so, or of a later one."""
+    return [number for number, step in enumerate(STEPS) if step.name.startswith(beginning)][which]

@@ -1,0 +1,153 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Seeded samples of the fault and Ctrl-C sweeps, and source checks on error handling (ANS-1)."""
+
+from __future__ import annotations
+
+import ast
+import random
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import click
+import pytest
+
+from evote.cli import main
+from fault_injection.interruptions import SENTENCE, interrupt
+from fault_injection.scenario import STEPS, number_of, working_in
+from fault_injection.sweep import ACCUSING, Trials, computing_once, errors_at
+
+SOURCES = Path(__file__).parents[2] / "src" / "evote"
+LOOKS = {"exists", "lexists", "is_file", "isfile", "is_dir", "isdir", "is_symlink", "islink", "glob", "rglob", "iterdir", "listdir", "scandir"}  # fmt: skip
+WIDE = re.compile(r"\b(OSError|StorageError|EvoteError|Exception|BaseException|MemoryError)\b")
+THIRD = re.compile(
+    r"raise (CouldNotCheck|storage_error|unreadable|Unavailable|(self\.)?_(failed|of_system|cannot_write|trouble))\b|raise$"
+)
+
+
+SAMPLE = (
+    "roll import",
+    "seal e --signed",
+    "open e",
+    "vote",
+    "publish",
+    "close",
+    "collect",
+    "BallotBox.receipt",
+)
+
+
+def try_faults(course: list[Path], folder: Path, place: int, faults: int) -> None:
+    folder.mkdir(exist_ok=True)
+    with working_in(folder):
+        trials, source = Trials(STEPS[place], course[place]), random.Random(place)
+        for number, point in source.sample(list(enumerate(trials.points)), faults):
+            outcome = trials.make(number, source.choice(errors_at(number, point)))
+            assert outcome in ("true", "third"), (STEPS[place].name, point)
+
+
+@pytest.mark.parametrize("step", SAMPLE)
+def test_fault_in_main_election_step_gives_normal_result_or_could_not_check(course, tmp_path, step) -> None:
+    with computing_once():
+        try_faults(course, tmp_path, number_of(step), 2)
+
+
+@pytest.mark.parametrize("part", range(4))
+@pytest.mark.parametrize(
+    "faults", [pytest.param(1, marks=pytest.mark.resilience), pytest.param(3, marks=pytest.mark.exhaustive)]
+)
+def test_fault_in_any_election_step_gives_normal_result_or_could_not_check(
+    course, tmp_path, part, faults
+) -> None:
+    with computing_once():
+        for place in range(part, len(STEPS), 4):
+            try_faults(course, tmp_path / str(place), place, faults)
+
+
+def test_fault_injection_scenario_covers_every_election_command() -> None:
+    names = set()
+    for name in main.list_commands(None):
+        group = main.get_command(None, name)
+        inner = group.commands.items() if isinstance(group, click.Group) else ()
+        names |= {f"{name} {one}" for one, command in inner if not command.hidden} or {name}
+    left = {name for name in names if not any(step.name.startswith(name) for step in STEPS)}
+    serving = {"witness serve", "ceremony relay", "ceremony join"}  # they wait for other machines
+    assert left == {"bench", "demo", "selftest", "ceremony codes", *serving}
+
+
+INTERRUPTING = """
+import os, signal, sys
+from evote.__main__ import main
+
+files = [sys.argv.pop(1)]
+
+def interrupt_once(event, arguments):
+    if event == "open" and files and files[0] in str(arguments[0]):
+        files.clear()
+        os.kill(os.getpid(), signal.SIGINT)
+
+sys.addaudithook(interrupt_once)
+main()
+"""
+
+
+@pytest.mark.resilience
+@pytest.mark.parametrize(
+    ("step", "file"),
+    [
+        ("integrity", "sqlalchemy"),  # while modules are loaded
+        ("publish", "record/.checkpoint"),
+        ("close", "close.json."),
+        ("tally start", "record/sums/."),
+        ("tally decrypt", ".share"),
+        ("verify e/record --until open", "record/ballots/"),
+    ],
+)
+def test_ctrl_c_during_file_access_prints_one_message_and_rerun_succeeds(before, step, file) -> None:
+    step = before(step)
+    clock = f"import time; time.time = lambda: {step.at}.0"
+    words = [sys.executable, "-c", clock + INTERRUPTING, file, *step.name.split()]
+    run = subprocess.run(words, capture_output=True, text=True, check=False)
+    assert (run.returncode, run.stderr) == (3, SENTENCE)
+    assert not ACCUSING.search(run.stdout)
+    assert step.run().status == step.status
+
+
+@pytest.mark.timing
+def test_ctrl_c_at_random_moments_prints_one_message(tmp_path) -> None:
+    assert set(interrupt(tmp_path, times=7, ballots=20)) <= {"one sentence", "done before"}
+
+
+def test_sources_check_file_existence_only_through_one_module() -> None:
+    """`verify/rule_lookup.py` reads the package's own pages; an entry of a listing knows its kind."""
+    found = [
+        f"{path.name}:{node.lineno}"
+        for path in SOURCES.rglob("*.py")
+        if path not in (SOURCES / "disk.py", SOURCES / "verify" / "rules.py")
+        for node in ast.walk(ast.parse(path.read_text()))
+        if isinstance(node, ast.Call)
+        and (getattr(node.func, "attr", "") in LOOKS or "ignore_errors" in [one.arg for one in node.keywords])
+        and not re.fullmatch(
+            r"(entry|found|one|trustee)\.is_(file|dir)\(follow_symlinks=False\)", ast.unparse(node)
+        )
+    ]
+    assert found == []
+
+
+def test_broad_exception_handlers_pass_on_could_not_check_or_have_comment() -> None:
+    found = []
+    for path in SOURCES.rglob("*.py"):
+        lines = path.read_text().split("\n")
+        for node in ast.walk(ast.parse("\n".join(lines))):
+            if isinstance(node, ast.ExceptHandler):
+                caught = (
+                    "" if any(map(THIRD.search, ast.unparse(node).split("\n"))) else ast.unparse(node.type)
+                )
+            elif isinstance(node, ast.Call) and getattr(node.func, "id", "") == "suppress":
+                caught = ast.unparse(node)
+            else:
+                continue
+            if WIDE.search(caught) and "  # " not in lines[node.lineno - 1]:
+                found.append(f"{path.relative_to(SOURCES)}:{node.lineno}")
+    assert not found, " ".join(found)

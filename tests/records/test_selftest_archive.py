@@ -1,0 +1,39 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each packaged selftest record gets its expected verdict, and fails first on its intended check."""
+
+from __future__ import annotations
+
+import pytest
+
+from evote.cli.verify.selftest_records import SENTENCES
+from evote.protocol.keys import verify_circle
+from evote.verify import audit_record
+from records.selftest_archive import unpacked
+
+
+@pytest.mark.parametrize("name", SENTENCES)
+def test_audit_gives_expected_verdict_on_packaged_selftest_record(name: str) -> None:
+    folder, told = unpacked()
+    one = told[name]
+    report = audit_record(folder / name, until=one.until, election=bytes.fromhex(one.election))
+    assert report.verified is one.right, report.failures
+    if not one.right:
+        assert report.failures[0].check in one.checks, report.failures
+
+
+def test_skipping_dkg_checks_lets_forged_selftest_records_pass(monkeypatch) -> None:
+    folder, told = unpacked()
+
+    def accepted() -> set[str]:
+        forged = [name for name, one in told.items() if "circle" in name and not one.right]
+        return {name for name in forged if audit_record(folder / name, until="sealed").verified}
+
+    assert any("DKG-9" in one.checks for one in told.values())
+    with monkeypatch.context() as skipping:
+        skipping.setattr("evote.verify.dkg.verify_circle", lambda *_: None)
+        assert accepted() == {"circle-false-name", "circle-unsigned", "circle-false-absence"}
+    monkeypatch.setattr(
+        "evote.verify.dkg.verify_sealed_circle",
+        lambda election, file: file and verify_circle(election.keys, file),
+    )
+    assert accepted() == {"circle-rewritten", "circle-of-a-dealer"}

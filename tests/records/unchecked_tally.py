@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A count that checks nothing: server and trustees lie together, and all that follows from a lie is made right again."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+from typing import TypeVar
+
+from evote.board import Entry, Kind, LogWriter
+from evote.crypto.integers import power
+from evote.encoding import Document
+from evote.manifest import Drawing
+from evote.office.count.share_usage import ServedElections
+from evote.protocol.counts import count_contests
+from evote.protocol.minutes import Course, derive_minutes, key_holders
+from evote.protocol.outcome import counting_order, derive_outcome
+from evote.protocol.sums import ClosingPoint, expected_sums
+from evote.record import layout
+from evote.record.acts import Closing, ContestMinutes, End, MinutesAct, Opening
+from evote.record.ballot import Ballot
+from evote.record.tally import DecryptionShare, Result, Sum
+from evote.tally.combine import open_sum
+from evote.tally.decrypt import decrypt_sums
+from evote.verify.audit import VerifiedClosing
+from evote.verify.parallel.ballots import Tallies, UnitTally, empty_tallies
+from evote.verify.tally_files import committed_files
+from support.simulator import CLOSES, LAWFUL, World, signed_by
+
+AnyDocument = TypeVar("AnyDocument", bound=Document)
+Twist = Callable[[str, Document], Document | None]
+"""Called with name and content of every file of the count before it is written; returns what is published instead,
+or None for nothing. Whatever comes later follows from that."""
+
+
+def as_it_is(_: str, document: Document) -> Document:
+    """Lie about nothing."""
+    return document
+
+
+def tallies_of(world: World) -> Tallies:
+    """Return what the ballots add up to that the world means to count, whatever the log holds."""
+    key, tallies = world.election.key, empty_tallies(world.election)
+    for data in world.ballots:
+        one = Ballot.from_bytes(data)
+        weighted = tuple(power(each, one.weight, key.square) for each in one.ciphertext_numbers(key))
+        tallies[one.unit].add(UnitTally(Counter((one.weight,)), weighted), key.square)
+    return tallies
+
+
+def closing_point(world: World) -> ClosingPoint:
+    """Return the log right after its closing."""
+    reader, kinds = world.reader(), []
+    for _, entry in reader.entries():
+        kinds.append(entry.kind)
+        if entry.kind == Kind.CLOSE:
+            break
+    return ClosingPoint(len(kinds), reader.root_at(len(kinds)), kinds.count(Kind.AMEND))
+
+
+class Count:
+    """The count of a closed world.
+
+    Args:
+        world: Closed; nothing of it is verified.
+        twist: What is lied about.
+    """
+
+    def __init__(self, world: World, twist: Twist = as_it_is) -> None:
+        self.world, self.record, self.election, self._twist = world, world.record, world.election, twist
+        self.point = closing_point(world)
+        self.acts = self.record.read(layout.OPEN, Opening), self.record.read(layout.CLOSE, Closing)
+
+    def publish(
+        self, documents: Mapping[str, AnyDocument], kind: Kind | None = None
+    ) -> dict[str, AnyDocument]:
+        """Write files, twisted, and append their entries if they have any; return what was written."""
+        told = {name: self._twist(name, one) for name, one in documents.items()}
+        written = {name: one for name, one in told.items() if one is not None}
+        lines = [
+            (Entry.of(kind or Kind.END, self.record.write(name, one)), b"") for name, one in written.items()
+        ]
+        if kind is not None:
+            with LogWriter(self.record.path, self.world.private, self.world.log_signer) as log:
+                log.append(lines)
+        return written
+
+    def run(self, trustees: Sequence[str] = LAWFUL, drawings: Mapping[str, Drawing] | None = None) -> None:
+        """Count to the end.
+
+        Args:
+            trustees: Who decrypts.
+            drawings: Contest id -> lots that were drawn for a tie.
+        """
+        sums = {
+            one.unit: one
+            for one in self.publish(
+                {
+                    layout.sum_path(unit): total
+                    for unit, total in expected_sums(
+                        self.election, self.point, tallies_of(self.world)
+                    ).items()
+                },
+                Kind.SUM,
+            ).values()
+        }
+        closing = VerifiedClosing(self.election, self.point, *self.acts, sums)
+        shares = [share for trustee in trustees for share in self._decrypt(closing, trustee)]
+        named = {layout.share_path(one.unit, one.trustee): one for one in shares}
+        told = tuple(self.publish(named, Kind.SHARE).values())
+        results = {
+            layout.result_path(unit): open_sum(
+                self.election, total, [share for share in shares if share.unit == unit]
+            )
+            for unit, total in sums.items()
+        }
+        self._allocate(sums, tuple(self.publish(results, Kind.RESULT).values()), told, drawings or {})
+        self._end()
+
+    def _decrypt(self, closing: VerifiedClosing, trustee: str) -> Sequence[DecryptionShare]:
+        memory = ServedElections((self.world.folder / f"{trustee}.served",))
+        return decrypt_sums(closing, self.world.shares[trustee], memory, CLOSES + 86_400)
+
+    def _allocate(
+        self,
+        sums: Mapping[str, Sum],
+        results: Sequence[Result],
+        shares: Sequence[DecryptionShare],
+        drawings: Mapping[str, Drawing],
+    ) -> None:
+        course = Course(*self.acts, self.point, key_holders(self.election, shares))
+        self.publish({layout.lots_path(contest): one for contest, one in drawings.items()})
+        counts, outcomes = count_contests(self.election, sums, {one.unit: one for one in results}), {}
+        for counted in counting_order(counts, outcomes):
+            contest, name = counted.contest, layout.seats_path(counted.contest.id)
+            seats = derive_outcome(self.election, counted, drawings, outcomes)
+            seats = outcomes[contest.id] = self.publish({name: seats})[name]
+            self.publish(
+                {layout.minutes_path(contest.id): derive_minutes(self.election, contest, course, seats)}
+            )
+
+    def _end(self) -> None:
+        """Let the bureau adopt the minutes, whatever they say, and end the record."""
+        contests = [one.id for one in self.election.manifest.contests]
+        files = {one.path: one.digest for one in committed_files(self.record)}
+        act = MinutesAct.make(
+            election=self.election.id,
+            time=self.acts[1].time + 3600,
+            minutes=tuple(
+                ContestMinutes.make(contest=one, digest=files[layout.minutes_path(one)]) for one in contests
+            ),
+            remarks="",
+            signatures=(),
+        )
+        signed = signed_by(act, self.election.keys, self.world.shares, self.world.signers)
+        self.publish({layout.MINUTES: signed})
+        end = End.make(election=self.election.id, files=committed_files(self.record))
+        self.publish({layout.END: end}, Kind.END)

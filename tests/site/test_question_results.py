@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The figures and the order in which the page of results shows a question."""
+
+from __future__ import annotations
+
+from fractions import Fraction
+from types import SimpleNamespace
+
+import pytest
+from django.template.loader import render_to_string
+from django.utils import translation
+
+from evote.documents.record_data import QuestionReading
+from evote.manifest import Question
+from evote.record.tally import QuestionOutcome
+from support.all_question_kinds import CONTESTS, OWN
+from voting_site.pages.outcomes import Shown
+from voting_site.question_text import Asked
+
+pytestmark = pytest.mark.usefixtures("django_alone")
+
+
+def shown(
+    question: Question, *, registered: int = 0, votes: tuple[int, ...] = (), **outcome: object
+) -> Shown:
+    figures = QuestionOutcome.make(
+        question=question.id, blank=0, votes=votes, votes_cast=sum(votes), lots=(), drawing=(), **outcome
+    )
+    return Shown(Asked(OWN, question), QuestionReading(question, figures, None, registered))
+
+
+def test_results_sort_candidates_by_votes_with_tie_winner_first() -> None:
+    found = shown(OWN.questions[0], votes=(1, 3, 3, 5), winners=("d", "c"), tied=("b", "c"))
+    assert [(row.option.id, row.votes, row.wins) for row in found.rows] == [
+        ("d", 5, True),
+        ("c", 3, True),
+        ("b", 3, False),
+        ("a", 1, False),
+    ]
+    assert (found.decided, found.quorum, found.majority) == (True, 0, 0)
+    assert "B, C" in found.ties[0]
+
+
+def test_results_explain_tie_between_lists_under_seats() -> None:
+    question = CONTESTS["titulaires"].questions[0]
+    step = SimpleNamespace(seat=3, tied=question.ids[:2], winner=question.ids[1], decided_by="most-votes")
+    outcome = shown(question, votes=(0,) * len(question.ids)).outcome.model_copy(update={"steps": (step,)})
+    reading = QuestionReading(question, outcome, None, 0)
+    assert not Shown(Asked(CONTESTS["titulaires"], question), reading).ties  # its mandates tell it
+    found = Shown(Asked(OWN.model_copy(update={"questions": (question, question)}), question), reading)
+    with translation.override("en"):
+        page = render_to_string("parts/seats.html", {"shown": {"ties": found.ties}})
+    assert "Tied for seat 3: Syndicat A / Syndicat B. It goes to Syndicat B (most votes)." in page
+
+
+def test_referendum_results_keep_ballot_order_of_answers() -> None:
+    question = CONTESTS["referendum"].questions[0]
+    found = shown(question, votes=(5, 5))
+    assert [row.option.id for row in found.rows] == list(question.ids)
+    assert (found.decided, found.majority) == (True, 6)
+
+
+def test_displayed_quorum_is_rounded_up() -> None:
+    question = CONTESTS["titulaires"].questions[0]
+    assert question.result.quorum.fraction == Fraction(1, 2)
+    assert [shown(question, registered=one).quorum for one in (8, 9, 10)] == [4, 5, 5]
+
+
+def test_results_disclose_when_empty_ballots_count_as_valid_votes() -> None:
+    question = CONTESTS["conseil"].questions[0].replace(least=0, blank=False)
+    found = shown(question, votes=(1,) * 7)
+    assert "empty ballots count as valid votes and raise the majority" in found.rules
+    assert found.valid_label == "Valid votes, including empty ballots"

@@ -1,0 +1,211 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs the laptop's or the server's desk in the test process, with a client without JavaScript.
+
+Django has one set of settings, so only one desk runs at a time.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Iterator
+from contextlib import contextmanager
+from io import StringIO
+from pathlib import Path
+from typing import Self
+from unittest.mock import patch
+
+from bs4 import BeautifulSoup
+from django.conf import settings
+from django.template import engines
+from starlette.types import ASGIApp
+
+from evote import Office
+from evote.manifest import Draft
+from support.desk_data import HOLDERS, File
+from support.django_in_process import HOST, LAPTOP, configured, site_application, site_environment
+from support.form_client import Tab, text_of
+from support.waiting import DEADLINE
+from voting_site.desk.laptop import start
+from voting_site.desk.laptop.middleware import new_entry
+
+ADDRESS, HOME = "127.0.0.1:4321", "/0123abcd"
+"""Where the laptop's desk believes that it is. No socket is involved."""
+NOW = 4_070_941_200
+"""The opening time of drafts whose hours do not matter: 1 January 2099."""
+SAVE = "Save and continue"
+_ENGINES: dict[str, object] = {}  # or every test would compile the laptop's templates again
+
+
+class Desk(Tab):
+    """An organiser's tab. It has what `Room` needs of a browser."""
+
+    language = "en"
+
+    def __init__(self, application: ASGIApp, origin: str, home: str) -> None:
+        super().__init__(application, origin)
+        self.application, self.home, self.folder = application, home, settings.DESK
+
+    @property
+    def name(self) -> str:
+        """The election of the current page."""
+        return self.path.partition("/elections/")[2].partition("/")[0]
+
+    @property
+    def office(self) -> Office:
+        return Office(self.folder / self.name)
+
+    @property
+    def alert(self) -> str:
+        return " ".join(map(text_of, self.page.find_all(role="alert")))
+
+    @property
+    def elections(self) -> list[str]:
+        return sorted(one.name for one in self.folder.glob("[!.]*"))
+
+    def go(self, path: str = "") -> Self:
+        return self.visit(f"{self.home}/{path}")
+
+    def step(self, path: str = "") -> Self:
+        """Open another page of the current election."""
+        return self.go(f"elections/{self.name}/{path}")
+
+    def post(self, path: str, **data: str) -> Self:
+        """Send a form that the current election's page does not offer, as a page left open would."""
+        data["csrfmiddlewaretoken"] = self.http.cookies[settings.CSRF_COOKIE_NAME]
+        address = f"{self.home}/elections/{self.name}/{path}"
+        return self._show(self.http.post(address, data=data, headers={"Origin": self._origin}))
+
+    def begin(self, example: str, title: str = "Essai", **more: object) -> Self:
+        """Fill in the first page, for a practice run unless `trial` is False."""
+        return self.go("new/").save({"title": title, "example": example, "trial": True} | more)
+
+    def open(self, name: str, draft: Draft) -> Office:
+        """Show an election that was made in a terminal."""
+        office = Office.create(self.folder / name, draft)
+        self.go(f"elections/{name}/")
+        return office
+
+    def save(self, values: dict[str, object] | None = None) -> Self:
+        return self.fill(values).press(SAVE)
+
+    def read(self, table: File | bytes) -> Self:
+        return self.fill(table=("table.csv", table) if isinstance(table, bytes) else table).press(
+            "Read the file"
+        )
+
+    def name_the_bureau(self, more: dict[str, object] | None = None) -> Self:
+        return self.save({f"name-{at}": name for at, name in enumerate(HOLDERS)} | (more or {}))
+
+    def download(self, link: str) -> bytes:
+        return (
+            self.http.get(self._address(self._named("a[href]", link)[0]["href"])).raise_for_status().content
+        )
+
+    def hand_over(self, button: str) -> tuple[bytes, str]:
+        """Return the parcel and its password."""
+        self.press(button)
+        return self.download("Download the file"), self.page.find(id="password").text
+
+    def receive(self, parcel: bytes, password: str = "") -> Self:
+        self.fill({"parcel": ("election.evote", parcel)} | ({"password": password} if password else {}))
+        return self.press("Receive the election")
+
+    def wait(self) -> Self:
+        """Wait until the machine has finished its work, as the page's script does."""
+        while work := self.page.find(id="work"):
+            while self.http.get(work["data-from"]).json()["busy"]:
+                pass
+            self.visit(self.path)
+        return self
+
+    def reply(self, button: str, **fields: str) -> Self:
+        """Answer a session's question by the first button that a selector finds."""
+        return self.fill(fields).press(self.page.find(id="question").select_one(button))
+
+    def give_share(self, file: File) -> Self:
+        return self.fill(file=file).press("Use this file")
+
+    def press_enter(self) -> Self:
+        return self.press(self.page.main.select_one("button.unseen"))
+
+    def document(self) -> BeautifulSoup:
+        return self.page
+
+    def look(self, name: str) -> None:
+        """Only a real browser takes pictures."""
+
+
+class Laptop(Desk):
+    """The tab that `evote-site desk` opens."""
+
+    def __init__(self, machine: Path) -> None:
+        self.machine, self.sticks, self.entry = machine, machine / "sticks", settings.DESK / ".desk" / "entry"
+        super().__init__(start.application(ADDRESS, HOME, self.entry), f"http://{ADDRESS}", HOME)
+        self.visit(new_entry(self.entry))
+
+    def plug_in(self, *labels: str) -> None:
+        for label in labels:
+            (self.sticks / label).mkdir()
+
+
+class NoProcess:
+    """Stands in for the process of the trial site."""
+
+    url, is_running = "http://localhost:4322/", True
+
+    def __init__(self, dossier: object) -> None:
+        self.messages = deque[list[str]]()
+
+    def stop(self) -> None:
+        self.is_running = False
+
+
+@contextmanager
+def laptop(machine: Path) -> Iterator[Laptop]:
+    """Run the desk of a machine whose home folder is given. A request returns once its session asks or ends."""
+    for folder in ("Elections/.desk", "sticks", "Downloads"):
+        (machine / folder).mkdir(parents=True, exist_ok=True)
+    own = {"HOME": str(machine), "EVOTE_STATE_HOME": str(machine / "state"), "PARAMETERS": "toy-512"}
+    with configured(start.environment(machine / "Elections", machine / "sticks", HOME) | own, LAPTOP):
+        from voting_site.desk import local_test_site, wizard_thread
+
+        with (
+            patch.object(engines, "_engines", _ENGINES),
+            patch.object(wizard_thread, "_PATIENCE", DEADLINE),
+            patch.object(local_test_site, "TrialSite", NoProcess),
+            patch("os.sync"),  # it would wait for the writes of all other tests
+        ):
+            try:
+                yield Laptop(machine)
+            finally:
+                for talk in list(wizard_thread.conversations.values()):
+                    talk.leave()
+
+
+@contextmanager
+def server(folder: Path, role: str = "organiser") -> Iterator[Desk]:
+    """Run a site that has a desk, and sign an officer in. What is put online appears at the next run."""
+    (folder / "elections").mkdir(parents=True, exist_ok=True)
+    given = {
+        "ELECTIONS": "",
+        "DESK": str(folder / "elections"),
+        "ORGANISER": "Ateliers",
+        "PARAMETERS": "toy-512",
+    }
+    with (
+        configured(site_environment(folder, **given)),
+        patch("voting_site.serve.restart", return_value=True),
+        patch("os.sync"),
+    ):
+        from django.contrib.auth.models import User
+        from django.core.management import call_command
+        from django.utils import timezone
+
+        if not User.objects.filter(username=role).exists():
+            call_command("make_officer", role, role=role, password_alone=True, stdout=StringIO())
+            officer = User.objects.get(username=role)
+            officer.set_password("chosen at the first sign-in")
+            officer.last_login = timezone.now()
+            officer.save()
+        desk = Desk(site_application(), f"https://{HOST}", "/office/desk")
+        yield desk.go().fill(username=role, password="chosen at the first sign-in").press("Sign in")

@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The plain text of documents."""
+
+from __future__ import annotations
+
+import re
+from html import unescape
+
+from evote.documents.cerfa import cerfa_csv
+from evote.documents.formatting import Wording
+from evote.documents.html import render_html
+from evote.documents.layout_data import compose
+from evote.documents.minutes import minutes_paper
+from evote.languages import zone_of
+
+
+def words(paper, language: str = "en") -> str:
+    """Return the text of a document, with line breaks only where it has them within a text."""
+    html = render_html(compose(paper, Wording(language, zone_of("Europe/Paris")))).decode()
+    text = re.sub(r"(?:\s*<[^>]+>\s*)+", " ", html.partition("<main>")[2])
+    return re.sub("[\u00a0\u202f]", " ", unescape(text))
+
+
+def minutes(reading, language: str = "en") -> str:
+    return words(minutes_paper(reading, operations=False), language)
+
+
+def cerfa(reading) -> list[str]:
+    return re.sub("[\u00a0\u202f]", " ", cerfa_csv(reading).decode()).splitlines()

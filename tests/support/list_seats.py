@@ -1,0 +1,30 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Allocates the seats of a list contest from its counts, blank first; None means a withheld contest."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from evote.manifest import Contest, Drawing
+from evote.manifest.ballot_plan import QuestionCount
+from evote.protocol.counts import ContestCount
+from evote.protocol.outcome import derive_outcome, find_ties
+from evote.record.election import PublicElection
+from evote.record.tally import SeatsRecord
+
+
+def counted(contest: Contest, counts: Sequence[int] | None) -> ContestCount:
+    blank, *votes = counts or [0] * contest.options
+    return ContestCount(
+        contest, (QuestionCount(blank, sum(votes), tuple(votes)),), 0, withheld=counts is None
+    )
+
+
+def tied_lists(election: PublicElection, contest: Contest, counts: Sequence[int] | None) -> tuple[str, ...]:
+    return tuple(item for one in find_ties(election, counted(contest, counts)).values() for item in one.items)
+
+
+def derive_seats(
+    election: PublicElection, contest: Contest, counts: Sequence[int] | None, drawing: Drawing | None
+) -> SeatsRecord:
+    return derive_outcome(election, counted(contest, counts), {contest.id: drawing} if drawing else {})

@@ -1,0 +1,210 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Sample works council and general meeting results for documents. All people and lists are made up."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from functools import cache
+from itertools import count
+from typing import NamedTuple
+
+from evote.documents.record_data import ContestReading, Reading
+from evote.manifest import (
+    AnswerRule,
+    Candidate,
+    CountingPlan,
+    Manifest,
+    MostVotesRule,
+    Option,
+    Partner,
+    Question,
+    QuestionContest,
+    Threshold,
+    Unit,
+)
+from evote.manifest.ballot_plan import QuestionCount
+from evote.manifest.question_templates import KINDS
+from evote.manifest.questions import HALF
+from evote.manifest.roll_commitment import RollCommitment
+from evote.protocol.counts import ContestCount
+from evote.protocol.minutes import Course, derive_minutes
+from evote.protocol.outcome import derive_outcome
+from evote.protocol.sums import ClosingPoint
+from evote.record.acts import UnitMarks
+from evote.record.election import PublicElection
+from evote.record.turnout import ContestTurnout, TurnoutCell
+from support import sample_results
+
+TWO_THIRDS = Threshold(numerator=2, denominator=3)
+_gazette = cache(sample_results.reading)
+
+
+class Held(NamedTuple):
+    """A contest and its figures; without `counts`, nothing is opened."""
+
+    contest: QuestionContest
+    registered: int
+    counts: Sequence[QuestionCount] = ()
+
+
+def votes(*numbers: int, blank: int = 0, valid: int | None = None) -> QuestionCount:
+    return QuestionCount(blank, sum(numbers) if valid is None else valid, numbers)
+
+
+def option(name: str, *people: str, **fields: object) -> Option:
+    candidates = [Candidate.make(name=one, age_rank=rank) for rank, one in enumerate(people, 1)]
+    return Option.make(id=_id(name), name=name, candidates=candidates, **fields)
+
+
+def _id(name: str) -> str:
+    return "".join(one for one in name.lower() if one.isascii() and one.isalnum())[:40]
+
+
+def motion(title: str, *answers: str, **rule: object) -> Question:
+    options = [option(one) for one in answers or ("Oui", "Non")]
+    return Question.make(id=_id(title), title=title, options=options, result=AnswerRule.make(**rule))
+
+
+def meeting(registered: int, *asked: tuple[Question, QuestionCount]) -> Held:
+    questions, counts = zip(*asked, strict=True)
+    contest = QuestionContest.make(
+        id="ag", title="Assemblée générale", college="Adhérents", questions=questions
+    )
+    return Held(contest, registered, counts)
+
+
+def college(
+    kind: str, name: str, registered: int, lists: Mapping[Option, int], seats: int = 2, blank: int = 0
+) -> Held:
+    """Return the first round for «titulaires» or «suppléants» of a college; `lists` has each list's ballots."""
+    title = f"Membres {kind}"
+    rule = KINDS["works-council"](0, seats=seats).contests[0].questions[0].result
+    ranks = count(1)
+    options = [
+        one.replace(candidates=[each.replace(age_rank=next(ranks)) for each in one.candidates])
+        for one in lists
+    ]
+    question = Question.make(id="listes", title=title, options=options, strike=True, result=rule)
+    contest = QuestionContest.make(
+        id=_id(kind + name),
+        title=title,
+        body="Comité social et économique",
+        college=name,
+        questions=[question],
+    )
+    struck = tuple((0,) * len(one.candidates) for one in lists)
+    counted = replace(votes(*lists.values(), blank=blank), struck=struck)
+    return Held(contest, registered, [counted] if lists else [])
+
+
+def read(*held: Held, version: int = 2, title: str = "Élection") -> Reading:
+    """Return the reading of an election that is counted as sealed, by the rules of a format version."""
+    base, counts = _gazette(), {one.contest.id: one.counts for one in held}
+    units = [Unit.make(id=one, contest=one, sections=("all",), merge_into="") for one in counts]
+    roll = [
+        RollCommitment.of(one.contest.id, Counter({1: one.registered}), b"r" * 32, sealed=True)
+        for one in held
+    ]
+    changes = {"version": version, "event": title, "title": title, "contests": [one.contest for one in held]}
+    changes |= {"roll": roll, "counting": CountingPlan.make(minimum=3, units=units)}
+    manifest = Manifest.make(**dict(base.election.manifest) | changes)
+    seal = base.election.seal.replace(manifest=manifest.digest(), supersedes=(), reason="")
+    election = PublicElection(seal, manifest, base.election.keys)
+    voters = {name: found[0].blank + found[0].valid if found else 0 for name, found in counts.items()}
+    closing = base.closing.replace(
+        marks=[
+            UnitMarks.make(unit=name, voters=one, weight=one, root=b"m" * 32) for name, one in voters.items()
+        ],
+        turnout=[
+            ContestTurnout.make(
+                contest=name,
+                cells=[TurnoutCell.make(start=sample_results.OPENS, end=sample_results.LATER, voters=one)],
+            )
+            for name, one in voters.items()
+        ],
+    )
+    course = Course(
+        base.opening, closing, ClosingPoint(9, b"c" * 32, 0), base.contests[0].minutes.key_holders
+    )
+    outcomes, contests = {}, []
+    for contest, registered, found in held:
+        nothing = [QuestionCount(0, 0, (0,) * len(one.options)) for one in contest.questions]
+        counted = ContestCount(contest, tuple(found or nothing), registered, withheld=not found)
+        outcomes[contest.id] = derive_outcome(election, counted, {}, *[outcomes] * (version > 2))
+        minutes = derive_minutes(election, contest, course, outcomes[contest.id])
+        contests.append(ContestReading(contest, minutes, {}, registered))
+    return replace(
+        base, election=election, closing=closing, contests=tuple(contests), events=base.events[1:3]
+    )
+
+
+def first_college() -> tuple[Held, Held]:
+    """Return a college's two contests, with a joint list; Agnès Curien and Gaël Müller stand in both."""
+    split = [Partner.make(name="Alpha", parts=70), Partner.make(name="Bêta", parts=30)]
+    joint = {"unions": split, "affiliation": "Confédération Gamma"}
+    full = {
+        option("Alpha – Bêta", "Agnès Curien", "Benoît Le Guen", "Chloé Bézier", **joint): 55,
+        option("Delta", "Gaël Müller", "Irène Peyronnet"): 36,
+        option("Epsilon", "Jérôme N’Diaye"): 9,
+    }
+    substitutes = {
+        option("Alpha – Bêta", "Agnès Curien", "Étienne Noël", "Héloïse Ümit", **joint): 58,
+        option("Delta", "Gaël Müller"): 40,
+    }
+    name = "Ouvriers et employés"
+    return college("titulaires", name, 140, full, 3, 4), college("suppléants", name, 140, substitutes, 3, 6)
+
+
+def works_council() -> Reading:
+    """Return two colleges: double candidates and a joint list; a missed quorum, and a contest without candidates."""
+    full, substitutes = first_college()
+    paired = substitutes._replace(contest=substitutes.contest.replace(substitutes_of=full.contest.id))
+    managers = {option("Delta", "Françoise d’Alembert"): 9, option("Epsilon", "Dorothée Œuvrard"): 2}
+    others = college("titulaires", "Cadres", 30, managers, 1, 1), college("suppléants", "Cadres", 30, {}, 1)
+    return read(full, paired, *others, version=3, title="Élection du comité social et économique")
+
+
+def pairs() -> tuple[Question, QuestionCount]:
+    """Return a vote for two of three pairs."""
+    names = list(zip(sample_results.FIRST, sample_results.LAST, strict=False))
+    people = [" ".join(one) for one in names[:6]]
+    options = [option(" et ".join(two), *two) for two in zip(people[::2], people[1::2], strict=True)]
+    rule = MostVotesRule.make(seats=2)
+    question = Question.make(id="binomes", title="Conseil", options=options, most=2, result=rule)
+    return question, votes(8, 3, 6, blank=1, valid=10)
+
+
+def general_meeting() -> Reading:
+    """Return motions on each base, one with its text, and a vote for pairs; 11 of 12 have voted."""
+    three = {"majority": TWO_THIRDS, "abstentions": ["abstention"]}
+    answers = ("Pour", "Contre", "Abstention")
+    statutes = motion(
+        "Approuvez-vous les nouveaux statuts\u202f?", *answers, of="registered", **three
+    ).replace(
+        details=[
+            "L’article 4 est remplacé par le texte joint.",
+            "Le siège est transféré au stade municipal.",
+        ],
+        attachment={"file": "statuts.pdf", "digest": b"statuts." * 4},
+    )
+    held = meeting(
+        12,
+        (motion("Approuvez-vous les comptes\u202f?", *answers, quorum=HALF, **three), votes(7, 3, 1)),
+        (statutes, votes(7, 3, 1)),
+        (
+            motion(
+                "Faut-il vendre le terrain\u202f?",
+                of="voters",
+                majority=Threshold(numerator=4, denominator=5),
+            ),
+            votes(8, 1, blank=2),
+        ),
+        (
+            motion("Faut-il dissoudre la section\u202f?", quorum=Threshold(numerator=1, denominator=1)),
+            votes(6, 5),
+        ),
+        pairs(),
+    )
+    return read(held, version=3, title="Assemblée générale du club de tennis")

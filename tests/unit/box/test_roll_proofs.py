@@ -1,0 +1,168 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Roll inclusion proofs come from cached Merkle trees and always match the sealed roll."""
+
+from __future__ import annotations
+
+import shutil
+import sqlite3
+import stat
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+from evote.box import BallotBox
+from evote.box.context import Premises
+from evote.box.merkle_cache import KeptTree, keep_tree
+from evote.box.roll_proofs import keep_trees, roll_place
+from evote.crypto.merkle import inclusion_proof, leaf_hash, root_of, verify_inclusion
+from evote.errors import BoardInconsistency, NotEligible, StateError, StorageError
+from evote.office.setup import folder
+from evote.office.setup.sealing import seal_election
+from evote.record.attendance import roll_entry
+from support.small_election import CLOSES, ROLL, World, encrypt
+
+VOTERS = (("ada-lovelace", "council"), ("bea", "council"), ("cyd", "council"), ("ada-lovelace", "board"))
+
+
+def _verify(premises: Premises, voter: str, contest: str) -> None:
+    slot = premises.entitlement(voter, contest).slot
+    sealed = next(one for one in premises.manifest.roll if one.unit == slot.unit)
+    place, salt, path = roll_place(premises, contest, voter)
+    entry = roll_entry(slot.unit, voter, slot.section, slot.weight, salt)
+    verify_inclusion(place, sealed.voters, leaf_hash(entry), path, sealed.root)
+
+
+def _trees(world: World) -> list[Path]:
+    return sorted((world.directory / "private" / "trees").iterdir())
+
+
+def _read_no_roll(monkeypatch: pytest.MonkeyPatch) -> None:
+    def read(_: object) -> Iterator[object]:
+        raise AssertionError("the whole roll was read for one voter")
+
+    monkeypatch.setattr("evote.box.stores.sql_register.SqlRegister.voters", read)
+
+
+@pytest.mark.parametrize("stage", ["sealed", "opened"])
+def test_roll_proofs_verify_after_sealing_without_reading_whole_roll(
+    world_of: Callable[[Path], World],
+    request: pytest.FixtureRequest,
+    monkeypatch: pytest.MonkeyPatch,
+    stage: str,
+) -> None:
+    premises = world_of(request.getfixturevalue(stage)).premises()
+    _read_no_roll(monkeypatch)
+    for voter, contest in VOTERS:
+        _verify(premises, voter, contest)
+    with pytest.raises(NotEligible):
+        roll_place(premises, "board", "eve")
+
+
+def test_attendance_proof_does_not_read_whole_roll(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    box = world.enter()
+    box.cast("bea", encrypt(box, "bea", "council").to_bytes())
+    world.clock.now = CLOSES
+    box.close_vote()
+    _read_no_roll(monkeypatch)
+    assert [box.prove_attendance(voter, "council").present for voter in ("bea", "eve")] == [True, False]
+
+
+def test_cached_roll_trees_are_owner_only_and_hold_no_voter_id(world: World) -> None:
+    files = _trees(world)
+    assert len(files) == 3
+    for path in files:
+        assert stat.S_IMODE(path.stat().st_mode) == 0o600
+        assert b"bea" not in path.read_bytes()
+    assert stat.S_IMODE(files[0].parent.stat().st_mode) == 0o700
+
+
+def _remove(path: Path) -> None:
+    shutil.rmtree(path.parent)
+
+
+def _empty(path: Path) -> None:
+    path.write_bytes(b"")
+
+
+def _damage(path: Path) -> None:
+    path.write_bytes(bytes(byte ^ 1 for byte in path.read_bytes()))
+
+
+def _cut(path: Path) -> None:
+    path.write_bytes(path.read_bytes()[:40])
+
+
+@pytest.mark.parametrize("harm", [_remove, _empty, _damage, _cut])
+def test_missing_or_damaged_cached_roll_trees_are_rebuilt(world: World, harm: Callable[[Path], None]) -> None:
+    before = {path: path.read_bytes() for path in _trees(world)}
+    for path in before:
+        if path.exists():
+            harm(path)
+    premises = world.premises()
+    with ThreadPoolExecutor(4) as threads:
+        list(threads.map(lambda one: _verify(premises, *one), VOTERS * 4))
+    assert {path: path.read_bytes() for path in _trees(world)} == before
+
+
+def test_unreadable_cached_roll_tree_raises_storage_error_without_rebuild(
+    world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def refuse(*_: object) -> int:
+        raise OSError(24, "Too many open files")
+
+    premises = world.premises()
+    before = {path: path.stat().st_ino for path in _trees(world)}
+    assert premises.manifest
+    monkeypatch.setattr("evote.box.merkle_cache.os.pread", refuse)
+    with pytest.raises(StorageError):
+        roll_place(premises, "council", "bea")
+    assert {path: path.stat().st_ino for path in _trees(world)} == before
+
+
+def test_roll_proof_fails_if_register_entry_differs_from_seal(world: World) -> None:
+    with sqlite3.connect(world.directory / "private" / "register.db") as changed:
+        changed.execute("UPDATE entitlements SET weight = 4 WHERE voter = 'bea'")
+    changed.close()
+    premises = world.premises()
+    with pytest.raises(StateError) as caught:
+        roll_place(premises, "council", "bea")
+    assert caught.value.check == "ATT-3"
+    _verify(premises, "cyd", "council")
+
+
+def test_resealing_removes_cached_trees_of_previous_roll(
+    world_of: Callable[[Path], World], sealed: Path
+) -> None:
+    world = world_of(sealed)
+    before = set(_trees(world))
+    folder.import_roll(world.directory, ROLL.encode())  # a new salt
+    seal_election(world.directory, reason="another roll")
+    assert not before & set(_trees(world))
+    _verify(world.premises(), "bea", "council")
+
+
+def test_startup_builds_missing_cached_roll_trees(world: World) -> None:
+    shutil.rmtree(world.directory / "private" / "trees")
+    with BallotBox.open(world.directory, clock=world.clock):
+        assert len(_trees(world)) == 3
+    keep_trees(world.premises())
+
+
+@pytest.mark.parametrize("size", [1, 2, 3, 7, 8, 100])
+def test_cached_merkle_tree_gives_same_inclusion_proofs_as_reference(tmp_path: Path, size: int) -> None:
+    entries = sorted(leaf_hash(bytes([number])) for number in range(size))
+    leaves = [leaf_hash(entry) for entry in entries]
+    root = root_of(leaves)
+    keep_tree(tmp_path, root, entries)
+    with KeptTree.open(tmp_path, root, size) as tree:
+        assert tree is not None
+        assert tree.is_whole()
+        for place, entry in enumerate(entries):
+            assert tree.find(entry) == place
+            assert list(tree.prove(place, entry)) == inclusion_proof(leaves, place)
+            with pytest.raises(BoardInconsistency):
+                tree.prove(place, leaf_hash(entry))
+        with pytest.raises(BoardInconsistency):
+            tree.prove(tree.find(b"\xff" * 32), b"\xff" * 32)

@@ -1,0 +1,127 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from evote.errors import StateError
+from evote.office.count.share_usage import ServedElections
+from evote.protocol.sums import find_invalid_shares
+from evote.record.amendment_changes import HoursChange
+from evote.record.amendments import Amendment
+from evote.record.election import PublicElection
+from evote.tally.decrypt import decrypt_sums, machine_in_use
+from evote.verify import VerifiedClosing, verify_closing
+from support.simulator import CLOSES, LAWFUL, World, signed_by, small_world
+
+
+@pytest.fixture(scope="module")
+def world(tmp_path_factory) -> World:
+    made = small_world(tmp_path_factory.mktemp("s") / "w", votes={"one-all": ["a", "b"], "two-y": ["c"]})
+    made.close()
+    return made
+
+
+@pytest.fixture
+def closing(world) -> VerifiedClosing:
+    return verify_closing(world.record.path)
+
+
+def as_real(closing: VerifiedClosing) -> VerifiedClosing:
+    """Return the closing of the same election in mode REAL, which toy keys cannot have."""
+    manifest = closing.election.manifest.replace(mode="REAL")
+    seal = closing.election.seal.replace(manifest=manifest.digest())
+    return replace(closing, election=PublicElection(seal, manifest, closing.election.keys))
+
+
+def test_trustee_makes_one_valid_decryption_share_per_non_empty_sum(world, closing, tmp_path) -> None:
+    made = decrypt_sums(closing, world.shares["roux"], ServedElections((tmp_path / "m",)), 0)
+    assert {one.unit for one in made} == {unit for unit, total in closing.sums.items() if total.ballots}
+    assert {one.trustee for one in made} == {"roux"}
+    assert find_invalid_shares(world.election, closing.sums, made) == {}
+
+
+def test_decryption_share_is_deterministic_and_proof_is_randomized(world, closing, tmp_path) -> None:
+    memory = ServedElections((tmp_path / "m",))
+    first, second = (decrypt_sums(closing, world.shares["roux"], memory, 0)[0] for _ in range(2))
+    assert first.proven.share == second.proven.share
+    assert first.proven.value_commitment != second.proven.value_commitment
+
+
+@pytest.mark.parametrize(("now", "refused"), [(CLOSES - 1, True), (CLOSES, False), (CLOSES + 1, False)])
+def test_trustee_cannot_decrypt_real_election_before_closing_time(
+    world, closing, tmp_path, now, refused
+) -> None:
+    memory = ServedElections((tmp_path / "m",))
+    if refused:
+        with pytest.raises(StateError) as caught:
+            decrypt_sums(as_real(closing), world.shares["roux"], memory, now)
+        assert caught.value.check == "SHR-5"
+        assert not (tmp_path / "m").exists()
+    else:
+        assert decrypt_sums(as_real(closing), world.shares["roux"], memory, now)
+
+
+@pytest.mark.parametrize(("now", "refused"), [(CLOSES, True), (CLOSES + 599, True), (CLOSES + 600, False)])
+def test_trustee_cannot_decrypt_before_extended_closing_time(world, closing, tmp_path, now, refused) -> None:
+    real = as_real(closing)
+    act = Amendment.make(
+        election=real.election.id,
+        number=1,
+        time=CLOSES - 1,
+        reason="no network",
+        change=HoursChange.make(closes=CLOSES + 600, grace_ends=CLOSES + 1800),
+        signatures=(),
+    )
+    signed = signed_by(act, real.election.keys, world.shares, LAWFUL)
+    election = replace(real.election, amendments=(signed,))
+    later, memory = replace(real, election=election), ServedElections((tmp_path / "m",))
+    if refused:
+        with pytest.raises(StateError) as caught:
+            decrypt_sums(later, world.shares["roux"], memory, now)
+        assert caught.value.check == "SHR-5"
+    else:
+        assert decrypt_sums(later, world.shares["roux"], memory, now)
+
+
+def test_decryption_share_for_sum_without_ballots_is_invalid(world, closing, tmp_path) -> None:
+    share = decrypt_sums(closing, world.shares["roux"], ServedElections((tmp_path / "m",)), 0)[0]
+    empty = closing.sums[share.unit].replace(ballots=0)
+    invalid = find_invalid_shares(world.election, {**closing.sums, share.unit: empty}, [share])
+    assert [error.check for error in invalid.values()] == ["SHR-1"]
+
+
+@pytest.mark.parametrize(
+    ("office", "mode", "common", "machine"),
+    [
+        (False, "REAL", False, "own"),
+        (False, "REAL", True, "common"),
+        (True, "REAL", True, "common"),
+        (True, "TEST", False, "common"),
+    ],
+)
+def test_machine_in_use_is_common_in_office_folder_or_when_declared(
+    tmp_path, office, mode, common, machine
+) -> None:
+    """SHR-7: the office's own machine serves several trustees."""
+    if office:
+        (tmp_path / "private").mkdir()
+    assert machine_in_use(tmp_path, mode, common=common) == machine
+
+
+def test_real_decryption_on_office_machine_requires_common_flag(tmp_path) -> None:
+    (tmp_path / "private").mkdir()
+    with pytest.raises(StateError) as refused:
+        machine_in_use(tmp_path, "REAL", common=False)
+    assert refused.value.check == "SHR-7"
+
+
+def test_decryption_share_signature_covers_machine_field(closing, world, tmp_path) -> None:
+    made = decrypt_sums(closing, world.shares["roux"], ServedElections((tmp_path / "m",)), CLOSES, "common")
+    assert {one.machine for one in made} == {"common"}
+    assert not find_invalid_shares(closing.election, closing.sums, made)
+    lied = [one.replace(machine="own") for one in made]
+    assert {error.check for error in find_invalid_shares(closing.election, closing.sums, lied).values()} == {
+        "SHR-3"
+    }

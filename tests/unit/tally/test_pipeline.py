@@ -1,0 +1,231 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+import shutil
+
+import pytest
+
+from evote.board import Kind
+from evote.board.operations_journal import Journal
+from evote.errors import StateError
+from evote.office.count.decryption_shares import posted_trustees
+from evote.office.count.pipeline import finish_tally, start_tally
+from evote.office.lots.commit_reveal import DrawingTable
+from evote.office.lots.files import called_tie
+from evote.record import layout
+from evote.record.minutes import Minutes
+from evote.record.tally import SeatsRecord
+from evote.verify import audit_record, verify_closing
+from support.simulator import LAWFUL, World, contest, small_world
+
+VOTES = {"one-all": ["a", "b", "a"], "two-x": ["c"], "two-y": ["b"]}
+
+
+def silent(*_: object) -> None:
+    """Report no progress."""
+
+
+@pytest.fixture(scope="module")
+def base(tmp_path_factory) -> World:
+    made = small_world(tmp_path_factory.mktemp("t") / "w", votes=VOTES)
+    made.close()
+    made.decrypt()
+    return made
+
+
+@pytest.fixture
+def world(base, tmp_path) -> World:
+    return base.copy(tmp_path / "w")
+
+
+def kinds(world: World) -> list[Kind]:
+    after = [one.entry.kind for one in world.reader().items()]
+    return after[after.index(Kind.CLOSE) + 1 :]
+
+
+def test_finish_tally_without_start_tally_logs_all_stages(world) -> None:
+    assert kinds(world) == []
+    outcome = finish_tally(world.folder, silent)
+    assert outcome.ended
+    assert kinds(world) == [
+        Kind.EVENT,
+        *[Kind.SUM] * 3,
+        *[Kind.SHARE] * 9,
+        *[Kind.RESULT] * 3,
+        Kind.EVENT,
+        Kind.END,
+    ]
+    noted = [(one.operation, one.actor) for one in Journal(world.private).events()]
+    assert noted == [("tally-started", "service"), ("tally-finished", "service")]
+    assert audit_record(world.record.path).verified
+
+
+def test_start_tally_and_finish_tally_are_idempotent(world) -> None:
+    for _ in range(2):
+        start_tally(world.folder, silent, actor="the secretary")
+        assert kinds(world) == [Kind.EVENT] + [Kind.SUM] * 3
+    size = len(kinds(world))
+    finish_tally(world.folder, silent)
+    done = kinds(world)
+    finish_tally(world.folder, silent)
+    assert kinds(world) == done
+    assert size < len(done)
+
+
+def test_tally_overwrites_unlogged_share_file_but_rejects_stray_files(world) -> None:
+    for name in ("shares/one-all/petit.json", "results/two-z.json", "sums/stale.json"):
+        world.write(name, b"{}")
+    with pytest.raises(Exception) as caught:
+        finish_tally(world.folder, silent)  # a stranger's file: the record does not verify
+    assert caught.value.check == "REC-1"
+    for name in ("results/two-z.json", "sums/stale.json"):
+        (world.record.path / name).unlink()
+    finish_tally(world.folder, silent)
+    assert audit_record(world.record.path).verified
+
+
+def test_posted_trustees_lists_only_trustees_with_all_decryption_shares(world) -> None:
+    closing = verify_closing(world.record.path)
+    assert posted_trustees(world.folder, closing) == ["garnier", "moreau", "roux"]
+    (world.folder / "inbox" / "moreau" / "two-y.json").unlink()
+    assert posted_trustees(world.folder, closing) == ["garnier", "roux"]
+
+
+def test_tally_without_ballots_needs_no_trustee(tmp_path) -> None:
+    world = small_world(tmp_path / "w", votes={})
+    world.close()
+    outcome = finish_tally(world.folder, silent)
+    assert {result.counts for result in outcome.results.values()} == {(0, 0, 0, 0)}
+    assert {seats.vacant for seats in outcome.seats.values()} == {5}
+    assert audit_record(world.record.path).verified
+
+
+def test_tally_without_log_key_writes_results_outside_record(world) -> None:
+    shutil.rmtree(world.private)
+    before = sorted(world.record.files())
+    outcome = finish_tally(world.folder, silent)
+    assert not outcome.ended
+    assert sorted(world.record.files()) == before
+    assert (outcome.folder / "results" / "one-all.json").is_file()
+
+
+def lose_state(world: World) -> None:
+    (world.private / "log.json").unlink()
+
+
+def damage_state(world: World) -> None:
+    (world.private / "log.json").write_bytes(b"{")
+
+
+def restore_state(world: World) -> None:
+    state = (world.private / "log.json").read_bytes()
+    start_tally(world.folder, silent)
+    (world.private / "log.json").write_bytes(state)
+
+
+def damage_journal(world: World) -> None:
+    start_tally(world.folder, silent)
+    (world.private / "events" / "1.json").write_bytes(b"")
+
+
+@pytest.mark.parametrize(
+    ("lose", "check"),
+    [(lose_state, "BRD-18"), (damage_state, "ENC-5"), (restore_state, "BRD-18"), (damage_journal, "EVT-1")],
+)
+def test_tally_yields_results_even_if_log_is_unwritable(world, tmp_path, lose, check) -> None:
+    """RES-5"""
+    copy = world.copy(tmp_path / "whole")
+    lose(world)
+    with pytest.raises(StateError) as caught:
+        start_tally(world.folder, silent)
+    assert caught.value.check == check
+    before = sorted(world.record.files())
+    outcome = finish_tally(world.folder, silent)
+    assert (outcome.ended, outcome.unlogged.check) == (False, check)
+    assert sorted(world.record.files()) == before
+    assert outcome.results == finish_tally(copy.folder, silent).results
+    shutil.rmtree(world.private)
+    shutil.copytree(copy.private, world.private)
+    shutil.rmtree(world.record.path)
+    shutil.copytree(copy.record.path, world.record.path)
+    assert finish_tally(world.folder, silent).ended
+
+
+def test_ended_tally_is_readable_without_private_folder(world) -> None:
+    done = finish_tally(world.folder, silent)
+    shutil.rmtree(world.private)
+    again = finish_tally(world.folder, silent)
+    assert (again.ended, again.results, again.seats) == (True, done.results, done.seats)
+    assert not (world.folder / "opened").exists()
+
+
+def test_tally_after_interrupted_closing_raises_state_error(tmp_path) -> None:
+    world = small_world(tmp_path / "w", votes=VOTES)
+    world.close()
+    (world.record.path / layout.CLOSING_CHECKPOINT).unlink()
+    for step in (start_tally, lambda *given: finish_tally(given[0], given[1])):
+        with pytest.raises(StateError) as caught:
+            step(world.folder, silent)
+        assert caught.value.check == "ACT-5"
+
+
+# A tie that needs a drawing of lots
+
+
+@pytest.fixture
+def tied(tmp_path) -> World:
+    by_lot = contest("one", lists=2, seats=1).replace(tie_rule=("most-votes", "lot"))
+    made = small_world(tmp_path / "w", votes={"one-all": ["a", "b", "blank"]}, contests=(by_lot,))
+    made.close()
+    made.decrypt()
+    return made
+
+
+def draw_by_hand(world: World, *order: str) -> None:
+    subject = called_tie(world.folder, "one")
+    assert subject is not None
+    DrawingTable(world.folder, subject).draw_by_hand(order, ("Anne Lefèvre", "Samir Roux"), "")
+
+
+def test_tied_tally_finishes_only_after_drawing_of_lots(tied) -> None:
+    with pytest.raises(StateError) as caught:
+        finish_tally(tied.folder, silent)
+    assert (caught.value.check, caught.value.subject) == ("SEA-6", "a,b")
+    assert set(kinds(tied)) <= {Kind.EVENT, Kind.SUM}
+    draw_by_hand(tied, "b", "a")
+    outcome = finish_tally(tied.folder, silent)
+    assert [one.seats for one in outcome.seats["one"].lists] == [0, 1]
+    assert tied.record.read(layout.seats_path("one"), SeatsRecord).lots == ("b", "a")
+    assert audit_record(tied.record.path).verified
+
+
+def test_minutes_list_trustees_who_decrypted(world) -> None:
+    finish_tally(world.folder, silent)
+    minutes = world.record.read(layout.minutes_path("one"), Minutes)
+    assert len(LAWFUL) == 3
+    assert [(one.trustee, one.name, one.role, one.machine) for one in minutes.key_holders] == [
+        ("garnier", "Paul Garnier", "secretary", "common"),
+        ("moreau", "Philippe Moreau", "delegate", "common"),
+        ("roux", "Samir Roux", "delegate", "common"),
+    ]
+
+
+def test_ended_tally_keeps_seats_after_drawing_files_are_deleted(tmp_path) -> None:
+    """The seats of a tie by lot are those of the recorded drawing; a later call with another changes nothing."""
+    by_lot = contest("one", lists=2, seats=1).replace(tie_rule=("most-votes", "lot"))
+    world = small_world(tmp_path / "world", votes={"one-all": ["a", "b"]}, contests=(by_lot,))
+    world.close()
+    start_tally(world.folder, lambda *_: None)
+    world.decrypt()
+    with pytest.raises(StateError) as caught:
+        finish_tally(world.folder, lambda *_: None)
+    assert caught.value.check == "SEA-6"
+    draw_by_hand(world, "b", "a")
+    first = finish_tally(world.folder, lambda *_: None)
+    assert [one.seats for one in first.seats["one"].lists] == [0, 1]
+    assert audit_record(world.record.path).verified
+    shutil.rmtree(world.folder / "draws")
+    again = finish_tally(world.folder, lambda *_: None)
+    assert again.seats == first.seats
+    assert again.results == first.results
+    assert audit_record(world.record.path).verified

@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The trustee and bureau guides have valid commands, match in both languages and run as printed."""
+
+from __future__ import annotations
+
+import re
+import shlex
+import shutil
+from collections.abc import Iterator
+from pathlib import Path
+
+import click
+import pytest
+from click.testing import CliRunner
+
+from cli.conftest import VOTES, code_of, present_draft, succeed
+from evote.cli import main
+from evote.verify import audit_record
+from support.honest_server import set_up
+
+DOCS = Path(__file__).parents[2] / "docs"
+PAIRS = (
+    ("trustee", "detenteur"),
+    ("lost-shares", "fragments-perdus"),
+    ("incident", "incident"),
+    ("acts", "actes"),
+    ("lots", "tirage-au-sort"),
+    ("minutes", "proces-verbaux"),
+    ("archive", "archive"),
+)
+PAGES = (
+    *(DOCS / "how-to" / f"{english}.md" for english, _ in PAIRS),
+    *(DOCS / "fr" / f"{french}.md" for _, french in PAIRS),
+)
+TRUSTEES = ("lefevre", "garnier", "moreau", "petit", "roux", "fontaine")
+SIGNED = {("seal",), ("tally", "finish")}
+
+
+def commands(page: Path) -> Iterator[tuple[str, list[str]]]:
+    """Yield who types each command of a page, and its words; not what is printed between them, nor comments."""
+    for block in re.findall(r"```console\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL):
+        for who, typed in re.findall(r"^ *(\w*)\$ evote (.+)", block.replace("\\\n", ""), re.MULTILINE):
+            yield who, shlex.split(typed, comments=True)
+
+
+@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
+def test_every_command_in_trustee_guides_parses(page: Path) -> None:
+    found = list(commands(page))
+    assert found
+    for _, typed in found:
+        command, context, words = main, click.Context(main), typed
+        while isinstance(command, click.Group):
+            name, command, rest = command.resolve_command(context, words)
+            words = rest
+            context = click.Context(command, info_name=name, parent=context)
+        command.make_context(context.info_name, words)
+
+
+@pytest.mark.parametrize(("english", "french"), PAIRS)
+def test_english_and_french_guides_have_same_commands(english: str, french: str) -> None:
+    def untranslated(page: Path) -> list[str]:
+        """Remarks and reasons are written in the page's language."""
+        return [
+            re.sub(r"(--remarks?|--reason|--hold)\0[^\0]*", r"\1", "\0".join([who, *words]))
+            for who, words in commands(page)
+        ]
+
+    assert untranslated(DOCS / "how-to" / f"{english}.md") == untranslated(DOCS / "fr" / f"{french}.md")
+
+
+@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
+def test_every_link_in_trustee_guides_resolves(page: Path) -> None:
+    for target in re.findall(r"\]\(([^)#]+)(?:#[^)]*)?\)", page.read_text(encoding="utf-8")):
+        assert (page.parent / target).resolve().is_file(), target
+
+
+class Table:
+    """The people of the guide, their media and envelopes."""
+
+    def __init__(self, base: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+        self.base, self._patch = base, monkeypatch
+        self.office = set_up(base / "election", present_draft())
+        shutil.rmtree(self.office / "ceremony")
+        for trustee in TRUSTEES:
+            (base / trustee).mkdir()
+            (base / trustee / "code").write_text(code_of(trustee))
+            (base / trustee / "new").write_text(f"another {code_of(trustee)}")
+        (base / "codes").write_text("".join(f"{one}\t{code_of(one)}\n" for one in TRUSTEES))
+
+    def type(self, who: str, words: list[str]) -> None:
+        """Let somebody type a command; a trustee's is typed by all of them."""
+        if who != "moreau":
+            self._run(who, [word.replace("/media", str(self.base)) for word in words])
+            return
+        for trustee in TRUSTEES:
+            media = str(self.base)
+            self._run(trustee, [word.replace("moreau", trustee).replace("/media", media) for word in words])
+
+    def _run(self, who: str, words: list[str]) -> None:
+        self._patch.setenv("EVOTE_STATE_HOME", str(self.base / f"state-{who}"))
+        envelope = self.base / who
+        if words[:2] == ["ceremony", "deal"]:
+            words += ["--codes", str(self.base / "codes")]
+        elif words[:2] == ["share", "recode"]:
+            words += ["--code-file", str(envelope / "code"), "--new-code-file", str(envelope / "new")]
+        elif "--share" in words:
+            words += ["--code-file", str(envelope / "code")]
+        elif (words[0],) in SIGNED or tuple(words[:2]) in SIGNED:
+            words += ["--signed"]  # as in mode REAL
+        words = [str(self.office) if word == "election" else word for word in words]
+        result = CliRunner().invoke(main, words)
+        waits = "--signed" in words and "[ACT-8]" in result.output
+        assert result.exit_code == 0 or waits, (words, result.output, result.exception)
+        if words[:2] == ["share", "recode"]:
+            (envelope / "new").replace(envelope / "code")
+
+    def hand_out(self) -> None:
+        """Each trustee takes their own share file."""
+        for trustee in TRUSTEES:
+            shutil.move(self.base / "shares" / f"{trustee}.share", self.base / trustee)
+
+    def vote(self) -> None:
+        """What is between the two parts of the guide."""
+        succeed("open", self.office)
+        for voter, contest, choice in VOTES:
+            succeed("vote", self.office, "--voter", voter, "--contest", contest, "--choice", choice)
+        succeed("close", self.office)
+
+
+@pytest.mark.e2e
+def test_trustee_guide_runs_as_printed(tmp_path, monkeypatch) -> None:
+    table = Table(tmp_path, monkeypatch)
+    for who, words in commands(DOCS / "how-to" / "trustee.md"):
+        if words[:2] == ["tally", "start"]:
+            table.vote()
+        table.type(who, words)
+        if words[:2] == ["ceremony", "deal"]:
+            table.hand_out()
+    record = table.office / "record"
+    report = audit_record(record)
+    assert report.verified
+    assert len(list((record / "destroyed").iterdir())) == len(TRUSTEES)
+    assert not list(tmp_path.rglob("*.share"))
