@@ -7,7 +7,6 @@ Spec: ACT-8
 from __future__ import annotations
 
 import time
-from pathlib import Path
 from typing import Final
 
 from evote.board.operations_journal import SERVICE, Journal
@@ -23,12 +22,13 @@ from evote.office.count.share_destruction import read_destructions
 from evote.office.setup.resealing import PROPOSED_KEYS
 from evote.record.events import withdrawal
 from evote.storage.files import remove_tree
+from evote.storage.location import Location
 
 _COMMANDS: Final = {SEAL: "seal", OPEN: "open", CLOSE: "close", MINUTES: "tally finish"}
 
 
 def withdraw_act(
-    directory: Path, name: str, *, actor: str = SERVICE, reason: str = "", now: float | None = None
+    directory: Location, name: str, *, actor: str = SERVICE, reason: str = "", now: float | None = None
 ) -> None:
     """Withdraw a pending act and its signatures; `reason` is published.
 
@@ -87,7 +87,7 @@ def _verify_no_share_destroyed(folder: ActsFolder) -> None:
         )
 
 
-def _can_be_put_into_force(directory: Path, name: str, now: float) -> bool:
+def _can_be_put_into_force(directory: Location, name: str, now: float) -> bool:
     """Tell whether a signed act can still enter the record; if not, it must be withdrawn."""
     if amendment_number(name):
         return is_appliable(directory, name, now)

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from pathlib import Path
 from typing import Final, Literal, get_args
 
 from evote.board import Kind
@@ -44,6 +43,7 @@ from evote.record.log_tiles import CHECKPOINT
 from evote.record.quorum import describe_need, names_at
 from evote.record.tally import DecryptionShare, Sum
 from evote.storage.files import is_file, is_folder, paths_in, read_document
+from evote.storage.location import Location
 
 NextStep = Literal[
     "import_roll", "import_lists", "deal_keys", "drill", "draw", "seal", "sign", "open_vote", "vote", "amend",
@@ -118,7 +118,7 @@ class Agenda:
         return tuple(trustee for one in self.waits if one.kind == kind for trustee in one.missing)
 
 
-def read_agenda(directory: Path, *, signed: bool = False, clock: Clock = system_clock) -> Agenda:
+def read_agenda(directory: Location, *, signed: bool = False, clock: Clock = system_clock) -> Agenda:
     """Read the agenda of an election folder, or of a copy; see `Office.agenda`."""
     folder = ElectionFolder(directory)
     phase = _phase(folder, clock())
@@ -191,7 +191,7 @@ def _set_up(folder: ElectionFolder) -> Agenda:
     return replace(found, done=done | {"roll"})
 
 
-def _key_ceremony(directory: Path, draft: Draft) -> Agenda:
+def _key_ceremony(directory: Location, draft: Draft) -> Agenda:
     if not is_key_dealt(directory):
         wait = Wait("key", Phrase("the key, not yet dealt"))
         return Agenda("deal_keys", Phrase("evote ceremony deal {directory} --out SHARES"), (wait,))
@@ -310,7 +310,7 @@ def _left(keys: KeyRecord, given: Collection[str]) -> tuple[str, ...]:
     )
 
 
-def has_posted(directory: Path, trustee: str, wanted: Sequence[Sum]) -> bool:
+def has_posted(directory: Location, trustee: str, wanted: Sequence[Sum]) -> bool:
     """Tell whether a trustee seems to have posted a share of every sum; the count verifies the proofs."""
     posted = set()
     for path in paths_in(inbox_folder(directory, trustee), "[!.]*.json"):
@@ -321,7 +321,7 @@ def has_posted(directory: Path, trustee: str, wanted: Sequence[Sum]) -> bool:
     return bool(posted) and all((one.election, one.unit) in posted for one in wanted)
 
 
-def _with_acts(directory: Path, agenda: Agenda, *, signed: bool) -> Agenda:
+def _with_acts(directory: Location, agenda: Agenda, *, signed: bool) -> Agenda:
     """Put first the acts that are proposed and not in force (ACT-8)."""
     folder = ActsFolder(directory)
     names = folder.proposed()

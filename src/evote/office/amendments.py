@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import UTC, datetime
-from pathlib import Path
 from typing import Final
 
 from evote.board import Entry, Kind
@@ -40,15 +39,15 @@ from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
 from evote.record.log_entry import LogPhase
 from evote.record.reference import current_reference_key
-from evote.storage.files import exists, storing
-from evote.storage.folder import sync_folder
+from evote.storage.files import exists, move, storing
+from evote.storage.location import Location
 
 NEW_KEY_FILE: Final = "reference.key.new"
 _MOST_NAMED: Final = 800  # characters of an event's detail
 _AMENDABLE: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
 
 
-def propose_reference_key(directory: Path, *, cause: Cause, reason: str, now: float) -> Amendment:
+def propose_reference_key(directory: Location, *, cause: Cause, reason: str, now: float) -> Amendment:
     """Create a reference key and propose the act that brings it into use; `reason` is published.
 
     A repeated call reuses the key, and an unchanged act keeps its signatures.
@@ -66,7 +65,7 @@ def propose_reference_key(directory: Path, *, cause: Cause, reason: str, now: fl
     return _propose(directory, make, reason, now)
 
 
-def propose_change(directory: Path, change: Change, *, reason: str, now: float) -> Amendment:
+def propose_change(directory: Location, change: Change, *, reason: str, now: float) -> Amendment:
     """Propose a change of times, software or suspension. An unchanged act keeps its signatures.
 
     `reason` is published, and shown to the voters of a suspended contest.
@@ -80,7 +79,9 @@ def propose_change(directory: Path, change: Change, *, reason: str, now: float) 
     return _propose(directory, lambda _: change, reason, now)
 
 
-def _propose(directory: Path, make: Callable[[PublicElection], Change], reason: str, now: float) -> Amendment:
+def _propose(
+    directory: Location, make: Callable[[PublicElection], Change], reason: str, now: float
+) -> Amendment:
     private, record = private_folder(directory), ElectionFolder(directory).record
     with locks.sequencing(private):
         _verify_amendable(private)
@@ -145,14 +146,14 @@ def _verify_in_time(folder: ActsFolder, election: PublicElection, change: Change
         raise StateError("The closing time has passed; it can no longer be postponed.", check="AMD-1")
 
 
-def _verify_amendable(private: Path) -> None:
+def _verify_amendable(private: Location) -> None:
     phase = log_phase(private)
     if phase not in _AMENDABLE:
         state = Phrase("not sealed yet") if phase == LogPhase.EMPTY else Phrase("ended")
         raise StateError("The election is {state}; there is nothing to amend.", state=state, check="ACT-7")
 
 
-def _new_key(private: Path, election: PublicElection) -> str:
+def _new_key(private: Location, election: PublicElection) -> str:
     """Return the pending reference key's public text, generating the key if needed."""
     path = private / NEW_KEY_FILE
     if not exists(path):
@@ -160,7 +161,7 @@ def _new_key(private: Path, election: PublicElection) -> str:
     return NoteSigner.load(path).note_key.to_text()
 
 
-def apply_amendment(directory: Path, *, actor: str, now: float, signed: bool = False) -> Amendment:
+def apply_amendment(directory: Location, *, actor: str, now: float, signed: bool = False) -> Amendment:
     """Put the pending amendment into force: write the record, then the log, then install any new key.
 
     With `signed`, the bureau must sign in mode TEST too.
@@ -216,7 +217,7 @@ def _signed(folder: ActsFolder, election: PublicElection, number: int, *, signed
     return folder.read(name, Amendment)
 
 
-def _verify_appliable(private: Path, before: PublicElection, act: Amendment) -> None:
+def _verify_appliable(private: Location, before: PublicElection, act: Amendment) -> None:
     """Verify an amendment (ACT-7, AMD-1 to AMD-3), its signatures (ACT-8) and the presence of any new key."""
     amended = replace(before, amendments=(*before.amendments, act))
     _ = amended.in_force
@@ -224,7 +225,7 @@ def _verify_appliable(private: Path, before: PublicElection, act: Amendment) -> 
         _verify_key_is_here(private, amended)
 
 
-def is_appliable(directory: Path, name: str, now: float) -> bool:
+def is_appliable(directory: Location, name: str, now: float) -> bool:
     """Tell whether a signed, pending amendment can still be put into force. The caller holds the lock.
 
     Spec: BOX-14
@@ -267,7 +268,7 @@ def _utc(hour: int) -> str:
     return f"{datetime.fromtimestamp(hour, tz=UTC):%Y-%m-%dT%H:%M:%SZ}"
 
 
-def _verify_key_is_here(private: Path, amended: PublicElection) -> None:
+def _verify_key_is_here(private: Location, amended: PublicElection) -> None:
     """Check that the service holds the reference key of the amended election."""
     wanted = current_reference_key(amended)
     for name in (NEW_KEY_FILE, REFERENCE_KEY):
@@ -278,7 +279,7 @@ def _verify_key_is_here(private: Path, amended: PublicElection) -> None:
     )
 
 
-def place_reference_key(private: Path, election: PublicElection) -> None:
+def place_reference_key(private: Location, election: PublicElection) -> None:
     """Replace the withdrawn reference key with the pending one, if a valid amendment names it (ACT-7).
 
     Spec: BOX-14
@@ -287,5 +288,4 @@ def place_reference_key(private: Path, election: PublicElection) -> None:
     if not exists(waiting) or NoteSigner.load(waiting).note_key != current_reference_key(election):
         return
     with storing(waiting):
-        waiting.replace(private / REFERENCE_KEY)
-        sync_folder(private)
+        move(waiting, private / REFERENCE_KEY)

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from pathlib import Path
-from typing import Self, TypedDict, Unpack
+from typing import Any, Generic, Self, TypedDict, Unpack, cast, overload
 
 from evote.board.act_repair import mend_acts
 from evote.board.draft_file import DRAFT_FILE, read_draft, write_draft
@@ -61,6 +61,7 @@ from evote.record.amendments import Amendment
 from evote.record.election import PublicElection
 from evote.software import software
 from evote.storage.files import is_file
+from evote.storage.location import Location, LocationLike, LocationT_co, as_location
 from evote.verify.audit import VerifiedClosing, audit_record
 from evote.verify.local_workers import local_engine, trusting_means
 from evote.verify.log import Progress
@@ -80,7 +81,7 @@ class Settings(TypedDict, total=False):
 
 
 @dataclass(frozen=True, slots=True)
-class Office:
+class Office(Generic[LocationT_co]):
     """An election folder, as its office works on it. It keeps nothing open and prints nothing.
 
     Call an interrupted step again to finish it. Where the bureau signs, `seal`, `open_vote` and `close_vote` first
@@ -95,34 +96,46 @@ class Office:
         clock: Returns the time in POSIX seconds; it dates every act and operation.
     """
 
-    folder: Path
+    folder: LocationT_co
     actor: str = "office"
     signed: bool = False
     workers: int | None = 1
     clock: Clock = field(default=system_clock, repr=False)
 
     def __post_init__(self) -> None:
-        object.__setattr__(self, "folder", Path(self.folder))
+        object.__setattr__(self, "folder", as_location(self.folder))
 
+    @overload
     @classmethod
-    def create(cls, folder: Path | str, draft: Draft, **settings: Unpack[Settings]) -> Self:
+    def create(cls, folder: Path | str, draft: Draft, **settings: Unpack[Settings]) -> Self: ...
+    @overload
+    @classmethod
+    def create(cls, folder: LocationLike, draft: Draft, **settings: Unpack[Settings]) -> Office[Location]: ...
+    @classmethod
+    def create(cls, folder: Any, draft: Draft, **settings: Unpack[Settings]) -> Office[Location]:
         """Create the folder of a new election. `settings` are `actor`, `signed`, `workers` and `clock`."""
-        office = cls(Path(folder), **settings)
+        office = cls(folder, **settings)
         verify_type("draft", draft, Draft)
         verify_election(draft)
-        create_election_folder(folder, draft)
+        create_election_folder(office.folder, draft)
         return office
 
+    @overload
     @classmethod
-    def open(cls, folder: Path | str, **settings: Unpack[Settings]) -> Self:
+    def open(cls, folder: Path | str, **settings: Unpack[Settings]) -> Self: ...
+    @overload
+    @classmethod
+    def open(cls, folder: LocationLike, **settings: Unpack[Settings]) -> Office[Location]: ...
+    @classmethod
+    def open(cls, folder: Any, **settings: Unpack[Settings]) -> Office[Location]:
         """Continue with an existing election. By default, a bureau that signed the seal goes on signing."""
-        found = ElectionFolder(Path(folder))
+        found = ElectionFolder(as_location(folder))
         mend_acts(found.path)
         if found.is_sealed:
             settings.setdefault("signed", bool(found.record.read(layout.SEAL, Seal).signatures))
         else:
             read_draft(folder)
-        return cls(Path(folder), **settings)
+        return cls(folder, **settings)
 
     @property
     def draft(self) -> Draft:
@@ -135,9 +148,9 @@ class Office:
         return ElectionFolder(self.folder).election()
 
     @property
-    def record(self) -> Path:
+    def record(self) -> LocationT_co:
         """The folder to publish."""
-        return ElectionFolder(self.folder).record.path
+        return cast("LocationT_co", ElectionFolder(self.folder).record.path)
 
     def agenda(self) -> Agenda:
         """Say what is done, what comes next, and whom the election waits for (BOX-18)."""
@@ -194,12 +207,12 @@ class Office:
         return declare_no_candidates(self.folder, contest, removing=removing)
 
     def attach_text(
-        self, question: str, file: Path | str | None = None, *, details: Sequence[str] | None = None
+        self, question: str, file: LocationLike | None = None, *, details: Sequence[str] | None = None
     ) -> Question:
         """Give `contest.question` the text that is voted on: a file to link to, paragraphs to show, or both."""
         return attach_text(self.folder, question, file, details=details)
 
-    def add_profession(self, contest: str, list_id: str, file: Path | str) -> Profession:
+    def add_profession(self, contest: str, list_id: str, file: LocationLike) -> Profession:
         """Attach a list's statement to voters (profession de foi); the seal covers its digest."""
         return bind_profession(self.folder, contest, list_id, file)
 
@@ -318,13 +331,15 @@ class Office:
         mend_acts(self.folder)
         withdraw_act(self.folder, act, actor=self.actor, reason=reason, now=self.clock())
 
-    def export(self, stick: Path | str) -> Exported:
+    def export(self, stick: LocationLike) -> Exported:
         """Copy what trustees need on their own machines; nothing secret is copied."""
-        return export_election(self.folder, Path(stick))
+        return export_election(self.folder, as_location(stick))
 
-    def collect(self, stick: Path | str, *, new_key: bool = False) -> Collected:
+    def collect(self, stick: LocationLike, *, new_key: bool = False) -> Collected:
         """Check and take in what trustees made on such a copy; with `new_key`, a key dealt there replaces ours."""
-        return collect_posts(self.folder, Path(stick), new_key=new_key, actor=self.actor, clock=self.clock)
+        return collect_posts(
+            self.folder, as_location(stick), new_key=new_key, actor=self.actor, clock=self.clock
+        )
 
     def start_count(self, *, progress: Progress = silent) -> VerifiedClosing:
         """Verify the record and publish the encrypted sums. Announce the result's `root` to the trustees."""
@@ -361,25 +376,29 @@ class Office:
             return audit_record(self.record, until=until, progress=progress, means=Means(engine))
 
     def write_minutes(
-        self, file: Path | str, *, language: Language | None = None, progress: Progress = silent
+        self, file: LocationLike, *, language: Language | None = None, progress: Progress = silent
     ) -> Report:
         """Verify the record and write its minutes as `.html` or `.pdf`; if it does not verify, they say so."""
         from evote.documents.render import write_minutes
 
-        return write_minutes(self.folder, Path(file), language, self.workers, progress)
+        return write_minutes(self.folder, as_location(file), language, self.workers, progress)
 
-    def second_round(self, folder: Path | str) -> Office:
+    @overload
+    def second_round(self, folder: Path | str) -> Office[Path]: ...
+    @overload
+    def second_round(self, folder: LocationLike) -> Office[Location]: ...
+    def second_round(self, folder: Any) -> Office[Location]:
         """Create the election for the seats that this one left vacant, with the same roll, and return its office.
 
         Warnings about its candidates are logged. Raises `StateError` if no seat is vacant (BOX-21).
         """
         from evote.office.setup.second_round import create_second_round
 
-        create_second_round(Path(folder), self.folder)
-        return replace(self, folder=Path(folder))
+        create_second_round(as_location(folder), self.folder)
+        return replace(self, folder=folder)
 
     def archive(
-        self, out: Path | str, keepers: Codes, *, reason: str = "", progress: Progress = silent
+        self, out: LocationLike, keepers: Codes, *, reason: str = "", progress: Progress = silent
     ) -> Archived:
         """Write the bundle to keep, as a folder or `.tar` file. Return its contents and whether the record verifies.
 
@@ -400,7 +419,7 @@ class Office:
         locks = tuple(Lock(name, code) for name, code in keepers.items())
         cost = TOY_COST if manifest.sizes.toy else STANDARD_COST
         order = ArchiveOrder(self.actor, reason or "archive", self.clock(), locks, cost, documents)
-        return Archived(make_archive(self.folder, Path(out), order), verified)
+        return Archived(make_archive(self.folder, as_location(out), order), verified)
 
 
 def _seconds(moment: datetime | int) -> int:

@@ -12,6 +12,8 @@ from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 from typing import Final, overload
 
+from typing_extensions import TypeVar
+
 from evote.errors import ParameterError
 from evote.storage.folder import FolderStorage
 from evote.storage.interface import Storage
@@ -57,6 +59,8 @@ Location = Path | StoragePath
 """A file or folder in any storage."""
 LocationLike = Location | Storage | str
 """A location as callers give it; a storage stands for its root."""
+LocationT_co = TypeVar("LocationT_co", bound=Location, default=Path, covariant=True)
+"""The kind of location that an object was given, so that a caller who passes a `Path` gets `Path` objects back."""
 
 
 @overload
@@ -87,6 +91,11 @@ def name_below(folder: Location, file: Location) -> str:
     """Return a file's name relative to a folder that holds it, with slashes on every system."""
     inner, outer = (path.key if isinstance(path, StoragePath) else path for path in (file, folder))
     return inner.relative_to(outer).as_posix()
+
+
+def suffix_of(path: Location) -> str:
+    """Return a file's extension with its dot, or "" if it has none."""
+    return PurePosixPath(path.name).suffix
 
 
 def local_path(where: LocationLike) -> Path:

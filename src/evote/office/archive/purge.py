@@ -16,7 +16,7 @@ from typing import Final
 
 from evote.board.draft_file import DRAFT_FILE
 from evote.board.record_folder import ElectionFolder
-from evote.errors import ParameterError, StateError, storage_error
+from evote.errors import ParameterError, StateError
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.phrases import Phrase, printable
@@ -33,7 +33,7 @@ from evote.storage.files import (
     walk_files,
     write_durably,
 )
-from evote.storage.location import name_below
+from evote.storage.location import Location, name_below
 from evote.verify.parallel.cache import certificates_folder
 
 YEARS: Final = 2
@@ -138,7 +138,7 @@ def two_years_after(moment: int) -> int:
         return int(then.replace(year=then.year + YEARS, month=3, day=1).timestamp())
 
 
-def read_purge(folder: Path) -> Purge:
+def read_purge(folder: Location) -> Purge:
     """Read the purge schedule and history; raise `StateError` unless `folder` is a bundle or a closed election.
 
     Spec: ARC-5
@@ -162,7 +162,7 @@ def read_purge(folder: Path) -> Purge:
     return Purge.make(election=election, closed=closed, due=two_years_after(closed), hold="", done=())
 
 
-def items_left(folder: Path, purge: Purge) -> tuple[PurgeItem, ...]:
+def items_left(folder: Location, purge: Purge) -> tuple[PurgeItem, ...]:
     """Return the items still to be destroyed, both in this folder and by hand.
 
     Spec: ARC-5
@@ -172,7 +172,7 @@ def items_left(folder: Path, purge: Purge) -> tuple[PurgeItem, ...]:
     return (*here, *(one for one in _BY_HAND if one.id not in done))
 
 
-def unknown_files(folder: Path, purge: Purge) -> list[str]:
+def unknown_files(folder: Location, purge: Purge) -> list[str]:
     """Return the names of stray files, which are neither kept nor part of a purge item.
 
     Spec: ARC-5
@@ -183,7 +183,7 @@ def unknown_files(folder: Path, purge: Purge) -> list[str]:
     return sorted(name for name in names if not name.startswith(_KEPT))
 
 
-def note_destroyed(folder: Path, item: str, *, by: str, now: float, remark: str = "") -> Purge:
+def note_destroyed(folder: Location, item: str, *, by: str, now: float, remark: str = "") -> Purge:
     """Record that an item was destroyed by hand.
 
     Raises:
@@ -208,7 +208,7 @@ def note_destroyed(folder: Path, item: str, *, by: str, now: float, remark: str 
     return _save(folder, purge.replace(done=(*purge.done, entry)))
 
 
-def hold_purge(folder: Path, reason: str) -> Purge:
+def hold_purge(folder: Location, reason: str) -> Purge:
     """Put the purge on hold while the election is contested; an empty `reason` lifts the hold.
 
     Spec: ARC-5
@@ -216,7 +216,7 @@ def hold_purge(folder: Path, reason: str) -> Purge:
     return _save(folder, _changeable(folder).replace(hold=reason))
 
 
-def verify_due(folder: Path, now: float) -> Purge:
+def verify_due(folder: Location, now: float) -> Purge:
     """Return the purge record; raise `StateError` if it is not yet due, is on hold, or `folder` is a tar file.
 
     Spec: ARC-5
@@ -230,7 +230,7 @@ def verify_due(folder: Path, now: float) -> Purge:
     return purge
 
 
-def delete_due(folder: Path, *, by: str, now: float) -> Purge:
+def delete_due(folder: Location, *, by: str, now: float) -> Purge:
     """Delete the local items, if `verify_due` allows, and record each deletion. Safe to repeat after a crash.
 
     Spec: ARC-5
@@ -245,7 +245,7 @@ def delete_due(folder: Path, *, by: str, now: float) -> Purge:
     return purge
 
 
-def _changeable(folder: Path) -> Purge:
+def _changeable(folder: Location) -> Purge:
     if is_file(folder):
         raise StateError(
             "A tar file is destroyed as a whole; to keep minutes and lists, unpack it first.", check="ARC-5"
@@ -253,44 +253,41 @@ def _changeable(folder: Path) -> Purge:
     return read_purge(folder)
 
 
-def _save(folder: Path, purge: Purge) -> Purge:
+def _save(folder: Location, purge: Purge) -> Purge:
     write_durably(folder / PURGE_FILE, purge.to_bytes())
     return purge
 
 
-def _tops(folder: Path, item: PurgeItem, purge: Purge) -> list[Path]:
+def _tops(folder: Location, item: PurgeItem, purge: Purge) -> list[Location]:
     """Return an item's existing folders."""
     tops = [folder / top for top in item.folders]
     if item.id == "superseded":
         tops += paths_in(folder, "record-????????")
-    if item.id == _CERTIFICATES and is_folder(folder):  # with a tar file nothing is deleted
+    # Only an election on this machine has a verification cache; with a tar file nothing is deleted.
+    if item.id == _CERTIFICATES and isinstance(folder, Path) and is_folder(folder):
         tops.append(certificates_folder(purge.election))
     return [top for top in tops if is_folder(top)]
 
 
-def _files(folder: Path, item: PurgeItem, purge: Purge) -> Iterator[Path]:
+def _files(folder: Location, item: PurgeItem, purge: Purge) -> Iterator[Location]:
     """Yield an item's remaining files, except those that must be kept."""
     for top in _tops(folder, item, purge):
         for entry in walk_files(top, leftovers=True):
-            path = entry.path
-            if not path.is_relative_to(folder) or not name_below(folder, path).startswith(_KEPT):
-                yield path
+            if item.id == _CERTIFICATES or not name_below(folder, entry.path).startswith(_KEPT):
+                yield entry.path
 
 
-def _delete(folder: Path, item: PurgeItem, purge: Purge) -> None:
+def _delete(folder: Location, item: PurgeItem, purge: Purge) -> None:
     """Remove an item's files, then any folders left empty."""
-    try:
-        for path in list(_files(folder, item, purge)):
-            remove_file(path)
-        for top in _tops(folder, item, purge):
-            _remove_empty(top)
-    except OSError as error:
-        raise storage_error(error, "Not everything could be removed: {reason}.", check="ARC-5") from None
+    for path in list(_files(folder, item, purge)):
+        remove_file(path)
+    for top in _tops(folder, item, purge):
+        _remove_empty(top)
 
 
-def _remove_empty(folder: Path) -> None:
+def _remove_empty(folder: Location) -> None:
     for entry in entries_of(folder, leftovers=True):
         if entry.kind == "folder":
             _remove_empty(entry.path)
     if not entries_of(folder, leftovers=True):
-        folder.rmdir()
+        remove_file(folder)

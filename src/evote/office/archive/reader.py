@@ -10,7 +10,6 @@ import hashlib
 import tarfile
 from collections.abc import Iterator
 from contextlib import contextmanager
-from pathlib import Path
 from typing import IO, Final, LiteralString, Protocol
 
 from evote.crypto.password_encryption import open_under, unseal
@@ -25,7 +24,7 @@ from evote.record.archive import CONTENTS, ROLL_DATA, ROLL_HEADER, Archive, Arch
 from evote.record.attendance_list import MAX_LIST_BYTES
 from evote.storage.files import is_folder, open_plain, unreadable, walk_files
 from evote.storage.leftovers import is_leftover
-from evote.storage.location import name_below
+from evote.storage.location import Location, name_below
 
 PURGE_FILE: Final = "purge.json"
 _CHUNK: Final = 1 << 20
@@ -47,7 +46,7 @@ class ArchiveBundle(Protocol):
 
 
 class _FolderBundle:
-    def __init__(self, path: Path) -> None:
+    def __init__(self, path: Location) -> None:
         self._path = path
 
     def names(self) -> set[str]:
@@ -99,7 +98,7 @@ def _wrong(sentence: LiteralString, name: str) -> VerificationError:
 
 
 @contextmanager
-def open_bundle(path: Path) -> Iterator[ArchiveBundle]:
+def open_bundle(path: Location) -> Iterator[ArchiveBundle]:
     """Open an untrusted folder or uncompressed tar file for reading.
 
     Raises:
@@ -124,7 +123,7 @@ def open_bundle(path: Path) -> Iterator[ArchiveBundle]:
             raise _damaged(path) from None
 
 
-def _damaged(path: Path) -> StorageError:
+def _damaged(path: Location) -> StorageError:
     return WrongFile("{path} is not an archive bundle, or is damaged.", path=printable(path), check="ARC-1")
 
 

@@ -57,6 +57,7 @@ from evote.storage.files import (
     is_file,
     is_folder,
     make_folder,
+    move,
     paths_in,
     read_bounded,
     remove_file,
@@ -64,8 +65,7 @@ from evote.storage.files import (
     walk_files,
     write_durably,
 )
-from evote.storage.folder import sync_folder
-from evote.storage.location import name_below
+from evote.storage.location import Location, local_path, name_below, suffix_of
 
 _KEY_BYTES: Final = 32
 _README: Final = """\
@@ -116,7 +116,9 @@ class ArchiveOrder:
     documents: Mapping[str, bytes]
 
 
-def make_archive(directory: Path, out: Path, order: ArchiveOrder, *, places: Places | None = None) -> Archive:
+def make_archive(
+    directory: Location, out: Location, order: ArchiveOrder, *, places: Places | None = None
+) -> Archive:
     """Create the bundle of an ended election and return its contents list.
 
     `out` is a new folder or `.tar` file. The only change to the election is an event in its log of operations.
@@ -140,11 +142,15 @@ def make_archive(directory: Path, out: Path, order: ArchiveOrder, *, places: Pla
             raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
         sealed = _seal_roll(premises, order)
         closed = premises.record.read(layout.CLOSE, Closing).time
-        sink = _TarSink(out, out.stem, closed) if out.suffix == ".tar" else _FolderSink(out)
+        sink = (
+            _TarSink(local_path(out), out.name.removesuffix(".tar"), closed)
+            if suffix_of(out) == ".tar"
+            else _FolderSink(out)
+        )
         return _fill(premises, sink, {**_clear_files(premises, order), **sealed}, order)
 
 
-def pack_record(directory: Path, out: Path) -> None:
+def pack_record(directory: Location, out: Location) -> None:
     """Pack the public record of a closed vote into a tar file, replacing any earlier one.
 
     The file reveals nothing about the machine: it names no user, and every timestamp is the closing time.
@@ -153,14 +159,14 @@ def pack_record(directory: Path, out: Path) -> None:
     """
     record = ElectionFolder(directory).record
     closed = record.read(layout.CLOSE, Closing).time
-    sink = _TarSink(out, "record", closed)
+    sink = _TarSink(local_path(out), "record", closed)
     with _whole_or_nothing(sink):
         for name, path in sorted(_plain_files(record.path)):
             sink.add(name, read_bounded(path, MAX_FILE_BYTES))
         sink.finish()
 
 
-def _plain_files(top: Path) -> Iterator[tuple[str, Path]]:
+def _plain_files(top: Location) -> Iterator[tuple[str, Location]]:
     """Yield the relative name and path of each regular file, skipping leftovers of interrupted writes."""
     for entry in walk_files(top):
         if not entry.name.startswith(".") and entry.kind == "file":
@@ -180,9 +186,9 @@ def _seal_roll(premises: Premises, order: ArchiveOrder) -> dict[str, bytes]:
     }
 
 
-def _clear_files(premises: Premises, order: ArchiveOrder) -> dict[str, Path | bytes]:
+def _clear_files(premises: Premises, order: ArchiveOrder) -> dict[str, Location | bytes]:
     """Return the unencrypted files, as source paths or bytes, by their path in the bundle."""
-    directory, found = premises.directory, dict[str, Path | bytes]()
+    directory, found = premises.directory, dict[str, Location | bytes]()
     tops = {"record": "record", "private/events": "operations"}
     tops |= {path.name: f"superseded/{path.name}" for path in paths_in(directory, "record-????????")}
     for top, name in tops.items():
@@ -216,7 +222,7 @@ def _signer(premises: Premises) -> tuple[str, NoteSigner | None]:
 class _FolderSink:
     """Writes a bundle as a folder, renamed into place once complete."""
 
-    def __init__(self, out: Path) -> None:
+    def __init__(self, out: Location) -> None:
         self._out, self._part = out, out.with_name(f".{out.name}.part")
         remove_tree(self._part)
 
@@ -224,8 +230,7 @@ class _FolderSink:
         write_durably(self._part / name, data)
 
     def finish(self) -> None:
-        self._part.replace(self._out)
-        sync_folder(self._out.parent)
+        move(self._part, self._out)
 
     def abort(self) -> None:
         remove_tree(self._part)
@@ -254,8 +259,7 @@ class _TarSink:
         self._file.flush()
         os.fsync(self._file.fileno())
         self._file.close()
-        self._part.replace(self._out)
-        sync_folder(self._out.parent)
+        move(self._part, self._out)
 
     def abort(self) -> None:
         self._file.close()
@@ -265,13 +269,13 @@ class _TarSink:
 def _fill(
     premises: Premises,
     sink: _FolderSink | _TarSink,
-    files: Mapping[str, Path | bytes],
+    files: Mapping[str, Location | bytes],
     order: ArchiveOrder,
 ) -> Archive:
     listed = []
     with _whole_or_nothing(sink):
         for name, source in sorted(files.items()):
-            data = read_bounded(source, MAX_FILE_BYTES) if isinstance(source, Path) else source
+            data = source if isinstance(source, bytes) else read_bounded(source, MAX_FILE_BYTES)
             listed.append(ArchivedFile.make(path=name, size=len(data), digest=hashlib.sha256(data).digest()))
             sink.add(name, data)
         name, signer = _signer(premises)

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Sequence
-from pathlib import Path
 
 from evote.errors import ParameterError, StateError
 from evote.manifest import Drawing, DrawingSubject, drawn_by_hand, verify_drawing
@@ -33,12 +32,13 @@ from evote.office.lots.files import (
     parse_step,
 )
 from evote.phrases import Phrase
+from evote.storage.location import Location
 
 
 class DrawingTable:
     """A drawing of lots in progress. Salts are kept in the participant's `own` folder, or else in `private/`."""
 
-    def __init__(self, directory: Path, subject: DrawingSubject, own: Path | None = None) -> None:
+    def __init__(self, directory: Location, subject: DrawingSubject, own: Location | None = None) -> None:
         self.subject = subject
         self._files = DrawingFiles(directory, subject, own)
 
@@ -65,7 +65,7 @@ class DrawingTable:
         """Raise `StateError` unless this person can still commit (LOT-6)."""
         self._verify_open(self._files.attempt(), tidy_name(name))
 
-    def commit(self, name: str, phrase: str) -> Path:
+    def commit(self, name: str, phrase: str) -> Location:
         """Commit to a fresh salt and a phrase, if `verify_open` allows, and return the commitment's path.
 
         The phrase is secret, may be empty, and must be typed again to reveal.
@@ -87,7 +87,7 @@ class DrawingTable:
         """Return the current announcement; raise `StateError` if it is missing (LOT-6) or has changed (LOT-7)."""
         return self._announced(self._files.attempt())
 
-    def announce(self) -> tuple[Announcement, Path]:
+    def announce(self) -> tuple[Announcement, Location]:
         """Close the commitments so that participants can reveal; return the announcement and its path.
 
         Raises:
@@ -102,7 +102,7 @@ class DrawingTable:
             self._files.keep_announcement(made)
             return made, self._files.announce(made)
 
-    def reveal(self, name: str, phrase: str, heard: bytes = b"") -> Path:
+    def reveal(self, name: str, phrase: str, heard: bytes = b"") -> Location:
         """Reveal a participant's secret and return the path of its file.
 
         Args:
@@ -339,7 +339,7 @@ class DrawingTable:
         return None
 
 
-def next_step(directory: Path, table: DrawingTable, one_of: int = 1) -> Phrase:
+def next_step(directory: Location, table: DrawingTable, one_of: int = 1) -> Phrase:
     """Return the next command for an unfinished drawing.
 
     `one_of` is the number of drawings held at once; with several, reveal and finish name no contest.

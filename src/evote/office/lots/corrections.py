@@ -7,7 +7,6 @@ Spec: LOT-6
 from __future__ import annotations
 
 from collections.abc import Sequence
-from pathlib import Path
 from typing import Final
 
 from evote.board.pending_acts import MINUTES, ActsFolder
@@ -19,13 +18,14 @@ from evote.office.count.remarks import Remarks
 from evote.office.lots.files import DrawingFiles
 from evote.office.setup.candidate_lists import apply_drawing, verify_lists_open
 from evote.phrases import Phrase
+from evote.storage.location import Location
 from evote.verify.lots_summary import is_copy
 
 _LONGEST: Final = 1000
 
 
 def correct_drawing(
-    directory: Path,
+    directory: Location,
     subject: DrawingSubject,
     order: Sequence[str],
     reason: str,
@@ -66,7 +66,7 @@ def correct_drawing(
     return made
 
 
-def _take_minutes_back(directory: Path, actor: str, reason: str) -> None:
+def _take_minutes_back(directory: Location, actor: str, reason: str) -> None:
     if Remarks(directory).are_final():
         raise StateError("The minutes are adopted; their lots can no longer be corrected.", check="ACT-8")
     if ActsFolder(directory).has(MINUTES):

@@ -11,7 +11,6 @@ import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Annotated, Final, Literal
 
 from evote.board.record_folder import ElectionFolder
@@ -30,6 +29,7 @@ from evote.storage.files import (
     read_document,
     write_durably,
 )
+from evote.storage.location import Location
 
 FOLDER: Final = "draws"
 _ANNOUNCED: Final = "announced.json"
@@ -118,7 +118,7 @@ class DrawingFiles:
         own: The participant's own folder, or None.
     """
 
-    def __init__(self, directory: Path, subject: DrawingSubject, own: Path | None = None) -> None:
+    def __init__(self, directory: Location, subject: DrawingSubject, own: Location | None = None) -> None:
         name = f"{subject.purpose}-{subject.contest}-{hashlib.sha256(subject.to_bytes()).hexdigest()[:8]}"
         self._folder = directory / FOLDER / name
         self.at_office = ElectionFolder(directory).is_office
@@ -183,7 +183,7 @@ class DrawingFiles:
         """Save a salt privately; raise `StateError` if `own` is unset outside the bureau's machine (LOT-6)."""
         self._keep(self._salt_path(salt.attempt, salt.name), salt)
 
-    def put(self, document: Commitment | Revelation) -> Path:
+    def put(self, document: Commitment | Revelation) -> Location:
         """Write a commitment or revelation and return its path."""
         kind = "commitment" if isinstance(document, Commitment) else "revelation"
         return self._write(f"{document.attempt}/{_file_of(kind, document.name)}", document)
@@ -195,7 +195,7 @@ class DrawingFiles:
         """
         self._keep(self._kept / str(announcement.attempt) / _ANNOUNCED, announcement)
 
-    def announce(self, announcement: Announcement) -> Path:
+    def announce(self, announcement: Announcement) -> Location:
         """Write the announcement and return its path."""
         return self._write(f"{announcement.attempt}/{_ANNOUNCED}", announcement)
 
@@ -207,7 +207,7 @@ class DrawingFiles:
         """Write the drawing."""
         self._write(_DRAWING, drawing)
 
-    def _keep(self, path: Path, document: Document) -> None:
+    def _keep(self, path: Location, document: Document) -> None:
         if self.own is None and not self.at_office:
             raise StateError(
                 "This is a copy of the election folder; choose your own folder for the secret with --secret.",
@@ -215,12 +215,12 @@ class DrawingFiles:
             )
         write_durably(path, document.to_bytes(), mode=0o600)
 
-    def _write(self, name: str, document: Document) -> Path:
+    def _write(self, name: str, document: Document) -> Location:
         path = self._folder / name
         write_durably(path, document.to_bytes())
         return path
 
-    def _salt_path(self, number: int, name: str) -> Path:
+    def _salt_path(self, number: int, name: str) -> Location:
         return self._kept / str(number) / _file_of("salt", name)
 
     def _all(self, number: int, prefix: str, kind: type[AnyDocument]) -> list[AnyDocument]:
@@ -231,7 +231,7 @@ class DrawingFiles:
         return sorted(found, key=lambda one: str(getattr(one, "name", "")))
 
 
-def call_for_tie(directory: Path, subject: DrawingSubject) -> None:
+def call_for_tie(directory: Location, subject: DrawingSubject) -> None:
     """Record that lots must be drawn between tied lists.
 
     Spec: SEA-12
@@ -240,7 +240,7 @@ def call_for_tie(directory: Path, subject: DrawingSubject) -> None:
     write_durably(path, TieCall.make(subject=subject).to_bytes())
 
 
-def called_tie(directory: Path, contest: str) -> DrawingSubject | None:
+def called_tie(directory: Location, contest: str) -> DrawingSubject | None:
     """Return the subject of a contest's tie-break drawing, if any."""
     call = _read(directory / FOLDER / f"tie-{contest}.json", TieCall)
     return call.subject if call else None
@@ -262,5 +262,5 @@ def _file_of(kind: str, name: str) -> str:
     return f"{kind}-{hashlib.sha256(name.encode()).hexdigest()[:16]}.json"
 
 
-def _read(path: Path, kind: type[AnyDocument]) -> AnyDocument | None:
+def _read(path: Location, kind: type[AnyDocument]) -> AnyDocument | None:
     return read_document(path, kind) if is_file(path) else None

@@ -7,12 +7,12 @@ Spec: LOT-9
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from pathlib import Path
 
 from evote.board.draft_file import read_draft
 from evote.manifest import Drawing, DrawingSubject, Election
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.setup.candidate_lists import apply_drawing, lists_to_draw
+from evote.storage.location import Location
 from evote.verify.lots_summary import SAME_ORDER
 
 
@@ -36,7 +36,7 @@ def leading(election: Election, tables: Sequence[DrawingTable]) -> list[DrawingT
     return [one for one in tables if one in held]
 
 
-def share_order(directory: Path, drawings: Iterable[Drawing]) -> list[Drawing]:
+def share_order(directory: Location, drawings: Iterable[Drawing]) -> list[Drawing]:
     """Give the order of finished drawings to every undrawn contest whose lists are among theirs; return the copies."""
     draft, copies = read_draft(directory), []
     sources = [one for one in drawings if one.subject.purpose == "lists"]

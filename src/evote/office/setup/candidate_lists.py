@@ -9,7 +9,6 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Sequence
-from pathlib import Path
 from typing import Final
 
 from evote.board.draft_file import read_draft, write_draft
@@ -21,12 +20,13 @@ from evote.office.count.ties import ties_called
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.record import layout
 from evote.storage.files import read_bounded, write_durably
+from evote.storage.location import Location, LocationLike, as_location, suffix_of
 
 MAX_PROFESSION_BYTES: Final = 64 << 20
 _SUFFIX: Final = re.compile(r"\.[a-z0-9]{1,8}", re.ASCII)
 
 
-def verify_lists_open(directory: Path) -> None:
+def verify_lists_open(directory: Location) -> None:
     """Raise `StateError` if the vote was opened, which freezes the lists (BOX-3)."""
     if ElectionFolder(directory).record.has(layout.OPEN):
         raise StateError(
@@ -34,7 +34,7 @@ def verify_lists_open(directory: Path) -> None:
         )
 
 
-def lists_to_draw(directory: Path, contests: Sequence[str]) -> list[DrawingSubject]:
+def lists_to_draw(directory: Location, contests: Sequence[str]) -> list[DrawingSubject]:
     """Return the subjects of the list order drawings for `contests` or, if empty, for all that still need one.
 
     Raises:
@@ -57,7 +57,7 @@ def lists_to_draw(directory: Path, contests: Sequence[str]) -> list[DrawingSubje
     return [question.order_drawing(draft.origin, name) for name, question in chosen.items()]
 
 
-def put_in_drawn_order(directory: Path, drawing: Drawing) -> AnyContest:
+def put_in_drawn_order(directory: Location, drawing: Drawing) -> AnyContest:
     """Save a finished drawing in the draft and reorder its contest's lists.
 
     Raises:
@@ -75,7 +75,7 @@ def put_in_drawn_order(directory: Path, drawing: Drawing) -> AnyContest:
     return changed.contest(name.partition(".")[0])
 
 
-def apply_drawing(directory: Path, drawing: Drawing) -> None:
+def apply_drawing(directory: Location, drawing: Drawing) -> None:
     """Reorder the draft if lists were drawn; the next count reads a tie's drawing by itself."""
     if drawing.subject.purpose == "lists":
         put_in_drawn_order(directory, drawing)
@@ -87,7 +87,7 @@ def in_drawn_order(question: Question, drawing: Drawing) -> Question:
     return question.replace(options=tuple(by_id[name] for name in drawing.order), drawing=(drawing,))
 
 
-def bind_profession(directory: Path | str, contest_id: str, list_id: str, file: Path | str) -> Profession:
+def bind_profession(directory: LocationLike, contest_id: str, list_id: str, file: LocationLike) -> Profession:
     """Copy a list's profession de foi (untrusted, at most 64 MiB) into the folder and add its digest to the draft.
 
     Raises:
@@ -96,7 +96,7 @@ def bind_profession(directory: Path | str, contest_id: str, list_id: str, file: 
 
     Spec: REC-4
     """
-    directory, file = Path(directory), Path(file)
+    directory, file = as_location(directory), as_location(file)
     verify_lists_open(directory)
     draft = read_draft(directory)
     asked, question = draft.question(contest_id)
@@ -114,9 +114,9 @@ def bind_profession(directory: Path | str, contest_id: str, list_id: str, file: 
 
 
 def attach_text(
-    directory: Path | str,
+    directory: LocationLike,
     question: str,
-    file: Path | str | None = None,
+    file: LocationLike | None = None,
     *,
     details: Sequence[str] | None = None,
 ) -> Question:
@@ -133,7 +133,7 @@ def attach_text(
 
     Spec: REC-4
     """
-    directory = Path(directory)
+    directory = as_location(directory)
     verify_lists_open(directory)
     draft = read_draft(directory)
     name, asked = draft.question(question)
@@ -146,28 +146,30 @@ def attach_text(
     if details is not None:
         asked = asked.replace(details=((details,) if isinstance(details, str) else tuple(details)) or None)
     if file is not None:
-        asked = asked.replace(attachment=_copied(directory, asked.id, Path(file)))
+        asked = asked.replace(attachment=_copied(directory, asked.id, as_location(file)))
     write_draft(directory, draft.with_question(name, asked))
     return asked
 
 
-def _copied(directory: Path, stem: str, file: Path) -> Profession:
+def _copied(directory: Location, stem: str, file: Location) -> Profession:
     """Copy a file among those to be sealed, under a name that depends on its content."""
     data = read_bounded(file, MAX_PROFESSION_BYTES)
     digest = hashlib.sha256(data).digest()
-    suffix = file.suffix.lower()
+    suffix = suffix_of(file).lower()
     name = f"{stem}-{digest.hex()[:8]}{suffix if _SUFFIX.fullmatch(suffix) else ''}"
     write_durably(ElectionFolder(directory).professions / name, data)
     return Profession.make(file=name, digest=digest)
 
 
-def profession_files(directory: Path, draft: Draft) -> dict[str, bytes]:
+def profession_files(directory: Location, draft: Draft) -> dict[str, bytes]:
     """Return the professions de foi and attached texts that a draft names, from an election folder, by file name."""
     folder = ElectionFolder(directory).professions
     return {one.file: read_bounded(folder / one.file, MAX_PROFESSION_BYTES) for one in draft.attachments}
 
 
-def drawing_tables(directory: Path, contests: Sequence[str], own: Path | None = None) -> list[DrawingTable]:
+def drawing_tables(
+    directory: Location, contests: Sequence[str], own: Location | None = None
+) -> list[DrawingTable]:
     """Return the drawings that are due: list orders before the vote, ties after it."""
     record = ElectionFolder(directory).record
     if not record.has(layout.CLOSE):

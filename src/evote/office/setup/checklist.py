@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
-from pathlib import Path
 
 from evote.board.draft_file import odd_hours, read_draft
 from evote.box import locks
@@ -46,6 +45,7 @@ from evote.protocol.drill import required_quorums, verify_drill
 from evote.protocol.keys import verify_key_record
 from evote.record.keys import Drill, KeyRecord
 from evote.software import software
+from evote.storage.location import Location
 from evote.verify.dkg import describe_circle
 
 Look = Callable[[], Phrase]
@@ -77,7 +77,7 @@ class CheckItem:
 
 
 def check_set_up(
-    directory: Path, places: Places | None = None, *, clock: Clock = system_clock
+    directory: Location, places: Places | None = None, *, clock: Clock = system_clock
 ) -> tuple[CheckItem, ...]:
     """Check the set-up without changing it, and return the items in the order the bureau reads them out.
 
@@ -96,7 +96,7 @@ def check_set_up(
         return tuple(_items(premises, draft))
 
 
-def candidate_doubts(directory: Path, draft: Draft) -> Iterator[Phrase]:
+def candidate_doubts(directory: Location, draft: Draft) -> Iterator[Phrase]:
     """Yield what is allowed in the candidates but may be a mistake; the folder is read only when iterating."""
     yield from namesakes(draft.questions)
     yield from already_elected(directory, draft)
@@ -138,7 +138,7 @@ def _items(premises: Premises, draft: Draft) -> Iterator[CheckItem]:
 
 @dataclass(frozen=True, slots=True)
 class _Ceremony:
-    directory: Path
+    directory: Location
     draft: Draft
 
     def _keys(self) -> KeyRecord:

@@ -7,7 +7,6 @@ Spec: BOX-21
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from pathlib import Path
 from typing import Final, Literal
 
 from evote.encoding import Document, Part, Text
@@ -17,6 +16,7 @@ from evote.manifest import Election
 from evote.manifest.candidate_checks import is_second_round, person
 from evote.phrases import Joined, Phrase
 from evote.storage.files import is_file, read_document
+from evote.storage.location import Location
 
 FIRST_ROUND_FILE: Final = "first-round.json"
 NO_FURTHER_ROUND: Final = Phrase(
@@ -41,29 +41,29 @@ class FirstRound(Document):
     seated: tuple[Seated, ...]
 
 
-def follows_first_round(directory: Path, election: Election) -> bool:
+def follows_first_round(directory: Location, election: Election) -> bool:
     """Tell whether a folder was made from a first round. Earlier releases left only the origin and title to tell by."""
     has_title = " ".join(plain_words(election.title)).endswith(("second round", "second tour"))
     return is_file(directory / FIRST_ROUND_FILE) or (has_title and is_second_round(election))
 
 
-def already_elected(directory: Path, election: Election) -> list[Phrase]:
+def already_elected(directory: Location, election: Election) -> list[Phrase]:
     """Return a warning for each candidate of a second round who won a seat in the first."""
     return list(standing_again(_seated(directory), election))
 
 
-def barred(directory: Path, election: Election) -> list[Phrase]:
+def barred(directory: Location, election: Election) -> list[Phrase]:
     """Return those of `already_elected` that prevent the sealing: all but a substitute who seeks a full seat."""
     return list(standing_again((one for one in _seated(directory) if not one.substitute), election))
 
 
-def verify_none_barred(directory: Path, election: Election) -> None:
+def verify_none_barred(directory: Location, election: Election) -> None:
     """Raise `ParameterError` if a candidate cannot be elected because of their first-round seat (BOX-21)."""
     if found := barred(directory, election):
         raise ParameterError("{doubt}.", doubt=Joined(". ", found), check="BOX-21")
 
 
-def _seated(directory: Path) -> tuple[Seated, ...]:
+def _seated(directory: Location) -> tuple[Seated, ...]:
     path = directory / FIRST_ROUND_FILE
     return read_document(path, FirstRound).seated if is_file(path) else ()
 

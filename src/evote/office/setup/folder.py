@@ -10,7 +10,6 @@ import csv
 import io
 import secrets
 from collections.abc import Iterable, Mapping
-from pathlib import Path
 from typing import Final
 
 from evote.board.draft_file import DRAFT_FILE, read_draft, write_draft
@@ -36,13 +35,14 @@ from evote.office.setup.validation import (
 from evote.phrases import printable
 from evote.record.log_entry import LogPhase
 from evote.storage.files import exists, is_file, make_folder, read_bounded, storing, write_durably
+from evote.storage.location import Location, LocationLike, as_location
 
-Table = Path | str | bytes | Iterable[Mapping[str, object]]
+Table = Location | str | bytes | Iterable[Mapping[str, object]]
 _SALT_BYTES: Final = 32
 
 
 def create_election_folder(
-    directory: Path | str, draft: Draft, professions: Mapping[str, bytes] | None = None
+    directory: LocationLike, draft: Draft, professions: Mapping[str, bytes] | None = None
 ) -> None:
     """Create an election folder with its draft, service keys and professions de foi (given by file name).
 
@@ -51,7 +51,7 @@ def create_election_folder(
 
     Spec: BOX-12
     """
-    directory = Path(directory)
+    directory = as_location(directory)
     if exists(directory / DRAFT_FILE):
         raise StateError(
             "{directory} already holds an election.",
@@ -69,7 +69,7 @@ def create_election_folder(
     write_draft(directory, draft)  # last, because it marks the folder as an election
 
 
-def configure_stores(directory: Path | str, register: str, box: str, spare: str) -> None:
+def configure_stores(directory: LocationLike, register: str, box: str, spare: str) -> None:
     """Check that the register and the box can be opened, and save their locations.
 
     Args:
@@ -84,7 +84,7 @@ def configure_stores(directory: Path | str, register: str, box: str, spare: str)
 
     Spec: BOX-2
     """
-    directory = Path(directory)
+    directory = as_location(directory)
     from evote.box.stores.connect import save_places
 
     read_draft(directory)
@@ -98,7 +98,7 @@ def configure_stores(directory: Path | str, register: str, box: str, spare: str)
 
 
 def import_roll(
-    directory: Path | str,
+    directory: LocationLike,
     data: Table,
     *,
     places: Places | None = None,
@@ -120,7 +120,7 @@ def import_roll(
 
     Spec: BOX-1, BOX-3
     """
-    directory = Path(directory)
+    directory = as_location(directory)
     roll = parse_roll(table_bytes(data, MAX_ROLL_BYTES), read_draft(directory))
     with Premises.enter(directory, places, clock) as premises, locks.exclusive(premises.private):
         verify_not_opened(premises)
@@ -130,12 +130,12 @@ def import_roll(
     return roll
 
 
-def count_roll(directory: Path) -> int:
+def count_roll(directory: Location) -> int:
     """Return the number of voters on the roll, or 0 if there is no roll."""
     return len(voter_ids(directory))
 
 
-def voter_ids(directory: Path) -> list[str]:
+def voter_ids(directory: Location) -> list[str]:
     """Return the ids of all voters on the roll, if there is one."""
     if not is_file(ElectionFolder(directory).private / "register.db") and not places_configured(
         ElectionFolder(directory).private
@@ -145,7 +145,7 @@ def voter_ids(directory: Path) -> list[str]:
         return [voter.id for voter in premises.register.voters()]
 
 
-def roll_commitments(directory: Path, *, places: Places | None = None) -> tuple[RollCommitment, ...]:
+def roll_commitments(directory: Location, *, places: Places | None = None) -> tuple[RollCommitment, ...]:
     """Return each unit's voters, weight and root, as they would be sealed now or, after the opening, as sealed.
 
     Raises:
@@ -166,7 +166,7 @@ def table_bytes(table: Table, limit: int) -> bytes:
         return table
     if isinstance(table, str) and "\n" in table:
         return table.encode()
-    if isinstance(table, str | Path):
+    if isinstance(table, str | Location):
         return read_bounded(table, limit)
     rows, text = list(table), io.StringIO()
     if not all(isinstance(row, Mapping) for row in rows):

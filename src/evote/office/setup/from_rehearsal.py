@@ -6,8 +6,6 @@ Spec: BOX-19
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from evote.board.draft_file import read_draft
 from evote.errors import StateError
 from evote.manifest import Draft, verify_election
@@ -15,9 +13,10 @@ from evote.office.setup.candidate_lists import profession_files
 from evote.office.setup.folder import create_election_folder
 from evote.params import DEFAULT_PARAMETERS
 from evote.phrases import printable
+from evote.storage.location import Location
 
 
-def create_from_rehearsal(directory: Path, rehearsal: Path) -> Draft:
+def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
     """Create a real election's folder from a rehearsal and return its draft, whose times must still be set.
 
     The manifest and professions de foi are copied, in REAL mode, without drawings or `accept_small` (which a rehearsal

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from pathlib import Path
 from typing import Final
 
 from evote.board.draft_file import read_draft, write_draft
@@ -43,6 +42,7 @@ from evote.office.setup.candidate_lists import in_drawn_order, verify_lists_open
 from evote.office.setup.first_round_winners import already_elected, follows_first_round
 from evote.office.setup.roll_import import id_from
 from evote.phrases import Joined, Phrase
+from evote.storage.location import Location, LocationLike, as_location
 from evote.tables import FIRST_NAME, BadLine, Column, Faults, UnknownName, read_rows, whole_number
 from evote.tables.dates import date_of_birth, holds_a_date
 
@@ -93,7 +93,7 @@ class ImportedLists:
 
 
 def import_lists(
-    directory: Path | str,
+    directory: LocationLike,
     data: bytes,
     *,
     two_people: Callable[[Phrase], bool] = lambda _: False,
@@ -122,7 +122,7 @@ def import_lists(
 
     Spec: MAN-16
     """
-    directory = Path(directory)
+    directory = as_location(directory)
     verify_lists_open(directory)
     draft = read_draft(directory)
     faults = Faults("The lists were not imported: {reason}.", "MAN-16", "lists")
@@ -185,7 +185,7 @@ def _merged(
 
 
 def declare_no_candidates(
-    directory: Path | str, contest: str, *, removing: Removing | None = None
+    directory: LocationLike, contest: str, *, removing: Removing | None = None
 ) -> tuple[str, ...]:
     """Record that nobody stands in a contest (carence), and return who was taken off its ballot.
 
@@ -199,7 +199,7 @@ def declare_no_candidates(
 
     Spec: MAN-16
     """
-    directory = Path(directory)
+    directory = as_location(directory)
     verify_lists_open(directory)
     draft = read_draft(directory)
     empty = without_candidates(draft.contest(contest))
@@ -209,7 +209,7 @@ def declare_no_candidates(
 
 
 def _save(
-    directory: Path,
+    directory: Location,
     draft: Draft,
     changed: Draft,
     questions: Mapping[str, Question],

@@ -6,7 +6,6 @@ Spec: BOX-12
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Final, Literal
 
 from evote.board.log_state import STATE_FILE
@@ -19,8 +18,8 @@ from evote.office.amendments import NEW_KEY_FILE
 from evote.record import layout
 from evote.record.acts import Seal
 from evote.record.log_entry import LogPhase
-from evote.storage.files import exists, is_folder, make_folder, read_document, remove_file
-from evote.storage.folder import sync_folder
+from evote.storage.files import exists, is_folder, make_folder, move, read_document, remove_file
+from evote.storage.location import Location
 
 RESEALING_FILE: Final = "resealing.json"
 PROPOSED_KEYS: Final = "proposed"
@@ -35,7 +34,7 @@ class Resealing(Document):
     reason: Text
 
 
-def pending_resealing(private: Path, record: RecordFolder) -> Resealing | None:
+def pending_resealing(private: Location, record: RecordFolder) -> Resealing | None:
     """Return the interrupted resealing, if any; remove its marker if the new seal is already logged."""
     path = private / RESEALING_FILE
     if not exists(path):
@@ -49,7 +48,7 @@ def pending_resealing(private: Path, record: RecordFolder) -> Resealing | None:
     return None
 
 
-def set_aside(directory: Path, election: bytes) -> None:
+def set_aside(directory: Location, election: bytes) -> None:
     """Move the superseded record, its log's state and its service keys away; one key signs one history.
 
     Spec: BOX-12
@@ -63,14 +62,12 @@ def set_aside(directory: Path, election: bytes) -> None:
         make_folder(kept, mode=0o700)
         for source, target in moves:
             if exists(source) and not exists(target):
-                source.rename(target)
-                sync_folder(source.parent)
-                sync_folder(target.parent)
+                move(source, target)
     except OSError as error:
         raise storage_error(error, "The old record cannot be set aside: {reason}.", check="BOX-12") from None
 
 
-def place_proposed_keys(private: Path) -> None:
+def place_proposed_keys(private: Location) -> None:
     """Install the service keys named by a new seal. Safe to repeat after an interruption.
 
     Spec: BOX-12
@@ -79,10 +76,9 @@ def place_proposed_keys(private: Path) -> None:
     try:
         for name in KEY_FILES:
             if exists(proposed / name):
-                (proposed / name).rename(private / name)
+                move(proposed / name, private / name)
         if is_folder(proposed):
-            proposed.rmdir()
-        sync_folder(private)
+            remove_file(proposed)
     except OSError as error:
         raise storage_error(
             error, "The new service keys cannot be put in place: {reason}.", check="BOX-12"

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from contextlib import suppress
 from dataclasses import dataclass
-from pathlib import Path
 from typing import cast
 
 from evote.board import Entry, Kind, LogWriter, write_durably
@@ -52,6 +51,7 @@ from evote.record.election import PublicElection
 from evote.record.keys import CircleRecord, Drill, KeyRecord
 from evote.record.log_entry import LogPhase
 from evote.storage.files import is_folder, remove_file
+from evote.storage.location import LocationLike, as_location
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,7 +79,7 @@ class Prepared:
 
 
 def seal_election(
-    directory: Path | str,
+    directory: LocationLike,
     *,
     reason: str = "",
     places: Places | None = None,
@@ -111,7 +111,7 @@ def seal_election(
 
     Spec: ACT-1, ACT-8, BOX-12
     """
-    directory = Path(directory)
+    directory = as_location(directory)
     with Premises.enter(directory, places, clock) as premises:
         with locks.exclusive(premises.private):
             verify_not_opened(premises)

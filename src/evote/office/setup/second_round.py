@@ -49,6 +49,7 @@ from evote.office.setup.vacancies import Filled, fill_seats, proclaimed_twice
 from evote.phrases import Joined, Phrase, printable
 from evote.record.tally import AnyOutcome
 from evote.storage.files import exists, write_durably
+from evote.storage.location import Location
 from evote.verify.options import Means
 from evote.verify.parallel.cache import Certificates
 from evote.verify.report import raise_first, silent
@@ -74,7 +75,7 @@ class SecondRound:
     seated: tuple[Seated, ...]
 
 
-def plan_second_round(first: Path) -> SecondRound:
+def plan_second_round(first: Location) -> SecondRound:
     """Return the second round that follows from a counted election's folder; nothing is written.
 
     It asks again every question that left seats vacant, without quorum or majority, and without those who were elected.
@@ -87,7 +88,8 @@ def plan_second_round(first: Path) -> SecondRound:
     Spec: BOX-21
     """
     record = ElectionFolder(first).record.path
-    means = Means(certificates=Certificates.of_user(), trusting=True)
+    # The user's verification cache is on disk, so an election in another storage does without it.
+    means = Means(certificates=Certificates.of_user() if isinstance(first, Path) else None, trusting=True)
     reading = read_record(record, verify_so_far(record, silent, means))
     raise_first(reading.report)
     sealed, outcomes = reading.election.manifest, {one.contest.id: one.outcome for one in reading.contests}
@@ -106,7 +108,7 @@ def plan_second_round(first: Path) -> SecondRound:
     return SecondRound(draft, (*(NO_FURTHER_ROUND,) * further, *remarks, *warnings), seated)
 
 
-def create_second_round(directory: Path, first: Path) -> Draft:
+def create_second_round(directory: Location, first: Location) -> Draft:
     """Create the folder of `plan_second_round`, with the first round's roll, and return its draft.
 
     The plan's remarks are given as notices. The second round needs its own key, drawings and seal.
@@ -131,7 +133,7 @@ def create_second_round(directory: Path, first: Path) -> Draft:
     return draft
 
 
-def _lacks_roll(directory: Path, origin: str) -> bool:
+def _lacks_roll(directory: Location, origin: str) -> bool:
     """Tell whether this second round was begun here, and was interrupted or has since got other databases."""
     return (
         exists(directory / DRAFT_FILE)
@@ -230,7 +232,7 @@ def _not_elected(first: Filled) -> Iterator[Option]:
                 yield one.replace(candidates=left)
 
 
-def _roll(first: Path, draft: Draft) -> Iterator[dict[str, str]]:
+def _roll(first: Location, draft: Draft) -> Iterator[dict[str, str]]:
     """Yield the first round's voters who have a contest in the second."""
     contests = {one.id for one in draft.contests}
     with Premises.enter(first) as premises:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import hashlib
 from collections import Counter
-from pathlib import Path
 
 from evote.board import read_bounded
 from evote.board.draft_file import read_draft
@@ -26,6 +25,7 @@ from evote.office.setup.first_round_winners import verify_none_barred
 from evote.record import layout
 from evote.software import software
 from evote.storage.files import AnyDocument, is_file, read_document
+from evote.storage.location import Location
 
 
 def build_manifest(premises: Premises, *, check_candidates: bool = True) -> Manifest:
@@ -58,7 +58,7 @@ def plan_with_roll(premises: Premises) -> tuple[Draft, tuple[RollCommitment, ...
     return planned, roll.commitments(planned, salt)
 
 
-def read_ceremony(directory: Path, name: str, kind: type[AnyDocument]) -> AnyDocument:
+def read_ceremony(directory: Location, name: str, kind: type[AnyDocument]) -> AnyDocument:
     """Read a ceremony document; raise `StateError` if it is missing.
 
     Spec: ACT-1
@@ -74,7 +74,7 @@ def read_ceremony(directory: Path, name: str, kind: type[AnyDocument]) -> AnyDoc
     return read_document(path, kind)
 
 
-def read_professions(directory: Path, manifest: Election) -> dict[str, bytes]:
+def read_professions(directory: Location, manifest: Election) -> dict[str, bytes]:
     """Return the professions de foi and attached texts by their path in the record, checked by their digests."""
     found: dict[str, bytes] = {}
     for profession in manifest.attachments:
